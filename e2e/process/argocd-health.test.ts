@@ -41,7 +41,7 @@ const network = (spec: Partial<NetworkSpecInput>, change = (each: MemberFacts) =
 
 const answering = (fields: object) => (each: MemberFacts) => ({
   ...each,
-  answer: each.answer && { ...each.answer, ...fields },
+  response: each.response && { ...each.response, ...fields },
 });
 
 const stable = "registry.example/timed:1.3.0";
@@ -75,7 +75,7 @@ const CASES = [
   [networkFrom(withStatus(healthyFacts(), { ...HEALTHY, upgrade })), "Degraded RolledBack"],
   [network({}, answering({ commitAgeMs: 90_000 })), "Degraded NoRecentCommit"],
   [network({}, answering({ commitAgeMs: 25_000 })), "Degraded Slow"],
-  [network({}, (each) => ({ ...each, answer: undefined })), "Progressing ProbesUnanswered"],
+  [network({}, (each) => ({ ...each, response: undefined })), "Progressing ProbesUnanswered"],
   [network({ paused: true }), "Suspended Paused"],
   [network({ paused: true }, outdated), "Suspended Paused"],
   [network({ suspend: true }), "Progressing Suspending"],

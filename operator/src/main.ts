@@ -8,7 +8,7 @@ import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
 import { operatorLogger } from "./logger.ts";
-import { ownIdentity, startAnew } from "./restart.ts";
+import { ownIdentity, restartInPlace } from "./restart.ts";
 
 obeySigtermAsFirstProcess();
 const config = parseConfig(process.argv.slice(2), process.env);
@@ -16,7 +16,7 @@ const logger = operatorLogger(config);
 
 function onLost(): void {
   logger.error("the lease is lost: another operator may act now, and this one restarts");
-  startAnew();
+  restartInPlace();
 }
 
 /** client-node is loaded only outside of a pod, or if the flags ask for a kubeconfig. */

@@ -66,7 +66,7 @@ export function buildOperator(options: OperatorOptions): Operator {
   const collector: NodeCollector = new NodeCollector({
     clock,
     probe: options.probe ?? httpProbe(),
-    onNews: (key) => controller.enqueue(key),
+    onChange: (key) => controller.enqueue(key),
   });
   const reconcileOptions = reconcileOptionsOf(
     {
@@ -202,7 +202,7 @@ interface Running {
 }
 
 /** Logs the RBAC permissions that the operator lacks. It starts anyway, because most features may work. */
-async function tellMissingRights(
+async function logMissingRights(
   { config, http, logger }: Running,
   signal: AbortSignal,
 ): Promise<void> {
@@ -227,7 +227,7 @@ async function campaignOf({ reflectors, elector }: Running, signal: AbortSignal)
 async function run(options: Running, signal: AbortSignal): Promise<void> {
   const background = new AbortController();
   const election = new AbortController();
-  const preflight = tellMissingRights(options, background.signal);
+  const preflight = logMissingRights(options, background.signal);
   const caches = Object.values(options.reflectors).map((each) => each.run(background.signal));
   const campaign = options.config.leaderElection ? campaignOf(options, election.signal) : undefined;
   const others = [options.collector.run(background.signal), options.events.run(background.signal)];

@@ -18,7 +18,7 @@ export function ownIdentity(instance: string): string {
   return identity;
 }
 
-export function startAnew(): void {
+export function restartInPlace(): void {
   const args = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   process.execve?.(process.execPath, args, process.env);
 }

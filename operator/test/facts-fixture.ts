@@ -102,7 +102,7 @@ function healthyMember(network: TimeCoinNetwork, member: Member, index: number):
   const publicKey = isValidator ? publicKeyOf(index) : undefined;
   return {
     member,
-    standing: isValidator ? "Voting" : "Unknown",
+    chainState: isValidator ? "Voting" : "Unknown",
     identity: {
       state: "Present",
       identity: { publicKey, keyHash: hexOf(index, 40), nodeID: hexOf(index + 100, 40) },
@@ -115,7 +115,7 @@ function healthyMember(network: TimeCoinNetwork, member: Member, index: number):
     workload: { intent: WANTED.intent, observed: true },
     wanted: WANTED,
     pod: podOf(network.name, member.name),
-    answer: {
+    response: {
       ageMs: 100,
       genesisHash: GENESIS_HASH,
       height: HEIGHT,

@@ -336,7 +336,7 @@ export class OperatorBench {
         collector: new NodeCollector({
           clock,
           probe: this.#probe,
-          onNews: () => undefined,
+          onChange: () => undefined,
         }),
         events: { record: (event) => this.events.push(event) },
         observer: { planned: () => undefined, forgotten: () => undefined },

@@ -23,7 +23,7 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../src/kube/types.ts";
 import type { NodeProbe } from "../src/observe/collector.ts";
 import { fileIn } from "../src/observe/key-custody.ts";
-import type { NodeAnswer } from "../src/observe/node-probe.ts";
+import type { NodeResponse } from "../src/observe/node-probe.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";
@@ -170,7 +170,7 @@ export class PretendedCluster implements NodeProbe {
     return [...new Set(labels)];
   }
 
-  async status(target: { readonly address: string }): Promise<NodeAnswer | undefined> {
+  async status(target: { readonly address: string }): Promise<NodeResponse | undefined> {
     const pod = this.#podAt(target.address);
     const chain = this.chainOf(pod?.metadata.labels?.[NETWORK_LABEL] ?? "");
     if (pod === undefined || chain === undefined) return undefined;

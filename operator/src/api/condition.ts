@@ -30,7 +30,7 @@ export const ConditionSchema = z.object({
 export type Condition = z.output<typeof ConditionSchema>;
 
 /** A judgement before it meets the previous status: what the checks of plan/ return. */
-export interface Verdict {
+export interface ConditionState {
   readonly status: Condition["status"];
   readonly reason: Reason;
   readonly message: string;

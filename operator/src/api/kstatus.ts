@@ -2,7 +2,7 @@
  * The conditions Reconciling and Stalled, which kstatus reads for `helm --wait` and Flux. At most one of them is True.
  * Each kind derives them from its other conditions and repeats the reason and message of the one that decides.
  */
-import type { Condition, Verdict } from "./condition.ts";
+import type { Condition, ConditionState } from "./condition.ts";
 
 export const KSTATUS_TYPES = ["Reconciling", "Stalled"] as const;
 
@@ -10,7 +10,7 @@ export type KstatusType = (typeof KSTATUS_TYPES)[number];
 
 type Cause = Pick<Condition, "reason" | "message">;
 
-export type Kstatus = Readonly<Record<KstatusType, Cause & Pick<Verdict, "status">>>;
+export type Kstatus = Readonly<Record<KstatusType, Cause & Pick<ConditionState, "status">>>;
 
 /**
  * The CRD's default for the whole status. Without it, kstatus takes an object that no operator has seen for Current.

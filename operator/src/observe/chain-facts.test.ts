@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { GENESIS_HASH, genesisOf, publicKeyOf } from "../../test/facts-fixture.ts";
-import { chainFactsOf, standingsOf } from "./chain-facts.ts";
+import { chainFactsOf, chainStatesOf } from "./chain-facts.ts";
 import type { KnownList } from "./validator-list.ts";
 
 const genesis = { state: "Present", genesis: genesisOf(5) } as const;
@@ -28,10 +28,10 @@ it("reports the state of each validator", () => {
     { publicKey: keyOf(3), from: 1, until: 50 },
     { publicKey: keyOf(4), from: 1, until: 50, convictedAt: 48 },
   ]);
-  const standings = [...standingsOf(genesis, list).values()];
-  expect(standings).toEqual(["Voting", "Registered", "Leaving", "Left", "Ejected"]);
-  expect(standingsOf(genesis, listOf([])).get("val-0")).toBe("Left");
-  expect(standingsOf(genesis, { ...list, genesisHash: "another" }).size).toBe(0);
+  const chainStates = [...chainStatesOf(genesis, list).values()];
+  expect(chainStates).toEqual(["Voting", "Registered", "Leaving", "Left", "Ejected"]);
+  expect(chainStatesOf(genesis, listOf([])).get("val-0")).toBe("Left");
+  expect(chainStatesOf(genesis, { ...list, genesisHash: "another" }).size).toBe(0);
 });
 
 it("reports from which height the newest validator votes", () => {

@@ -1,26 +1,26 @@
 /** Converts the chain's validator list for the plan. A list of another chain is ignored. */
 import {
   type ChainFacts,
+  type ChainState,
   FRESH_MS,
   type GenesisState,
   RECENT_MS,
-  type Standing,
 } from "../plan/facts.ts";
 import { toleratedFaults } from "../plan/health/quorum.ts";
-import { standingOf, votersIn } from "../plan/membership/members.ts";
+import { chainStateOf, votersIn } from "../plan/membership/members.ts";
 import type { KnownList } from "./validator-list.ts";
 
 /** The state of each validator of the roster, by member name; empty while unknown. */
-export function standingsOf(
+export function chainStatesOf(
   state: GenesisState,
   list: KnownList | undefined,
-): ReadonlyMap<string, Standing> {
+): ReadonlyMap<string, ChainState> {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return new Map();
   const { genesis } = state;
   return new Map(
     genesis.roster.validators.map(({ name, publicKey }) => [
       name,
-      standingOf(list, publicKey, genesis),
+      chainStateOf(list, publicKey, genesis),
     ]),
   );
 }
@@ -49,9 +49,9 @@ export function chainFactsOf(
     .filter(({ publicKey, formerKey = "" }) => !own.has(publicKey) && !own.has(formerKey))
     .map(({ publicKey }) => publicKey);
   const signing = (maxAgeMs: number): number => {
-    const told = signedRecently(maxAgeMs);
-    const believed = toleratedFaults(told.length) + 1;
-    return others.filter((key) => told.filter((keys) => keys.includes(key)).length >= believed)
+    const reported = signedRecently(maxAgeMs);
+    const believed = toleratedFaults(reported.length) + 1;
+    return others.filter((key) => reported.filter((keys) => keys.includes(key)).length >= believed)
       .length;
   };
   const { height, minValidators, setChanges, maxSetChanges, nextEpoch } = list;

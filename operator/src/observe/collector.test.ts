@@ -5,9 +5,9 @@ import { VirtualClock } from "../../test/kube-virtual-clock.ts";
 import { type Clock, systemClock } from "../kube/clock.ts";
 import { FRESH_MS } from "../plan/facts.ts";
 import { NodeCollector, type NodeProbe } from "./collector.ts";
-import type { NodeAnswer } from "./node-probe.ts";
+import type { NodeResponse } from "./node-probe.ts";
 
-const ANSWER: NodeAnswer = {
+const ANSWER: NodeResponse = {
   genesisHash: "9f",
   height: 1,
   lastCommitAtMs: undefined,
@@ -37,7 +37,7 @@ function bench(probe: Partial<NodeProbe> = {}, clock: Clock = systemClock) {
       },
       ...probe,
     },
-    onNews: (key) => news.push(key),
+    onChange: (key) => news.push(key),
   });
   return { collector, news };
 }
@@ -57,7 +57,7 @@ describe("NodeCollector", () => {
     collector.track("n", targets(50));
     await collector.askRound("n");
     expect(most).toBe(32);
-    expect(collector.answerOf("n", "val-49", "uid-49")?.status).toEqual(ANSWER);
+    expect(collector.responseOf("n", "val-49", "uid-49")?.status).toEqual(ANSWER);
   });
 
   it("asks a network while the members of another one hang", async () => {
@@ -68,7 +68,7 @@ describe("NodeCollector", () => {
     collector.track("n", targets(4));
     const silent = collector.askRound("silent");
     await collector.askRound("n");
-    expect(collector.answerOf("n", "val-3", "uid-3")?.status).toEqual(ANSWER);
+    expect(collector.responseOf("n", "val-3", "uid-3")?.status).toEqual(ANSWER);
     hanging.resolve(undefined);
     await silent;
   });
@@ -82,7 +82,7 @@ describe("NodeCollector", () => {
     await collector.askRound("n");
     heights.fill(60);
     await collector.askRound("n");
-    expect(collector.answerOf("n", "val-3", "uid-3")?.firstHeight).toBe(50);
+    expect(collector.responseOf("n", "val-3", "uid-3")?.firstHeight).toBe(50);
   });
 
   it.each([
@@ -140,7 +140,7 @@ describe("NodeCollector", () => {
     const { collector } = bench();
     collector.track("n", targets(1));
     await collector.askRound("n");
-    expect(collector.answerOf("n", "val-0", "uid-of-the-next")).toBeUndefined();
+    expect(collector.responseOf("n", "val-0", "uid-of-the-next")).toBeUndefined();
   });
 
   it("says whether it has asked: a first silence means nothing", async () => {
@@ -170,33 +170,33 @@ describe("NodeCollector", () => {
   });
 
   it("at rest reports only first responses, and every round when attentive", async () => {
-    let answer: NodeAnswer | undefined;
-    const { collector, news } = bench({ status: async () => answer });
+    let response: NodeResponse | undefined;
+    const { collector, news } = bench({ status: async () => response });
     collector.track("n", targets(1));
     await collector.askRound("n");
     collector.attend("n", "Relaxed");
     await collector.askRound("n");
     expect(news).toHaveLength(1);
-    answer = ANSWER;
+    response = ANSWER;
     await collector.askRound("n");
     await collector.askRound("n");
     expect(news).toHaveLength(2);
   });
 
   it("keeps the last response of a pod that misses a request, with the time of that one", async () => {
-    let answer: NodeAnswer | undefined = ANSWER;
-    const { collector } = bench({ status: async () => answer });
+    let response: NodeResponse | undefined = ANSWER;
+    const { collector } = bench({ status: async () => response });
     collector.track("n", targets(1));
     await collector.askRound("n");
-    const first = collector.answerOf("n", "val-0", "uid-0");
-    answer = undefined;
+    const first = collector.responseOf("n", "val-0", "uid-0");
+    response = undefined;
     await collector.askRound("n");
-    expect(collector.answerOf("n", "val-0", "uid-0")).toEqual(first);
+    expect(collector.responseOf("n", "val-0", "uid-0")).toEqual(first);
   });
 
   it("remembers when a pod signed with the others, however fast the chain is", async () => {
     const nowMs = Date.now();
-    const answers: Record<string, Partial<NodeAnswer>> = {
+    const answers: Record<string, Partial<NodeResponse>> = {
       "10.0.0.0": { height: 900, lastSignedHeight: 900, lastCommitAtMs: nowMs },
       "10.0.0.1": { height: 700, lastSignedHeight: 700, lastCommitAtMs: nowMs - 500 },
       "10.0.0.2": { height: 900, lastSignedHeight: 700, lastCommitAtMs: nowMs },
@@ -208,7 +208,7 @@ describe("NodeCollector", () => {
     collector.track("n", targets(4));
     await collector.askRound("n");
     const signs = [0, 1, 2, 3].map(
-      (i) => collector.answerOf("n", `val-${i}`, `uid-${i}`)?.signedAtMs !== undefined,
+      (i) => collector.responseOf("n", `val-${i}`, `uid-${i}`)?.signedAtMs !== undefined,
     );
     expect(signs).toEqual([true, true, false, false]);
   });
@@ -224,7 +224,7 @@ describe("NodeCollector", () => {
     collector.track("n", targets(4));
     collector.attend("n", "Arbiter");
     await collector.askRound("n");
-    const ageMs = nowMs - (collector.answerOf("n", "val-0", "uid-0")?.askedAtMs ?? Number.NaN);
+    const ageMs = nowMs - (collector.responseOf("n", "val-0", "uid-0")?.askedAtMs ?? Number.NaN);
     expect(ageMs).toBeGreaterThan(0);
     expect(ageMs).toBeLessThan(FRESH_MS);
   });
@@ -234,6 +234,6 @@ describe("NodeCollector", () => {
     collector.track("n", targets(1));
     await collector.askRound("n");
     collector.forget("n");
-    expect(collector.answerOf("n", "val-0", "uid-0")).toBeUndefined();
+    expect(collector.responseOf("n", "val-0", "uid-0")).toBeUndefined();
   });
 });

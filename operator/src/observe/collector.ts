@@ -14,12 +14,12 @@ import {
   askFinality,
   askSafeToStop,
   askStatus,
-  type NodeAnswer,
+  type NodeResponse,
   type ProbeTarget,
   rpcClientOf,
-  type SafetyAnswer,
+  type SafetyResponse,
 } from "./node-probe.ts";
-import { type KnownList, readList, signersTold, tellersOf } from "./validator-list.ts";
+import { agreeingMembers, type KnownList, readList, reportedSigners } from "./validator-list.ts";
 
 export interface CollectorTarget extends ProbeTarget {
   readonly rpcPort: number;
@@ -29,14 +29,14 @@ export interface CollectorTarget extends ProbeTarget {
 
 export type Attention = "Relaxed" | "Attentive" | "Arbiter";
 
-export interface CollectedAnswer {
+export interface CollectedResponse {
   readonly podUID: string;
   /** Monotonic: when the request was sent. */
   readonly askedAtMs: number;
   /** Epoch: when the response came. */
   readonly receivedAtMs: number;
-  readonly status: NodeAnswer | undefined;
-  readonly safety: SafetyAnswer | undefined;
+  readonly status: NodeResponse | undefined;
+  readonly safety: SafetyResponse | undefined;
   /** Monotonic: when a response of this pod last showed it signing one of the last heights. */
   readonly signedAtMs: number | undefined;
   /** The chain's height when this pod first responded. */
@@ -48,8 +48,8 @@ export interface CollectedAnswer {
 
 /** How the collector speaks to nodes; tests give their own. */
 export interface NodeProbe {
-  status(target: ProbeTarget, budgetMs: number): Promise<NodeAnswer | undefined>;
-  safety(target: ProbeTarget, budgetMs: number): Promise<SafetyAnswer | undefined>;
+  status(target: ProbeTarget, budgetMs: number): Promise<NodeResponse | undefined>;
+  safety(target: ProbeTarget, budgetMs: number): Promise<SafetyResponse | undefined>;
   finality(target: ProbeTarget, budgetMs: number): Promise<FinalityFacts | undefined>;
   /** A client for the node's JSON-RPC. */
   rpc(target: CollectorTarget): RpcClient;
@@ -59,7 +59,7 @@ export interface CollectorOptions {
   readonly clock: Clock;
   readonly probe: NodeProbe;
   /** Called after a round that may change a decision. */
-  readonly onNews: (networkKey: string) => void;
+  readonly onChange: (networkKey: string) => void;
 }
 
 interface Tracked {
@@ -68,7 +68,7 @@ interface Tracked {
   /** The member whose finality is read, too. */
   witness?: string | undefined;
   /** By member, each as soon as it comes. */
-  readonly answers: Map<string, CollectedAnswer>;
+  readonly responses: Map<string, CollectedResponse>;
   /** The chain's list of validators as it was known last. */
   list: KnownList | undefined;
   askedAtMs: number;
@@ -140,7 +140,7 @@ export class NodeCollector {
     this.#networks.set(networkKey, {
       targets,
       attention: "Attentive",
-      answers: new Map(),
+      responses: new Map(),
       list: undefined,
       askedAtMs: Number.NEGATIVE_INFINITY,
       asking: false,
@@ -173,15 +173,15 @@ export class NodeCollector {
   forgetOutdated(): void {
     const sinceMs = this.#options.clock.monotonicMs() - CURRENT_MS;
     for (const [key, tracked] of this.#networks) {
-      const [teller] = tellersIn(tracked, sinceMs);
-      if (teller?.status.membersHash !== tracked.list?.hash) this.forget(key);
+      const [source] = agreeingIn(tracked, sinceMs);
+      if (source?.status.membersHash !== tracked.list?.hash) this.forget(key);
     }
   }
 
   /** The last response of a member's pod; undefined if that very pod was not asked yet. */
-  answerOf(networkKey: string, member: string, podUID: string): CollectedAnswer | undefined {
-    const answer = this.#networks.get(networkKey)?.answers.get(member);
-    return answer?.podUID === podUID ? answer : undefined;
+  responseOf(networkKey: string, member: string, podUID: string): CollectedResponse | undefined {
+    const response = this.#networks.get(networkKey)?.responses.get(member);
+    return response?.podUID === podUID ? response : undefined;
   }
 
   /** The chain's validator list; undefined while too few members agree on it. */
@@ -191,15 +191,15 @@ export class NodeCollector {
 
   /** The signers of the last blocks, as each member reports them. A response older than `maxAgeMs` names nobody. */
   signedRecently(networkKey: string, maxAgeMs: number): readonly (readonly string[])[] {
-    const answers = this.#networks.get(networkKey)?.answers.values() ?? [];
-    return signersTold([...answers], this.#options.clock.monotonicMs() - maxAgeMs);
+    const responses = this.#networks.get(networkKey)?.responses.values() ?? [];
+    return reportedSigners([...responses], this.#options.clock.monotonicMs() - maxAgeMs);
   }
 
   /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */
   clientOf(networkKey: string): RpcClient | undefined {
     const tracked = this.#networks.get(networkKey);
-    const [teller] = tracked === undefined ? [] : tellersIn(tracked);
-    return teller === undefined ? undefined : this.#options.probe.rpc(teller.target);
+    const [source] = tracked === undefined ? [] : agreeingIn(tracked);
+    return source === undefined ? undefined : this.#options.probe.rpc(source.target);
   }
 
   /** A client for each member that runs, by its name. */
@@ -231,33 +231,33 @@ export class NodeCollector {
     if (tracked === undefined || tracked.asking) return;
     tracked.asking = true;
     tracked.askedAtMs = this.#options.clock.monotonicMs();
-    const { attention, witness, targets, answers } = tracked;
+    const { attention, witness, targets, responses } = tracked;
     // One limit for each network, so that the unresponsive members of one cannot starve another.
     const limited = pLimit(CONCURRENCY);
     const first = await Promise.all(
       targets.map(async (target) => {
-        const answer = await limited(() => this.#ask(target, attention, witness));
-        return keep(answers, target.member, answer);
+        const response = await limited(() => this.#ask(target, attention, witness));
+        return keep(responses, target.member, response);
       }),
     );
     const members = new Set(tracked.targets.map(({ member }) => member));
-    for (const member of answers.keys()) if (!members.has(member)) answers.delete(member);
+    for (const member of responses.keys()) if (!members.has(member)) responses.delete(member);
     const isFirst = !tracked.hasAsked;
     if (isFirst) await this.#readList(tracked);
     tracked.asking = false;
     tracked.hasAsked = true;
-    if (attention !== "Relaxed" || first.includes(true)) this.#options.onNews(key);
+    if (attention !== "Relaxed" || first.includes(true)) this.#options.onChange(key);
     // The next round does not wait for it: the arbiter needs young responses.
     if (!isFirst) await this.#readList(tracked);
   }
 
   /** At rest, the list is read only if its hash has changed. */
   async #readList(tracked: Tracked): Promise<void> {
-    const [teller] = tellersIn(tracked);
-    if (teller === undefined) return;
-    const isKnown = teller.status.membersHash === tracked.list?.hash;
+    const [source] = agreeingIn(tracked);
+    if (source === undefined) return;
+    const isKnown = source.status.membersHash === tracked.list?.hash;
     if (isKnown && tracked.attention === "Relaxed") return;
-    tracked.list = (await readList(this.#options.probe.rpc(teller.target), teller)) ?? tracked.list;
+    tracked.list = (await readList(this.#options.probe.rpc(source.target), source)) ?? tracked.list;
   }
 
   async #ask(target: CollectorTarget, attention: Attention, witness?: string): Promise<Answer> {
@@ -280,33 +280,40 @@ export class NodeCollector {
   }
 }
 
-const tellersIn = ({ targets, answers }: Tracked, sinceMs = Number.NEGATIVE_INFINITY) =>
-  tellersOf(targets, ({ member, podUID }) => {
-    const answer = answers.get(member);
-    return answer?.podUID === podUID && answer.askedAtMs >= sinceMs ? answer.status : undefined;
+const agreeingIn = ({ targets, responses }: Tracked, sinceMs = Number.NEGATIVE_INFINITY) =>
+  agreeingMembers(targets, ({ member, podUID }) => {
+    const response = responses.get(member);
+    return response?.podUID === podUID && response.askedAtMs >= sinceMs
+      ? response.status
+      : undefined;
   });
 
-type Answer = Omit<CollectedAnswer, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
+type Answer = Omit<CollectedResponse, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
 
 /**
  * Stores a response; a pod that did not respond keeps its last one. True for a pod's first response, which should
  * trigger a reconcile even at rest.
  */
-function keep(answers: Map<string, CollectedAnswer>, member: string, answer: Answer): boolean {
-  const last = answers.get(member);
-  const known = last?.podUID === answer.podUID ? last : undefined;
-  if (answer.status === undefined && known !== undefined) return false;
-  const isSigning = answer.status !== undefined && signs(answer.status, answers);
-  const signedAtMs = isSigning ? answer.askedAtMs : known?.signedAtMs;
-  const firstHeight = known?.firstHeight ?? (answer.status && chainHeight(answer.status, answers));
-  const aloneSinceMs = answer.status?.isAlone && (known?.aloneSinceMs ?? answer.askedAtMs);
-  answers.set(member, { ...answer, signedAtMs, firstHeight, aloneSinceMs });
-  return answer.status !== undefined && known?.status === undefined;
+function keep(
+  responses: Map<string, CollectedResponse>,
+  member: string,
+  response: Answer,
+): boolean {
+  const last = responses.get(member);
+  const known = last?.podUID === response.podUID ? last : undefined;
+  if (response.status === undefined && known !== undefined) return false;
+  const isSigning = response.status !== undefined && signs(response.status, responses);
+  const signedAtMs = isSigning ? response.askedAtMs : known?.signedAtMs;
+  const firstHeight =
+    known?.firstHeight ?? (response.status && chainHeight(response.status, responses));
+  const aloneSinceMs = response.status?.isAlone && (known?.aloneSinceMs ?? response.askedAtMs);
+  responses.set(member, { ...response, signedAtMs, firstHeight, aloneSinceMs });
+  return response.status !== undefined && known?.status === undefined;
 }
 
 /** The member's own height, or the median of all if that is higher. One Byzantine member cannot move the median. */
-function chainHeight(own: NodeAnswer, answers: ReadonlyMap<string, CollectedAnswer>): number {
-  const heights = [...answers.values()]
+function chainHeight(own: NodeResponse, responses: ReadonlyMap<string, CollectedResponse>): number {
+  const heights = [...responses.values()]
     .flatMap(({ status }) => (status?.genesisHash === own.genesisHash ? [status.height] : []))
     .toSorted((a, b) => a - b);
   return Math.max(own.height, heights[Math.floor((heights.length - 1) / 2)] ?? 0);
@@ -320,11 +327,11 @@ const BEHIND_MS = 10_000;
  * chain advances many heights during one round of probes.
  */
 function signs(
-  { genesisHash, height, lastSignedHeight, lastCommitAtMs }: NodeAnswer,
-  answers: ReadonlyMap<string, CollectedAnswer>,
+  { genesisHash, height, lastSignedHeight, lastCommitAtMs }: NodeResponse,
+  responses: ReadonlyMap<string, CollectedResponse>,
 ): boolean {
   if (lastSignedHeight === undefined || lastCommitAtMs === undefined) return false;
-  const newestMs = [...answers.values()]
+  const newestMs = [...responses.values()]
     .filter(({ status }) => status?.genesisHash === genesisHash)
     .map(({ status }) => status?.lastCommitAtMs ?? 0);
   return (

@@ -15,7 +15,7 @@ import { lacksNode } from "../plan/drain/drain.ts";
 import { type Cordon, type Facts, isValidator, type MemberFacts } from "../plan/facts.ts";
 import { deletedWorkerOf, isWorker, termsOf } from "./deleted-workers.ts";
 import { listIn, textIn } from "./object-facts.ts";
-import type { Gathered } from "./observe.ts";
+import type { NetworkView } from "./observe.ts";
 
 /** Until Nodes have been listed once, a replacement would look like a surplus validator. */
 export const awaitsCordons = ({ reflectors }: ReconcileOptions, { spec }: TimeCoinNetwork) =>
@@ -23,15 +23,15 @@ export const awaitsCordons = ({ reflectors }: ReconcileOptions, { spec }: TimeCo
 
 export async function cordonsOf(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
 ): Promise<Pick<Facts, "cordons" | "cordonFault">> {
   if (options.reflectors.Node.listFails) return { cordonFault: "the list of nodes fails" };
-  const { members, network } = gathered.facts;
+  const { members, network } = view.facts;
   const subjects = members.filter(
     (each) => isValidator(each) && !isFenced(network.spec, each.member),
   );
   try {
-    const found = await Promise.all(subjects.map((each) => cordonOf(options, gathered, each)));
+    const found = await Promise.all(subjects.map((each) => cordonOf(options, view, each)));
     return { cordons: found.filter((each) => each !== undefined) };
   } catch (error) {
     if (!isRefusal(error)) throw error;
@@ -41,17 +41,17 @@ export async function cordonsOf(
 
 async function cordonOf(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   subject: MemberFacts,
 ): Promise<Cordon | undefined> {
   const { member, pod } = subject;
   const own = options.reflectors.Node.store.get(pod?.nodeName ?? "");
-  const isReplacing = gathered.facts.network.spec.disruption.onDrain === "Replace";
-  if (own === undefined) return isReplacing ? strandedOf(options, gathered, subject) : undefined;
+  const isReplacing = view.facts.network.spec.disruption.onDrain === "Replace";
+  if (own === undefined) return isReplacing ? strandedOf(options, view, subject) : undefined;
   const place = { member: member.name, worker: nameOf(own) };
-  if (!isReplacing || toleratesCordon(gathered.live.pods.get(pod?.name ?? "")))
+  if (!isReplacing || toleratesCordon(view.live.pods.get(pod?.name ?? "")))
     return { ...place, way: "Stay" };
-  const volume = await volumeOf(options, gathered, subject);
+  const volume = await volumeOf(options, view, subject);
   // A host path without an affinity would be an empty folder on the next worker.
   const staysThere = volume === undefined || "hostPath" in (volume.spec ?? {});
   return { ...place, way: staysThere || isPinnedTo(volume, own) ? "Replace" : "Move" };
@@ -60,11 +60,11 @@ async function cordonOf(
 /** A validator without a worker may have a volume that binds it to a cordoned or deleted one. */
 async function strandedOf(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   subject: MemberFacts,
 ): Promise<Cordon | undefined> {
-  const { member, pod, standing } = subject;
-  const { members, network } = gathered.facts;
+  const { member, pod, chainState } = subject;
+  const { members, network } = view.facts;
   const cordoned = options.reflectors.Node.store.all();
   // A pod outlives its Node by a minute. That matters only while a replacement has added a surplus validator.
   const hasSpare = members.filter(isValidator).length === network.spec.validators.replicas + 1;
@@ -72,9 +72,9 @@ async function strandedOf(
   const worker = pod?.nodeName ?? "";
   if (!mayBeDeleted && (worker !== "" || cordoned.length === 0)) return undefined;
   if (worker !== "" && (await isWorker(options.http, worker))) return undefined;
-  const volume = await volumeOf(options, gathered, subject);
+  const volume = await volumeOf(options, view, subject);
   // The volume of the next newcomer would be made in the same place.
-  const way = standing === "New" ? "Stuck" : "Replace";
+  const way = chainState === "New" ? "Stuck" : "Replace";
   const home = cordoned.find((each) => isPinnedTo(volume, each));
   if (home !== undefined) return { member: member.name, worker: nameOf(home), way };
   const deleted = mayBeDeleted ? await deletedWorkerOf(options.http, volume) : undefined;
@@ -85,7 +85,7 @@ async function strandedOf(
 
 async function volumeOf(
   { http }: ReconcileOptions,
-  { facts: { network }, live }: Gathered,
+  { facts: { network }, live }: NetworkView,
   { member }: MemberFacts,
 ): Promise<KubeObject | undefined> {
   const name = textIn(live.claims.get(claimName(network.name, member.name))?.spec, "volumeName");

@@ -38,8 +38,8 @@ export function scaleOf(
   group: string,
   live: Live,
 ): number {
-  const told = GroupSpecSchema.safeParse(live.groups.get(groupName(name, group))?.spec).data;
-  if (told !== undefined) return Math.max(1, told.replicas);
+  const reported = GroupSpecSchema.safeParse(live.groups.get(groupName(name, group))?.spec).data;
+  if (reported !== undefined) return Math.max(1, reported.replicas);
   const own = foundBeside([], live, "FullNode").filter((member) => member.group === group);
   return (own.at(-1)?.index ?? 0) + 1;
 }

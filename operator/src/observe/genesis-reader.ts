@@ -67,18 +67,18 @@ function mismatchOf(
   const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
   const { from } = chain.genesis;
   if (from !== undefined && from.sha256 !== file.sha256 && from.sha256 !== file.markedSha256)
-    return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${mendOf({ status })}`;
+    return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${remedyOf({ status })}`;
   const wanted =
     from === undefined
       ? termsOf(chain.profile, faultInjection, durationMs(emptyBlockInterval))
       : { ...terms, profile: chain.profile };
   const field = (Object.keys(terms) as (keyof Terms)[]).find((key) => terms[key] !== wanted[key]);
   if (field === undefined) return undefined;
-  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${mendOf({ status })}`;
+  return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${remedyOf({ status })}`;
 }
 
 /** What to do if the genesis and the spec disagree. */
-function mendOf({ status }: Pick<Network, "status">): string {
+function remedyOf({ status }: Pick<Network, "status">): string {
   const mend =
     status.chain === undefined
       ? "Correct the spec"
@@ -141,8 +141,7 @@ interface Found {
   readonly foundRoster?: string;
 }
 
-const placeOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) =>
-  `${namespace}/${name}`;
+const idOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) => `${namespace}/${name}`;
 
 /** Verifies a validator's proof of possession. */
 type PossessionCheck = Parameters<typeof parseGenesis>[1];
@@ -175,7 +174,7 @@ export class GenesisReader {
     if (kept === undefined && configMap["immutable"] === true) this.#kept.set(uid, state);
     if (state.state !== "Present") return state;
     if (state.genesis.chainId !== network.spec.chain.id) {
-      const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${mendOf(network)}`;
+      const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${remedyOf(network)}`;
       return { state: "Invalid", uid, reason };
     }
     const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
@@ -184,7 +183,7 @@ export class GenesisReader {
     const { hash, firstClaims, firstMembers } = own;
     const text = configMap.data?.[GENESIS_KEY] ?? "";
     const rosterText = this.#rosterText(network, hash, configMap) ?? foundRoster;
-    this.#last.set(placeOf(network), { text, hash, firstClaims, firstMembers, rosterText });
+    this.#last.set(idOf(network), { text, hash, firstClaims, firstMembers, rosterText });
     const genesis = { ...own, roster: parseRoster(rosterText) ?? own.roster };
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
     const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
@@ -201,12 +200,12 @@ export class GenesisReader {
 
   /** Prevents the network's genesis from being restored. */
   forget(network: Pick<Network, "namespace" | "name">): void {
-    this.#last.delete(placeOf(network));
+    this.#last.delete(idOf(network));
   }
 
   /** The genesis that a network of this name had when it was read last. */
   lastOf(network: Pick<Network, "namespace" | "name">): SeenGenesis | undefined {
-    return this.#last.get(placeOf(network));
+    return this.#last.get(idOf(network));
   }
 }
 

@@ -13,7 +13,7 @@ import {
 import { z } from "zod";
 import { type FinalityFacts } from "../plan/facts.ts";
 
-export interface NodeAnswer {
+export interface NodeResponse {
   readonly genesisHash: string;
   readonly height: number;
   /** Of the block at that height. */
@@ -37,7 +37,7 @@ export interface NodeAnswer {
   readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
 }
 
-export interface SafetyAnswer {
+export interface SafetyResponse {
   readonly safe: boolean;
   readonly reason: string;
 }
@@ -52,7 +52,7 @@ export interface ProbeOptions {
   readonly budgetMs: number;
 }
 
-const MAX_ANSWER_BYTES = 256 * 1024;
+const MAX_RESPONSE_BYTES = 256 * 1024;
 /**
  * The largest honest response is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
  * members has 0.7 MB. The operator asks for no block.
@@ -96,10 +96,10 @@ const SafetySchema = z.object({ reason: z.string().max(500).catch("no reason giv
 export async function askStatus(
   target: ProbeTarget,
   options: ProbeOptions,
-): Promise<NodeAnswer | undefined> {
-  const answer = await ask(target, "/status", options);
-  if (answer?.status !== 200) return undefined;
-  const parsed = StatusSchema.safeParse(parseJson(answer.body));
+): Promise<NodeResponse | undefined> {
+  const response = await ask(target, "/status", options);
+  if (response?.status !== 200) return undefined;
+  const parsed = StatusSchema.safeParse(parseJson(response.body));
   if (!parsed.success) return undefined;
   const { genesisHash, height, blockHash, lastCommitAtMs, self, validators } = parsed.data;
   return {
@@ -124,11 +124,11 @@ export async function askStatus(
 export async function askSafeToStop(
   target: ProbeTarget,
   options: ProbeOptions,
-): Promise<SafetyAnswer | undefined> {
-  const answer = await ask(target, "/safe-to-stop", options);
-  if (answer?.status === 200) return { safe: true, reason: "" };
-  if (answer?.status !== 409) return undefined;
-  const parsed = SafetySchema.safeParse(parseJson(answer.body));
+): Promise<SafetyResponse | undefined> {
+  const response = await ask(target, "/safe-to-stop", options);
+  if (response?.status === 200) return { safe: true, reason: "" };
+  if (response?.status !== 409) return undefined;
+  const parsed = SafetySchema.safeParse(parseJson(response.body));
   return { safe: false, reason: parsed.success ? parsed.data.reason : "no reason given" };
 }
 
@@ -137,9 +137,9 @@ export async function askFinality(
   target: ProbeTarget,
   options: ProbeOptions,
 ): Promise<FinalityFacts | undefined> {
-  const answer = await ask(target, "/metrics", options);
-  if (answer?.status !== 200) return undefined;
-  const valueOf = (part: string) => metricIn(answer.body, `timecoin_finality_seconds_${part}`);
+  const response = await ask(target, "/metrics", options);
+  if (response?.status !== 200) return undefined;
+  const valueOf = (part: string) => metricIn(response.body, `timecoin_finality_seconds_${part}`);
   const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
   return FinalitySchema.safeParse(counters).data;
 }
@@ -170,7 +170,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-interface RawAnswer {
+interface RawResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -179,7 +179,7 @@ async function ask(
   { address, port }: ProbeTarget,
   path: string,
   { agent, budgetMs }: ProbeOptions,
-): Promise<RawAnswer | undefined> {
+): Promise<RawResponse | undefined> {
   const signal = AbortSignal.timeout(budgetMs);
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
@@ -187,7 +187,7 @@ async function ask(
     const response = await responseTo(request({ host: address, port, path, agent, signal }));
     for await (const chunk of response as AsyncIterable<Buffer>) {
       sizeBytes += chunk.length;
-      if (sizeBytes > MAX_ANSWER_BYTES) return undefined;
+      if (sizeBytes > MAX_RESPONSE_BYTES) return undefined;
       chunks.push(chunk);
     }
     return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString("utf8") };

@@ -63,7 +63,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
     nodeName: textIn(pod.spec, "nodeName"),
     waiting: waitingReason([...stuckInitContainers(pod), ...own, ...containers], conditions),
-    noNode: schedulerWords(conditions),
+    noNode: schedulerMessage(conditions),
     halted: hasEndedWith(pod, DAEMON_EXITS.halted.number),
     image: textIn(nodeContainerIn(pod.spec), "image"),
     ...stopHeightIn(nodeContainerIn(pod.spec)),
@@ -155,20 +155,23 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
     const hasPassed = end["exitCode"] === 0;
     const hasFailed = !hasPassed && ("terminated" in state || pod.status?.["phase"] === "Failed");
     const words = hasPassed
-      ? textIn(end, "message").trim().slice(0, MAX_WORDS)
+      ? textIn(end, "message").trim().slice(0, MAX_MESSAGE_CHARS)
       : noNode || checkFailure(pod, state) || waiting;
     return [{ name, uid, task, isOnClaim, createdAtMs, deleting, hasPassed, hasFailed, words }];
   });
 
-const MAX_WORDS = 400;
+const MAX_MESSAGE_CHARS = 400;
 
 function checkFailure(pod: KubeObject, state: JsonObject): string {
-  const told = [pod.status, objectIn(state, "terminated"), objectIn(state, "waiting")].find(
+  const reported = [pod.status, objectIn(state, "terminated"), objectIn(state, "waiting")].find(
     (each) => !STARTING.has(textIn(each, "reason")),
   );
-  if (told === undefined) return "";
-  const words = textIn(told, "message").replaceAll(/\s+/g, " ").trim().slice(0, MAX_WORDS);
-  return `${textIn(told, "reason")}${words === "" ? "" : ` (${words})`}`;
+  if (reported === undefined) return "";
+  const words = textIn(reported, "message")
+    .replaceAll(/\s+/g, " ")
+    .trim()
+    .slice(0, MAX_MESSAGE_CHARS);
+  return `${textIn(reported, "reason")}${words === "" ? "" : ` (${words})`}`;
 }
 
 /** Whether the node's container does not run, and has ended with this exit code. */
@@ -194,7 +197,7 @@ function waitingReason(
 }
 
 /** Its first sentence: the rest is about pods that could be evicted for this one. */
-function schedulerWords(conditions: readonly JsonObject[]): string {
+function schedulerMessage(conditions: readonly JsonObject[]): string {
   const scheduled = conditions.find((each) => textIn(each, "type") === "PodScheduled");
   if (textIn(scheduled, "status") !== "False") return "";
   const [words = ""] = textIn(scheduled, "message").split(/\. |\.$/, 1);

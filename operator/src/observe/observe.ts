@@ -26,20 +26,20 @@ import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type {
+  ChainState,
   ClaimFacts,
   Facts,
   GenesisState,
   IdentityFacts,
   MemberFacts,
   PodFacts,
-  Standing,
   WorkloadFacts,
 } from "../plan/facts.ts";
 import { trustFor } from "../plan/health/trusted-block.ts";
 import { isFirstClaim } from "../plan/keys/custody.ts";
 import { heldDown } from "../plan/permits/experiments.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
-import { chainFactsOf, currentKeysOf, standingsOf } from "./chain-facts.ts";
+import { chainFactsOf, chainStatesOf, currentKeysOf } from "./chain-facts.ts";
 import type { CollectorTarget, NodeCollector } from "./collector.ts";
 import { additionsTo, hasDrift, hasEditedImage, isStray } from "./drift.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
@@ -61,10 +61,10 @@ import {
   workloadFactsOf,
 } from "./object-facts.ts";
 import { withKeptPins, withoutPin } from "./pins.ts";
-import { answerFactsOf } from "./response-facts.ts";
+import { responseFactsOf } from "./response-facts.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "./stores.ts";
 
-export interface GatherOptions {
+export interface ObserveOptions {
   readonly http: KubeHttp;
   readonly reflectors: Reflectors;
   readonly custody: KeyCustody;
@@ -86,7 +86,7 @@ export interface LiveObjects {
   readonly groups: Children;
 }
 
-export interface Gathered {
+export interface NetworkView {
   readonly key: string;
   /** Monotonic: when the answers of the members were looked at. */
   readonly readAtMs: number;
@@ -99,10 +99,10 @@ export interface Gathered {
 
 /** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */
 export async function gather(
-  options: GatherOptions,
+  options: ObserveOptions,
   network: TimeCoinNetwork,
   from: "Stores" | "Everything",
-): Promise<Gathered> {
+): Promise<NetworkView> {
   const stored = liveObjects(options.reflectors, network);
   const genesisObject =
     from === "Stores"
@@ -126,7 +126,7 @@ export async function gather(
 }
 
 async function readGenesis(
-  { genesisReader, custody }: GatherOptions,
+  { genesisReader, custody }: ObserveOptions,
   network: TimeCoinNetwork,
   { object, live }: { readonly object: KubeObject | undefined; readonly live: LiveObjects },
 ): Promise<GenesisState> {
@@ -143,8 +143,8 @@ async function readGenesis(
   return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
-interface FactSources extends Pick<GatherOptions, "clock" | "operator"> {
-  readonly collector: Pick<NodeCollector, "answerOf" | "listOf" | "signedRecently">;
+interface FactSources extends Pick<ObserveOptions, "clock" | "operator"> {
+  readonly collector: Pick<NodeCollector, "responseOf" | "listOf" | "signedRecently">;
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
@@ -152,7 +152,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Pick<ReadContext, "live" | keyof Identities>;
 
 /** Derives the facts from objects that were already read, as the plugin does too. */
-export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "genesisObject"> {
+export function factsFrom(options: FactSources, found: Found): Omit<NetworkView, "genesisObject"> {
   const { genesis, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
@@ -162,9 +162,9 @@ export function factsFrom(options: FactSources, found: Found): Omit<Gathered, "g
     if (heldDown(network).includes(name) || isHeldByTask(network, name))
       workloads.set(name, withoutPod(wanted));
   const list = options.collector.listOf(key);
-  const standings = standingsOf(genesis, list);
+  const chainStates = chainStatesOf(genesis, list);
   const current = currentKeysOf(genesis, list);
-  const read = { ...found, options, network, key, workloads, standings, current };
+  const read = { ...found, options, network, key, workloads, chainStates, current };
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
     network,
@@ -191,8 +191,8 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
 
 /** What the builders of desired/ build from. */
 export const contextOf = (
-  { operator }: Pick<GatherOptions, "operator">,
-  { facts }: Gathered,
+  { operator }: Pick<ObserveOptions, "operator">,
+  { facts }: NetworkView,
 ): BuildContext => ({ network: facts.network, operator });
 
 function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObjects {
@@ -256,7 +256,7 @@ function claimOf(
 }
 
 /** The pods that the collector asks from now on. */
-export function targetsOf({ facts: { network, members }, live }: Gathered): CollectorTarget[] {
+export function targetsOf({ facts: { network, members }, live }: NetworkView): CollectorTarget[] {
   const { ops: port, rpc: rpcPort } = portsOf(network.spec.chain.profile);
   return members.flatMap(({ member }) => {
     const pod = live.pods.get(podName(network.name, member.name));
@@ -272,7 +272,7 @@ interface ReadContext extends Identities {
   readonly key: string;
   readonly live: LiveObjects;
   readonly workloads: ReadonlyMap<string, Workload>;
-  readonly standings: ReadonlyMap<string, Standing>;
+  readonly chainStates: ReadonlyMap<string, ChainState>;
   readonly current: ReadonlySet<string> | undefined;
 }
 
@@ -289,7 +289,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   ];
   return {
     member,
-    standing: read.standings.get(member.name) ?? "Unknown",
+    chainState: read.chainStates.get(member.name) ?? "Unknown",
     isKeyCurrent: read.current?.has(member.name),
     identity,
     nextIdentity: read.nextIdentities?.get(member.name),
@@ -303,8 +303,8 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
             templateHash: wanted.templateHash,
           },
     pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted, mountsMadeAt),
-    ...answerFactsOf(
-      read.options.collector.answerOf(read.key, member.name, pod?.metadata.uid ?? ""),
+    ...responseFactsOf(
+      read.options.collector.responseOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.options.clock.monotonicMs(),
     ),
     node: node === undefined ? undefined : nodeFactsOf(node),

@@ -30,7 +30,7 @@ const UnscopedQuota = z.object({
   status: z.object({ used: Quantities }).prefault({}),
 });
 
-export class QuotaTrial {
+export class QuotaCheck {
   readonly #http: Pick<KubeHttp, "get" | "list">;
   /** How many Secrets a network lacked. While spec and quotas are the same, they are not read one by one again. */
   readonly #lacked = new LRUCache<string, number>({ max: MAX_REMEMBERED });
@@ -40,7 +40,7 @@ export class QuotaTrial {
   }
 
   /** @throws TerminalError with the quota, the resource and the figures. */
-  async findRoom(facts: Facts): Promise<void> {
+  async check(facts: Facts): Promise<void> {
     const quotas = await this.#quotasOf(facts.network.namespace);
     const countsSecrets = quotas.some(({ hard }) => "secrets" in hard || "count/secrets" in hard);
     const secrets = countsSecrets ? await this.#lackedSecrets(facts, quotas) : 0;

@@ -1,16 +1,16 @@
 /** Converts a node's last response for the plan: times become ages at `nowMs` (monotonic). */
 import type { MemberFacts } from "../plan/facts.ts";
-import type { CollectedAnswer } from "./collector.ts";
+import type { CollectedResponse } from "./collector.ts";
 
-export function answerFactsOf(
-  collected: CollectedAnswer | undefined,
+export function responseFactsOf(
+  collected: CollectedResponse | undefined,
   nowMs: number,
-): Pick<MemberFacts, "answer" | "safety"> {
-  if (collected === undefined) return { answer: undefined, safety: undefined };
+): Pick<MemberFacts, "response" | "safety"> {
+  if (collected === undefined) return { response: undefined, safety: undefined };
   const { status, safety, receivedAtMs, signedAtMs, aloneSinceMs } = collected;
   const ageMs = nowMs - collected.askedAtMs;
   return {
-    answer:
+    response:
       status === undefined
         ? undefined
         : {

@@ -6,7 +6,7 @@
  */
 import { z } from "zod";
 import { CHAOS_KIND } from "../api/chaos.ts";
-import { isRefusal, wordsOf } from "../controllers/shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../controllers/shared/action-backoff.ts";
 import { applyStatus } from "../controllers/shared/apply-status.ts";
 import type { ReconcileOptions } from "../controllers/shared/options.ts";
 import { intentHash } from "../desired/intent-hash.ts";
@@ -24,7 +24,7 @@ const RecordSchema = z.object({
 });
 
 type RunRecord = z.output<typeof RecordSchema>;
-type RecordOptions = Pick<ReconcileOptions, "http" | "attempts" | "events">;
+type RecordOptions = Pick<ReconcileOptions, "http" | "backoff" | "events">;
 
 /** Velero sets it on all that it restores. It also shows a copy from a backup that has no records. */
 const VELERO_RESTORE_LABEL = "velero.io/restore-name";
@@ -136,7 +136,7 @@ function recordOf(object: KubeObject): RunRecord {
 
 /** Brings the record up to date, and returns the object as it is then. Not for a restored copy that has not ended. */
 export async function keepRecord(
-  { http, attempts, events }: RecordOptions,
+  { http, backoff, events }: RecordOptions,
   kind: ResourceKind,
   object: KubeObject,
 ): Promise<KubeObject> {
@@ -146,12 +146,12 @@ export async function keepRecord(
   const annotations = { [RECORD_ANNOTATION]: JSON.stringify(record) };
   const act = { what: `annotate ${kind.kind} ${namespace}/${name}`, intent: record.uid };
   try {
-    return await attempts.run(act, () =>
+    return await backoff.run(act, () =>
       http.mergePatch({ kind, namespace, name }, { metadata: { resourceVersion, annotations } }),
     );
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const note = `after a restore from a backup it may run again: ${wordsOf(error)}`;
+    const note = `after a restore from a backup it may run again: ${describeRefusal(error)}`;
     const event = { type: "Warning", reason: "NotRecorded", action: "Record", note } as const;
     events.record({ regarding: object, ...event });
     return object;

@@ -14,7 +14,7 @@ import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rp
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../plan/facts.ts";
 import { toleratedFaults } from "../plan/health/quorum.ts";
-import type { NodeAnswer } from "./node-probe.ts";
+import type { NodeResponse } from "./node-probe.ts";
 
 const height = z.int().min(0);
 
@@ -46,17 +46,17 @@ export interface KnownList extends z.output<typeof ListSchema> {
   readonly genesisHash: string;
 }
 
-interface Teller<Target> {
+interface ListSource<Target> {
   readonly target: Target;
-  readonly status: NodeAnswer;
+  readonly status: NodeResponse;
 }
 
 /** The members that have the list on which more than a third agree, the one with the most blocks first. */
-export function tellersOf<Target>(
+export function agreeingMembers<Target>(
   targets: readonly Target[],
-  statusOf: (target: Target) => NodeAnswer | undefined,
-): readonly Teller<Target>[] {
-  const byList = new Map<string, Teller<Target>[]>();
+  statusOf: (target: Target) => NodeResponse | undefined,
+): readonly ListSource<Target>[] {
+  const byList = new Map<string, ListSource<Target>[]>();
   for (const target of targets) {
     const status = statusOf(target);
     if (status?.membersHash === undefined) continue;
@@ -73,13 +73,13 @@ export function tellersOf<Target>(
  * that of a lagging member, whose certificates are old. The chain's height is the one that more than a third have
  * reached.
  */
-export function signersTold(
-  answers: readonly { readonly status: NodeAnswer | undefined; readonly askedAtMs: number }[],
+export function reportedSigners(
+  responses: readonly { readonly status: NodeResponse | undefined; readonly askedAtMs: number }[],
   sinceMs: number,
 ): readonly (readonly string[])[] {
-  const heights = answers.map(({ status }) => status?.height ?? 0).toSorted((a, b) => b - a);
-  const behind = (heights[toleratedFaults(answers.length)] ?? 0) - SIGNING_WINDOW;
-  return answers.map(({ status, askedAtMs }) =>
+  const heights = responses.map(({ status }) => status?.height ?? 0).toSorted((a, b) => b - a);
+  const behind = (heights[toleratedFaults(responses.length)] ?? 0) - SIGNING_WINDOW;
+  return responses.map(({ status, askedAtMs }) =>
     status === undefined || askedAtMs < sinceMs || status.height <= behind
       ? []
       : (status.signedRecently ?? []),
@@ -89,9 +89,9 @@ export function signersTold(
 /** The list as this member has it; undefined if it does not respond, or the list has just changed. */
 export async function readList(
   client: RpcClient,
-  { status }: Teller<unknown>,
+  { status }: ListSource<unknown>,
 ): Promise<KnownList | undefined> {
-  const list = await answerOrNothing(ask(client, "getvalidators", {}, ListSchema));
+  const list = await resultOrNothing(ask(client, "getvalidators", {}, ListSchema));
   const { membersHash: hash = "", genesisHash } = status;
   return list !== undefined && isHashOf(list.members, hash)
     ? { ...list, hash, genesisHash }
@@ -106,9 +106,9 @@ export const isHashOf = (members: readonly MemberTimes[], hash: string | undefin
   hash === listDigest(members) || hash === membersDigest(members);
 
 /** The result of an RPC call; undefined if the node does not respond, or returns an error. */
-export async function answerOrNothing<T>(answer: Promise<T>): Promise<T | undefined> {
+export async function resultOrNothing<T>(response: Promise<T>): Promise<T | undefined> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (error instanceof RemoteError || error instanceof CodedError) return undefined;
     throw error;

@@ -107,7 +107,7 @@ export interface FinalityFacts {
 }
 
 /** The parts of a node's /status response that the plan uses. */
-export interface AnswerFacts {
+export interface ResponseFacts {
   /** Time since the request was sent. */
   readonly ageMs: number;
   readonly genesisHash: string;
@@ -139,7 +139,7 @@ export interface SafetyFacts {
 }
 
 /** A validator's membership state on the chain. */
-export type Standing =
+export type ChainState =
   /** Not reported yet, or the member is a full node. */
   | "Unknown"
   /** The chain does not know its key. */
@@ -173,7 +173,7 @@ export interface ChainFacts {
 
 export interface MemberFacts {
   readonly member: Member;
-  readonly standing: Standing;
+  readonly chainState: ChainState;
   /** The chain has the roster's key, and no successor of it. Undefined while unknown. */
   readonly isKeyCurrent?: boolean | undefined;
   readonly identity: IdentityFacts;
@@ -184,7 +184,7 @@ export interface MemberFacts {
   /** What the workload should be; undefined until genesis and identity are known. */
   readonly wanted: { readonly intent: string; readonly templateHash: string } | undefined;
   readonly pod: PodFacts | undefined;
-  readonly answer: AnswerFacts | undefined;
+  readonly response: ResponseFacts | undefined;
   readonly safety: SafetyFacts | undefined;
   readonly node:
     | { readonly generation: number; readonly status: NodeStatus; readonly deleting?: boolean }
@@ -272,19 +272,19 @@ export const SIGNING_WINDOW = 3;
 
 export const isValidator = ({ member }: MemberFacts) => member.role === "Validator";
 
-const WITH_VOTE: ReadonlySet<Standing> = new Set(["Unknown", "Voting", "Leaving"]);
+const WITH_VOTE: ReadonlySet<ChainState> = new Set(["Unknown", "Voting", "Leaving"]);
 
 /** Whether its vote counts. While the validator set is unknown, every validator is assumed to vote. */
 export const isVoter = (subject: MemberFacts) =>
-  isValidator(subject) && WITH_VOTE.has(subject.standing);
+  isValidator(subject) && WITH_VOTE.has(subject.chainState);
 
 /** Its fence has taken effect: its pod is the gated one that never starts. */
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
   isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;
 
 /** This pod will never sign again, so stopping it loses no vote (docs/adr/0055). */
-export const hasStoppedAtHeight = ({ pod, answer }: MemberFacts) =>
-  pod?.stopHeight !== undefined && answer !== undefined && answer.height >= pod.stopHeight;
+export const hasStoppedAtHeight = ({ pod, response }: MemberFacts) =>
+  pod?.stopHeight !== undefined && response !== undefined && response.height >= pod.stopHeight;
 
 /** The chain expects a key that this pod lacks. So stopping it loses no vote, and restarting it restores one. */
 export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): boolean {
@@ -296,5 +296,5 @@ export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): bool
 }
 
 /** Whether the current pod has signed. A node also reports the signatures of its previous pod. */
-export const hasSignedAnew = ({ answer }: MemberFacts) =>
-  answer !== undefined && (answer.lastSignedHeight ?? 0) > answer.firstHeight;
+export const hasSignedSinceRestart = ({ response }: MemberFacts) =>
+  response !== undefined && (response.lastSignedHeight ?? 0) > response.firstHeight;

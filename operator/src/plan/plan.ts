@@ -3,7 +3,7 @@
  * and planning again on the result of a finished decision changes nothing.
  */
 
-import type { Verdict } from "../api/condition.ts";
+import type { ConditionState } from "../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
@@ -18,14 +18,14 @@ import { type Facts, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { withCauses } from "./health/causes.ts";
 import { failures, isStuck, whatFails } from "./health/failing.ts";
 import {
-  faultTolerantVerdict,
+  faultTolerantState,
   type Health,
   healthOf,
-  quorateVerdict,
-  toldQuorate,
+  quorateState,
+  reportedQuorate,
 } from "./health/health.ts";
 import { canEverStopOne } from "./health/quorum.ts";
-import { isAtRisk, riskVerdict } from "./keys/at-risk.ts";
+import { dataAtRisk, isAtRisk } from "./keys/at-risk.ts";
 import {
   claimsToApply,
   claimsToMark,
@@ -55,8 +55,8 @@ import { planAtHeight } from "./upgrade/at-height.ts";
 import { withLostUpgrade } from "./upgrade/lost-status.ts";
 import { withOwnImages } from "./upgrade/own-image.ts";
 import { planUpgrade, type UpgradeDecision } from "./upgrade/upgrade.ts";
-import { acceptedVerdict } from "./validation/checks.ts";
-import { isUnbegun, membersToWrite, specFault } from "./validation/spec-checks.ts";
+import { acceptedState } from "./validation/checks.ts";
+import { hasNeverStarted, membersToWrite, specFault } from "./validation/spec-checks.ts";
 
 export interface Decision {
   /** The spec is refused and nothing exists yet: nothing is made for it. */
@@ -82,10 +82,10 @@ export interface Decision {
   readonly task?: TaskPermit | undefined;
   readonly health: Health;
   readonly budget: ValidatorBudgetInput;
-  readonly verdicts: Readonly<Record<ConditionType, Verdict>>;
+  readonly verdicts: Readonly<Record<ConditionType, ConditionState>>;
   /** Set after the actions: a failure has ended them early. */
   readonly isInterrupted?: boolean;
-  readonly needsFreshAnswers: boolean;
+  readonly needsFreshResponses: boolean;
   readonly requeueAfterMs: number;
 }
 
@@ -107,10 +107,10 @@ export function plan(facts: Facts): Decision {
 
 function planRunning(all: Facts): Decision {
   const health = healthOf(all);
-  const accepted = acceptedVerdict(all);
-  const quorate = toldQuorate(all, health);
+  const accepted = acceptedState(all);
+  const quorate = reportedQuorate(all, health);
   const fault = specFault(all);
-  const judged = { health, quorate: quorateVerdict(all, health) };
+  const judged = { health, quorate: quorateState(all, health) };
   const scaling = planScaling(all, judged);
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing more is created for a member that is being removed.
@@ -123,18 +123,18 @@ function planRunning(all: Facts): Decision {
   const ofMembers = progressingVerdict(facts, rollout.disruptions, scaling);
   const progressing = fault ?? withScaling(withUpgrade(ofMembers, upgrade, rollout), scaling);
   // Secrets are not watched, and each reconcile costs a request for every missing key.
-  const awaitsKeys = accepted.reason === "KeyMissing" && isUnbegun(facts);
+  const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   const isBusy = !awaitsKeys && (progressing.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
-  const isHeld = fault !== undefined && isUnbegun(facts);
+  const isHeld = fault !== undefined && hasNeverStarted(facts);
   const isAtRest = progressing.reason === "Complete" && judged.quorate.status === "True";
   const experiment = planExperiment(all, accepted, isAtRest);
   return {
     isHeld,
     isExpired:
       facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY) &&
-      riskVerdict(all) === undefined,
+      dataAtRisk(all) === undefined,
     createKeys: namesOf(keysToCreate({ ...facts, members: membersToWrite(facts) })),
     applyClaims: namesOf(claimsToApply(facts)),
     markClaims: namesOf(claimsToMark(facts)),
@@ -149,19 +149,19 @@ function planRunning(all: Facts): Decision {
     health,
     budget: budgetUnder(experiment.permit, budgetFigures(all, health), rollout.disruptions),
     verdicts: {
-      Ready: readyVerdict(
+      Ready: readyState(
         { accepted, quorate, progressing, upgrade: upgrade.progress },
         failures(facts, health),
       ),
       Accepted: accepted,
       Quorate: quorate,
-      FaultTolerant: faultTolerantVerdict(facts, health, quorate),
+      FaultTolerant: faultTolerantState(facts, health, quorate),
       Progressing: progressing,
       DisruptionBlocked: rollout.blocked,
       ScaleRefused: scaling.refused,
     },
-    needsFreshAnswers: [rollout, experiment, scaling].some((each) => each.needsFreshAnswers),
-    requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshAnswers ? BUSY_MS : restMs,
+    needsFreshResponses: [rollout, experiment, scaling].some((each) => each.needsFreshResponses),
+    requeueAfterMs: isHeld ? HELD_MS : experiment.needsFreshResponses ? BUSY_MS : restMs,
   };
 }
 
@@ -183,7 +183,7 @@ const without = (facts: Facts, name: string): Facts => ({
 function rolloutBeside(
   facts: Facts,
   { isSetChanging }: ScalingDecision,
-  quorate: Verdict,
+  quorate: ConditionState,
   { waiting }: UpgradeDecision,
 ): RolloutDecision {
   const rollout = planRollout(facts, quorate, waiting);
@@ -196,17 +196,17 @@ function rolloutBeside(
 }
 
 /** The decision after a request that the treasury or the chain refused: whatever told of the step says why. */
-export function scaleRefusedBy(decision: Decision, refused: Verdict): Decision {
+export function scaleRefusedBy(decision: Decision, refused: ConditionState): Decision {
   const { Progressing, Ready } = decision.verdicts;
-  const told = { Progressing: withWait(Progressing, refused), Ready: withWait(Ready, refused) };
-  return { ...decision, verdicts: { ...decision.verdicts, ...told, ScaleRefused: refused } };
+  const reported = { Progressing: withWait(Progressing, refused), Ready: withWait(Ready, refused) };
+  return { ...decision, verdicts: { ...decision.verdicts, ...reported, ScaleRefused: refused } };
 }
 
 /** The decision after an eviction that a disruption budget refused. Every other reason to wait comes first. */
 export function evictionRefusedBy(decision: Decision, message: string): Decision {
   const { verdicts } = decision;
   if (verdicts.DisruptionBlocked.status === "True") return decision;
-  const refused: Verdict = { status: "True", reason: "EvictionRefused", message };
+  const refused: ConditionState = { status: "True", reason: "EvictionRefused", message };
   return { ...decision, verdicts: { ...verdicts, DisruptionBlocked: refused } };
 }
 
@@ -214,17 +214,17 @@ export function evictionRefusedBy(decision: Decision, message: string): Decision
 export function refusedBy(decision: Decision, words: string): Decision {
   const { verdicts } = decision;
   if (verdicts.Accepted.status === "False") return decision;
-  const refused: Verdict = { status: "False", reason: "Refused", message: words };
+  const refused: ConditionState = { status: "False", reason: "Refused", message: words };
   return { ...decision, verdicts: { ...verdicts, Accepted: refused, Ready: refused } };
 }
 
 /** For a spec with a fault: no workload is written, and no member is stopped. */
-const withheld = ({ network }: Facts, { reason, message }: Verdict): RolloutDecision => ({
+const withheld = ({ network }: Facts, { reason, message }: ConditionState): RolloutDecision => ({
   update: [],
   evict: undefined,
   disruptions: network.status.disruptions ?? [],
   blocked: { status: "True", reason, message },
-  needsFreshAnswers: false,
+  needsFreshResponses: false,
 });
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
@@ -243,7 +243,7 @@ function progressingVerdict(
   facts: Facts,
   disruptions: readonly Disruption[],
   { progress }: ScalingDecision,
-): Verdict {
+): ConditionState {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Progressing");
   const isNew = before === undefined || ["Creating", "NotApplicable"].includes(before.reason);
   // Once all members have been ready, a later failure is a matter of health, not of creation.
@@ -313,10 +313,10 @@ function upgradeBesideExperiment(facts: Facts): UpgradeDecision {
 
 /** While an upgrade is held or rolled back, other changes continue and are reported instead. */
 function withUpgrade(
-  other: Verdict,
+  other: ConditionState,
   { progress }: UpgradeDecision,
   { blocked }: RolloutDecision,
-): Verdict {
+): ConditionState {
   if (progress === undefined) return other;
   // The chain approaches the stop height while a restart waits, so report both.
   if (progress.reason === "AwaitingHeight" && blocked.status === "True")
@@ -326,7 +326,7 @@ function withUpgrade(
 }
 
 /** Validators may join or leave during another change. */
-const withScaling = (other: Verdict, { progress }: ScalingDecision): Verdict =>
+const withScaling = (other: ConditionState, { progress }: ScalingDecision): ConditionState =>
   progress === undefined || other.status !== "True" || other.reason === "Scaling"
     ? other
     : { ...other, message: `${other.message}; ${progress}` };
@@ -336,15 +336,15 @@ const canRoll = (facts: Facts) => canEverStopOne(healthOf(facts).total);
 const MAX_NAMED = 5;
 
 /** The summary: the first condition that fails, in the order in which to mend them. */
-function readyVerdict(
+function readyState(
   verdicts: {
-    readonly accepted: Verdict;
-    readonly quorate: Verdict;
-    readonly progressing: Verdict;
-    readonly upgrade: Verdict | undefined;
+    readonly accepted: ConditionState;
+    readonly quorate: ConditionState;
+    readonly progressing: ConditionState;
+    readonly upgrade: ConditionState | undefined;
   },
   failing: readonly string[],
-): Verdict {
+): ConditionState {
   const { accepted, quorate, progressing, upgrade } = verdicts;
   if (accepted.status !== "True") return { ...accepted, status: "False" };
   if (quorate.status !== "True") return quorate;

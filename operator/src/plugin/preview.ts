@@ -3,7 +3,7 @@
  * the API server as a dry run. Order and ruling come from the functions of plan/ that the operator decides with.
  */
 
-import type { Verdict } from "../api/condition.ts";
+import type { ConditionState } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { counted } from "../api/wording.ts";
@@ -11,7 +11,7 @@ import { imageName, isPromoted } from "../desired/member-image.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf } from "../plan/health/health.ts";
 import { canEverStopOne } from "../plan/health/quorum.ts";
-import { riskVerdict } from "../plan/keys/at-risk.ts";
+import { dataAtRisk } from "../plan/keys/at-risk.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
 import { isToLeave, sharesOf } from "../plan/membership/shares.ts";
 import { mayStop } from "../plan/permits/arbiter.ts";
@@ -119,8 +119,8 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
 }
 
 /** What the operator would say of an upgrade at a height; undefined where there is none. */
-function heightProgress(facts: Facts): Verdict | undefined {
-  const quorate = conditionIn(facts.network.status, "Quorate") as Verdict | undefined;
+function heightProgress(facts: Facts): ConditionState | undefined {
+  const quorate = conditionIn(facts.network.status, "Quorate") as ConditionState | undefined;
   return (
     lostUpgrade(facts) ??
     (quorate && planAtHeight(facts, { health: healthOf(facts), quorate }))
@@ -177,14 +177,14 @@ function scaleSteps({ network: { spec, status }, members }: Facts): readonly Ste
 function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const { spec, status } = facts.network;
   if (spec.paused) return ["nothing happens while spec.paused is set"];
-  const fault = riskVerdict(facts) ?? specFault(facts);
+  const fault = dataAtRisk(facts) ?? specFault(facts);
   if (fault !== undefined) return [fault.message];
   const atHeight = heightProgress(facts);
   if (atHeight?.reason === "Preparing") return [];
   const blocked = conditionIn(status, "DisruptionBlocked");
   if (atHeight !== undefined)
     return [atHeight.message, ...(blocked?.status === "True" ? [blocked.message] : [])];
-  const quorate = conditionIn(status, "Quorate") as Verdict | undefined;
+  const quorate = conditionIn(status, "Quorate") as ConditionState | undefined;
   const stops = steps.filter(({ action }) => action !== "remove");
   const [first] = stops.flatMap(({ subject }) =>
     facts.members.filter(({ member, pod }) => member.name === subject && pod?.running === true),

@@ -23,7 +23,11 @@ export const FACT_KINDS = [
   "TimeCoinGroup",
 ] as const;
 
-const NO_ANSWERS = { answerOf: () => undefined, listOf: () => undefined, signedRecently: () => [] };
+const NO_RESPONSES = {
+  responseOf: () => undefined,
+  listOf: () => undefined,
+  signedRecently: () => [],
+};
 
 export function reportedFacts(
   network: TimeCoinNetwork,
@@ -61,7 +65,7 @@ export function reportedFacts(
   );
   const { facts } = factsFrom(
     {
-      collector: NO_ANSWERS,
+      collector: NO_RESPONSES,
       clock: systemClock,
       operator: { namespace: undefined, clusterDomain, podIps },
     },
@@ -95,11 +99,11 @@ function identityOf(
 function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFacts {
   const signing = conditionIn(subject.node?.status, "Signing");
   if (signing === undefined) return subject;
-  if (signing.reason === "NotVoting") return { ...subject, standing: "Registered" };
+  if (signing.reason === "NotVoting") return { ...subject, chainState: "Registered" };
   if (subject.pod?.running !== true || signing.reason === "Unanswered") return subject;
   const { genesisHash = "", height = 0 } = status.chain ?? {};
   const signs = signing.status === "True";
-  const answer = {
+  const response = {
     ageMs: 0,
     genesisHash,
     height,
@@ -109,5 +113,5 @@ function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFa
     signedAgeMs: signs ? 0 : undefined,
     isStateLost: signing.reason === "StateLost",
   };
-  return { ...subject, answer, safety: { ageMs: 0, safe: true, reason: "" } };
+  return { ...subject, response, safety: { ageMs: 0, safe: true, reason: "" } };
 }

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { healthyFacts } from "../../test/facts-fixture.ts";
 import { plan } from "../plan/plan.ts";
-import { Patience } from "./debouncer.ts";
+import { StatusDebouncer } from "./debouncer.ts";
 
 const FAILING = {
   status: "False",
@@ -13,7 +13,7 @@ const FAILING = {
 function toldOf(replicas: number, passes: string): string[] {
   const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
   const failing = { ...well, verdicts: { ...well.verdicts, Ready: FAILING } };
-  const patience = new Patience();
+  const patience = new StatusDebouncer();
   return passes.split("").map((pass, minute) => {
     const told = patience.told("chain/demo", pass === "x" ? failing : well, minute * 60_000);
     return told.verdicts.Ready.status;
@@ -36,7 +36,7 @@ it.each([
   const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
   const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
   const halted = { ...well, verdicts: { ...well.verdicts, Quorate } };
-  const patience = new Patience();
+  const patience = new StatusDebouncer();
   const statuses = [well, halted, well, well, well].map(
     (decision, pass) =>
       patience.told("chain/demo", decision, pass * 20_000).verdicts.Quorate.status,

@@ -3,14 +3,14 @@
  * done before it is. Stalled makes a pipeline fail at once, so only a fault that needs a person sets it. If neither is
  * True, kstatus goes by Ready: a suspended or unhealthy network is InProgress.
  */
-import type { Verdict } from "../api/condition.ts";
+import type { ConditionState } from "../api/condition.ts";
 import { type Reason, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
 import { type Facts, isStopped } from "../plan/facts.ts";
 import { whatFails } from "../plan/health/failing.ts";
 import { outdatedMembers } from "../plan/permits/rollout.ts";
 import { type Decision, outdatedText } from "../plan/plan.ts";
-import { isUnbegun } from "../plan/validation/spec-checks.ts";
+import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
 
 /** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
@@ -30,13 +30,13 @@ export function networkKstatus(facts: Facts, decision: Decision): Kstatus {
   return DisruptionBlocked.reason === "DataAtRisk" ? stalled(DisruptionBlocked) : reconciling(work);
 }
 
-type Cause = Omit<Verdict, "status">;
+type Cause = Omit<ConditionState, "status">;
 
 /** Ready is not used: in a large network it keeps the reason of an earlier spec for a minute. */
 function faultOf(facts: Facts, { verdicts, upgrade: { progress } }: Decision): Cause | undefined {
   const { Accepted, ScaleRefused } = verdicts;
   // A secret store may deliver the imported keys after the network was created.
-  const awaitsImport = Accepted.reason === "KeyMissing" && isUnbegun(facts);
+  const awaitsImport = Accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
   if (progress?.status === "False" && progress.reason in UPGRADE_FAULTS) return progress;
   return SCALE_FAULTS.has(ScaleRefused.reason) ? ScaleRefused : undefined;

@@ -3,7 +3,7 @@
  * written.
  */
 
-import { conditionOf, type Verdict } from "../api/condition.ts";
+import { type ConditionState, conditionOf } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
 import { KSTATUS_TYPES, stalled } from "../api/kstatus.ts";
 import type { NetworkHead } from "../api/network.ts";
@@ -80,9 +80,9 @@ export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
  * The status if the network could not be observed. `observedAt` stays, because the rest of the status is that old.
  * `observedGeneration` advances, because kstatus ignores Stalled otherwise.
  */
-export function unjudgedStatus(
+export function unobservedStatus(
   { status, generation }: NetworkHead,
-  { reason, message }: Omit<Verdict, "status">,
+  { reason, message }: Omit<ConditionState, "status">,
   nowMs: number,
 ): NetworkStatus {
   const previous = status.conditions ?? [];

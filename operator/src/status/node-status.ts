@@ -1,20 +1,20 @@
 /** The status of a TimeCoinNode: its keys, its claim and pod, whether it serves and signs. */
 
-import { conditionOf, type Verdict } from "../api/condition.ts";
+import { type ConditionState, conditionOf } from "../api/condition.ts";
 import type { NodeStatus } from "../api/node.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { keysName } from "../desired/names.ts";
 import {
+  type ChainState,
   type Facts,
   isStopped,
   isValidator,
   isVoter,
   type MemberFacts,
   STALE_MS,
-  type Standing,
 } from "../plan/facts.ts";
 import { crashes, whatFails } from "../plan/health/failing.ts";
-import { type Health, signingAnswer } from "../plan/health/health.ts";
+import { type Health, signingResponse } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
 import type { Decision } from "../plan/plan.ts";
 
@@ -28,13 +28,13 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, decision: Decisio
   const context = { previous, generation, now: rfc3339(facts.nowMs) };
   const known = identity.state === "Present" ? identity.identity : undefined;
   const trouble = chainTrouble(decision);
-  const beside = (verdict: Verdict): Verdict =>
+  const beside = (verdict: ConditionState): ConditionState =>
     verdict.status === "True" && trouble !== undefined
       ? { ...verdict, message: `${trouble}; ${verdict.message}` }
       : verdict;
-  const signing = signingVerdict(facts, subject, decision.health);
+  const signing = signingState(facts, subject, decision.health);
   const conditions = [
-    conditionOf("Ready", beside(readyVerdict(facts, subject)), context),
+    conditionOf("Ready", beside(readyState(facts, subject)), context),
     conditionOf("Signing", beside(signing), context),
   ];
   return {
@@ -58,7 +58,7 @@ function chainTrouble({ verdicts: { Quorate } }: Decision): string | undefined {
 }
 
 /** The state of a member that the spec has stopped. */
-function stoppedVerdict(facts: Facts, subject: MemberFacts): Verdict | undefined {
+function stoppedState(facts: Facts, subject: MemberFacts): ConditionState | undefined {
   if (isStopped(facts, subject)) {
     return { status: "False", reason: "Fenced", message: "spec.validators.members has stopped it" };
   }
@@ -66,9 +66,9 @@ function stoppedVerdict(facts: Facts, subject: MemberFacts): Verdict | undefined
   return { status: "False", reason: "Suspended", message: "spec.suspend has stopped it" };
 }
 
-function readyVerdict(facts: Facts, subject: MemberFacts): Verdict {
+function readyState(facts: Facts, subject: MemberFacts): ConditionState {
   const { pod, member } = subject;
-  const stopped = stoppedVerdict(facts, subject);
+  const stopped = stoppedState(facts, subject);
   if (stopped !== undefined) return stopped;
   if (pod === undefined) {
     return { status: "False", reason: "NoPod", message: `${member.name} has no pod` };
@@ -103,25 +103,25 @@ function wasReadyJustNow({ nowMs }: Facts, { pod, node }: MemberFacts): boolean 
   return nowMs - turnedAtMs < STALE_MS;
 }
 
-const NO_VOTE: Readonly<Partial<Record<Standing, string>>> = {
+const NO_VOTE: Readonly<Partial<Record<ChainState, string>>> = {
   New: "it joins: the chain does not know its key yet",
   Registered: "it joins: it is registered and not ready yet",
   Left: "it has left the chain",
   Ejected: "evidence has ejected it: it signed two conflicting messages",
 };
 
-function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Verdict {
+function signingState(facts: Facts, subject: MemberFacts, health: Health): ConditionState {
   if (!isValidator(subject)) {
     return { status: "Unknown", reason: "NotApplicable", message: "full nodes do not sign" };
   }
   if (!isVoter(subject)) {
-    const message = NO_VOTE[subject.standing] ?? "it has no vote";
+    const message = NO_VOTE[subject.chainState] ?? "it has no vote";
     return { status: "False", reason: "NotVoting", message };
   }
-  const stopped = stoppedVerdict(facts, subject);
+  const stopped = stoppedState(facts, subject);
   if (stopped !== undefined) return { ...stopped, reason: "NotSigning" };
-  const answer = signingAnswer(facts, subject);
-  if (answer === undefined) {
+  const response = signingResponse(facts, subject);
+  if (response === undefined) {
     return { status: "Unknown", reason: "Unanswered", message: "the member does not respond" };
   }
   if (health.signing.has(subject.member.name)) {
@@ -131,7 +131,7 @@ function signingVerdict(facts: Facts, subject: MemberFacts, health: Health): Ver
       message: "it signed one of the last heights",
     };
   }
-  if (answer.isStateLost) {
+  if (response.isStateLost) {
     const message =
       "its sign state is lost, so it is not known what its key has signed: it signs again ten blocks after it has caught up";
     return { status: "False", reason: "StateLost", message };

@@ -10,9 +10,9 @@ import {
 } from "../../test/facts-fixture.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import type { AnswerFacts, Facts, PodFacts } from "../plan/facts.ts";
+import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
 import { plan } from "../plan/plan.ts";
-import { networkStatus, unjudgedStatus } from "./network-status.ts";
+import { networkStatus, unobservedStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
 import { networkStatusIsDue } from "./worth-writing.ts";
 
@@ -25,8 +25,11 @@ const lineOf = (status: NetworkStatus) =>
 /** A healthy network whose status says so. */
 const AT_REST = withStatus(healthyFacts(), statusOf(healthyFacts()));
 
-const answering = (facts: Facts, fields: Partial<AnswerFacts>) =>
-  withMembers(facts, (each) => ({ ...each, answer: each.answer && { ...each.answer, ...fields } }));
+const answering = (facts: Facts, fields: Partial<ResponseFacts>) =>
+  withMembers(facts, (each) => ({
+    ...each,
+    response: each.response && { ...each.response, ...fields },
+  }));
 
 const withPod2 = (facts: Facts, fields: Partial<PodFacts>) =>
   withMembers(facts, (each, i) =>
@@ -130,7 +133,7 @@ describe("DOING and DETAIL", () => {
 
   it("show why a spec cannot be read", () => {
     const why = { reason: "InvalidSpec", message: "spec.logLevel is wrong" } as const;
-    expect(lineOf(unjudgedStatus(AT_REST.network, why, NOW_MS))).toBe(
+    expect(lineOf(unobservedStatus(AT_REST.network, why, NOW_MS))).toBe(
       "InvalidSpec: spec.logLevel is wrong",
     );
   });

@@ -3,12 +3,12 @@
  * change, and programs wait for that. But people read it as "all is well". So DOING shows Complete only if nothing is
  * wrong. Otherwise it names the problem, which also replaces the success text in the message.
  */
-import type { Verdict } from "../api/condition.ts";
+import type { ConditionState } from "../api/condition.ts";
 import type { Kstatus } from "../api/kstatus.ts";
 import { counted } from "../api/wording.ts";
 import { type Facts, isStopped, RECENT_MS } from "../plan/facts.ts";
 import { crashes, whatFails } from "../plan/health/failing.ts";
-import { blockLimitMs, credibleHeight, quorateVerdict } from "../plan/health/health.ts";
+import { blockLimitMs, credibleHeight, quorateState } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
 import { ALL_CURRENT, type Decision } from "../plan/plan.ts";
 
@@ -68,7 +68,7 @@ function troublesOf(facts: Facts, decision: Decision, { Reconciling }: Kstatus):
   ].filter((each) => each !== undefined);
 }
 
-const toSummary = ({ reason, message }: Kstatus["Reconciling"] | Verdict): Summary => ({
+const toSummary = ({ reason, message }: Kstatus["Reconciling"] | ConditionState): Summary => ({
   doing: reason,
   detail: message,
 });
@@ -91,7 +91,7 @@ function slowness(facts: Facts, { health }: Decision): Summary | undefined {
     doing: SLOW,
     detail: `the chain is slow: ${detail}`,
   });
-  const late = quorateVerdict(facts, health, RECENT_MS);
+  const late = quorateState(facts, health, RECENT_MS);
   if (late.reason === "NoRecentCommit") return slow(late.message);
   const { chain, doing, conditions } = facts.network.status;
   const wasQuorate = conditions?.some((each) => each.type === "Quorate" && each.status === "True");

@@ -17,10 +17,10 @@ const statusOf = (facts: Facts) => networkStatus(facts, plan(facts));
 function later(facts: Facts, laterMs: number): Facts {
   const higher = withMembers(facts, (member) => ({
     ...member,
-    answer: member.answer && {
-      ...member.answer,
-      height: member.answer.height + 1,
-      lastSignedHeight: member.answer.height + 1,
+    response: member.response && {
+      ...member.response,
+      height: member.response.height + 1,
+      lastSignedHeight: member.response.height + 1,
     },
   }));
   return withStatus({ ...higher, nowMs: NOW_MS + laterMs }, statusOf(facts));
@@ -44,7 +44,7 @@ describe("the network's status", () => {
     const settled = withStatus(healthyFacts(), statusOf(healthyFacts()));
     const silent = withMembers(later(settled, 5_000), (member) => ({
       ...member,
-      answer: undefined,
+      response: undefined,
     }));
     const next = statusOf(silent);
     expect(networkStatusIsDue(silent.network.status, next, silent.nowMs)).toBe(true);
@@ -60,10 +60,14 @@ describe("the network's status", () => {
 
   it("counts a member as updated only where its pod is ready and signs", () => {
     const facts = withMembers(healthyFacts(), (each) => {
-      const { member, pod, answer } = each;
+      const { member, pod, response } = each;
       if (member.name === "val-0") return { ...each, pod: pod && { ...pod, ready: false } };
-      const silent = answer && { ...answer, lastSignedHeight: undefined, signedAgeMs: undefined };
-      return member.name === "val-1" ? { ...each, answer: silent } : each;
+      const silent = response && {
+        ...response,
+        lastSignedHeight: undefined,
+        signedAgeMs: undefined,
+      };
+      return member.name === "val-1" ? { ...each, response: silent } : each;
     });
     const { validators, groups } = statusOf(facts);
     expect([validators, groups?.[0]?.updated]).toEqual([
@@ -94,7 +98,7 @@ describe("a node's status", () => {
   it("says that its sign state is lost, in words that do not change with the height", () => {
     const facts = withMembers(healthyFacts(), (member) => ({
       ...member,
-      answer: member.answer && { ...member.answer, lastSignedHeight: 0, isStateLost: true },
+      response: member.response && { ...member.response, lastSignedHeight: 0, isStateLost: true },
     }));
     const [first] = facts.members;
     if (first === undefined) throw new Error("no member");
@@ -152,7 +156,7 @@ describe("the first status of a member that starts", () => {
   const [first] = healthy.members;
   if (first?.pod === undefined) throw new Error("no pod");
   const pod = { ...first.pod, ready: false, running: false, waiting: "ContainerCreating" };
-  const starting = { ...first, pod, answer: undefined };
+  const starting = { ...first, pod, response: undefined };
   const withPod = (fields: Partial<PodFacts>) => ({ pod: { ...pod, ...fields } });
   const creating = withMembers(healthy, (each) => ({ ...each, pod }));
 
@@ -180,7 +184,10 @@ describe("the first status of a member that starts", () => {
     ["has crashed", withPod({ running: true, waiting: "", restarts: 1 })],
     ["is being stopped", withPod({ deleting: true })],
     ["has lost its key", { identity: { state: "Missing" } }],
-    ["has lost its sign state", { answer: first.answer && { ...first.answer, isStateLost: true } }],
+    [
+      "has lost its sign state",
+      { response: first.response && { ...first.response, isStateLost: true } },
+    ],
   ])("does not wait where the member %s", (_, fields) => {
     expect(waits(fields)).toBe(false);
   });

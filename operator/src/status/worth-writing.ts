@@ -19,7 +19,7 @@ const COUNT_MS_PER_VALIDATOR = 400;
 /** How long the start of a network may take before each member says what it waits for: 16 s for 4 members, 200 s for 50. */
 const START_MS_PER_MEMBER = 4_000;
 const LONGEST_START_MS = 200_000;
-const STATUSES_A_PASS = 4;
+const STATUSES_PER_RECONCILE = 4;
 
 /** Whether `next` should replace `previous` at `nowMs` (epoch). */
 export function networkStatusIsDue(
@@ -51,7 +51,7 @@ export function writtenNow<T>(
 ): readonly T[] {
   if (verdicts.Ready.status === "True") return due;
   const first = Math.floor(nowMs) % due.length;
-  return [...due.slice(first), ...due.slice(0, first)].slice(0, STATUSES_A_PASS);
+  return [...due.slice(first), ...due.slice(0, first)].slice(0, STATUSES_PER_RECONCILE);
 }
 
 /**
@@ -64,8 +64,9 @@ export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: D
   if (subject.node?.status.conditions !== undefined) return false;
   if (Accepted.status !== "True" || facts.network.spec.suspend) return false;
   if (Ready.status === "True" || Ready.reason === "MemberFailing") return false;
-  const told = facts.network.status.conditions?.find(({ type }) => type === "Accepted");
-  const lastedMs = told?.status === "True" ? facts.nowMs - Date.parse(told.lastTransitionTime) : 0;
+  const reported = facts.network.status.conditions?.find(({ type }) => type === "Accepted");
+  const lastedMs =
+    reported?.status === "True" ? facts.nowMs - Date.parse(reported.lastTransitionTime) : 0;
   if (lastedMs >= Math.min(LONGEST_START_MS, START_MS_PER_MEMBER * facts.members.length))
     return false;
   const works = takesPart(decision.health, subject) && Quorate.reason !== "NotStarted";
@@ -73,9 +74,9 @@ export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: D
 }
 
 function failsToStart(subject: MemberFacts): boolean {
-  const { pod, workload, answer } = subject;
+  const { pod, workload, response } = subject;
   if (pod === undefined) return workload?.observed === true;
-  return pod.deleting || pod.restarts > 0 || isStuck(subject) || answer?.isStateLost === true;
+  return pod.deleting || pod.restarts > 0 || isStuck(subject) || response?.isStateLost === true;
 }
 
 const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({

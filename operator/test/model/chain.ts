@@ -1,5 +1,5 @@
 /** The model's chain: who votes, blocks, joins and exits, and what the nodes answer. It has its own arithmetic. */
-import type { ChainFacts, Standing } from "../../src/plan/facts.ts";
+import type { ChainFacts, ChainState } from "../../src/plan/facts.ts";
 import type { RequestKind } from "../../src/plan/membership/scaling.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";
@@ -41,7 +41,7 @@ export class Chain {
     });
   }
 
-  standingOf({ isRegistered, from, until }: Seat): Standing {
+  chainStateOf({ isRegistered, from, until }: Seat): ChainState {
     if (Number.isFinite(until)) return until <= this.height ? "Left" : "Leaving";
     if (Number.isFinite(from)) return "Voting";
     return isRegistered ? "Registered" : "New";
@@ -77,14 +77,14 @@ export class Chain {
   }
 
   /** The operator asks. A node tells the last signature of its key, also of an earlier pod. */
-  answer(): void {
+  response(): void {
     const { seats, nowMs } = this.#cluster;
     const { height } = this;
     const answering = seats.filter((seat) => this.#cluster.answers(seat));
     for (const { pod, signedHeight } of answering) {
       if (pod === undefined) continue;
       if (signedHeight > height - 3) pod.signedAtMs = nowMs;
-      pod.answer = {
+      pod.response = {
         atMs: nowMs,
         ageMs: 0,
         signedAgeMs: undefined,
@@ -93,12 +93,12 @@ export class Chain {
         commitAgeMs: nowMs - this.blockAtMs,
         lastSignedHeight: signedHeight,
         isStateLost: false,
-        firstHeight: pod.answer?.firstHeight ?? height,
+        firstHeight: pod.response?.firstHeight ?? height,
         finality: { transactions: 10 * height, waitedMs: this.#waitedMs },
       };
     }
     if (3 * answering.length <= seats.length) return;
-    for (const seat of seats) seat.told = this.standingOf(seat);
+    for (const seat of seats) seat.told = this.chainStateOf(seat);
     this.told = {
       ...CHAIN,
       height,

@@ -2,7 +2,7 @@
  * The model's Kubernetes: StatefulSets, pods, and the eviction API with its budget. What an image does is in its tag:
  * good, missing, crash, mute or slow.
  */
-import type { AnswerFacts, MemberFacts, Standing } from "../../src/plan/facts.ts";
+import type { ChainState, MemberFacts, ResponseFacts } from "../../src/plan/facts.ts";
 import { NOW_MS } from "../facts-fixture.ts";
 
 export interface Pod {
@@ -19,7 +19,7 @@ export interface Pod {
   /** Its worker is cordoned. */
   isCordoned?: true;
   /** What the operator has of it: its last answer, and when one showed a signature. */
-  answer: (AnswerFacts & { readonly atMs: number }) | undefined;
+  response: (ResponseFacts & { readonly atMs: number }) | undefined;
   signedAtMs: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Seat {
   until: number;
   signedHeight: number;
   /** Where it stood when the operator asked last. */
-  told: Standing;
+  told: ChainState;
   /** What the plan has stopped it for while it signed. It has not signed since. */
   awayFor: "Rollout" | "Task" | "Experiment" | undefined;
 }
@@ -109,7 +109,7 @@ export class Cluster {
       restarts: Number(template.includes(":crash") && !template.includes(":fenced")),
       isSick: false,
       thawsAtMs: 0,
-      answer: undefined,
+      response: undefined,
       signedAtMs: undefined,
     };
   }

@@ -14,13 +14,13 @@ type Event = (world: World, dice: number, member: number) => void;
 /** How time passes, and who is late. Every history has these. */
 const PACE = {
   pass: (world) => world.pass(),
-  ask: (world) => world.chain.answer(),
+  ask: (world) => world.chain.response(),
   tick: (world) => world.tick(),
   run: (world, dice) => world.run(dice % 30),
   step: (world, dice) => world.run(dice % 4),
   /** Passes between two blocks. */
   rush: (world, dice) => {
-    world.chain.answer();
+    world.chain.response();
     for (let i = 0; i <= dice % 4; i++) {
       world.pass();
       world.cluster.control();
@@ -112,8 +112,8 @@ function openIn(world: World): string {
   const size = world.cluster.seats.length;
   if (size > replicas) {
     const isLeast = size === MIN_VALIDATORS || keptIn(size - 1, reserve) < keptIn(size, reserve);
-    const isTold = world.condition("ScaleRefused")?.reason.startsWith("Below") === true;
-    if (isLeast && isTold) world.scale(size);
+    const isReported = world.condition("ScaleRefused")?.reason.startsWith("Below") === true;
+    if (isLeast && isReported) world.scale(size);
   }
   if (world.tags.some((tag) => tag !== "fix") || world.signers < size) return "the fix";
   if (size !== replicas) return "scaling";

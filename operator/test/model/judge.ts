@@ -23,7 +23,7 @@ function must(holds: boolean, otherwise: string): void {
 
 /** Its last answer showed no signature. */
 const isSeenSilent = ({ pod, told }: Seat) =>
-  told !== "Registered" && pod?.answer !== undefined && pod.signedAtMs !== pod.answer.atMs;
+  told !== "Registered" && pod?.response !== undefined && pod.signedAtMs !== pod.response.atMs;
 
 export class Judge {
   /** When the operator wrote the budget last, and who could go then without a look at the others. */

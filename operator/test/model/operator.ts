@@ -32,7 +32,7 @@ interface OperatorOptions {
 
 export class Operator {
   network: TimeCoinNetwork;
-  needsFreshAnswers = true;
+  needsFreshResponses = true;
   /** Templates for which a signing member was stopped in a rollout. */
   readonly stops: string[] = [];
   readonly counts = { states: 0, stops: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 };
@@ -56,7 +56,7 @@ export class Operator {
     this.counts.states += 1;
     const facts = this.#facts();
     const decision = plan(facts);
-    this.needsFreshAnswers = decision.needsFreshAnswers;
+    this.needsFreshResponses = decision.needsFreshResponses;
     let isDown = false;
     const acts = [
       () => this.#writeBudget(decision),
@@ -140,7 +140,7 @@ export class Operator {
     if (scale === undefined || scale.kind === "Add") return;
     const seat = this.#seat(scale.member);
     // As reconcile/scaling does: it asks the chain anew, and the treasury pays for one request at a time.
-    if (seat === undefined || chain.standingOf(seat) !== seat.told) return;
+    if (seat === undefined || chain.chainStateOf(seat) !== seat.told) return;
     if (chain.request !== undefined || chain.changes !== chain.told.setChanges) return;
     if (scale.kind === "Remove") {
       judge.removal(seat);
@@ -234,7 +234,7 @@ export class Operator {
     const signedAgeMs = pod?.signedAtMs && cluster.nowMs - pod.signedAtMs;
     return {
       ...base,
-      standing: seat.told,
+      chainState: seat.told,
       wanted: { intent: wanted, templateHash: wanted.replace(NO_REPLICAS, "") },
       workload: written === "" ? undefined : { intent: written, observed: written === seen },
       pod:
@@ -249,7 +249,11 @@ export class Operator {
           createdAtMs: pod.createdAtMs,
           restarts: pod.restarts,
         }),
-      answer: pod?.answer && { ...pod.answer, ageMs: cluster.nowMs - pod.answer.atMs, signedAgeMs },
+      response: pod?.response && {
+        ...pod.response,
+        ageMs: cluster.nowMs - pod.response.atMs,
+        signedAgeMs,
+      },
       // The node always agrees, so that it covers no mistake of the plan.
       safety: { ageMs: 0, safe: true, reason: "" },
     };

@@ -112,8 +112,8 @@ export class World {
   die(writes: number): void {
     this.pass(writes);
     for (const { pod } of this.cluster.seats)
-      Object.assign(pod ?? {}, { answer: undefined, signedAtMs: undefined });
-    this.chain.answer();
+      Object.assign(pod ?? {}, { response: undefined, signedAtMs: undefined });
+    this.chain.response();
   }
 
   pass(writes?: number): void {
@@ -142,8 +142,8 @@ export class World {
     for (let i = 0; i < seconds; i++) {
       this.cluster.control();
       this.tick();
-      if (this.operator.needsFreshAnswers || this.cluster.nowMs % ASKED_MS === 0)
-        this.chain.answer();
+      if (this.operator.needsFreshResponses || this.cluster.nowMs % ASKED_MS === 0)
+        this.chain.response();
       this.pass();
     }
   }

@@ -11,7 +11,7 @@ import {
 } from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
 import type { TimeCoinChaos } from "../../api/chaos.ts";
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { Manifest } from "../../api/manifest.ts";
 import { NOT_BACKED_UP, RUNNER_LABEL } from "../../desired/labels.ts";
 import { podName } from "../../desired/names.ts";
@@ -19,7 +19,7 @@ import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound, KubeError } from "../../kube/errors.ts";
 import { NETWORK_CHAOS as kind } from "../../kube/kinds.ts";
 import { apiVersionOf, type KubeObject } from "../../kube/types.ts";
-import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { ownedBy, runnerName } from "./manifests.ts";
 import type { ChaosOptions, Run } from "./runner.ts";
 
@@ -44,10 +44,10 @@ export async function meshObjects(
 export async function meshRefusal(
   options: ChaosOptions,
   chaos: TimeCoinChaos,
-): Promise<Pick<Verdict, "reason" | "message"> | undefined> {
+): Promise<Pick<ConditionState, "reason" | "message"> | undefined> {
   try {
     const act = { what: `look for Chaos Mesh in ${chaos.namespace}`, intent: chaos.uid };
-    await options.attempts.run(act, () => meshObjects(options, chaos));
+    await options.backoff.run(act, () => meshObjects(options, chaos));
     return undefined;
   } catch (error) {
     if (!isRefusal(error)) throw error;
@@ -151,7 +151,7 @@ export async function keepMeshObjects(
     if (isAlreadyExists(error)) return;
     if (isRefusal(error) || !(error instanceof KubeError)) throw error;
     // The webhook of Chaos Mesh may be away. The next pass tries again, until the runner gives up.
-    warn(options, run.chaos, wordsOf(error));
+    warn(options, run.chaos, describeRefusal(error));
   }
 }
 

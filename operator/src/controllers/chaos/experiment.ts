@@ -17,7 +17,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import { isRestored, keepRecord } from "../../observe/run-record.ts";
 import type { Reflectors } from "../../observe/stores.ts";
 import { experimentRefusal } from "../../plan/permits/experiments.ts";
-import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { applyStatus } from "../shared/apply-status.ts";
 import { keepFinalStatus } from "../shared/final-status.ts";
 import { endMeshFaults, meshRefusal } from "./chaos-mesh.ts";
@@ -102,7 +102,7 @@ async function afterVerdict(
     return {};
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const note = `Job ${chaos.status.job} cannot be deleted, so its faults may go on. Delete it by hand: ${wordsOf(error)}`;
+    const note = `Job ${chaos.status.job} cannot be deleted, so its faults may go on. Delete it by hand: ${describeRefusal(error)}`;
     const event = { type: "Warning", reason: "RunnerNotEnded", action: "EndRunner" } as const;
     options.events.record({ regarding, note, ...event });
     return { requeueAfterMs: END_AGAIN_MS };
@@ -167,8 +167,8 @@ async function stateOn(options: ChaosOptions, run: Run): Promise<RunState> {
     if (!isRefusal(error)) throw error;
     // The runner keeps its verdict until the report can be stored.
     if (hasStarted && !spec.abort && keepsFailing(error))
-      return unfinished("Running", `the report cannot be stored: ${wordsOf(error)}`);
-    return inconclusive("RunnerFailed", wordsOf(error));
+      return unfinished("Running", `the report cannot be stored: ${describeRefusal(error)}`);
+    return inconclusive("RunnerFailed", describeRefusal(error));
   }
 }
 

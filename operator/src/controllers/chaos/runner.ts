@@ -37,7 +37,7 @@ export interface ChaosOptions
   extends Pick<
     ReconcileOptions,
     | "http"
-    | "attempts"
+    | "backoff"
     | "reflectors"
     | "events"
     | "clock"
@@ -99,7 +99,7 @@ export async function startRunner(
     if (!isAlreadyExists(error)) throw error;
   };
   const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
-  await options.attempts.run(actOf("start the runner", chaos), async () => {
+  await options.backoff.run(actOf("start the runner", chaos), async () => {
     await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
     await http.create(KINDS.Job, job).catch(unlessThere);
   });
@@ -144,7 +144,7 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
       down,
       ...(changes && { changes }),
     });
-  const configMap = await options.attempts.run(actOf("store the report", chaos), () =>
+  const configMap = await options.backoff.run(actOf("store the report", chaos), () =>
     storeReport(options.http, chaos, result),
   );
   const reportRef = { configMap };
@@ -160,8 +160,8 @@ function withoutAnswer({ chaos, spec }: Run, pod: KubeObject | undefined, nowMs:
     );
   if (spec.abort)
     return inconclusive("Aborted", "spec.abort was set, and the runner does not answer");
-  const hasAnswered = resolved !== undefined;
-  if (hasAnswered) {
+  const hasResponded = resolved !== undefined;
+  if (hasResponded) {
     return pod === undefined
       ? failed("was deleted before its verdict")
       : unfinished("Running", "the runner does not answer");
@@ -192,7 +192,7 @@ export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Pr
     return;
   }
   const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
-  await options.attempts.run(actOf("end the runner", chaos), async () => {
+  await options.backoff.run(actOf("end the runner", chaos), async () => {
     const uid = (await readIfThere(options.http, ref))?.metadata.uid;
     if (uid === undefined) return;
     await options.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {

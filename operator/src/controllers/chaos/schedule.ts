@@ -11,7 +11,7 @@ import { SCHEDULE_LABEL } from "../../desired/labels.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { ownedBy } from "./manifests.ts";
 import { adopt } from "./restored.ts";
 import type { ChaosOptions } from "./runner.ts";
@@ -49,7 +49,7 @@ export async function scheduleState(
     await deleteOld(options, runs, schedule.historyLimit);
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const message = `its runs cannot be created or deleted: ${wordsOf(error)}`;
+    const message = `its runs cannot be created or deleted: ${describeRefusal(error)}`;
     const Accepted = { status: "False", reason: "Refused", message } as const;
     return withVerdicts(unfinished("Scheduled", message), { Accepted, ...lastVerdict(runs) });
   }

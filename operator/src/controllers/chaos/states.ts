@@ -2,7 +2,7 @@
 import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import type { ChaosStatus, TimeCoinChaos } from "../../api/chaos.ts";
 import type { CHAOS_CONDITIONS } from "../../api/chaos-conditions.ts";
-import { type Condition, conditionOf, type Verdict } from "../../api/condition.ts";
+import { type Condition, type ConditionState, conditionOf } from "../../api/condition.ts";
 import {
   type Kstatus,
   type KstatusType,
@@ -18,7 +18,7 @@ type CompleteReason = keyof Laws["Complete"]["reasons"];
 export interface RunState {
   /** What changes in the status. */
   readonly fields: ChaosStatus;
-  readonly verdicts: Readonly<Record<Exclude<keyof Laws, KstatusType>, Verdict>>;
+  readonly verdicts: Readonly<Record<Exclude<keyof Laws, KstatusType>, ConditionState>>;
 }
 
 export const unfinished = (
@@ -53,7 +53,10 @@ export const inconclusive = (reason: CompleteReason, message: string): RunState 
     Passed: { status: "False", reason: "Inconclusive", message },
   });
 
-export const refused = ({ reason, message }: Pick<Verdict, "reason" | "message">): RunState =>
+export const refused = ({
+  reason,
+  message,
+}: Pick<ConditionState, "reason" | "message">): RunState =>
   withVerdicts(inconclusive("Refused", message), {
     Accepted: { status: "False", reason, message },
   });

@@ -37,8 +37,8 @@ async function failingBench(): Promise<OperatorBench> {
   onTestFinished(() => bench.close());
   const status = bench.cluster.status.bind(bench.cluster);
   bench.cluster.status = async (target) => {
-    const answer = await status(target);
-    return answer && { ...answer, faults: LISTED };
+    const response = await status(target);
+    return response && { ...response, faults: LISTED };
   };
   const genesis = { create: { faultInjection: true } };
   bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });

@@ -21,7 +21,7 @@ import {
 import { eachLimited } from "../../kube/each-limited.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import type { NodeAnswer } from "../../observe/node-probe.ts";
+import type { NodeResponse } from "../../observe/node-probe.ts";
 import { latencyFault } from "../../plan/membership/regions.ts";
 import { hostOf } from "../chaos/runner.ts";
 import { memberPods } from "../shared/member-pods.ts";
@@ -36,7 +36,7 @@ const PARALLEL = 8;
 /** What brings a member from the faults that it lists to these rules. Old rules go first: delays would add up. */
 export function latencyCalls(
   rules: readonly object[],
-  listed: NonNullable<NodeAnswer["faults"]>,
+  listed: NonNullable<NodeResponse["faults"]>,
   nowMs: number,
 ): readonly AdminCall[] {
   const wanted = new Map(rules.map((rule) => [PREFIX + intentHash(rule).slice(0, 16), rule]));
@@ -70,7 +70,7 @@ function workOf(
   const pods = memberPods(reflectors, network);
   return validators.flatMap((member) => {
     const { uid = "", address } = pods[member.name] ?? {};
-    const listed = collector.answerOf(key, member.name, uid)?.status?.faults;
+    const listed = collector.responseOf(key, member.name, uid)?.status?.faults;
     if (address === undefined || listed === undefined) return [];
     const rules = latency === undefined ? [] : latencyRules(latency, member, validators);
     const calls = latencyCalls(rules, listed, clock.epochMs());
@@ -116,7 +116,7 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
       const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
       for (const one of calls) await callAdmin({ url, nodeId, token }, one);
       const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
-      options.journal.did("set the latency of a member", { network: key, member: name, reason });
+      options.actionLog.did("set the latency of a member", { network: key, member: name, reason });
     } catch (error) {
       const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
       options.events.record({
@@ -132,7 +132,7 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
   await eachLimited(work, PARALLEL, (member) => {
     const what = `set the latency of ${member.name} of network ${key}`;
     const intent = `${member.uid}/${network.generation}`;
-    return options.attempts.run({ what, intent }, () => setLatency(member));
+    return options.backoff.run({ what, intent }, () => setLatency(member));
   });
   return { requeueAfterMs: LOOK_MS };
 }

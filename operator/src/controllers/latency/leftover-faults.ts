@@ -27,12 +27,13 @@ export async function endLeftoverFaults(
   network: TimeCoinNetwork,
 ): Promise<void> {
   if (network.status.experiment !== undefined) return;
-  const { reflectors, collector, http, attempts, journal } = options;
+  const { reflectors, collector, http, backoff, actionLog } = options;
   const { name, namespace, spec } = network;
   const secret = { kind: KINDS.Secret, namespace, name: chaosSecretName(name) };
   const pods = Object.entries(memberPods(reflectors, network));
   await eachLimited(pods, PARALLEL, async ([member, { uid, address }]) => {
-    const left = collector.answerOf(key, member, uid)?.status?.faults?.filter(isOfExperiment) ?? [];
+    const left =
+      collector.responseOf(key, member, uid)?.status?.faults?.filter(isOfExperiment) ?? [];
     if (address === undefined || left.length === 0) return;
     // The token is shown only to a node that proves this key.
     const members = [...validatorsOf(reflectors, network), ...fullNodesOf(reflectors, network)];
@@ -48,10 +49,10 @@ export async function endLeftoverFaults(
       } catch (error) {
         throw new TerminalError(`a fault of ${member} could not be ended: ${reasonOf(error)}`);
       }
-      journal.did("ended a fault", { network: key, member, reason: "its experiment is over" });
+      actionLog.did("ended a fault", { network: key, member, reason: "its experiment is over" });
     };
     const act = { what: `end the faults of ${member} of network ${key}`, intent: uid };
     // `attempts` logs a failure, and pauses the next try.
-    await attempts.run(act, end).catch(() => undefined);
+    await backoff.run(act, end).catch(() => undefined);
   });
 }

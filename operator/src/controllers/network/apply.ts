@@ -31,7 +31,7 @@ import {
   withoutCommand,
   withoutEdit,
 } from "../../observe/drift.ts";
-import { contextOf, type Gathered } from "../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../observe/observe.ts";
 import { withoutRivals } from "../../observe/rival-fields.ts";
 import { type ChildKind, childOf } from "../../observe/stores.ts";
 import type { Decision } from "../../plan/plan.ts";
@@ -40,7 +40,7 @@ import { isRefusal } from "../shared/action-backoff.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { hasFieldsToTake, withoutRestorer } from "../shared/restored-fields.ts";
 import type { Refusals } from "./failures/refusals.ts";
-import { refuseOldRuling, wouldComeBack } from "./permits/evict.ts";
+import { refuseStaleDecision, wouldComeBack } from "./permits/evict.ts";
 
 const PARALLEL_WRITES = 8;
 
@@ -53,12 +53,12 @@ export interface Work {
 /** Applies the objects that all members share. False if one was refused that a safe stop relies on. */
 export async function applyShared(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { decision, object, refusals }: Work,
 ): Promise<boolean> {
-  const { facts } = gathered;
+  const { facts } = view;
   const members = membersToWrite(facts).map(({ member }) => member);
-  const shared = networkManifests(contextOf(options, gathered), members, decision.budget);
+  const shared = networkManifests(contextOf(options, view), members, decision.budget);
   const services = [rpcServiceName(facts.network.name), runnerServiceName(facts.network.name)];
   const isAccess = ({ kind, metadata }: Manifest) =>
     kind === "NetworkPolicy" || services.includes(metadata.name);
@@ -74,11 +74,11 @@ export async function applyShared(
 /** Writes what the decision allows of each member. Returns the members whose workload could not be written. */
 export async function applyMembers(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { decision, object, refusals }: Work,
 ): Promise<ReadonlySet<string>> {
-  const context = contextOf(options, gathered);
-  const { facts, live } = gathered;
+  const context = contextOf(options, view);
+  const { facts, live } = view;
   const genesisHash = facts.genesis.state === "Present" ? facts.genesis.genesis.hash : "";
   const apply = (manifest: Manifest) => applyOne(options, object, manifest);
   const unwritten = new Set<string>();
@@ -104,9 +104,9 @@ export async function applyMembers(
     const pod = facts.members.find(({ member }) => member.name === name)?.pod;
     const isForTask = isHeldByTask(facts.network, name) && pod?.running === true;
     const stopsPod = isForTask || (facts.network.spec.suspend && pod !== undefined);
-    if (stopsPod && !(await wouldComeBack(options, gathered, name))) return;
-    if (isForTask) refuseOldRuling(options, gathered, name);
-    const workload = gathered.workloads.get(name);
+    if (stopsPod && !(await wouldComeBack(options, view, name))) return;
+    if (isForTask) refuseStaleDecision(options, view, name);
+    const workload = view.workloads.get(name);
     if (workload !== undefined) await apply(workload.statefulSet);
     unwritten.delete(name);
   });
@@ -141,15 +141,15 @@ export async function applyOne(
   manifest: Manifest,
 ): Promise<void> {
   const kind = manifest.kind as ChildKind;
-  const { http, reflectors, attempts, pace, journal } = options;
+  const { http, reflectors, backoff, pace, actionLog } = options;
   const { name = "", namespace = "", uid = "" } = network.metadata;
   const known = childOf(reflectors[kind], { name, namespace }, manifest.metadata.name);
   const what = `apply ${kind} ${namespace}/${manifest.metadata.name}`;
   // The UID is part of the intent, so a refused object that someone deletes is recreated without backoff.
-  const act = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
+  const action = { what, intent: `${intentOf(manifest)}/${known?.metadata.uid}` };
   // During the backoff, skip the read as well.
-  if (known === undefined) attempts.refuseIfPaused(act);
-  const live = known ?? (await refuseStranger(http, manifest));
+  if (known === undefined) backoff.refuseIfPaused(action);
+  const live = known ?? (await refuseUnowned(http, manifest));
   if (live?.metadata.deletionTimestamp !== undefined) return refuseHeld(options, live);
   if (live !== undefined) refuseForeign(live, uid);
   const isClaim = kind === "PersistentVolumeClaim";
@@ -164,7 +164,7 @@ export async function applyOne(
   const sent = isClaim && live !== undefined ? withMarkOf(live, asGrown(manifest, live)) : manifest;
   const asOwner = { fieldManager: FIELD_MANAGER, force: live !== undefined };
   const hasDrifted = drift.length > 0;
-  await attempts.run(act, async () => {
+  await backoff.run(action, async () => {
     const ref = { kind: KINDS[kind], namespace, name: sent.metadata.name };
     const takeover = live && withoutRestorer(sent, live);
     const taken = takeover === undefined ? live : await http.mergePatch(ref, takeover);
@@ -179,19 +179,19 @@ export async function applyOne(
     }
     await retireManagers(http, sent, taken);
   });
-  journal.did("applied an object", {
+  actionLog.did("applied an object", {
     network: `${namespace}/${name}`,
     member: manifest.metadata.labels?.[MEMBER_LABEL],
     object: `${kind} ${manifest.metadata.name}`,
     reason: whyApplied(live, hasDrifted),
   });
-  if (live === undefined) return tellLoss(options, network, manifest);
+  if (live === undefined) return reportLoss(options, network, manifest);
   if (!hasDrifted) return;
   pace.note(live.metadata.uid ?? "");
-  tellRepair(options, network, { live, drift });
+  reportRepair(options, network, { live, drift });
 }
 
-function tellLoss(
+function reportLoss(
   { events, losses }: ReconcileOptions,
   network: NetworkObject,
   { apiVersion, kind, metadata: { name, namespace } }: Manifest,
@@ -228,7 +228,7 @@ const isInvalid = (error: unknown): boolean =>
  * Reads an object that the stores lack: it may be newer than they are, or have lost its label. An object of this name
  * that is not the network's is refused, because an apply would merge into it, often without a conflict.
  */
-export async function refuseStranger(
+export async function refuseUnowned(
   http: Pick<KubeHttp, "get">,
   manifest: Manifest,
 ): Promise<KubeObject | undefined> {
@@ -273,7 +273,7 @@ const ClaimSpecSchema = z.object({
   resources: z.object({ requests: z.object({ storage: z.string() }) }),
 });
 
-export function tellRepair(
+export function reportRepair(
   { events }: ReconcileOptions,
   network: NetworkObject,
   { live, drift }: { readonly live: KubeObject; readonly drift: readonly Drift[] },

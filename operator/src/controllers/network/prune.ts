@@ -18,7 +18,7 @@ import {
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import type { Gathered } from "../../observe/observe.ts";
+import type { NetworkView } from "../../observe/observe.ts";
 import { childrenOf, type WatchedKind } from "../../observe/stores.ts";
 import { isVoter } from "../../plan/facts.ts";
 import { isAtRisk } from "../../plan/keys/at-risk.ts";
@@ -30,25 +30,25 @@ const PRUNED = ["StatefulSet", "TimeCoinNode", "PersistentVolumeClaim"] as const
 
 export async function prune(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const names = new Set(gathered.facts.members.map(({ member }) => member.name));
+  const names = new Set(view.facts.members.map(({ member }) => member.name));
   for (const kind of PRUNED) {
-    for (const child of childrenOf(options.reflectors, kind, gathered.facts.network).values()) {
-      if (!isLeftOver(kind, child, names) || !mayGo(gathered, kind, child)) continue;
+    for (const child of childrenOf(options.reflectors, kind, view.facts.network).values()) {
+      if (!isLeftOver(kind, child, names) || !mayGo(view, kind, child)) continue;
       const member = child.metadata.labels?.[MEMBER_LABEL] ?? "";
-      if (kind === "StatefulSet" && (await wouldLoseClaim(options, gathered, member))) continue;
+      if (kind === "StatefulSet" && (await wouldLoseClaim(options, view, member))) continue;
       await remove(options, kind, { child, object });
     }
   }
-  await pruneShared(options, gathered, object);
+  await pruneShared(options, view, object);
 }
 
 /** What a network has at most once, and only while its spec asks for it. */
 async function pruneShared(
   options: ReconcileOptions,
-  { facts, live }: Gathered,
+  { facts, live }: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
   const { network, members } = facts;
@@ -83,7 +83,7 @@ function isLeftOver(
   return !names.has(metadata.labels?.[MEMBER_LABEL] ?? "");
 }
 
-function mayGo({ facts, live }: Gathered, kind: WatchedKind, child: KubeObject): boolean {
+function mayGo({ facts, live }: NetworkView, kind: WatchedKind, child: KubeObject): boolean {
   if (kind !== "PersistentVolumeClaim") return true;
   // While the genesis or validator claims are missing, a full node's claim may be the last copy of the chain.
   if (facts.genesis.state !== "Present" || lostMembers(facts).length > 0) return false;

@@ -2,7 +2,7 @@
  * The report step: writes the statuses that are due, and records Events for transitions. The network's status is
  * written with the resourceVersion that the decision was based on, so a permit is never granted on stale state.
  */
-import type { Condition, Verdict } from "../../api/condition.ts";
+import type { Condition, ConditionState } from "../../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../../api/conditions.ts";
 import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../../api/network.ts";
 import type { Disruption, NetworkStatus } from "../../api/network-status.ts";
@@ -11,9 +11,9 @@ import { workloadName } from "../../desired/names.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import type { Gathered } from "../../observe/observe.ts";
+import type { NetworkView } from "../../observe/observe.ts";
 import type { Decision } from "../../plan/plan.ts";
-import { networkStatus, unjudgedStatus } from "../../status/network-status.ts";
+import { networkStatus, unobservedStatus } from "../../status/network-status.ts";
 import { HALTED, nodeStatus } from "../../status/node-status.ts";
 import {
   firstStatusWaits,
@@ -30,11 +30,11 @@ const PARALLEL_WRITES = 8;
 
 export async function writeNetworkStatus(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  const { network, nowMs } = gathered.facts;
-  const next = networkStatus(gathered.facts, work.decision);
+  const { network, nowMs } = view.facts;
+  const next = networkStatus(view.facts, work.decision);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
   const subject = { network, object: work.object };
   try {
@@ -43,10 +43,10 @@ export async function writeNetworkStatus(
       await tryStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
     await putStatus(options, subject, next);
   } catch (error) {
-    if (error instanceof OldCrd) return tellOldCrd(options, subject, error);
+    if (error instanceof OldCrd) return reportOldCrd(options, subject, error);
     throw error;
   }
-  logPermits(options, gathered, next.disruptions ?? []);
+  logPermits(options, view, next.disruptions ?? []);
   announcePace(options, work.object, work.decision);
 }
 
@@ -56,24 +56,24 @@ interface Subject {
 }
 
 /** Reports why the network's state could not be determined. */
-export async function writeUnjudged(
+export async function writeUnobserved(
   options: ReconcileOptions,
   subject: Subject,
-  why: Omit<Verdict, "status">,
+  why: Omit<ConditionState, "status">,
 ): Promise<void> {
-  const next = unjudgedStatus(subject.network, why, options.clock.epochMs());
+  const next = unobservedStatus(subject.network, why, options.clock.epochMs());
   if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
 }
 
 /** The status stays as it was before the write, so no part of a permit is left. */
-async function tellOldCrd(
+async function reportOldCrd(
   options: ReconcileOptions,
   { network, object }: Subject,
   { message: fault, resourceVersion = network.resourceVersion }: OldCrd,
 ): Promise<void> {
   const message = `${fault}. Until then the operator changes nothing: running members continue, and one that a task has stopped stays down`;
   const subject = { network: { ...network, resourceVersion }, object };
-  await writeUnjudged(options, subject, { reason: "CrdOutdated", message });
+  await writeUnobserved(options, subject, { reason: "CrdOutdated", message });
 }
 
 const intentOf = ({ name, namespace, resourceVersion }: NetworkHead, status: NetworkStatus) => ({
@@ -117,24 +117,28 @@ function announcePace(
 
 /** Permits to stop a member, as they are given and closed. */
 function logPermits(
-  { journal }: ReconcileOptions,
-  { key: network, facts }: Gathered,
+  { actionLog }: ReconcileOptions,
+  { key: network, facts }: NetworkView,
   next: readonly Disruption[],
 ): void {
   const before = facts.network.status.disruptions ?? [];
   const notIn = (list: readonly Disruption[]) => (permit: Disruption) =>
     !list.some(({ id }) => id === permit.id);
   for (const { id, member, kind } of next.filter(notIn(before))) {
-    journal.did("granted a permit to stop a member", { network, member, reason: `${kind} ${id}` });
+    actionLog.did("granted a permit to stop a member", {
+      network,
+      member,
+      reason: `${kind} ${id}`,
+    });
   }
   for (const { id, member, kind } of before.filter(notIn(next))) {
-    journal.did("closed a permit", { network, member, reason: `${kind} ${id}` });
+    actionLog.did("closed a permit", { network, member, reason: `${kind} ${id}` });
   }
 }
 
 export async function writeNodeStatuses(
-  { http, events, attempts }: ReconcileOptions,
-  { facts, live }: Gathered,
+  { http, events, backoff }: ReconcileOptions,
+  { facts, live }: NetworkView,
   decision: Decision,
 ): Promise<void> {
   const { namespace, name: network } = facts.network;
@@ -151,7 +155,7 @@ export async function writeNodeStatuses(
   await eachLimited(written, PARALLEL_WRITES, async ({ name, node, before, status }) => {
     const what = `write the status of TimeCoinNode ${namespace}/${name}`;
     try {
-      await attempts.run({ what, intent: node.metadata.uid ?? "" }, () =>
+      await backoff.run({ what, intent: node.metadata.uid ?? "" }, () =>
         applyStatus(http, KINDS.TimeCoinNode, {
           apiVersion: API_VERSION,
           kind: NODE_KIND,

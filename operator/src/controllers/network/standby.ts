@@ -6,10 +6,10 @@
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import type { Reconcile } from "../../kube/controller/controller.ts";
 import { GenesisReader } from "../../observe/genesis-reader.ts";
-import { type GatherOptions, gather, targetsOf } from "../../observe/observe.ts";
-import { isToldRefused } from "../../plan/validation/spec-checks.ts";
+import { gather, type ObserveOptions, targetsOf } from "../../observe/observe.ts";
+import { isReportedRefused } from "../../plan/validation/spec-checks.ts";
 
-interface StandbyOptions extends GatherOptions {
+interface StandbyOptions extends ObserveOptions {
   readonly operatorClass: string;
 }
 
@@ -26,16 +26,16 @@ export function standbyReconcile(options: StandbyOptions, ended: AbortSignal): R
       collector.forget(key);
       return {};
     }
-    const gathered = await gather(reading, parsed.network, "Everything");
+    const view = await gather(reading, parsed.network, "Everything");
     if (ended.aborted) return {};
-    collector.track(key, targetsOf(gathered));
+    collector.track(key, targetsOf(view));
     collector.attend(key, isAtRest(parsed.network) ? "Relaxed" : "Attentive");
     return {};
   };
 }
 
 const isServed = (network: TimeCoinNetwork, operatorClass: string): boolean =>
-  !network.deleting && network.spec.operatorClass === operatorClass && !isToldRefused(network);
+  !network.deleting && network.spec.operatorClass === operatorClass && !isReportedRefused(network);
 
 /** By what the leader has written. */
 const isAtRest = ({ status }: TimeCoinNetwork): boolean =>

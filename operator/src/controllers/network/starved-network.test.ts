@@ -12,8 +12,8 @@ import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import type { NetworkStatus } from "../../api/network-status.ts";
 import { sleep } from "../../kube/clock.ts";
 import { NodeCollector } from "../../observe/collector.ts";
-import type { NodeAnswer } from "../../observe/node-probe.ts";
-import { answerFactsOf } from "../../observe/response-facts.ts";
+import type { NodeResponse } from "../../observe/node-probe.ts";
+import { responseFactsOf } from "../../observe/response-facts.ts";
 import type { Facts } from "../../plan/facts.ts";
 import { plan } from "../../plan/plan.ts";
 import { networkStatus } from "../../status/network-status.ts";
@@ -39,7 +39,7 @@ class StarvedNetwork {
   #height = 1_000;
   #committedAtMs = this.clock.epochMs();
   #nextBlockMs = 0;
-  isStanding = false;
+  isHalted = false;
   /** So many members do not respond. */
   silent = 0;
   status: NetworkStatus = {};
@@ -50,14 +50,14 @@ class StarvedNetwork {
     this.#collector = new NodeCollector({
       clock: this.clock,
       probe: {
-        status: ({ address }, budgetMs) => this.#answer(address, budgetMs),
+        status: ({ address }, budgetMs) => this.#response(address, budgetMs),
         safety: async () => undefined,
         finality: () => Promise.resolve(undefined),
         rpc: () => {
           throw new Error("no status tells of a list");
         },
       },
-      onNews: () => undefined,
+      onChange: () => undefined,
     });
     this.#collector.track(
       KEY,
@@ -75,7 +75,7 @@ class StarvedNetwork {
   }
 
   /** Three seconds in the mean, and a third of the requests find nobody at all. */
-  async #answer(member: string, budgetMs: number): Promise<NodeAnswer | undefined> {
+  async #response(member: string, budgetMs: number): Promise<NodeResponse | undefined> {
     const isStalled = this.#random() < 1 / 3 || Number(member.replace("val-", "")) < this.silent;
     const tookMs = isStalled ? budgetMs : -3_000 * Math.log(1 - this.#random());
     await sleep(this.clock, Math.min(tookMs, budgetMs));
@@ -105,7 +105,7 @@ class StarvedNetwork {
 
   /** A block takes 1 to 20 seconds. */
   #growChain(): void {
-    if (this.isStanding || this.clock.monotonicMs() < this.#nextBlockMs) return;
+    if (this.isHalted || this.clock.monotonicMs() < this.#nextBlockMs) return;
     this.#height += 1;
     this.#committedAtMs = this.clock.epochMs();
     this.#nextBlockMs = this.clock.monotonicMs() + 1_000 + this.#random() ** 3 * 19_000;
@@ -115,8 +115,8 @@ class StarvedNetwork {
     const healthy = healthyFacts({ spec: { validators: { replicas: MEMBERS } } });
     const facts = withMembers(healthy, (member) => {
       const { name } = member.member;
-      const collected = this.#collector.answerOf(KEY, name, member.pod?.uid ?? "");
-      return { ...member, ...answerFactsOf(collected, this.clock.monotonicMs()) };
+      const collected = this.#collector.responseOf(KEY, name, member.pod?.uid ?? "");
+      return { ...member, ...responseFactsOf(collected, this.clock.monotonicMs()) };
     });
     return withStatus({ ...facts, nowMs: this.clock.epochMs() }, this.status);
   }
@@ -150,10 +150,10 @@ describe("a network of 50 starved members", () => {
     expect(network.turns).toEqual([]);
     expect(network.writes).toBeLessThanOrEqual(11);
     expect(network.status.quorum?.margin).toBeGreaterThanOrEqual(0);
-    network.isStanding = true;
+    network.isHalted = true;
     await network.seconds(90);
     expect(network.turns).toContain("Quorate False NoRecentCommit");
-    network.isStanding = false;
+    network.isHalted = false;
     await network.seconds(60);
     expect(network.turns.filter((turn) => turn.startsWith("Quorate"))).toEqual([
       "Quorate False NoRecentCommit",
@@ -165,7 +165,7 @@ describe("a network of 50 starved members", () => {
   it("says once that the chain is halted, while the members that respond are now a quorum and now none", async () => {
     const network = new StarvedNetwork();
     await network.seconds(30);
-    network.isStanding = true;
+    network.isHalted = true;
     await network.seconds(90);
     network.turns.length = 0;
     for (const silent of [20, 10, 25, 10]) {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/kube-virtual-clock.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { KubeError } from "../../kube/errors.ts";
-import { Attempts } from "./action-backoff.ts";
+import { ActionBackoff } from "./action-backoff.ts";
 
 const ACT = { what: "apply Service chain/demo-rpc", intent: "1" };
 const TEN_MINUTES = 600;
@@ -12,7 +12,7 @@ function bench() {
   const clock = new VirtualClock();
   const lines: string[] = [];
   const logger = pino({}, { write: (line) => lines.push(line) });
-  return { clock, lines, attempts: new Attempts({ clock, logger }) };
+  return { clock, lines, backoff: new ActionBackoff({ clock, logger }) };
 }
 
 const refusal = new KubeError({ code: "Invalid", status: 422, message: "no" });
@@ -24,10 +24,10 @@ describe("Attempts", () => {
   ])(
     "tries what %s nine times in ten minutes of reconciles, one log line each",
     async (_, error) => {
-      const { clock, lines, attempts } = bench();
+      const { clock, lines, backoff } = bench();
       let tries = 0;
       for (let second = 0; second < TEN_MINUTES; second++) {
-        const attempt = attempts.run(ACT, async () => {
+        const attempt = backoff.run(ACT, async () => {
           tries += 1;
           throw error;
         });
@@ -40,11 +40,11 @@ describe("Attempts", () => {
   );
 
   it("takes a timeout for a refusal once it has lasted half a minute", async () => {
-    const { clock, lines, attempts } = bench();
+    const { clock, lines, backoff } = bench();
     const codes: string[] = [];
     for (let second = 0; second < TEN_MINUTES; second += 10) {
       const timeout = new KubeError({ code: "Timeout", message: "no answer" });
-      const attempt = attempts.run(ACT, () => Promise.reject(timeout));
+      const attempt = backoff.run(ACT, () => Promise.reject(timeout));
       codes.push(await attempt.catch((error: KubeError) => error.code));
       await clock.advance(10_000);
     }
@@ -53,21 +53,21 @@ describe("Attempts", () => {
   });
 
   it("tries another intent at once, and starts its pause again after a success", async () => {
-    const { clock, attempts } = bench();
+    const { clock, backoff } = bench();
     const fail = async () => {
       throw refusal;
     };
-    await expect(attempts.run(ACT, fail)).rejects.toBe(refusal);
-    expect(await attempts.run({ ...ACT, intent: "2" }, async () => "taken")).toBe("taken");
+    await expect(backoff.run(ACT, fail)).rejects.toBe(refusal);
+    expect(await backoff.run({ ...ACT, intent: "2" }, async () => "taken")).toBe("taken");
     await clock.advance(2_000);
-    expect(await attempts.run(ACT, async () => "taken")).toBe("taken");
-    await expect(attempts.run(ACT, fail)).rejects.toBe(refusal);
+    expect(await backoff.run(ACT, async () => "taken")).toBe("taken");
+    await expect(backoff.run(ACT, fail)).rejects.toBe(refusal);
     await clock.advance(2_000);
-    expect(await attempts.run(ACT, async () => "taken")).toBe("taken");
+    expect(await backoff.run(ACT, async () => "taken")).toBe("taken");
   });
 
   it("does not remember what is no refusal", async () => {
-    const { lines, attempts } = bench();
+    const { lines, backoff } = bench();
     for (const [code, status, message] of [
       ["Conflict", 409, "the object has been modified"],
       ["Network", 0, "ECONNREFUSED"],
@@ -79,8 +79,8 @@ describe("Attempts", () => {
       const fail = async () => {
         throw error;
       };
-      await expect(attempts.run(ACT, fail)).rejects.toBe(error);
-      expect(await attempts.run(ACT, async () => "taken")).toBe("taken");
+      await expect(backoff.run(ACT, fail)).rejects.toBe(error);
+      expect(await backoff.run(ACT, async () => "taken")).toBe("taken");
     }
     expect(lines).toEqual([]);
   });

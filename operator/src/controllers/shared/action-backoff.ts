@@ -15,7 +15,7 @@ import { isConflict, KubeError, keepsFailing } from "../../kube/errors.ts";
 import { adviceOn } from "../../kube/refusal.ts";
 import { Streaks } from "./streaks.ts";
 
-export interface Act {
+export interface Action {
   /** What is done to what, for the log. */
   readonly what: string;
   /** Identifies everything that the outcome depends on. */
@@ -37,7 +37,7 @@ const STEPS_TAKEN = 4;
 const PAUSES_OF_5XX_MS = [1_000, 8_000, 24_000];
 const MAX_REMEMBERED = 10_000;
 
-export class Attempts {
+export class ActionBackoff {
   readonly #clock: Clock;
   readonly #logger: Pick<Logger, "warn">;
   readonly #refusals = new LRUCache<string, Refusal>({ max: MAX_REMEMBERED });
@@ -50,15 +50,15 @@ export class Attempts {
   }
 
   /** Throws the action's last refusal during its backoff. */
-  refuseIfPaused(act: Act): void {
-    const before = this.#refusals.get(keyOf(act));
+  refuseIfPaused(action: Action): void {
+    const before = this.#refusals.get(keyOf(action));
     if (before !== undefined && this.#clock.monotonicMs() < before.againMs) throw before.error;
   }
 
   /** Runs `work`, or throws its last refusal during the backoff. */
-  async run<T>(act: Act, work: () => Promise<T>): Promise<T> {
-    this.refuseIfPaused(act);
-    const key = keyOf(act);
+  async run<T>(action: Action, work: () => Promise<T>): Promise<T> {
+    this.refuseIfPaused(action);
+    const key = keyOf(action);
     const before = this.#refusals.get(key);
     try {
       const result = await work();
@@ -67,7 +67,7 @@ export class Attempts {
       return result;
     } catch (error) {
       if (isRefusal(error)) {
-        this.#note(act, error, before?.times ?? 0);
+        this.#note(action, error, before?.times ?? 0);
         throw error;
       }
       if (!(error instanceof KubeError) || isConflict(error)) throw error;
@@ -78,21 +78,21 @@ export class Attempts {
       }
       const { message, status } = error;
       const lasting = new KubeError({ code: "KeepsFailing", message, status, cause: error });
-      this.#note(act, lasting, Math.max(before?.times ?? 0, STEPS_TAKEN));
+      this.#note(action, lasting, Math.max(before?.times ?? 0, STEPS_TAKEN));
       throw lasting;
     }
   }
 
-  #note(act: Act, error: unknown, times: number): void {
-    const { maxPauseMs: maxMs = PAUSE.maxMs } = act;
+  #note(action: Action, error: unknown, times: number): void {
+    const { maxPauseMs: maxMs = PAUSE.maxMs } = action;
     const pauseMs = backoffMs(times, { ...PAUSE, maxMs });
     const againMs = this.#clock.monotonicMs() + pauseMs;
-    this.#refusals.set(keyOf(act), { error, times: times + 1, againMs });
-    this.#logger.warn({ act: act.what, error, pauseMs }, "refused: retrying after a pause");
+    this.#refusals.set(keyOf(action), { error, times: times + 1, againMs });
+    this.#logger.warn({ act: action.what, error, pauseMs }, "refused: retrying after a pause");
   }
 }
 
-const keyOf = ({ what, intent }: Act): string => `${what} ${intent}`;
+const keyOf = ({ what, intent }: Action): string => `${what} ${intent}`;
 
 /** Whether the request itself was rejected, so that a retry helps only after something has changed. */
 export function isRefusal(error: unknown): error is KubeError | TerminalError {
@@ -104,11 +104,11 @@ export function isRefusal(error: unknown): error is KubeError | TerminalError {
     return error.message.includes("more than one PodDisruptionBudget");
   // An API server that has just started does not know the roles yet, and forbids everything to everybody.
   if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
-  return !PASSING.has(error.code);
+  return !TRANSIENT.has(error.code);
 }
 
 /** The server's message and the next step. */
-export const wordsOf = (error: KubeError | TerminalError): string =>
+export const describeRefusal = (error: KubeError | TerminalError): string =>
   error instanceof KubeError ? `${error.message}. ${adviceOn(error)}` : error.message;
 
-const PASSING: ReadonlySet<string> = new Set(["Unauthorized", "Conflict", "TooManyRequests"]);
+const TRANSIENT: ReadonlySet<string> = new Set(["Unauthorized", "Conflict", "TooManyRequests"]);

@@ -4,7 +4,7 @@ import { MEMBER_LABEL, NETWORK_LABEL } from "../../desired/labels.ts";
 import type { EventInput } from "../../kube/events.ts";
 import type { KubeObject } from "../../kube/types.ts";
 
-export interface Act {
+export interface Action {
   /** "namespace/name" of the network. */
   readonly network: string;
   readonly member?: string | undefined;
@@ -13,7 +13,7 @@ export interface Act {
   readonly reason: string;
 }
 
-export class Journal {
+export class ActionLog {
   readonly #logger: Pick<Logger, "info" | "warn">;
 
   constructor(logger: Pick<Logger, "info" | "warn">) {
@@ -21,8 +21,8 @@ export class Journal {
   }
 
   /** `what` is a short phrase in the past tense, the same for every action of its kind. */
-  did(what: string, act: Act): void {
-    this.#logger.info(act, what);
+  did(what: string, action: Action): void {
+    this.#logger.info(action, what);
   }
 
   /** Wraps `events`, so that each Event is also logged. */
@@ -30,7 +30,7 @@ export class Journal {
     return {
       record: (event) => {
         const { regarding, related, type, reason, action, note } = event;
-        const fields = { ...placeOf(regarding, related), reason, action };
+        const fields = { ...idOf(regarding, related), reason, action };
         if (type === "Warning") this.#logger.warn(fields, note);
         else this.#logger.info(fields, note);
         events.record(event);
@@ -40,7 +40,7 @@ export class Journal {
 }
 
 /** The network and the member that an Event is about. */
-function placeOf({ kind, metadata }: KubeObject, related: KubeObject | undefined) {
+function idOf({ kind, metadata }: KubeObject, related: KubeObject | undefined) {
   const { namespace = "", name = "", labels } = metadata;
   if (kind === "TimeCoinChaos") return { experiment: `${namespace}/${name}` };
   if (kind === "TimeCoinTask") return { task: `${namespace}/${name}` };

@@ -14,88 +14,93 @@ import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { driftOf, FIELD_MANAGER, hasEditor } from "../../observe/drift.ts";
-import { contextOf, type Gathered, type GatherOptions } from "../../observe/observe.ts";
-import { QuotaTrial } from "../../observe/quota-check.ts";
+import { contextOf, type NetworkView, type ObserveOptions } from "../../observe/observe.ts";
+import { QuotaCheck } from "../../observe/quota-check.ts";
 import type { WatchedKind } from "../../observe/stores.ts";
 import type { Facts, MemberFacts } from "../../plan/facts.ts";
-import { isUnbegun, isUnmade } from "../../plan/validation/spec-checks.ts";
-import { refuseStranger } from "../network/apply.ts";
-import { type Attempts, isRefusal, wordsOf } from "./action-backoff.ts";
+import { hasNeverStarted, isUncreated } from "../../plan/validation/spec-checks.ts";
+import { refuseUnowned } from "../network/apply.ts";
+import { type ActionBackoff, describeRefusal, isRefusal } from "./action-backoff.ts";
 
-export interface SpecTrialOptions {
+export interface DryRunOptions {
   readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
-  readonly attempts: Attempts;
+  readonly backoff: ActionBackoff;
 }
 
 const MAX_REMEMBERED = 1_000;
 /** The subject of the quota check, which covers all members. */
 const QUOTAS = "quotas";
 
-export class SpecTrial {
-  readonly #options: SpecTrialOptions;
-  readonly #quotas: QuotaTrial;
+export class DryRun {
+  readonly #options: DryRunOptions;
+  readonly #quotas: QuotaCheck;
   /** By network: the intents that the server last accepted. */
   readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
   /** By network: the last subject that was tried. If it was refused, it is tried first next time. */
   readonly #asked = new LRUCache<string, string>({ max: MAX_REMEMBERED });
 
-  constructor(options: SpecTrialOptions) {
+  constructor(options: DryRunOptions) {
     this.#options = options;
-    this.#quotas = new QuotaTrial(options.http);
+    this.#quotas = new QuotaCheck(options.http);
   }
 
   /** Why the server would refuse the spec; undefined if it would not, or nothing is to change. */
   async refusalOf(
-    options: Pick<GatherOptions, "operator">,
-    gathered: Gathered,
+    options: Pick<ObserveOptions, "operator">,
+    view: NetworkView,
   ): Promise<string | undefined> {
-    const manifests = manifestsToTry(options, gathered);
-    const { facts } = gathered;
+    const manifests = manifestsToTry(options, view);
+    const { facts } = view;
     const { uid, generation } = facts.network;
     // The quota check depends on the whole spec, not only on the first members.
-    const intent = intentHash([isUnbegun(facts) ? generation : 0, ...manifests.map(intentOf)]);
+    const intent = intentHash([
+      hasNeverStarted(facts) ? generation : 0,
+      ...manifests.map(intentOf),
+    ]);
     try {
-      await this.#findNewClasses(gathered);
+      await this.#findNewClasses(view);
       if (manifests.length === 0 || this.#taken.get(uid) === intent) return undefined;
-      const act = { what: `dry run for network ${gathered.key}`, intent };
-      await this.#options.attempts.run(act, () => this.#try(gathered, manifests));
+      const action = { what: `dry run for network ${view.key}`, intent };
+      await this.#options.backoff.run(action, () => this.#try(view, manifests));
       // A missing pod is tried until it exists, because a quota can fill up at any time.
       if (manifests.length > 1) this.#taken.set(uid, intent);
       return undefined;
     } catch (error) {
-      if (isRefusal(error)) return wordsOf(error);
+      if (isRefusal(error)) return describeRefusal(error);
       throw error;
     }
   }
 
   /** The classes of full nodes that are added to a running network. */
-  async #findNewClasses({ key, facts }: Gathered): Promise<void> {
-    if (isUnbegun(facts)) return;
+  async #findNewClasses({ key, facts }: NetworkView): Promise<void> {
+    if (hasNeverStarted(facts)) return;
     const names = facts.members
-      .filter(isUnmade)
+      .filter(isUncreated)
       .map(({ member }) => templateOf(facts.network.spec, member).storage.className);
     for (const name of new Set(names.filter((each) => each !== ""))) {
-      const act = { what: `find a StorageClass for network ${key}`, intent: name };
-      await this.#options.attempts.run(act, () => this.#findClass(name));
+      const action = { what: `find a StorageClass for network ${key}`, intent: name };
+      await this.#options.backoff.run(action, () => this.#findClass(name));
     }
   }
 
-  async #try(gathered: Gathered, manifests: readonly Manifest[]): Promise<void> {
-    const { facts } = gathered;
+  async #try(view: NetworkView, manifests: readonly Manifest[]): Promise<void> {
+    const { facts } = view;
     const { uid } = facts.network;
-    const isReplacing = !isUnbegun(facts) && manifests.length > 1;
-    const questions: readonly Question[] = isUnbegun(facts) ? [...manifests, QUOTAS] : manifests;
+    const isReplacing = !hasNeverStarted(facts) && manifests.length > 1;
+    const subjects: readonly Subject[] = hasNeverStarted(facts)
+      ? [...manifests, QUOTAS]
+      : manifests;
     const last = this.#asked.get(uid);
-    const isLast = (question: Question) => Number(placeOf(question) === last);
-    for (const question of questions.toSorted((a, b) => isLast(b) - isLast(a))) {
-      this.#asked.set(uid, placeOf(question));
-      if (question === QUOTAS) await this.#quotas.findRoom(facts);
-      else if (question.kind === "Pod") await this.#askForPod(question, isReplacing);
-      else if (!isEdited(gathered, question)) {
-        await this.#findClass(question.spec?.["storageClassName"]);
+    const isLast = (subject: Subject) => Number(idOf(subject) === last);
+    for (const subject of subjects.toSorted((a, b) => isLast(b) - isLast(a))) {
+      this.#asked.set(uid, idOf(subject));
+      if (subject === QUOTAS) await this.#quotas.check(facts);
+      else if (subject.kind === "Pod") await this.#askForPod(subject, isReplacing);
+      else if (!isEdited(view, subject)) {
+        await this.#findClass(subject.spec?.["storageClassName"]);
         // Check the owner first: a dry run merged into someone else's object would give a misleading error.
-        await refuseStranger(this.#options.http, question);
-        await this.#ask(question);
+        await refuseUnowned(this.#options.http, subject);
+        await this.#ask(subject);
       }
     }
   }
@@ -141,43 +146,43 @@ export class SpecTrial {
   }
 }
 
-type Question = Manifest | typeof QUOTAS;
+type Subject = Manifest | typeof QUOTAS;
 
 /** A dry run of a StatefulSet that someone has edited may fail on what they added. That says nothing of the spec. */
-function isEdited({ live }: Gathered, manifest: Manifest): boolean {
+function isEdited({ live }: NetworkView, manifest: Manifest): boolean {
   const statefulSet = live.statefulSets.get(manifest.metadata.name);
   if (manifest.kind !== "StatefulSet" || statefulSet === undefined) return false;
   return hasEditor(driftOf(manifest, statefulSet));
 }
 
-const placeOf = (question: Question): string =>
-  question === QUOTAS ? question : `${question.kind} ${question.metadata.name}`;
+const idOf = (subject: Subject): string =>
+  subject === QUOTAS ? subject : `${subject.kind} ${subject.metadata.name}`;
 
 /**
  * The objects that are about to be created or changed: all those of a first member, or the first workload that differs.
  * Otherwise the missing pod of a workload, so that the server explains why it is missing.
  */
 function manifestsToTry(
-  options: Pick<GatherOptions, "operator">,
-  gathered: Gathered,
+  options: Pick<ObserveOptions, "operator">,
+  view: NetworkView,
 ): readonly Manifest[] {
-  const { facts, workloads } = gathered;
-  if (isUnbegun(facts)) {
+  const { facts, workloads } = view;
+  if (hasNeverStarted(facts)) {
     const members = facts.members.map(({ member }) => member);
-    return specimensOf(contextOf(options, gathered), members);
+    return specimensOf(contextOf(options, view), members);
   }
   // No pod is made, so no rule about pods may keep the members from stopping.
   if (facts.network.spec.suspend) return [];
   const workloadOf = (subject: MemberFacts | undefined) =>
     workloads.get(subject?.member.name ?? "");
-  const next = workloadOf(facts.members.find(needsTrial));
+  const next = workloadOf(facts.members.find(needsDryRun));
   if (next !== undefined) return [next.statefulSet, podOf(next.statefulSet)];
   const podless = workloadOf(facts.members.find((each) => isPodless(facts, each)));
   return podless === undefined ? [] : [podOf(podless.statefulSet)];
 }
 
 /** Not if the member's pod was created from this template: then only a first-start flag is being removed. */
-function needsTrial({ wanted, workload, pod }: MemberFacts): boolean {
+function needsDryRun({ wanted, workload, pod }: MemberFacts): boolean {
   if (wanted === undefined || wanted.intent === workload?.intent) return false;
   return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;
 }

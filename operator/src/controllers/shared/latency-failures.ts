@@ -6,7 +6,7 @@
 import type { Clock } from "../../kube/clock.ts";
 import type { Decision } from "../../plan/plan.ts";
 
-const PATIENCE_MS = 60_000;
+const GRACE_MS = 60_000;
 
 export class LatencyFailures {
   readonly #clock: Clock;
@@ -26,10 +26,10 @@ export class LatencyFailures {
   }
 
   /** Every other reason against Ready comes first. */
-  told(network: string, decision: Decision): Decision {
+  reported(network: string, decision: Decision): Decision {
     const failure = this.#failures.get(network);
     if (failure === undefined || decision.verdicts.Ready.status !== "True") return decision;
-    if (this.#clock.monotonicMs() - failure.sinceMs < PATIENCE_MS) return decision;
+    if (this.#clock.monotonicMs() - failure.sinceMs < GRACE_MS) return decision;
     const Ready = { status: "False", reason: "LatencyNotSet", message: failure.message } as const;
     return { ...decision, verdicts: { ...decision.verdicts, Ready } };
   }

@@ -42,8 +42,8 @@ export function memberPods(
 ): RunnerRequest["pods"] {
   const entries = [...childrenOf(reflectors, "Pod", network).values()].map((pod) => {
     const { uid = "", labels = {} } = pod.metadata;
-    const told: MemberPod = { uid, address: podAddressOf(pod), ...endsOf(pod, "timed") };
-    return [labels[MEMBER_LABEL] ?? "", told] as const;
+    const reported: MemberPod = { uid, address: podAddressOf(pod), ...endsOf(pod, "timed") };
+    return [labels[MEMBER_LABEL] ?? "", reported] as const;
   });
   return Object.fromEntries(entries);
 }

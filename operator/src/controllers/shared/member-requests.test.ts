@@ -10,8 +10,8 @@ it("sends no exit where the member has got its vote, or the set has changed, sin
     return { ...CHAIN, members, validatorBond: { satoshi: "1" } };
   };
   const request = { kind: "Exit", publicKey, genesis: genesisOf(4), treasury: {} } as MemberRequest;
-  const send = (standing: "Registered" | "Voting", setChanges = 0) =>
-    sendRequest({ url: "", call }, { ...request, ruledOn: { standing, setChanges } });
+  const send = (chainState: "Registered" | "Voting", setChanges = 0) =>
+    sendRequest({ url: "", call }, { ...request, ruledOn: { chainState, setChanges } });
   await expect(send("Registered")).resolves.toBeUndefined();
   await expect(send("Voting", 1)).resolves.toBeUndefined();
   await expect(send("Voting")).rejects.toThrow("the treasury was asked");

@@ -25,8 +25,8 @@ import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { MemberSeeds } from "../../observe/key-custody.ts";
 import { ListSchema } from "../../observe/validator-list.ts";
-import type { Standing } from "../../plan/facts.ts";
-import { standingOf } from "../../plan/membership/members.ts";
+import type { ChainState } from "../../plan/facts.ts";
+import { chainStateOf } from "../../plan/membership/members.ts";
 import type { RequestKind } from "../../plan/membership/scaling.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
@@ -48,11 +48,11 @@ export interface MemberRequest {
   readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
   readonly genesis: GenesisFacts;
   /** What the plan knew about the validator and the set. If the chain has changed since, nothing is sent. */
-  readonly ruledOn?: { readonly standing: Standing; readonly setChanges: number | undefined };
+  readonly ruledOn?: { readonly chainState: ChainState; readonly setChanges: number | undefined };
 }
 
 /** The states in which each request is valid. */
-const BEFORE: Readonly<Record<MemberRequest["kind"], readonly Standing[]>> = {
+const BEFORE: Readonly<Record<MemberRequest["kind"], readonly ChainState[]>> = {
   Register: ["New"],
   Begin: ["Registered"],
   Exit: ["Registered", "Voting"],
@@ -77,7 +77,7 @@ export async function sendRequest(
   }
 }
 
-const GONE: ReadonlySet<Standing> = new Set(["New", "Left", "Ejected"]);
+const GONE: ReadonlySet<ChainState> = new Set(["New", "Left", "Ejected"]);
 
 /**
  * Confirms with a node that the validator has no vote, because its objects are about to be deleted. False if its
@@ -95,19 +95,19 @@ export async function isWithoutVote(
   },
 ): Promise<boolean> {
   const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
-  const standing = standingOf(list, publicKey, genesis);
-  if (!GONE.has(standing)) return false;
-  if (standing !== "New" || treasury === undefined) return true;
+  const chainState = chainStateOf(list, publicKey, genesis);
+  if (!GONE.has(chainState)) return false;
+  if (chainState !== "New" || treasury === undefined) return true;
   return !(await coinsOf(client, treasury)).hasPending;
 }
 
 async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<string | undefined> {
   const { kind, publicKey, treasury, genesis } = request;
   const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
-  const standing = standingOf(list, publicKey, genesis);
-  if (!BEFORE[kind].includes(standing)) return undefined;
-  const { ruledOn = { standing, setChanges: list.setChanges } } = request;
-  if (ruledOn.standing !== standing || ruledOn.setChanges !== list.setChanges) return undefined;
+  const chainState = chainStateOf(list, publicKey, genesis);
+  if (!BEFORE[kind].includes(chainState)) return undefined;
+  const { ruledOn = { chainState, setChanges: list.setChanges } } = request;
+  if (ruledOn.chainState !== chainState || ruledOn.setChanges !== list.setChanges) return undefined;
   if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
     return undefined;
   const { address, key } = treasury;
@@ -196,14 +196,14 @@ const POOR: ReadonlySet<ErrorCode> = new Set([
   "FEE_TOO_HIGH",
 ]);
 /** Another transaction was first: the next reconcile sees what came of it. */
-const PASSING: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
+const TRANSIENT: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
 
 function refusalIn(error: unknown, { address }: Treasury): ScaleRefusal | undefined {
   if (error instanceof CodedError && POOR.has(error.code)) {
     const words = `the treasury cannot pay (${error.message}). Pay to ${address}`;
     return new ScaleRefusal("TreasuryEmpty", words);
   }
-  if (!(error instanceof RemoteError) || PASSING.has(error.code)) return undefined;
+  if (!(error instanceof RemoteError) || TRANSIENT.has(error.code)) return undefined;
   if (!error.code.startsWith("TX_")) return undefined;
   return new ScaleRefusal("ChainRefused", `${error.code}: ${error.message}. ${error.action}`);
 }

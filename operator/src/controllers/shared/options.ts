@@ -7,12 +7,12 @@ import { GenesisReader } from "../../observe/genesis-reader.ts";
 import { KeyCustody } from "../../observe/key-custody.ts";
 import { Losses } from "../../observe/losses.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
-import type { GatherOptions } from "../../observe/observe.ts";
+import type { ObserveOptions } from "../../observe/observe.ts";
 import type { Decision } from "../../plan/plan.ts";
-import { Patience } from "../../status/debouncer.ts";
-import { Attempts } from "./action-backoff.ts";
-import { Journal } from "./action-log.ts";
-import { SpecTrial } from "./dry-run.ts";
+import { StatusDebouncer } from "../../status/debouncer.ts";
+import { ActionBackoff } from "./action-backoff.ts";
+import { ActionLog } from "./action-log.ts";
+import { DryRun } from "./dry-run.ts";
 import { LatencyFailures } from "./latency-failures.ts";
 import { RepairPace } from "./repair-pace.ts";
 import { Streaks } from "./streaks.ts";
@@ -25,7 +25,7 @@ export interface NetworkObserver {
 
 /** What differs between a process and a test. */
 export interface GivenOptions
-  extends Omit<GatherOptions, "custody" | "genesisReader" | "namespaces"> {
+  extends Omit<ObserveOptions, "custody" | "genesisReader" | "namespaces"> {
   readonly events: { record(event: EventInput): void };
   readonly observer: NetworkObserver;
   readonly operatorClass: string;
@@ -37,12 +37,12 @@ export interface GivenOptions
   readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
 }
 
-export interface ReconcileOptions extends GivenOptions, GatherOptions {
-  readonly journal: Journal;
-  readonly attempts: Attempts;
+export interface ReconcileOptions extends GivenOptions, ObserveOptions {
+  readonly actionLog: ActionLog;
+  readonly backoff: ActionBackoff;
   readonly streaks: Streaks;
-  readonly specTrial: SpecTrial;
-  readonly patience: Patience;
+  readonly dryRun: DryRun;
+  readonly patience: StatusDebouncer;
   readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
   readonly losses: Losses;
@@ -60,19 +60,19 @@ export function reconcileOptionsOf(
   { logger, pauses, memory }: ReconcileClocks & { readonly logger: Logger },
 ): ReconcileOptions {
   const { http, randomBytes } = given;
-  const attempts = new Attempts({ clock: pauses, logger });
-  const journal = new Journal(logger);
+  const backoff = new ActionBackoff({ clock: pauses, logger });
+  const actionLog = new ActionLog(logger);
   return {
     ...given,
-    events: journal.alsoLogging(given.events),
-    journal,
-    attempts,
+    events: actionLog.alsoLogging(given.events),
+    actionLog,
+    backoff,
     streaks: new Streaks(pauses),
     custody: new KeyCustody({ http, randomBytes, clock: memory }),
     genesisReader: new GenesisReader(given.isPossessed),
     namespaces: new NamespaceReader({ http, reflectors: given.reflectors, clock: memory }),
-    specTrial: new SpecTrial({ http, attempts }),
-    patience: new Patience(),
+    dryRun: new DryRun({ http, backoff }),
+    patience: new StatusDebouncer(),
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
     losses: new Losses(given.reflectors),

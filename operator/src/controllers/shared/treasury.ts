@@ -28,7 +28,7 @@ export interface Treasury {
   readonly address: string;
 }
 
-type TreasuryOptions = Pick<ReconcileOptions, "http" | "randomBytes" | "journal">;
+type TreasuryOptions = Pick<ReconcileOptions, "http" | "randomBytes" | "actionLog">;
 
 const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
   addressNetworkOf(spec.chain.profile);
@@ -140,7 +140,7 @@ async function makeTreasury(options: TreasuryOptions, context: BuildContext): Pr
   } finally {
     seed.fill(0);
   }
-  options.journal.did("made the key of the treasury", {
+  options.actionLog.did("made the key of the treasury", {
     network: `${network.namespace}/${network.name}`,
     object: `Secret ${treasuryName(network.name)}`,
     reason: "the spec names none",

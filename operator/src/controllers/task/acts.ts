@@ -9,11 +9,11 @@ import { isAlreadyExists, isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { FIELD_MANAGER } from "../../observe/drift.ts";
 import { wipe } from "../../observe/key-custody.ts";
-import { contextOf, type Gathered } from "../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../observe/observe.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import { deleteClaim } from "../network/membership/roster-steps.ts";
-import { refuseOldRuling } from "../network/permits/evict.ts";
+import { refuseStaleDecision } from "../network/permits/evict.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { openTreasury } from "../shared/treasury.ts";
@@ -29,12 +29,12 @@ const unless =
 /** Returns what is worth an Event. */
 export async function perform(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   task: TimeCoinTask,
   act: Act,
 ): Promise<string | undefined> {
   const { http } = options;
-  const context = contextOf(options, gathered);
+  const context = contextOf(options, view);
   const { name: network, namespace } = context.network;
   if (act.kind === "RemoveWorker") {
     const { name, uid } = act.worker;
@@ -55,7 +55,7 @@ export async function perform(
         : undefined;
     }
     case "Rotate":
-      return await rotate(options, gathered, act.subject);
+      return await rotate(options, view, act.subject);
     case "MakeBackupClaim": {
       const claim = backupClaim(context, task, member);
       const made = await http
@@ -64,7 +64,7 @@ export async function perform(
       return made && `made claim ${claim.metadata.name} for the backup`;
     }
     case "DeleteClaim":
-      refuseOldRuling(options, gathered, member.name);
+      refuseStaleDecision(options, view, member.name);
       await deleteClaim(options, { namespace, name, uid: task.status.plan?.deletesClaim ?? "" });
       return `deleted claim ${name}`;
     case "MakeClaim": {
@@ -74,7 +74,7 @@ export async function perform(
     }
     case "CheckBackup":
     case "StartWorker": {
-      const config = gathered.workloads.get(member.name)?.config;
+      const config = view.workloads.get(member.name)?.config;
       if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
       const { identity } = act.subject;
       const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
@@ -97,14 +97,14 @@ async function noteHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: st
 /** The new key is read back from its Secret before the chain hears of it, so the chain never has a key that is nowhere. */
 async function rotate(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   subject: MemberFacts,
 ): Promise<string | undefined> {
   const { member, identity } = subject;
   const { custody, collector } = options;
-  const { network, genesis } = gathered.facts;
-  const context = contextOf(options, gathered);
-  const client = collector.clientOf(gathered.key);
+  const { network, genesis } = view.facts;
+  const context = contextOf(options, view);
+  const client = collector.clientOf(view.key);
   if (client === undefined || genesis.state !== "Present" || identity.state !== "Present") return;
   const { publicKey = "" } = identity.identity;
   const next = withNextKey(member);
@@ -123,7 +123,7 @@ async function rotate(
     // The reads above take time. What has become of the Secret meanwhile, the next pass says.
     const now = await custody.identityOf(network, next, 0);
     const isSame = now.state === "Present" && now.identity.keyHash === key.fingerprint;
-    if (!isSame || nextKeyFault(gathered.facts, subject, now) !== undefined) return undefined;
+    if (!isSame || nextKeyFault(view.facts, subject, now) !== undefined) return undefined;
     const txid = await sendRequest(client, {
       kind: "Rotate",
       publicKey,

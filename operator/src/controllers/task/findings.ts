@@ -5,11 +5,11 @@ import type { TaskSpec, TimeCoinTask } from "../../api/task/task.ts";
 import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
-import type { NodeAnswer } from "../../observe/node-probe.ts";
-import { contextOf, type Gathered } from "../../observe/observe.ts";
-import { answerOrNothing } from "../../observe/validator-list.ts";
+import type { NodeResponse } from "../../observe/node-probe.ts";
+import { contextOf, type NetworkView } from "../../observe/observe.ts";
+import { resultOrNothing } from "../../observe/validator-list.ts";
 import { type IdentityFacts, STALE_MS } from "../../plan/facts.ts";
-import { healthOf, validAnswer } from "../../plan/health/health.ts";
+import { healthOf, validResponse } from "../../plan/health/health.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import type { ListedValidator } from "../../plan/membership/members.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
@@ -25,7 +25,7 @@ export interface Findings {
   /** The Secret of a rotation's new key. */
   readonly nextKey?: IdentityFacts;
   /** What the member of a rotation says of itself; absent while it does not answer. */
-  readonly own?: Pick<NodeAnswer, "nextKey"> | undefined;
+  readonly own?: Pick<NodeResponse, "nextKey"> | undefined;
   /** Why the key of the treasury cannot be read. Asked until a rotation begins. */
   readonly treasuryFault?: string | undefined;
   /** How many other members have every block from the first to the newest. Asked until a Restore begins. */
@@ -37,28 +37,28 @@ const NEAR_BLOCKS = 10;
 
 export async function findingsOf(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   task: TimeCoinTask,
 ): Promise<Findings> {
   const { action, member = "", backup } = task.spec;
   const { plan, startTime } = task.status;
   if (action === "RotateKey") {
-    const listed = listedOf(options, gathered, member);
-    const subject = gathered.facts.members.find((each) => each.member.name === member);
-    const own = options.collector.answerOf(gathered.key, member, subject?.pod?.uid ?? "")?.status;
+    const listed = listedOf(options, view, member);
+    const subject = view.facts.members.find((each) => each.member.name === member);
+    const own = options.collector.responseOf(view.key, member, subject?.pod?.uid ?? "")?.status;
     if (subject === undefined) return { listed, own };
     if (startTime === undefined) {
-      const treasuryFault = await whyNoTreasury(options, contextOf(options, gathered));
+      const treasuryFault = await whyNoTreasury(options, contextOf(options, view));
       return { listed, own, treasuryFault };
     }
     const next = { ...subject.member, keyNumber: plan?.keyNumber };
-    const nextKey = await options.custody.identityOf(gathered.facts.network, next, 0);
+    const nextKey = await options.custody.identityOf(view.facts.network, next, 0);
     return { listed, own, nextKey };
   }
   return {
     ...(backup === undefined ? {} : await backupOf(options, task)),
     ...(action === "Restore" && startTime === undefined
-      ? { othersWithAllBlocks: await countWholeChains(options, gathered, member) }
+      ? { othersWithAllBlocks: await countWholeChains(options, view, member) }
       : {}),
   };
 }
@@ -92,7 +92,7 @@ export function backupFault({ backup, networkRef }: TaskSpec, findings: Findings
 
 function listedOf(
   { collector }: ReconcileOptions,
-  { key, facts: { genesis } }: Gathered,
+  { key, facts: { genesis } }: NetworkView,
   member: string,
 ) {
   const list = collector.listOf(key);
@@ -104,17 +104,17 @@ function listedOf(
 
 async function countWholeChains(
   { collector }: ReconcileOptions,
-  { key, facts }: Gathered,
+  { key, facts }: NetworkView,
   subject: string,
 ): Promise<number> {
   // One liar cannot raise the first. The second is lower where decided blocks are lost.
   const top = Math.min(provenOf(facts).decidedHeight ?? 0, healthOf(facts).height ?? 0);
   const current = facts.members
     .filter(({ member, pod }) => member.name !== subject && pod?.ready === true)
-    .filter((each) => (validAnswer(facts, each, STALE_MS)?.height ?? 0) + NEAR_BLOCKS >= top)
+    .filter((each) => (validResponse(facts, each, STALE_MS)?.height ?? 0) + NEAR_BLOCKS >= top)
     .map(({ member }) => member.name);
   const hashes = [...collector.clientsOf(key)]
     .filter(([name]) => current.includes(name))
-    .map(([, client]) => answerOrNothing(ask(client, "getblockhash", { height: 1 }, z.string())));
+    .map(([, client]) => resultOrNothing(ask(client, "getblockhash", { height: 1 }, z.string())));
   return (await Promise.all(hashes)).filter((hash) => hash !== undefined).length;
 }

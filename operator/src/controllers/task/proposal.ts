@@ -6,10 +6,10 @@ import { counted, noSuchMember } from "../../api/wording.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
-import { healthOf, quorateVerdict, validAnswer } from "../../plan/health/health.ts";
+import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
 import { canEverStopOne, toleratedFaults } from "../../plan/health/quorum.ts";
 import { rpcWarnings } from "../../plan/permits/task-progress.ts";
-import { isMeantDown, isStanding } from "../../plan/permits/tasks.ts";
+import { isMeantDown, isReportedHalted } from "../../plan/permits/tasks.ts";
 import { backupFault, type Findings } from "./findings.ts";
 import { recoveryOf } from "./recovery-plan.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
@@ -48,19 +48,19 @@ export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Pr
 
 /** Whether the chain would miss the member while the task holds it. */
 function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): boolean {
-  if (!isVoter(subject) || subject.answer?.isStateLost === true || isMeantDown(facts, subject))
+  if (!isVoter(subject) || subject.response?.isStateLost === true || isMeantDown(facts, subject))
     return false;
   if (action === "Snapshot") return true;
-  return subject.pod?.running === true && !(action === "Restore" && isStanding(facts));
+  return subject.pod?.running === true && !(action === "Restore" && isReportedHalted(facts));
 }
 
 function rotationOf({ facts, findings, subject }: Scene): Proposal {
   const { listed, own, treasuryFault } = findings;
-  const { member, standing, identity } = subject;
+  const { member, chainState, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
-  if (standing === "Unknown") return waiting("too few members report the validator set");
-  if (standing !== "Voting") return refused(`${name} does not vote, or leaves`);
+  if (chainState === "Unknown") return waiting("too few members report the validator set");
+  if (chainState !== "Voting") return refused(`${name} does not vote, or leaves`);
   if (listed === undefined || identity.state !== "Present")
     return waiting(`the key of ${name} is not known`);
   if (listed.formerKey !== undefined) return refused(rotatedBefore(name));
@@ -147,8 +147,8 @@ function restoreOf(scene: Scene): Proposal {
       `the claim of ${name} may hold the only copy of a block: ${counted(needed, "other member")} must be ready and have all blocks, and ${counted(copies, "does", "do")}. A Restore without newClaim sets the old chain aside instead`,
     );
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
-  const isEmpty = keepsClaim && validAnswer(facts, subject, STALE_MS)?.height === 0;
-  const isSpare = copies >= needed && quorateVerdict(facts, health, ROUND_MS).status === "True";
+  const isEmpty = keepsClaim && validResponse(facts, subject, STALE_MS)?.height === 0;
+  const isSpare = copies >= needed && quorateState(facts, health, ROUND_MS).status === "True";
   const fields = {
     ...(deletesClaim === undefined ? {} : { deletesClaim }),
     ...(isEmpty ? { isEmpty } : {}),

@@ -7,23 +7,23 @@ import {
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
-import type { AnswerFacts, Facts } from "../../plan/facts.ts";
+import type { Facts, ResponseFacts } from "../../plan/facts.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { recoveryOf } from "./recovery-plan.ts";
 
 /** A chain that stands, with one full node. Its first `lost` validators have no sign states. */
-function standing(replicas: number, lost: number): Facts {
+function chainState(replicas: number, lost: number): Facts {
   const spec = { validators: { replicas }, fullNodes: [{ name: "rpc", replicas: 1 }] };
   return withMembers(healthyFacts({ spec }), (each, i) => ({
     ...each,
-    answer: each.answer && { ...each.answer, commitAgeMs: 600_000, isStateLost: i < lost },
+    response: each.response && { ...each.response, commitAgeMs: 600_000, isStateLost: i < lost },
   }));
 }
 
-const withAnswer = (facts: Facts, name: string, change: Partial<AnswerFacts>): Facts =>
+const withAnswer = (facts: Facts, name: string, change: Partial<ResponseFacts>): Facts =>
   withMembers(facts, (each) =>
     each.member.name === name
-      ? { ...each, answer: each.answer && { ...each.answer, ...change } }
+      ? { ...each, response: each.response && { ...each.response, ...change } }
       : each,
   );
 
@@ -34,24 +34,24 @@ it.each([
   [7, 4, 2, "no other block 1001 can be decided"],
   [7, 5, 3, "may have been decided and lost"],
 ])("of %i validators with %i lost it frees %i, and says: %s", (replicas, lost, freed, risk) => {
-  expect(recoveryOf(standing(replicas, lost))).toMatchObject({
+  expect(recoveryOf(chainState(replicas, lost))).toMatchObject({
     members: Array.from({ length: freed }, (_, i) => `val-${i}`),
     signedUpTo: HEIGHT,
     risks: expect.arrayContaining([expect.stringContaining(risk)]),
   });
 });
 
-const STANDS = standing(4, 2);
+const STANDS = chainState(4, 2);
 const decided = { chain: { genesisHash: GENESIS_HASH, decidedHeight: HEIGHT + 1 } };
 
 it.each([
   ["a validator is silent", withAnswer(STANDS, "val-3", { ageMs: 20_000 }), "Unsafe"],
   ["a full node is silent", withAnswer(STANDS, "rpc-0", { ageMs: 20_000 }), "Unsafe"],
   ["a member runs another chain", withAnswer(STANDS, "val-3", { genesisHash: "00" }), "Unsafe"],
-  ["a validator is outside", { ...standing(4, 3), chain: { ...CHAIN, others: 1 } }, "Unsafe"],
+  ["a validator is outside", { ...chainState(4, 3), chain: { ...CHAIN, others: 1 } }, "Unsafe"],
   ["a decided block is lost", withStatus(STANDS, decided), "Unsafe"],
   ["a full node is ahead", withAnswer(STANDS, "rpc-0", { height: HEIGHT + 1 }), "Waiting"],
-  ["the others are a quorum", standing(4, 1), "Refused"],
+  ["the others are a quorum", chainState(4, 1), "Refused"],
 ])("makes no plan where %s", (_, facts, reason) => {
   expect(recoveryOf(facts)).toMatchObject({ reason });
 });
@@ -59,7 +59,7 @@ it.each([
 it("one validator that lies moves neither the decided height nor the trusted block", () => {
   const honest = withMembers(STANDS, (each) => ({
     ...each,
-    answer: each.answer && { ...each.answer, blockHash: "aa" },
+    response: each.response && { ...each.response, blockHash: "aa" },
   }));
   const facts = withAnswer(honest, "val-0", { height: HEIGHT + 5, blockHash: "bb" });
   expect(provenOf(facts)).toEqual({ decidedHeight: HEIGHT, trustedBlock: `${HEIGHT}:aa` });

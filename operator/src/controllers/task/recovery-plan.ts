@@ -6,7 +6,7 @@
 import type { TaskPlan } from "../../api/task/task.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
-import { healthOf, quorateVerdict, validAnswer } from "../../plan/health/health.ts";
+import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
 import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
@@ -19,34 +19,34 @@ const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) =>
 export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskState {
   const { members, chain } = facts;
   const health = healthOf(facts);
-  const answerOf = (each: MemberFacts) =>
-    each.pod?.running === true ? validAnswer(facts, each, ANSWER_MS) : undefined;
-  const silent = members.filter((each) => answerOf(each) === undefined);
+  const responseOf = (each: MemberFacts) =>
+    each.pod?.running === true ? validResponse(facts, each, ANSWER_MS) : undefined;
+  const silent = members.filter((each) => responseOf(each) === undefined);
   if (silent.length > 0) {
     return unsafe(
       `no answer from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. Where a claim is lost for good, run a Restore task for it first`,
     );
   }
   const voters = members.filter(isVoter);
-  const lost = voters.filter((each) => answerOf(each)?.isStateLost === true);
+  const lost = voters.filter((each) => responseOf(each)?.isStateLost === true);
   const lacking = health.needed - (health.total - lost.length);
   if (lacking <= 0)
     return refused("enough validators have their sign states, so there is nothing to recover");
   // The last block counts as fresh for some seconds after the loss.
-  if (quorateVerdict(facts, health).status === "True") return waiting("blocks are still decided");
+  if (quorateState(facts, health).status === "True") return waiting("blocks are still decided");
   if (chain === undefined) return waiting("too few members report the validator set");
   if (chain.others > 0)
     return unsafe(
       `the chain has ${counted(chain.others, "external validator")}, whose votes nobody here can ask for`,
     );
-  const top = Math.max(...members.map((each) => answerOf(each)?.height ?? 0));
+  const top = Math.max(...members.map((each) => responseOf(each)?.height ?? 0));
   const { decidedHeight: decided = 0 } = provenOf(facts);
   if (decided > top) {
     return unsafe(
       `block ${decided} was decided, and the members have blocks only up to ${top}. To go on would rewrite the chain. Bring back a claim or a backup with that block, or begin a new chain`,
     );
   }
-  const behind = voters.filter((each) => answerOf(each)?.height !== top);
+  const behind = voters.filter((each) => responseOf(each)?.height !== top);
   if (behind.length > 0) return waiting(`${namesOf(behind).join(", ")} must catch up first`);
   return planFor(namesOf(lost.slice(0, lacking)), { top, total: health.total, lost: lost.length });
 }

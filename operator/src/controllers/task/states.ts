@@ -1,5 +1,5 @@
 /** The status of a task in each of its states. */
-import { type Condition, conditionOf, type Verdict } from "../../api/condition.ts";
+import { type Condition, type ConditionState, conditionOf } from "../../api/condition.ts";
 import { KSTATUS_TYPES, type Kstatus, reconciling, SETTLED, stalled } from "../../api/kstatus.ts";
 import type { TaskStatus, TimeCoinTask } from "../../api/task/task.ts";
 import type { TASK_CONDITIONS } from "../../api/task/task-conditions.ts";
@@ -42,7 +42,7 @@ export function statusOf(
 ): TaskStatus {
   const { reason, message, fields } = state;
   const context = { previous: status.conditions ?? [], generation, now };
-  const succeeded: Verdict = isOver(state)
+  const succeeded: ConditionState = isOver(state)
     ? { status: reason === "Done" ? "True" : "False", reason, message }
     : { status: "Unknown", reason: "NotOver", message: "the task is not over" };
   const kstatus = taskKstatus(state);

@@ -7,7 +7,7 @@ import { claimName, keysName } from "../../desired/names.ts";
 import {
   type Facts,
   FRESH_MS,
-  hasSignedAnew,
+  hasSignedSinceRestart,
   isStopped,
   isVoter,
   type MemberFacts,
@@ -15,10 +15,10 @@ import {
 } from "../../plan/facts.ts";
 import {
   healthOf,
-  quorateVerdict,
+  quorateState,
+  reportedQuorate,
   signingMembers,
-  toldQuorate,
-  validAnswer,
+  validResponse,
 } from "../../plan/health/health.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
@@ -116,7 +116,7 @@ function whyNoEnd({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
 function whyNoBackup({ facts, task, findings }: Scene, subject: MemberFacts): string | undefined {
   const worker = facts.workers.find((each) => each.task === task.uid);
   if (worker?.hasPassed === true) return undefined;
-  const { status, message } = toldQuorate(facts, healthOf(facts));
+  const { status, message } = reportedQuorate(facts, healthOf(facts));
   if (isVoter(subject) && !isMeantDown(facts, subject) && status !== "True")
     return `the chain needs ${subject.member.name}: ${message}`;
   return whyNoClaim(task, findings) ?? (worker && whyNoEnd(facts, worker));
@@ -148,7 +148,7 @@ function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts):
     const message = `${name} has the key in Secret ${secret}. Back it up. Its pod is replaced once more, to drop the old key`;
     return { reason: "Done", message };
   }
-  if (subject.standing === "Ejected") return refused(`evidence has ejected ${name}`);
+  if (subject.chainState === "Ejected") return refused(`evidence has ejected ${name}`);
   const saved = nextKey.state === "Present" ? nextKey.identity.publicKey : undefined;
   if (listed?.formerKey !== undefined) {
     const told = `the chain has key ${listed.publicKey} for ${name}`;
@@ -270,11 +270,11 @@ function starting(scene: Scene, subjects: readonly MemberFacts[]): Step {
 
 function isBack({ facts, task }: Scene, subject: MemberFacts): boolean {
   if (facts.network.spec.suspend || isStopped(facts, subject)) return true;
-  if (validAnswer(facts, subject, FRESH_MS) === undefined) return false;
+  if (validResponse(facts, subject, FRESH_MS) === undefined) return false;
   // Where the chain stands nobody signs, and the next task may be what mends that.
-  const stands = quorateVerdict(facts, healthOf(facts)).status !== "True";
+  const stands = quorateState(facts, healthOf(facts)).status !== "True";
   if (stands && task.spec.action !== "RecoverQuorum") return true;
   if (subject.pod?.ready !== true) return false;
   if (!isVoter(subject)) return true;
-  return hasSignedAnew(subject) && signingMembers(facts, FRESH_MS).has(subject.member.name);
+  return hasSignedSinceRestart(subject) && signingMembers(facts, FRESH_MS).has(subject.member.name);
 }

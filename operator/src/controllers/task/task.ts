@@ -23,13 +23,13 @@ import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { GenesisReader } from "../../observe/genesis-reader.ts";
-import { type Gathered, gather } from "../../observe/observe.ts";
+import { gather, type NetworkView } from "../../observe/observe.ts";
 import { isRestored, keepRecord } from "../../observe/run-record.ts";
 import { neededCaches, type Reflectors } from "../../observe/stores.ts";
 import type { Facts } from "../../plan/facts.ts";
 import { withLastingSuspension } from "../../plan/lifecycle/lifecycle.ts";
 import { whyNotAdopted } from "../../plan/permits/tasks.ts";
-import { isRefusal, wordsOf } from "../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { applyStatus } from "../shared/apply-status.ts";
 import { keepFinalStatus } from "../shared/final-status.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
@@ -126,18 +126,18 @@ async function stateOf(
   if (!parsed.ok) return waits(`network ${name} cannot be read: ${parsed.reason}`);
   // A new operator asks the members before it judges.
   if (!options.collector.hasAsked(`${namespace}/${name}`)) return undefined;
-  const gathered = await gather(options, withLastingSuspension(parsed.network), "Everything");
-  const { facts } = gathered;
+  const view = await gather(options, withLastingSuspension(parsed.network), "Everything");
+  const { facts } = view;
   if (facts.genesis.state !== "Present") return waits(`network ${name} has no usable genesis`);
   const genesisHash = facts.genesis.genesis.hash;
-  const findings = await findingsOf(options, gathered, task);
+  const findings = await findingsOf(options, view, task);
   const { plan, startTime } = status;
   if (startTime === undefined || plan === undefined)
     return beginning(facts, task, { findings, genesisHash });
   if (plan.genesisHash !== genesisHash) return refused(`network ${name} runs another chain now`);
   if (!hasPermit(facts.network, task) || facts.network.spec.paused)
     return running(`it waits for its permit: ${whyNoPermit(facts, task)}`);
-  return await takeStep(options, gathered, { facts, task, plan, findings }, regarding);
+  return await takeStep(options, view, { facts, task, plan, findings }, regarding);
 }
 
 const hasPermit = ({ status }: TimeCoinNetwork, { uid }: TimeCoinTask) => status.task?.uid === uid;
@@ -184,7 +184,7 @@ const firstStep = ({ action, backup }: TaskSpec) =>
 
 async function takeStep(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   scene: Scene,
   regarding: KubeObject,
 ): Promise<TaskState> {
@@ -193,8 +193,8 @@ async function takeStep(
   const { task } = scene;
   const what = `${act.kind} of task ${task.namespace}/${task.name}`;
   try {
-    const note = await options.attempts.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>
-      perform(options, gathered, task, act),
+    const note = await options.backoff.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>
+      perform(options, view, task, act),
     );
     if (note !== undefined)
       options.events.record({
@@ -208,8 +208,8 @@ async function takeStep(
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (task.spec.action === "Snapshot" && act.kind === "StartWorker")
-      return givenUp(wordsOf(error));
-    const message = `${wordsOf(error)}. It is tried again. To give up, delete task ${task.name}`;
+      return givenUp(describeRefusal(error));
+    const message = `${describeRefusal(error)}. It is tried again. To give up, delete task ${task.name}`;
     return { reason: "Failed", message };
   }
 }

@@ -23,8 +23,8 @@ const change = (
 
 /** It serves and answers, and signs nothing; Ready since `readyMs`. */
 const notSigning = (facts: Facts, name: string, readyMs = 60_000): Facts =>
-  change(facts, name, ({ answer, pod }) => ({
-    answer: answer && { ...answer, lastSignedHeight: undefined, signedAgeMs: undefined },
+  change(facts, name, ({ response, pod }) => ({
+    response: response && { ...response, lastSignedHeight: undefined, signedAgeMs: undefined },
     pod: pod && { ...pod, readyTurnedAtMs: NOW_MS - readyMs },
   }));
 
@@ -64,8 +64,8 @@ describe("a drain", () => {
   });
 
   it("takes nobody beside a validator whose last signature is 20 seconds old", () => {
-    const late = change(healthy(4), "val-1", ({ answer }) => ({
-      answer: answer && { ...answer, signedAgeMs: 20_000 },
+    const late = change(healthy(4), "val-1", ({ response }) => ({
+      response: response && { ...response, signedAgeMs: 20_000 },
     }));
     expect(evictable(late)).toEqual([]);
   });
@@ -79,27 +79,27 @@ describe("a drain", () => {
   });
 
   it("takes a validator or the member that is about to join, and never both", () => {
-    const joining = change(healthy(5), "val-4", () => ({ standing: "Registered" }));
+    const joining = change(healthy(5), "val-4", () => ({ chainState: "Registered" }));
     expect(evictable(joining)).toHaveLength(5);
     const drained = change(joining, "val-4", () => ({ pod: undefined }));
     expect(evictable(drained)).toEqual([]);
   });
 
   it("counts on that join beside an old permit, until blocks have followed the permit", () => {
-    const joining = change(healthy(5), "val-4", () => ({ standing: "Registered" }));
+    const joining = change(healthy(5), "val-4", () => ({ chainState: "Registered" }));
     const times = { since: "2026-11-22T09:59:30Z", deadline: "2026-11-22T10:09:30Z" };
     const permit = { id: "", kind: "Rollout", member: "val-0", podUID: "", ...times } as const;
     const facts = withStatus(joining, { disruptions: [permit] });
-    const standing = withMembers(facts, ({ answer, ...each }) => ({
+    const chainState = withMembers(facts, ({ response, ...each }) => ({
       ...each,
-      answer: answer && { ...answer, commitAgeMs: 30_000 },
+      response: response && { ...response, commitAgeMs: 30_000 },
     }));
     expect(plan(facts).budget.withoutVote).toEqual(["val-4"]);
-    expect(plan(standing).budget.withoutVote).toEqual([]);
+    expect(plan(chainState).budget.withoutVote).toEqual([]);
   });
 
   it("takes nobody whom the operator cannot ask, and nobody while no block is decided", () => {
-    const silent = change(healthy(4), "val-1", () => ({ answer: undefined }));
+    const silent = change(healthy(4), "val-1", () => ({ response: undefined }));
     expect(evictable(silent)).toEqual([]);
     const halted = notSigning(notSigning(healthy(4), "val-1"), "val-2");
     expect(evictable(halted)).toEqual([]);

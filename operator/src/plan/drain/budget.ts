@@ -15,7 +15,7 @@ import {
   runsRetiredKey,
 } from "../facts.ts";
 import { isIdle } from "../health/failing.ts";
-import { type Health, quorateVerdict, signersOf } from "../health/health.ts";
+import { type Health, quorateState, signersOf } from "../health/health.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
 import { stopRuleOf } from "../membership/gap.ts";
 
@@ -25,7 +25,7 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   const { needed, signing } = health;
   const rule = stopRuleOf(facts, health, health.reserve);
   // On a halted chain, the last certificates name validators that may have failed since.
-  const othersSigning = quorateVerdict(facts, health).status === "True" ? health.othersSigning : 0;
+  const othersSigning = quorateState(facts, health).status === "True" ? health.othersSigning : 0;
   const validators = facts.members.filter(isVoter);
   const withoutVote = facts.members.filter(
     (each) => isValidator(each) && !isVoter(each) && each !== rule.joiner,
@@ -48,7 +48,7 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   );
   // Stricter than the status, because an eviction cannot be undone.
   const signs = (each: MemberFacts) =>
-    signing.has(nameOf(each)) && (each.answer?.signedAgeMs ?? 0) <= RECENT_MS;
+    signing.has(nameOf(each)) && (each.response?.signedAgeMs ?? 0) <= RECENT_MS;
   const readyNotSigning = others.filter(
     (each) =>
       (isStarting === true || each.pod?.ready === true) &&

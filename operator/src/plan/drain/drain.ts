@@ -3,7 +3,7 @@
  * validator whose volume can move counts as outdated, so the rollout moves it. One whose volume cannot move is marked
  * to leave, so scaling first adds a replacement. With `Wait`, this only explains why a drain waits.
  */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 import type { Decision } from "../plan.ts";
@@ -58,15 +58,15 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
   if (cordons.length === 0 && cordonFault === undefined) return held;
   const { DisruptionBlocked, Progressing } = held.verdicts;
   const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
-  const blocked: Verdict =
+  const blocked: ConditionState =
     why === undefined || DisruptionBlocked.status === "True"
       ? DisruptionBlocked
       : { status: "True", reason: "DrainWaits", message: `${why}: ${GUIDE}` };
-  const told = isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : [];
+  const reported = isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : [];
   const unseen = cordonFault === undefined ? [] : [unseenText(cordonFault)];
   const progress = {
     ...Progressing,
-    message: [...unseen, ...told, Progressing.message].join("; "),
+    message: [...unseen, ...reported, Progressing.message].join("; "),
   };
   return {
     ...held,

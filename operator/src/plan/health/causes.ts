@@ -3,7 +3,7 @@
  * the message of Progressing. No status and no reason changes here, so nothing flaps.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { Facts } from "../facts.ts";
 import type { Decision } from "../plan.ts";
@@ -44,11 +44,11 @@ export function withCauses(facts: Facts, decision: Decision): Decision {
 }
 
 /** The causes come first where the message would begin with good news. */
-function telling(verdict: Verdict, causes: readonly string[]): Verdict {
+function telling(verdict: ConditionState, causes: readonly string[]): ConditionState {
   const { reason, message } = verdict;
   const news = [...new Set(causes)].filter((each) => !message.includes(each));
   const more = news.length > MAX_NAMED ? [`and ${news.length - MAX_NAMED} more`] : [];
-  const told = [...news.slice(0, MAX_NAMED), ...more];
-  const parts = reason === "Complete" ? [...told, message] : [message, ...told];
+  const reported = [...news.slice(0, MAX_NAMED), ...more];
+  const parts = reason === "Complete" ? [...reported, message] : [message, ...reported];
   return { ...verdict, message: parts.join("; ") };
 }

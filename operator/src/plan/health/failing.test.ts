@@ -75,7 +75,7 @@ const podless = (agoMs: number): Partial<MemberFacts> => {
 };
 
 const idle: Partial<MemberFacts> = {
-  answer: {
+  response: {
     ageMs: 100,
     genesisHash: GENESIS_HASH,
     height: HEIGHT,
@@ -127,7 +127,7 @@ describe("a network with a member that fails", () => {
   });
 
   it("stays Ready while a member restarts, or does not answer the operator", () => {
-    for (const change of [unready(10_000), podless(10_000), { answer: undefined }]) {
+    for (const change of [unready(10_000), podless(10_000), { response: undefined }]) {
       expect(plan(withVal2(change)).verdicts.Ready.status).toBe("True");
     }
   });
@@ -157,7 +157,7 @@ it.each([
   ["catches up", unready(MINUTE_MS), "Ready"],
   ["waits for its vote", idle, "Ready"],
 ])("judges a newcomer that %s", (_, change, reason) => {
-  expect(plan(withVal2({ ...change, standing: "New" })).verdicts.Ready.reason).toBe(reason);
+  expect(plan(withVal2({ ...change, chainState: "New" })).verdicts.Ready.reason).toBe(reason);
 });
 
 describe("a member that crashes", () => {

@@ -6,25 +6,25 @@
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isHeldByTask } from "../../api/task/task-permit.ts";
 import {
+  type ChainState,
   type Facts,
   isStopped,
   isValidator,
   isVoter,
   type MemberFacts,
   STALE_MS,
-  type Standing,
 } from "../facts.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
-import { type Health, validAnswer } from "./health.ts";
+import { type Health, validResponse } from "./health.ts";
 import { hasNoPeers } from "./no-peers.ts";
 
-const PATIENCE_MS = 30_000;
+const GRACE_MS = 30_000;
 
 /** What a pod waits for while an image is pulled or a volume is attached. */
 const PREPARING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
 /** The chain does not depend on these members. Progressing reports what they wait for. */
-const COMING_OR_GOING: ReadonlySet<Standing> = new Set(["New", "Registered", "Leaving", "Left"]);
+const COMING_OR_GOING: ReadonlySet<ChainState> = new Set(["New", "Registered", "Leaving", "Left"]);
 
 /** One sentence for each member that fails. */
 export function failures(facts: Facts, health: Health, among = facts.members): readonly string[] {
@@ -40,8 +40,10 @@ export function failures(facts: Facts, health: Health, among = facts.members): r
 
 /** Once a failure is reported, a new pod or container gets no new grace period: it must work first. */
 function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
-  const isTold = facts.network.status.conditions?.some(({ reason }) => reason === "MemberFailing");
-  if (isTold !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.standing))
+  const isReported = facts.network.status.conditions?.some(
+    ({ reason }) => reason === "MemberFailing",
+  );
+  if (isReported !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.chainState))
     return false;
   // A large network reports a failure for two more minutes. Each step of a rollout would restart that time.
   const hasTurn = facts.network.status.disruptions?.some(
@@ -60,21 +62,21 @@ const PREPARING_MS = 600_000;
 
 /** A newcomer may take long to catch up, so it fails only if its pod cannot run. */
 function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean {
-  const { standing, pod } = subject;
-  if (standing !== "New" && standing !== "Registered") return false;
+  const { chainState, pod } = subject;
+  if (chainState !== "New" && chainState !== "Registered") return false;
   if (pod?.ready === true || isStopped(facts, subject)) return false;
   const waitedMs = facts.nowMs - failingSinceMs(facts, health, subject);
   const isOnItsWay =
     pod !== undefined &&
     pod.restarts < LOOP_RESTARTS &&
     (pod.waiting === "" || (PREPARING.has(pod.waiting) && waitedMs < PREPARING_MS));
-  return !isOnItsWay && waitedMs >= PATIENCE_MS;
+  return !isOnItsWay && waitedMs >= GRACE_MS;
 }
 
 export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
   if (isStopped(facts, subject)) return false;
-  if (COMING_OR_GOING.has(subject.standing) || isTakingItsTurn(facts, subject)) return false;
-  return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+  if (COMING_OR_GOING.has(subject.chainState) || isTakingItsTurn(facts, subject)) return false;
+  return facts.nowMs - failingSinceMs(facts, health, subject) >= GRACE_MS;
 }
 
 /** It is ready and, if it has a vote, signs. */
@@ -91,7 +93,7 @@ function isTakingItsTurn({ network, nowMs }: Facts, { member, pod }: MemberFacts
 /** Whether a validator has been ready for a while without signing. False if it does not respond: it may still sign. */
 export function isIdle(facts: Facts, health: Health, subject: MemberFacts): boolean {
   if (subject.pod?.ready !== true) return false;
-  return facts.nowMs - failingSinceMs(facts, health, subject) >= PATIENCE_MS;
+  return facts.nowMs - failingSinceMs(facts, health, subject) >= GRACE_MS;
 }
 
 /** Since when the member has been failing; Infinity if it is not, or if that is unknown. */
@@ -100,14 +102,14 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   const { member, pod, node } = subject;
   if (pod?.ready === true) {
     // A validator that does not respond to the operator may still be signing.
-    const hasAnswered = validAnswer(facts, subject, STALE_MS) !== undefined;
-    const isIdle = isValidator(subject) && hasAnswered && !signing.has(member.name);
+    const hasResponded = validResponse(facts, subject, STALE_MS) !== undefined;
+    const isIdle = isValidator(subject) && hasResponded && !signing.has(member.name);
     return isIdle ? (pod.readyTurnedAtMs ?? nowMs) : Number.POSITIVE_INFINITY;
   }
   // Prefer the pod's own timestamp. If the pod is gone or terminating, use that of the TimeCoinNode.
   const turnedAtMs = pod?.deleting === false ? pod.readyTurnedAtMs : undefined;
-  const told = node?.status.conditions?.find(({ type }) => type === "Ready");
-  const toldAtMs = told?.status === "False" ? Date.parse(told.lastTransitionTime) : nowMs;
+  const reported = node?.status.conditions?.find(({ type }) => type === "Ready");
+  const toldAtMs = reported?.status === "False" ? Date.parse(reported.lastTransitionTime) : nowMs;
   return turnedAtMs ?? toldAtMs;
 }
 

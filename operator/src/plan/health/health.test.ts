@@ -10,18 +10,18 @@ import {
 } from "../../../test/facts-fixture.ts";
 import { networkStatus } from "../../status/network-status.ts";
 import { nodeStatus } from "../../status/node-status.ts";
-import type { AnswerFacts, Facts } from "../facts.ts";
+import type { Facts, ResponseFacts } from "../facts.ts";
 import { plan } from "../plan.ts";
-import { healthOf, standsStill } from "./health.ts";
+import { healthOf, isChainHalted } from "./health.ts";
 import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
 function withAnswers(
   count: number,
-  change: (answer: AnswerFacts) => AnswerFacts | undefined,
+  change: (response: ResponseFacts) => ResponseFacts | undefined,
 ): Facts {
   return withMembers(healthyFacts(), (member, i) =>
-    i < count && member.answer !== undefined
-      ? { ...member, answer: change(member.answer) }
+    i < count && member.response !== undefined
+      ? { ...member, response: change(member.response) }
       : member,
   );
 }
@@ -68,7 +68,7 @@ describe("Quorate", () => {
 
   it("is False where no block was decided for too long", () => {
     const { Quorate, Ready } = plan(
-      withAnswers(4, (answer) => ({ ...answer, commitAgeMs: 60_000 })),
+      withAnswers(4, (response) => ({ ...response, commitAgeMs: 60_000 })),
     ).verdicts;
     expect(Quorate).toMatchObject({ status: "False", reason: "NoRecentCommit" });
     expect(Ready.reason).toBe("NoRecentCommit");
@@ -77,9 +77,9 @@ describe("Quorate", () => {
   it("says who waits for want of a sign state, and what to do where no block can come", () => {
     const stands = (lost: number): string => {
       let left = lost;
-      const facts = withAnswers(4, (answer) => {
+      const facts = withAnswers(4, (response) => {
         left -= 1;
-        return { ...answer, commitAgeMs: 60_000, isStateLost: left >= 0 };
+        return { ...response, commitAgeMs: 60_000, isStateLost: left >= 0 };
       });
       return plan(facts).verdicts.Quorate.message;
     };
@@ -91,12 +91,12 @@ describe("Quorate", () => {
   });
 
   it("does not believe f members alone that there are fresh blocks", () => {
-    const facts = withAnswers(3, (answer) => ({ ...answer, commitAgeMs: 60_000 }));
+    const facts = withAnswers(3, (response) => ({ ...response, commitAgeMs: 60_000 }));
     expect(plan(facts).verdicts.Quorate.reason).toBe("NoRecentCommit");
   });
 
   it("does not count answers about another chain", () => {
-    const facts = withAnswers(3, (answer) => ({ ...answer, genesisHash: "00" }));
+    const facts = withAnswers(3, (response) => ({ ...response, genesisHash: "00" }));
     expect(plan(facts).verdicts.Quorate.reason).toBe("ProbesUnanswered");
   });
 
@@ -109,22 +109,22 @@ describe("Quorate", () => {
   });
 
   it("is reported late where it was True, and at once where it becomes True", () => {
-    const standing = (commitAgeMs: number, before: "True" | "False") => {
-      const facts = withAnswers(4, (answer) => ({ ...answer, commitAgeMs }));
+    const chainState = (commitAgeMs: number, before: "True" | "False") => {
+      const facts = withAnswers(4, (response) => ({ ...response, commitAgeMs }));
       return plan(withQuorate(facts, before)).verdicts.Quorate.status;
     };
-    expect([standing(20_000, "True"), standing(60_000, "True")]).toEqual(["True", "False"]);
-    expect([standing(20_000, "False"), standing(500, "False")]).toEqual(["False", "True"]);
+    expect([chainState(20_000, "True"), chainState(60_000, "True")]).toEqual(["True", "False"]);
+    expect([chainState(20_000, "False"), chainState(500, "False")]).toEqual(["False", "True"]);
   });
 
   it("counts no validator in the margin whose pod is not ready and has been silent for half a minute", () => {
     const toldOf = (ready: boolean) => {
       const facts = withMembers(healthyFacts(), (member, index) =>
-        index === 0 && member.pod !== undefined && member.answer !== undefined
+        index === 0 && member.pod !== undefined && member.response !== undefined
           ? {
               ...member,
               pod: { ...member.pod, ready },
-              answer: { ...member.answer, ageMs: 31_000 },
+              response: { ...member.response, ageMs: 31_000 },
             }
           : member,
       );
@@ -138,7 +138,7 @@ describe("Quorate", () => {
   });
 
   it("leaves no negative margin beside it", () => {
-    const facts = withAnswers(3, (answer) => ({ ...answer, signedAgeMs: undefined }));
+    const facts = withAnswers(3, (response) => ({ ...response, signedAgeMs: undefined }));
     const decision = plan(facts);
     expect(decision.verdicts.Quorate.status).toBe("True");
     expect(networkStatus(facts, decision).quorum).toMatchObject({ signing: 3, margin: 0 });
@@ -158,7 +158,7 @@ describe("FaultTolerant", () => {
   });
 
   it("has no reserve where one of four does not sign", () => {
-    const facts = withAnswers(1, (answer) => ({ ...answer, signedAgeMs: undefined }));
+    const facts = withAnswers(1, (response) => ({ ...response, signedAgeMs: undefined }));
     expect(plan(facts).verdicts.FaultTolerant.reason).toBe("NoReserve");
   });
 
@@ -178,24 +178,24 @@ it("a chain that decides blocks does not stand still, though its status says so 
     lastTransitionTime: "2026-11-22T09:59:15Z",
   } as const;
   const facts = healthyFacts({ status: { conditions: [told] } });
-  expect(standsStill(facts, healthOf(facts))).toBe(false);
+  expect(isChainHalted(facts, healthOf(facts))).toBe(false);
 });
 
 it("the height in the status is one that no single validator can raise", () => {
   const heightWith = (liars: number) => {
-    const facts = withAnswers(liars, (answer) => ({ ...answer, height: 9_000_000 }));
+    const facts = withAnswers(liars, (response) => ({ ...response, height: 9_000_000 }));
     return networkStatus(facts, plan(facts)).chain?.height;
   };
   expect([heightWith(1), heightWith(2)]).toEqual([HEIGHT, 9_000_000]);
 });
 
 describe("one member of a chain with external validators", () => {
-  function shared(change: Partial<AnswerFacts>): Facts {
+  function shared(change: Partial<ResponseFacts>): Facts {
     const from = { configMapRef: { name: "given" }, sha256: "0".repeat(64) };
     const chain = { id: "demo-1", profile: "Testnet", genesis: { from } } as const;
     const facts = withMembers(
       healthyFacts({ spec: { chain, validators: { replicas: 1 } } }),
-      (each) => ({ ...each, answer: each.answer && { ...each.answer, ...change } }),
+      (each) => ({ ...each, response: each.response && { ...each.response, ...change } }),
     );
     return { ...facts, chain: { ...CHAIN, others: 3, othersSigning: 3 } };
   }

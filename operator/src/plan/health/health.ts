@@ -4,7 +4,7 @@
  * honest.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import {
   type Facts,
@@ -28,7 +28,7 @@ export interface Health {
   /** External validators that sign. */
   readonly othersSigning: number;
   /** Members that vote and have responded. */
-  readonly answered: number;
+  readonly responded: number;
   /** Highest height that a member reported; undefined while none responds. */
   readonly height: number | undefined;
 }
@@ -38,16 +38,16 @@ const chainHash = ({ genesis, network }: Facts): string | undefined =>
   genesis.state === "Present" ? genesis.genesis.hash : network.status.chain?.genesisHash;
 
 /** The response, if it is recent enough and about this chain. */
-export function validAnswer(facts: Facts, { answer }: MemberFacts, maxAgeMs: number) {
-  if (answer === undefined || answer.ageMs > maxAgeMs) return undefined;
-  return answer.genesisHash === chainHash(facts) ? answer : undefined;
+export function validResponse(facts: Facts, { response }: MemberFacts, maxAgeMs: number) {
+  if (response === undefined || response.ageMs > maxAgeMs) return undefined;
+  return response.genesisHash === chainHash(facts) ? response : undefined;
 }
 
 /** The validators that signed one of the last heights, by responses at most `maxAgeMs` old. */
 export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<string> {
   const height = highestHeight(facts, maxAgeMs) ?? 0;
   const signing = facts.members.filter(isVoter).filter((member) => {
-    const signed = validAnswer(facts, member, maxAgeMs)?.lastSignedHeight;
+    const signed = validResponse(facts, member, maxAgeMs)?.lastSignedHeight;
     return signed !== undefined && signed > height - SIGNING_WINDOW;
   });
   return new Set(signing.map(({ member }) => member.name));
@@ -55,7 +55,7 @@ export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<stri
 
 function highestHeight(facts: Facts, maxAgeMs: number): number | undefined {
   const heights = facts.members
-    .map((member) => validAnswer(facts, member, maxAgeMs)?.height)
+    .map((member) => validResponse(facts, member, maxAgeMs)?.height)
     .filter((height) => height !== undefined);
   return heights.length === 0 ? undefined : Math.max(...heights);
 }
@@ -69,13 +69,13 @@ const nameOf = ({ member }: MemberFacts): string => member.name;
 const SILENT_UNREADY_MS = 30_000;
 
 /** The member's last response, if it is recent enough to show whether the member signs. */
-export const signingAnswer = (facts: Facts, member: MemberFacts) =>
-  validAnswer(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
+export const signingResponse = (facts: Facts, member: MemberFacts) =>
+  validResponse(facts, member, member.pod?.ready === false ? SILENT_UNREADY_MS : STALE_MS);
 
 function signs(facts: Facts, member: MemberFacts): boolean {
-  const answer = signingAnswer(facts, member);
-  if (answer?.signedAgeMs === undefined || answer.isStateLost) return false;
-  return answer.signedAgeMs <= STALE_MS;
+  const response = signingResponse(facts, member);
+  if (response?.signedAgeMs === undefined || response.isStateLost) return false;
+  return response.signedAgeMs <= STALE_MS;
 }
 
 export function healthOf(facts: Facts): Health {
@@ -88,7 +88,7 @@ export function healthOf(facts: Facts): Health {
     reserve: reserveOf(total, facts.network.spec.disruption.reserve),
     signing: new Set(validators.filter((each) => signs(facts, each)).map(nameOf)),
     othersSigning,
-    answered: validators.filter((member) => validAnswer(facts, member, STALE_MS) !== undefined)
+    responded: validators.filter((member) => validResponse(facts, member, STALE_MS) !== undefined)
       .length,
     height: highestHeight(facts, STALE_MS),
   };
@@ -105,7 +105,7 @@ export interface QuorumFigures {
   readonly margin: number;
 }
 
-export function quorumFigures(health: Health, quorate: Verdict): QuorumFigures {
+export function quorumFigures(health: Health, quorate: ConditionState): QuorumFigures {
   const { needed } = health;
   const seen = signersOf(health);
   const count = quorate.status === "True" ? Math.max(seen, needed) : seen;
@@ -113,7 +113,7 @@ export function quorumFigures(health: Health, quorate: Verdict): QuorumFigures {
 }
 
 /** How long a block may be overdue before Quorate changes from True. */
-const PATIENCE_MS = 30_000;
+const GRACE_MS = 30_000;
 
 /**
  * The condition Quorate as it is reported: with a grace period if it was True. The arbiter uses `quorateState`, which
@@ -121,16 +121,16 @@ const PATIENCE_MS = 30_000;
  * must respond before a halt is reported, and it becomes Unknown if fewer than 17 do. So members that respond
  * intermittently do not make it flap.
  */
-export function toldQuorate(facts: Facts, health: Health): Verdict {
+export function reportedQuorate(facts: Facts, health: Health): ConditionState {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
-  const verdict = quorateVerdict(facts, health, before?.status === "True" ? PATIENCE_MS : 0);
-  const { answered, needed, total } = health;
-  const standsAsBefore =
+  const verdict = quorateState(facts, health, before?.status === "True" ? GRACE_MS : 0);
+  const { responded, needed, total } = health;
+  const isStillHalted =
     before?.reason === "NoRecentCommit" &&
     verdict.reason === "ProbesUnanswered" &&
-    total - answered < needed;
-  if (!standsAsBefore) return verdict;
-  const message = `no block is decided, and only ${shareOf(answered, total, "validator", ["responds", "respond"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
+    total - responded < needed;
+  if (!isStillHalted) return verdict;
+  const message = `no block is decided, and only ${shareOf(responded, total, "validator", ["responds", "respond"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
 }
 
@@ -138,11 +138,11 @@ export function toldQuorate(facts: Facts, health: Health): Verdict {
 export const blockLimitMs = (facts: Facts): number => 2 * emptyBlockMsOf(facts) + 3_000;
 
 /** Whether blocks are decided. `graceMs`: how long a block may be overdue. */
-export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Verdict {
-  const { answered, needed, total } = health;
+export function quorateState(facts: Facts, health: Health, graceMs = 0): ConditionState {
+  const { responded, needed, total } = health;
   const notYet = notStarted(facts, health);
   if (notYet !== undefined) return notYet;
-  const limitMs = blockLimitMs(facts) + patienceMs;
+  const limitMs = blockLimitMs(facts) + graceMs;
   const ageMs = credibleCommitAgeMs(facts);
   if (ageMs !== undefined && ageMs <= limitMs) {
     const message = `blocks are decided; ${shareOf(needed, total, "validator", ["is", "are"])} needed for that`;
@@ -150,15 +150,15 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
   }
   // External validators cannot be probed.
   if (ageMs === undefined && isShared(facts.network)) {
-    const late = facts.members.find((each) => validAnswer(facts, each, STALE_MS)?.isCatchingUp);
+    const late = facts.members.find((each) => validResponse(facts, each, STALE_MS)?.isCatchingUp);
     const message =
       late === undefined
         ? `too few members respond to determine whether blocks are decided${whyPodsWait(facts)}`
         : `${late.member.name} must catch up before it can report whether blocks are decided`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
-  if (answered + othersOf(facts) < needed) {
-    const message = `${shareOf(answered, total, "validator", ["responds", "respond"])}, ${counted(needed, "is", "are")} needed to determine the chain's state${whyPodsWait(facts)}`;
+  if (responded + othersOf(facts) < needed) {
+    const message = `${shareOf(responded, total, "validator", ["responds", "respond"])}, ${counted(needed, "is", "are")} needed to determine the chain's state${whyPodsWait(facts)}`;
     return { status: "Unknown", reason: "ProbesUnanswered", message };
   }
   const message = `no block was decided for ${limitMs} ms${whoWaits(facts)}${whereToLook(facts)}`;
@@ -169,20 +169,24 @@ export function quorateVerdict(facts: Facts, health: Health, patienceMs = 0): Ve
  * Whether the chain has decided nothing for a while. Members that are ready but unresponsive may still be deciding
  * blocks.
  */
-export function standsStill(facts: Facts, health: Health): boolean {
+export function isChainHalted(facts: Facts, health: Health): boolean {
   // The status of a large network reports even a short halt for a minute, so check the responses first.
-  if (quorateVerdict(facts, health, PATIENCE_MS).status === "True") return false;
-  const told = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
-  if (told === undefined || told.status === "True") return false;
-  if (facts.nowMs - Date.parse(told.lastTransitionTime) < PATIENCE_MS) return false;
+  if (quorateState(facts, health, GRACE_MS).status === "True") return false;
+  const reported = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
+  if (reported === undefined || reported.status === "True") return false;
+  if (facts.nowMs - Date.parse(reported.lastTransitionTime) < GRACE_MS) return false;
   const ready = facts.members.filter((each) => isVoter(each) && each.pod?.ready === true).length;
-  return told.status === "False" || ready + othersOf(facts) < health.needed;
+  return reported.status === "False" || ready + othersOf(facts) < health.needed;
 }
 
 /** A chain of which no block was ever seen. */
-function notStarted(facts: Facts, { height }: Health): Verdict | undefined {
+function notStarted(facts: Facts, { height }: Health): ConditionState | undefined {
   const hasRun = facts.members.some((each) => isValidator(each) && each.workload !== undefined);
-  const no = (message: string): Verdict => ({ status: "False", reason: "NotStarted", message });
+  const no = (message: string): ConditionState => ({
+    status: "False",
+    reason: "NotStarted",
+    message,
+  });
   if (chainHash(facts) === undefined && !hasRun) return no("the chain has no genesis yet");
   if ((height ?? facts.network.status.chain?.height ?? 0) > 0) return undefined;
   return no(`no block was decided yet${whyPodsWait(facts)}${whoWaits(facts)}${whereToLook(facts)}`);
@@ -198,7 +202,7 @@ const whereToLook = ({ network }: Facts): string =>
 const lostStates = (facts: Facts) =>
   facts.members
     .filter(isVoter)
-    .filter((member) => validAnswer(facts, member, STALE_MS)?.isStateLost === true);
+    .filter((member) => validResponse(facts, member, STALE_MS)?.isStateLost === true);
 
 /** If validators with a lost sign state wait for blocks, names them and the remedy. */
 function whoWaits(facts: Facts): string {
@@ -230,10 +234,10 @@ function whyPodsWait(facts: Facts): string {
 function credibleCommitAgeMs(facts: Facts): number | undefined {
   const witnesses = isShared(facts.network) ? facts.members : facts.members.filter(isVoter);
   const ages = witnesses
-    .map((member) => validAnswer(facts, member, STALE_MS))
-    .filter((answer) => answer?.isCatchingUp !== true || !isShared(facts.network))
-    .map((answer) =>
-      answer?.commitAgeMs === undefined ? undefined : answer.ageMs + answer.commitAgeMs,
+    .map((member) => validResponse(facts, member, STALE_MS))
+    .filter((response) => response?.isCatchingUp !== true || !isShared(facts.network))
+    .map((response) =>
+      response?.commitAgeMs === undefined ? undefined : response.ageMs + response.commitAgeMs,
     )
     .filter((age) => age !== undefined)
     .toSorted((a, b) => a - b);
@@ -244,12 +248,16 @@ function credibleCommitAgeMs(facts: Facts): number | undefined {
 export function credibleHeight(facts: Facts): number | undefined {
   const validators = facts.members.filter(isVoter);
   const heights = validators.flatMap(
-    (member) => validAnswer(facts, member, STALE_MS)?.height ?? [],
+    (member) => validResponse(facts, member, STALE_MS)?.height ?? [],
   );
   return heights.toSorted((a, b) => b - a)[toleratedFaults(validators.length)];
 }
 
-export function faultTolerantVerdict(facts: Facts, health: Health, quorate: Verdict): Verdict {
+export function faultTolerantState(
+  facts: Facts,
+  health: Health,
+  quorate: ConditionState,
+): ConditionState {
   const { total, needed, reserve } = health;
   if (quorate.reason === "NotStarted") {
     return { status: "Unknown", reason: "NotApplicable", message: quorate.message };

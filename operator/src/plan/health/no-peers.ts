@@ -5,7 +5,7 @@
 import { named } from "../../api/wording.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { isShared } from "../keys/external-validators.ts";
-import { validAnswer } from "./health.ts";
+import { validResponse } from "./health.ts";
 
 /** A starting member connects within seconds, even if DNS has cached its peers' absence. */
 const ALONE_MS = 30_000;
@@ -13,7 +13,7 @@ const ALONE_MS = 30_000;
 export function hasNoPeers(facts: Facts, subject: MemberFacts): boolean {
   const { network, members } = facts;
   const { pod, node } = subject;
-  const aloneMs = validAnswer(facts, subject, STALE_MS)?.aloneMs;
+  const aloneMs = validResponse(facts, subject, STALE_MS)?.aloneMs;
   // An experiment cuts links on purpose.
   if (aloneMs === undefined || pod?.running !== true || network.status.experiment !== undefined)
     return false;

@@ -8,7 +8,7 @@ import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
 import type { Member } from "../../desired/names.ts";
 import type { Trust } from "../../desired/pod-template.ts";
 import { type ClaimFacts, type Facts, isVoter, STALE_MS } from "../facts.ts";
-import { healthOf, validAnswer } from "./health.ts";
+import { healthOf, validResponse } from "./health.ts";
 import { toleratedFaults } from "./quorum.ts";
 
 type Proven = Pick<NonNullable<NetworkStatus["chain"]>, "decidedHeight" | "trustedBlock">;
@@ -20,17 +20,17 @@ export function provenOf(facts: Facts): Proven {
     genesis.state === "Present" && genesis.genesis.hash === network.status.chain?.genesisHash;
   const before = (isSame ? network.status.chain : undefined) ?? {};
   const faults = toleratedFaults(healthOf(facts).total);
-  const answers = facts.members
+  const responses = facts.members
     .filter(isVoter)
-    .flatMap((member) => validAnswer(facts, member, STALE_MS) ?? [])
+    .flatMap((member) => validResponse(facts, member, STALE_MS) ?? [])
     .toSorted((a, b) => b.height - a.height);
-  const blocks = answers.flatMap(({ height, blockHash }) =>
+  const blocks = responses.flatMap(({ height, blockHash }) =>
     height === 0 || blockHash === undefined ? [] : [`${height}:${blockHash}`],
   );
   const agreed = blocks.find((block) => blocks.filter((each) => each === block).length > faults);
   const trustedBlock = agreed ?? before.trustedBlock;
   return {
-    decidedHeight: Math.max(before.decidedHeight ?? 0, answers[faults]?.height ?? 0),
+    decidedHeight: Math.max(before.decidedHeight ?? 0, responses[faults]?.height ?? 0),
     ...(trustedBlock === undefined ? {} : { trustedBlock }),
   };
 }

@@ -3,7 +3,7 @@
  * ends, and a pod may hold the last copy of a deleted key or genesis. The plan never touches such a member, and the
  * disruption budget protects it from drains.
  */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
 import { nextKeyRisk } from "./next-key.ts";
@@ -64,7 +64,7 @@ function genesisRisk({ genesis, network }: Facts): readonly string[] {
 export const isAtRisk = (facts: Facts, member: MemberFacts) => risksOf(facts, member).length > 0;
 
 /** Which members have data at risk, and where to read how to save it; undefined if none has. */
-export function riskVerdict(facts: Facts): Verdict | undefined {
+export function dataAtRisk(facts: Facts): ConditionState | undefined {
   const subjects = facts.members.filter((member) => isAtRisk(facts, member));
   if (subjects.length === 0) return undefined;
   const objects = new Set(subjects.flatMap((member) => risksOf(facts, member)));

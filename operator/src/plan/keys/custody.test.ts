@@ -13,7 +13,7 @@ function newFacts(): Facts {
     workload: undefined,
     wanted: undefined,
     pod: undefined,
-    answer: undefined,
+    response: undefined,
     safety: undefined,
     node: undefined,
   }));
@@ -104,7 +104,7 @@ describe("what is lost", () => {
       claim: undefined,
       workload: undefined,
       pod: undefined,
-      answer: undefined,
+      response: undefined,
     }));
     expect(plan(gone).genesis.kind).toBe("Replace");
     expect(plan(gone).applyClaims).toEqual([]);
@@ -174,7 +174,7 @@ describe("the first claim of a validator", () => {
     const fresh = without(healthyFacts(), "val-1", { claim: first });
     expect(plan(fresh).markClaims).toEqual(["val-1"]);
     expect(plan(healthyFacts()).markClaims).toEqual([]);
-    expect(plan(without(fresh, "val-1", { answer: undefined })).markClaims).toEqual([]);
+    expect(plan(without(fresh, "val-1", { response: undefined })).markClaims).toEqual([]);
     // A claim that a person recreated is marked, too: it holds the data of this chain from now on.
     const again = { ...first, uid: "made-again" };
     expect(plan(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);

@@ -18,7 +18,7 @@ import {
   type MemberFacts,
   STALE_MS,
 } from "../facts.ts";
-import { validAnswer } from "../health/health.ts";
+import { validResponse } from "../health/health.ts";
 import { importsKeys } from "./imported.ts";
 
 export type GenesisDecision =
@@ -68,7 +68,7 @@ export function membersOfAnotherChain(facts: Facts): readonly MemberFacts[] {
   if (genesis.state !== "Present") return [];
   return facts.members
     .filter(({ claim }) => !["", genesis.genesis.hash].includes(claim?.signsFor ?? ""))
-    .filter((member) => validAnswer(facts, member, STALE_MS) === undefined);
+    .filter((member) => validResponse(facts, member, STALE_MS) === undefined);
 }
 
 /** Whether the genesis that is lost is the one that this operator remembers. */
@@ -107,7 +107,8 @@ export function claimsToApply(facts: Facts): readonly MemberFacts[] {
 }
 
 /** Its key has never had a vote, so an empty claim is the right one. */
-const isJoining = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
+const isJoining = ({ chainState }: MemberFacts) =>
+  chainState === "New" || chainState === "Registered";
 
 export function genesisDecision(facts: Facts): GenesisDecision {
   const { genesis } = facts;
@@ -151,7 +152,7 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
   if (genesis.state !== "Present") return [];
   return facts.members
     .filter(({ claim }) => claim !== undefined && claim.signsFor !== genesis.genesis.hash)
-    .filter((member) => validAnswer(facts, member, STALE_MS) !== undefined);
+    .filter((member) => validResponse(facts, member, STALE_MS) !== undefined);
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Validator keys that the user imports, and the operator never creates (docs/adr/0053). */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
@@ -22,7 +22,7 @@ export function nodeKeyFault(
 }
 
 /** The check of Accepted for a network that has no genesis yet. Later a missing key is a lost one. */
-export function keysImported({ network, genesis, members }: Facts): Verdict | undefined {
+export function keysImported({ network, genesis, members }: Facts): ConditionState | undefined {
   if (!importsKeys(network) || genesis.state !== "Missing") return undefined;
   const missing = members.filter((each) => isValidator(each) && each.identity.state === "Missing");
   const [first] = missing;

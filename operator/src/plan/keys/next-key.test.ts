@@ -4,7 +4,7 @@ import { type MemberFacts, type PodFacts, runsRetiredKey } from "../facts.ts";
 import { isAtRisk } from "./at-risk.ts";
 
 const healthy = healthyFacts();
-const standing = withMembers(healthy, (each) => ({ ...each, answer: undefined }));
+const chainState = withMembers(healthy, (each) => ({ ...each, response: undefined }));
 const nextKey = { number: 2, keyHash: undefined };
 
 function subject(pod: Partial<PodFacts>, fields: Partial<MemberFacts>): MemberFacts {
@@ -20,13 +20,13 @@ it.each([
     "the chain has forgotten the old key",
     healthy,
     {},
-    { isKeyCurrent: false, standing: "Left" },
+    { isKeyCurrent: false, chainState: "Left" },
     true,
   ],
-  ["the chain stands", standing, {}, { isKeyCurrent: true }, true],
+  ["the chain stands", chainState, {}, { isKeyCurrent: true }, true],
   [
     "the chain stands and the pod never ran",
-    standing,
+    chainState,
     { running: false },
     { isKeyCurrent: true },
     false,

@@ -1,7 +1,7 @@
 /** The Secret of a validator's next key (docs/adr/0061). */
 import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
-import { healthOf, quorateVerdict } from "../health/health.ts";
+import { healthOf, quorateState } from "../health/health.ts";
 
 /** Why this Secret must not be mounted, nor its key sent to the chain; undefined if it is usable. */
 export function nextKeyFault(
@@ -37,5 +37,5 @@ function mayHaveSuccessor(facts: Facts, { member, pod, isKeyCurrent }: MemberFac
   if (task?.isRotating === true && task.members.includes(member.name)) return true;
   // While no block is decided, the transaction may wait in a mempool. None is sent for a pod that has never run.
   const hasRun = pod !== undefined && (pod.running || pod.restarts > 0);
-  return hasRun && quorateVerdict(facts, healthOf(facts)).status !== "True";
+  return hasRun && quorateState(facts, healthOf(facts)).status !== "True";
 }

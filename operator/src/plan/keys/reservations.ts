@@ -3,7 +3,7 @@
  * of a reservation (docs/adr/0052).
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { reservationName } from "../../api/keys/reservation.ts";
 import { counted } from "../../api/wording.ts";
 import type { Facts } from "../facts.ts";
@@ -22,7 +22,7 @@ export function withReservations(facts: Facts, decision: Decision): Decision {
 }
 
 /** The check of Accepted: whether someone else in the cluster has the key of a validator. */
-export function keysReserved({ reservations }: Facts): Verdict | undefined {
+export function keysReserved({ reservations }: Facts): ConditionState | undefined {
   const [first, ...more] = [...(reservations ?? [])].filter(([, { state }]) => state === "Taken");
   if (first === undefined) return undefined;
   const [name, { key, holder, isInUse, isUnreserved = false }] = first;

@@ -1,11 +1,11 @@
 /** How a pause, a suspension and the restart after it restrict a decision (docs/adr/0044). */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { imageName, isPromoted } from "../../desired/member-image.ts";
 import { type Facts, isStopped } from "../facts.ts";
-import { riskVerdict } from "../keys/at-risk.ts";
+import { dataAtRisk } from "../keys/at-risk.ts";
 import { NOT_REFUSED } from "../membership/scaling.ts";
 import { NOT_BLOCKED, patchPending } from "../permits/rollout.ts";
 import type { Decision } from "../plan.ts";
@@ -38,7 +38,7 @@ const REST_MS = 10_000;
 /** After this time, a member that is still not back counts as failing, and upgrades continue. */
 const RESUME_MS = 300_000;
 
-const NO_STEP = { evict: undefined, scale: undefined, needsFreshAnswers: false };
+const NO_STEP = { evict: undefined, scale: undefined, needsFreshResponses: false };
 
 /** Keeps the upgrade as it is, but drops the open measurement: an interrupted period says nothing about a canary. */
 export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
@@ -54,11 +54,11 @@ function paused(facts: Facts, decision: Decision): Decision {
   const atHeight = facts.network.spec.upgrade.atHeight && progress ? `; ${progress.message}` : "";
   const pause = { status: "False", reason: "Paused", message: `${message}${atHeight}` } as const;
   const failed = `the new image has failed: ${decision.upgrade.status?.failure}; ${message}`;
-  const ready: Verdict =
+  const ready: ConditionState =
     verdicts.Ready.reason === "RollingBack"
       ? { status: "False", reason: "Degraded", message: failed }
       : verdicts.Ready;
-  const blocked = riskVerdict(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
+  const blocked = dataAtRisk(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
   return {
     ...decision,
     ...NO_STEP,
@@ -71,7 +71,7 @@ function paused(facts: Facts, decision: Decision): Decision {
   };
 }
 
-const SUSPENDED: Verdict = {
+const SUSPENDED: ConditionState = {
   status: "False",
   reason: "Suspended",
   message: "spec.suspend has stopped all members; their keys and data are kept",
@@ -80,13 +80,13 @@ const SUSPENDED: Verdict = {
 function suspended(facts: Facts, decision: Decision): Decision {
   if (decision.isHeld) return decision;
   const { members, network } = facts;
-  const risk = riskVerdict(facts);
+  const risk = dataAtRisk(facts);
   const pods = members.filter(({ pod }) => pod !== undefined).length;
   const pending = members.filter(patchPending).map(({ member }) => member.name);
   const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;
   const stopping = { status: "True", reason: "Suspending", message } as const;
-  const told: Partial<Decision["verdicts"]> =
+  const reported: Partial<Decision["verdicts"]> =
     pods > 0
       ? { Ready: { ...stopping, status: "False" }, Progressing: stopping }
       : {
@@ -103,7 +103,7 @@ function suspended(facts: Facts, decision: Decision): Decision {
     applyWorkloads: risk === undefined ? pending : [],
     // Keep the permit, in case the suspension is cancelled while its member is still down.
     disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
-    verdicts: { ...decision.verdicts, ...nothingWaits, ...told },
+    verdicts: { ...decision.verdicts, ...nothingWaits, ...reported },
     requeueAfterMs: REST_MS,
   };
 }

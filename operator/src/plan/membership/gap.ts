@@ -3,9 +3,9 @@
  * flight.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { counted } from "../../api/wording.ts";
-import { type Facts, isValidator, isVoter, type MemberFacts, type Standing } from "../facts.ts";
+import { type ChainState, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 import type { Health } from "../health/health.ts";
 import { neededBeside, reserveOf } from "../health/quorum.ts";
 import { guestsOf, wantedValidators } from "../permits/experiments.ts";
@@ -20,7 +20,7 @@ export interface Gap {
 }
 
 /** Validators without a vote leave first, in this order. */
-export const LEAVES_FIRST: readonly Standing[] = ["Ejected", "New", "Registered"];
+export const LEAVES_FIRST: readonly ChainState[] = ["Ejected", "New", "Registered"];
 
 /**
  * After LEAVES_FIRST, validators that do not sign leave first. Ties go to those that the spec marks Leave, then to the
@@ -33,8 +33,8 @@ export function gapOf(facts: Facts, validators: readonly MemberFacts[], { signin
     validators.map(({ member }) => member),
   );
   const over = ({ member }: MemberFacts) => excess.get(member.group) ?? 0;
-  const rank = ({ standing, member }: MemberFacts) => {
-    if (LEAVES_FIRST.includes(standing)) return LEAVES_FIRST.indexOf(standing);
+  const rank = ({ chainState, member }: MemberFacts) => {
+    if (LEAVES_FIRST.includes(chainState)) return LEAVES_FIRST.indexOf(chainState);
     return (
       LEAVES_FIRST.length + (signing.has(member.name) ? 2 : 0) + (isToLeave(spec, member) ? 0 : 1)
     );
@@ -51,11 +51,11 @@ export function whyItStays(
   facts: Facts,
   { member }: MemberFacts,
   { total }: Health,
-): Omit<Verdict, "status"> | undefined {
+): Omit<ConditionState, "status"> | undefined {
   const { validators, disruption } = facts.network.spec;
   const least = facts.chain?.minValidators ?? total;
   if (total - 1 < least) {
-    const hasEjected = facts.members.some((each) => each.standing === "Ejected");
+    const hasEjected = facts.members.some((each) => each.chainState === "Ejected");
     const next =
       hasEjected && validators.replicas >= least
         ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
@@ -82,8 +82,8 @@ const REQUEST_MS = 10_000;
  */
 function mayHaveSent({ network: { spec, status }, tasks, members, nowMs }: Facts): boolean {
   const times = [status.disruptions?.[0]?.since, ...tasks.map((task) => task.status.startTime)];
-  const blockAgesMs = members.map(({ answer }) =>
-    answer?.commitAgeMs === undefined ? nowMs : answer.ageMs + answer.commitAgeMs,
+  const blockAgesMs = members.map(({ response }) =>
+    response?.commitAgeMs === undefined ? nowMs : response.ageMs + response.commitAgeMs,
   );
   const blockAtMs = nowMs - Math.min(...blockAgesMs);
   const isOld = (time?: string) => time !== undefined && blockAtMs - Date.parse(time) > REQUEST_MS;
@@ -105,11 +105,11 @@ export interface StopRule {
 export function stopRuleOf(facts: Facts, health: Health, reserve?: number): StopRule {
   const validators = facts.members.filter(isValidator);
   const isOpen = mayHaveSent(facts);
-  const joiner = validators.find(({ standing }) => isOpen && standing === "Registered");
+  const joiner = validators.find(({ chainState }) => isOpen && chainState === "Registered");
   const [spare] = isOpen ? gapOf(facts, validators, health).surplus : [];
   const exits = Number(
-    validators.some(({ standing }) => standing === "Leaving") ||
-      (spare?.standing === "Voting" && whyItStays(facts, spare, health) === undefined),
+    validators.some(({ chainState }) => chainState === "Leaving") ||
+      (spare?.chainState === "Voting" && whyItStays(facts, spare, health) === undefined),
   );
   const joins = Number(joiner !== undefined);
   return { joiner, needed: neededBeside(health.total - exits, reserve) + exits + joins };

@@ -67,7 +67,7 @@ describe("the next step", () => {
     const stepOf = (replicas: number) => {
       const facts = changed({ replicas }, leaving("val-1", { replicas }));
       return plan(
-        withMembers(facts, (each, i) => (i === 1 ? { ...each, answer: undefined } : each)),
+        withMembers(facts, (each, i) => (i === 1 ? { ...each, response: undefined } : each)),
       );
     };
     expect(stepOf(7).scale).toEqual(exit("val-1"));
@@ -76,7 +76,7 @@ describe("the next step", () => {
 
   it("puts the successor of a last validator without a vote into the group that lacks one", () => {
     const facts = changed(grouped(1, { eu: 1 }), grouped(1, { eu: 0, us: 1 }));
-    const { scale } = plan(withMembers(facts, (each) => ({ ...each, standing: "New" })));
+    const { scale } = plan(withMembers(facts, (each) => ({ ...each, chainState: "New" })));
     expect(scale).toEqual(add("us"));
   });
 

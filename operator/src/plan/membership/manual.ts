@@ -1,5 +1,5 @@
 /** `membership.mode: Manual`: the operator sends no request of a validator, and says which one a person must send. */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { Facts } from "../facts.ts";
 import type { ScaleStep } from "./scaling.ts";
 
@@ -19,7 +19,7 @@ const STATES = {
  * With `membership.mode: Manual` the operator sends no validator request. Returns the one that the user must send;
  * undefined if the operator takes the step itself.
  */
-export function leftToAPerson(facts: Facts, step: ScaleStep | undefined): Verdict | undefined {
+export function manualStep(facts: Facts, step: ScaleStep | undefined): ConditionState | undefined {
   if (facts.network.spec.validators.membership.mode !== "Manual") return undefined;
   if (step === undefined || step.kind === "Add" || step.kind === "Remove") return undefined;
   const identity = facts.members.find(({ member }) => member.name === step.member)?.identity;

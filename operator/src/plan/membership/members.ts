@@ -6,7 +6,7 @@ import type { TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { type Member, memberOf, validatorNamed } from "../../desired/names.ts";
-import type { GenesisState, Standing } from "../facts.ts";
+import type { ChainState, GenesisState } from "../facts.ts";
 import { placesOf } from "./shares.ts";
 
 /** The members of the network, validators first, in the order of their numbers. `scaleOf`: the size of a group whose spec has none. */
@@ -48,11 +48,11 @@ export interface ValidatorList {
 }
 
 /** The state of the validator with this key. */
-export function standingOf(
+export function chainStateOf(
   { height, members }: ValidatorList,
   publicKey: string,
   genesis: Pick<GenesisFacts, "validators">,
-): Standing {
+): ChainState {
   const listed = members.find((each) => [each.publicKey, each.formerKey].includes(publicKey));
   if (listed === undefined) {
     // The chain drops validators from its list long after they have left.

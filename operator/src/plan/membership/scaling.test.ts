@@ -7,7 +7,7 @@ import {
   withMembers,
   withStatus,
 } from "../../../test/facts-fixture.ts";
-import type { ChainFacts, Facts, MemberFacts, Standing } from "../facts.ts";
+import type { ChainFacts, ChainState, Facts, MemberFacts } from "../facts.ts";
 import { plan } from "../plan.ts";
 
 /** A healthy network of `size`, whose spec asks for `wanted`. */
@@ -20,8 +20,8 @@ function scaled(size: number, wanted: number, chain: Partial<ChainFacts> = {}): 
 const change = (facts: Facts, name: string, fields: Partial<MemberFacts>): Facts =>
   withMembers(facts, (each) => (each.member.name === name ? { ...each, ...fields } : each));
 
-const standing = (facts: Facts, name: string, now: Standing): Facts =>
-  change(facts, name, { standing: now });
+const chainState = (facts: Facts, name: string, now: ChainState): Facts =>
+  change(facts, name, { chainState: now });
 
 const refusalOf = (facts: Facts) => plan(facts).verdicts.ScaleRefused.reason;
 
@@ -33,11 +33,11 @@ describe("more validators", () => {
     expect(first.verdicts.Progressing.message).toContain("4 of 7 validators vote");
     expect(first.verdicts.Ready.status).toBe("True");
     const joining = scaled(5, 7);
-    expect(plan(standing(joining, "val-4", "New")).scale).toEqual({
+    expect(plan(chainState(joining, "val-4", "New")).scale).toEqual({
       kind: "Register",
       member: "val-4",
     });
-    expect(plan(standing(joining, "val-4", "Registered")).scale).toEqual({
+    expect(plan(chainState(joining, "val-4", "Registered")).scale).toEqual({
       kind: "Begin",
       member: "val-4",
     });
@@ -46,7 +46,7 @@ describe("more validators", () => {
   });
 
   it("wait until the newcomer serves, and say why it does not", () => {
-    const starting = standing(scaled(5, 5), "val-4", "New");
+    const starting = chainState(scaled(5, 5), "val-4", "New");
     const stuck = withMembers(starting, (each) =>
       each.member.name === "val-4" && each.pod !== undefined
         ? { ...each, pod: { ...each.pod, ready: false, running: false, waiting: "ErrImagePull" } }
@@ -66,10 +66,10 @@ describe("more validators", () => {
     "get no vote while their key waits, unless a set of %i can lose another one, too",
     (size, step) => {
       const name = `val-${size - 1}`;
-      const registered = standing(scaled(size, size), name, "Registered");
+      const registered = chainState(scaled(size, size), name, "Registered");
       const waiting = withMembers(registered, (each) =>
-        each.member.name === name && each.answer !== undefined
-          ? { ...each, answer: { ...each.answer, isStateLost: true } }
+        each.member.name === name && each.response !== undefined
+          ? { ...each, response: { ...each.response, isStateLost: true } }
           : each,
       );
       expect(plan(registered).scale).toEqual({ kind: "Begin", member: name });
@@ -79,22 +79,22 @@ describe("more validators", () => {
 
   it("get a claim, also where the chain has begun; one that votes gets no empty one", () => {
     const bare = change(scaled(5, 5), "val-4", { claim: undefined, pod: undefined });
-    expect(plan(standing(bare, "val-4", "New")).applyClaims).toContain("val-4");
+    expect(plan(chainState(bare, "val-4", "New")).applyClaims).toContain("val-4");
     expect(plan(bare).applyClaims).not.toContain("val-4");
     expect(plan(bare).verdicts.Accepted.reason).toBe("StateLost");
   });
 
   it("do not begin while the larger set could not do without them", () => {
-    const registered = standing(scaled(5, 5), "val-4", "Registered");
+    const registered = chainState(scaled(5, 5), "val-4", "Registered");
     const silent = withMembers(registered, (each) =>
-      each.member.name === "val-1" ? { ...each, answer: undefined } : each,
+      each.member.name === "val-1" ? { ...each, response: undefined } : each,
     );
     expect(plan(silent).scale).toBeUndefined();
     expect(refusalOf(silent)).toBe("QuorumReserve");
   });
 
   it("keep rollouts from stopping anybody while the set is about to change", () => {
-    const registered = standing(scaled(5, 5), "val-4", "Registered");
+    const registered = chainState(scaled(5, 5), "val-4", "Registered");
     const outdated = withMembers(registered, (each) => ({
       ...each,
       workload: { intent: "new", observed: true },
@@ -109,10 +109,10 @@ describe("fewer validators", () => {
   it("leave from the highest number on, and are removed once they have left", () => {
     const facts = scaled(7, 5);
     expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-6" });
-    const leaving = standing(facts, "val-6", "Leaving");
+    const leaving = chainState(facts, "val-6", "Leaving");
     expect(plan(leaving).scale).toBeUndefined();
     expect(plan(leaving).health.total).toBe(7);
-    const left = plan(standing(facts, "val-6", "Left"));
+    const left = plan(chainState(facts, "val-6", "Left"));
     expect(left.scale).toEqual({ kind: "Remove", member: "val-6" });
     expect(left.health.total).toBe(6);
     expect(left.applyClaims).not.toContain("val-6");
@@ -120,16 +120,16 @@ describe("fewer validators", () => {
 
   it("let one that has left start again, where a task waits for that", () => {
     const workload = { intent: "without a replica", observed: true };
-    const left = change(scaled(5, 4), "val-4", { standing: "Left", workload, pod: undefined });
+    const left = change(scaled(5, 4), "val-4", { chainState: "Left", workload, pod: undefined });
     const task = { name: "a", uid: "a", action: "Snapshot" as const, members: ["val-4"], held: [] };
     const { applyWorkloads, scale } = plan(withStatus(left, { task }));
     expect([applyWorkloads, scale]).toEqual([["val-4"], undefined]);
   });
 
   it("lose those first who have no vote", () => {
-    const one = standing(scaled(7, 6), "val-2", "Ejected");
+    const one = chainState(scaled(7, 6), "val-2", "Ejected");
     expect(plan(one).scale).toEqual({ kind: "Remove", member: "val-2" });
-    expect(plan(standing(scaled(7, 6), "val-4", "Registered")).scale).toEqual({
+    expect(plan(chainState(scaled(7, 6), "val-4", "Registered")).scale).toEqual({
       kind: "Exit",
       member: "val-4",
     });
@@ -162,12 +162,12 @@ describe("fewer validators", () => {
   it("let a silent one be replaced, also where the set is too small for its reserve meanwhile", () => {
     const members = [{ name: "val-0", state: "Leave" } as const];
     const spec = { validators: { replicas: 7, members }, disruption: { reserve: 1 } };
-    const facts = change(healthyFacts({ spec }), "val-0", { answer: undefined });
+    const facts = change(healthyFacts({ spec }), "val-0", { response: undefined });
     expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-0" });
   });
 
   it("have an ejected one among them until fewer are wanted: a person should look first", () => {
-    const facts = standing(scaled(7, 7), "val-2", "Ejected");
+    const facts = chainState(scaled(7, 7), "val-2", "Ejected");
     expect(plan(facts).scale).toBeUndefined();
     expect(plan(facts).verdicts.Progressing.reason).toBe("Complete");
   });
@@ -176,18 +176,18 @@ describe("fewer validators", () => {
 /** The last responses of these members are three seconds old. */
 const late = (facts: Facts, ...names: readonly string[]): Facts =>
   withMembers(facts, (each) =>
-    names.includes(each.member.name) && each.answer !== undefined
-      ? { ...each, answer: { ...each.answer, ageMs: 3_000, signedAgeMs: 3_000 } }
+    names.includes(each.member.name) && each.response !== undefined
+      ? { ...each, response: { ...each.response, ageMs: 3_000, signedAgeMs: 3_000 } }
       : each,
   );
 
 describe("a change of the set waits", () => {
   it.each([
     ["a leave", scaled(7, 6)],
-    ["a join", standing(scaled(8, 8), "val-7", "Registered")],
+    ["a join", chainState(scaled(8, 8), "val-7", "Registered")],
   ])("for fresh responses, and asks for them: %s just after two of seven froze", (_, facts) => {
     const frozen = late(facts, "val-0", "val-1");
-    expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshAnswers: true });
+    expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshResponses: true });
     expect(refusalOf(frozen)).toBe("ProbeUnanswered");
     expect(plan(facts).scale).toBeDefined();
   });
@@ -239,6 +239,6 @@ describe("validators outside of the cluster", () => {
 });
 
 it("a silent validator leaves before one that signs", () => {
-  const facts = change(scaled(5, 4), "val-1", { answer: undefined });
+  const facts = change(scaled(5, 4), "val-1", { response: undefined });
   expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-1" });
 });

@@ -3,7 +3,7 @@
  * members and their states on the chain alone, so a reconcile can continue wherever the last one ended (docs/adr/0038).
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { taskInTheWay } from "../../api/task/task-permit.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
@@ -19,7 +19,7 @@ import {
   wantedValidators,
 } from "../permits/experiments.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
-import { leftToAPerson } from "./manual.ts";
+import { manualStep } from "./manual.ts";
 import { isToLeave } from "./shares.ts";
 
 /** What a validator asks the chain for: `register`, `ready` or `exit`. */
@@ -36,14 +36,14 @@ export interface ScalingDecision {
   readonly step: ScaleStep | undefined;
   /** A message about the progress; undefined if the chain has the validators of the spec. */
   readonly progress: string | undefined;
-  readonly refused: Verdict;
+  readonly refused: ConditionState;
   /** The set is changing or about to change, so no member may be stopped. */
   readonly isSetChanging: boolean;
   /** The next step changes the set, and needs responses younger than FRESH_MS. */
-  readonly needsFreshAnswers: boolean;
+  readonly needsFreshResponses: boolean;
 }
 
-export const NOT_REFUSED: Verdict = {
+export const NOT_REFUSED: ConditionState = {
   status: "False",
   reason: "None",
   message: "nothing blocks scaling",
@@ -54,18 +54,18 @@ const AT_REST: ScalingDecision = {
   progress: undefined,
   refused: NOT_REFUSED,
   isSetChanging: false,
-  needsFreshAnswers: false,
+  needsFreshResponses: false,
 };
 
 interface Plan {
   readonly step: ScaleStep | undefined;
   /** Who does what. */
   readonly text: string;
-  readonly refused?: Verdict;
-  readonly needsFreshAnswers?: boolean;
+  readonly refused?: ConditionState;
+  readonly needsFreshResponses?: boolean;
 }
 
-const waits = (text: string, reason?: Verdict["reason"]): Plan => ({
+const waits = (text: string, reason?: ConditionState["reason"]): Plan => ({
   step: undefined,
   text,
   ...(reason === undefined ? {} : { refused: { status: "True", reason, message: text } }),
@@ -74,7 +74,7 @@ const waits = (text: string, reason?: Verdict["reason"]): Plan => ({
 export interface ScalingInput {
   readonly health: Health;
   /** Without a grace period, as the arbiter uses it. */
-  readonly quorate: Verdict;
+  readonly quorate: ConditionState;
 }
 
 const votersText = (voting: number, wanted: number): string =>
@@ -86,7 +86,7 @@ const votersText = (voting: number, wanted: number): string =>
 const UP_TO_STEP = /^.*? validators? votes?(, and the spec asks for \d+)?; /;
 
 /** If the message ends with the progress of scaling, replaces its step with `wait`. */
-export function withWait(verdict: Verdict, wait: Verdict): Verdict {
+export function withWait(verdict: ConditionState, wait: ConditionState): ConditionState {
   const [count] = UP_TO_STEP.exec(verdict.message) ?? [];
   return count === undefined ? verdict : { ...verdict, message: `${count}${wait.message}` };
 }
@@ -103,16 +103,16 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
     step,
     text,
     refused = NOT_REFUSED,
-    needsFreshAnswers = false,
-  } = unlessByHand(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
+    needsFreshResponses = false,
+  } = unlessManual(facts, unlessAtRisk(facts, keepingOne(validators, gap, next)));
   const voting = validators.filter(isVoter).length;
-  const isLeaving = validators.some(({ standing }) => standing === "Leaving");
+  const isLeaving = validators.some(({ chainState }) => chainState === "Leaving");
   return {
     step,
     progress: `${votersText(voting, wanted)}; ${text}`,
     refused,
     isSetChanging: isLeaving || step?.kind === "Begin" || step?.kind === "Exit",
-    needsFreshAnswers,
+    needsFreshResponses,
   };
 }
 
@@ -124,8 +124,8 @@ function keepingOne(validators: readonly MemberFacts[], gap: Gap, next: Plan): P
   return { step: { kind: "Add", group: gap.short ?? last.member.group }, text };
 }
 
-function unlessByHand(facts: Facts, next: Plan): Plan {
-  const refused = leftToAPerson(facts, next.step);
+function unlessManual(facts: Facts, next: Plan): Plan {
+  const refused = manualStep(facts, next.step);
   return refused === undefined
     ? next
     : { ...next, step: undefined, text: refused.message, refused };
@@ -150,13 +150,14 @@ function nextPlan(
   if (chain === undefined)
     return waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
-  const gone = validators.find(({ standing }) => standing === "Left");
+  const gone = validators.find(({ chainState }) => chainState === "Left");
   // A task may wait for that member to start again, and nothing is started that is being removed.
   const task = taskInTheWay(network);
   if (gone !== undefined) return task === undefined ? removal(gone) : waits(task, "TaskRunning");
-  const leaving = validators.find(({ standing }) => standing === "Leaving");
+  const leaving = validators.find(({ chainState }) => chainState === "Leaving");
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
-  const isNew = ({ standing }: MemberFacts) => standing === "New" || standing === "Registered";
+  const isNew = ({ chainState }: MemberFacts) =>
+    chainState === "New" || chainState === "Registered";
   const newcomer = validators.find(isNew);
   if (isClosed(gap) && newcomer === undefined) return undefined;
   const experiment = experimentInTheWay(facts, "Join", "Leave");
@@ -185,8 +186,12 @@ const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === 
  * A replaced validator normally leaves after its replacement has joined. One that does not vote or sign leaves first,
  * because it would raise the quorum of the larger set.
  */
-function goesAtOnce({ chain }: Facts, { standing, member }: MemberFacts, health: Health): boolean {
-  if (LEAVES_FIRST.includes(standing)) return true;
+function goesAtOnce(
+  { chain }: Facts,
+  { chainState, member }: MemberFacts,
+  health: Health,
+): boolean {
+  if (LEAVES_FIRST.includes(chainState)) return true;
   return !health.signing.has(member.name) && health.total > (chain?.minValidators ?? 0);
 }
 
@@ -197,30 +202,30 @@ const removal = ({ member: { name } }: MemberFacts): Plan => ({
 
 function leave(facts: Facts, subject: MemberFacts | undefined, input: ScalingInput) {
   if (subject === undefined) return undefined;
-  const { member, standing } = subject;
-  if (standing === "Ejected" || standing === "New") return removal(subject);
+  const { member, chainState } = subject;
+  if (chainState === "Ejected" || chainState === "New") return removal(subject);
   const exit: Plan = { step: { kind: "Exit", member: member.name }, text: `${member.name} leaves` };
-  if (standing === "Registered") return exit;
+  if (chainState === "Registered") return exit;
   const stays = whyItStays(facts, subject, input.health);
   if (stays !== undefined) return waits(stays.message, stays.reason);
   return changeOfSet(facts, input, { subject, total: input.health.total - 1, change: exit });
 }
 
 function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
-  const { member, identity, pod, standing } = newcomer;
+  const { member, identity, pod, chainState } = newcomer;
   const { name } = member;
-  if (standing === "New" && identity.state === "Missing") return removal(newcomer);
+  if (chainState === "New" && identity.state === "Missing") return removal(newcomer);
   if (pod?.ready !== true) {
     const why = pod?.noNode || pod?.waiting || "it starts or catches up";
     return waits(`${name} is not ready yet (${why})`);
   }
-  if (standing === "New") {
+  if (chainState === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }
   // A key with a lost sign state skips its first blocks. In a very large set it may never have enough peers to prove
   // that it is new.
   const canSpareTwo = signersOf(input.health) > quorumOf(input.health.total + 1);
-  if (newcomer.answer?.isStateLost === true && !canSpareTwo)
+  if (newcomer.response?.isStateLost === true && !canSpareTwo)
     return waits(
       `${name} may not sign yet: it needs links to more than two thirds of the validators to prove that its key is new`,
     );
@@ -262,5 +267,8 @@ function changeOfSet(
   // A validator that has frozen just now still counts among `others` for a minute.
   const fresh = freshSignersBeside(facts, subject);
   const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
-  return { ...(fresh < needed ? waits(text, "ProbeUnanswered") : change), needsFreshAnswers: true };
+  return {
+    ...(fresh < needed ? waits(text, "ProbeUnanswered") : change),
+    needsFreshResponses: true,
+  };
 }

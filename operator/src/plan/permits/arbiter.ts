@@ -4,7 +4,7 @@
  * claim, or is in a crash loop) needs no check, nor does one that has reached the stop height of an upgrade.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { taskInTheWay } from "../../api/task/task-permit.ts";
 import { counted } from "../../api/wording.ts";
@@ -16,26 +16,26 @@ import {
   type MemberFacts,
   runsRetiredKey,
 } from "../facts.ts";
-import { type Health, healthOf, signingMembers, validAnswer } from "../health/health.ts";
+import { type Health, healthOf, signingMembers, validResponse } from "../health/health.ts";
 import { neededBeside, reserveOf } from "../health/quorum.ts";
-import { isAtRisk, riskVerdict } from "../keys/at-risk.ts";
+import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isShared } from "../keys/external-validators.ts";
 import { stopRuleOf } from "../membership/gap.ts";
 import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
 
 export type Ruling =
   | { readonly allowed: true }
-  | { readonly allowed: false; readonly verdict: Verdict };
+  | { readonly allowed: false; readonly verdict: ConditionState };
 
-const blocked = (reason: Verdict["reason"], message: string): Ruling => ({
+const blocked = (reason: ConditionState["reason"], message: string): Ruling => ({
   allowed: false,
   verdict: { status: "True", reason, message },
 });
 
 /** Whether the running pod of `subject` may be stopped, and if not, why. */
-export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): Ruling {
+export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionState): Ruling {
   const { member } = subject;
-  const risk = isAtRisk(facts, subject) ? riskVerdict(facts) : undefined;
+  const risk = isAtRisk(facts, subject) ? dataAtRisk(facts) : undefined;
   if (risk !== undefined) return { allowed: false, verdict: risk };
   const experiment = experimentInTheWay(facts, "Rollout");
   if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
@@ -47,12 +47,12 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: Verdict): R
   if (!(isVoter(subject) || isJoiner) || runsRetiredKey(subject)) return { allowed: true };
   if (isShared(facts.network)) {
     // It has never reached the chain, and the pending change may be what it needs to connect.
-    if (validAnswer(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
+    if (validResponse(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
     if (facts.chain === undefined)
       return blocked("ProbeUnanswered", "too few members report the validator set");
   }
   const others = votersBeside(facts, subject);
-  const fresh = others.filter((other) => validAnswer(facts, other, FRESH_MS) !== undefined);
+  const fresh = others.filter((other) => validResponse(facts, other, FRESH_MS) !== undefined);
   const { total } = health;
   const isSilent = !isJoiner && isKnownSilent(facts, health, subject);
   const reserve = isSilent ? 0 : wantedReserve(facts);
@@ -116,13 +116,13 @@ const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || 
 const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
   joiner?.pod?.ready === true &&
   !isGoing(joiner) &&
-  validAnswer(facts, joiner, FRESH_MS) !== undefined;
+  validResponse(facts, joiner, FRESH_MS) !== undefined;
 
 /** Stopping it loses no vote, so it needs no reserve. Otherwise two silent members would block each other's repair. */
 function isKnownSilent(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const { name } = subject.member;
   if (health.signing.has(name) || signingMembers(facts, FRESH_MS).has(name)) return false;
-  return validAnswer(facts, subject, FRESH_MS) !== undefined;
+  return validResponse(facts, subject, FRESH_MS) !== undefined;
 }
 
 /** A ready member must confirm through /safe-to-stop that it can stop. */

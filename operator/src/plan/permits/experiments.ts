@@ -10,7 +10,7 @@ import {
   hitsFullNodes,
 } from "@timecoin/chaos/plan/experiment";
 import type { TimeCoinChaos } from "../../api/chaos.ts";
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { type ExperimentPermit, MAX_MEMBERS } from "../../api/network-chaos.ts";
@@ -22,7 +22,7 @@ import { intentHash } from "../../desired/intent-hash.ts";
 import { replacedForDrain } from "../drain/drain.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter } from "../facts.ts";
 import { signingMembers } from "../health/health.ts";
-import { riskVerdict } from "../keys/at-risk.ts";
+import { dataAtRisk } from "../keys/at-risk.ts";
 import { groupRegionsOf } from "../membership/regions.ts";
 
 /** For the runner to start, and to read the chain at the end. */
@@ -34,7 +34,7 @@ const MAX_PAUSE_MS = 45_000;
 export const permitMsOf = ({ deadline, recovery }: ExperimentSpec): number =>
   deadline + 3 * recovery.within + OVERHEAD_MS;
 
-const refused = (reason: Verdict["reason"], message: string): Verdict => ({
+const refused = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
   reason,
   message,
@@ -44,7 +44,7 @@ const refused = (reason: Verdict["reason"], message: string): Verdict => ({
 export function experimentRefusal(
   network: TimeCoinNetwork,
   { steps, allowQuorumLoss }: ExperimentSpec,
-): Verdict | undefined {
+): ConditionState | undefined {
   const { name, spec } = network;
   if (!hasFaultInjection(network)) {
     return refused(
@@ -93,19 +93,19 @@ export function experimentRefusal(
 export interface ExperimentDecision {
   readonly permit: ExperimentPermit | undefined;
   /** An experiment is waiting only for fresh responses that show every validator signing. */
-  readonly needsFreshAnswers: boolean;
+  readonly needsFreshResponses: boolean;
 }
 
-const NONE: ExperimentDecision = { permit: undefined, needsFreshAnswers: false };
+const NONE: ExperimentDecision = { permit: undefined, needsFreshResponses: false };
 
 /** @param isAtRest blocks are decided, and no member is being created, replaced, added or removed. */
 export function planExperiment(
   facts: Facts,
-  accepted: Verdict,
+  accepted: ConditionState,
   isAtRest: boolean,
 ): ExperimentDecision {
   const { network, nowMs, chain } = facts;
-  if (accepted.status !== "True" || riskVerdict(facts) !== undefined) return NONE;
+  if (accepted.status !== "True" || dataAtRisk(facts) !== undefined) return NONE;
   const { paused, suspend } = network.spec;
   if (paused || suspend || facts.members.some(({ member }) => isFenced(network.spec, member)))
     return NONE;
@@ -125,7 +125,7 @@ export function planExperiment(
   if (timesOf(next.spec.steps, "Join") > 0 && !isExact) return NONE;
   const signing = signingMembers(facts, FRESH_MS);
   if (!voters.every(({ member, pod }) => pod?.ready === true && signing.has(member.name)))
-    return { ...NONE, needsFreshAnswers: true };
+    return { ...NONE, needsFreshResponses: true };
   const fullNodes = hitsFullNodes(next.spec)
     ? facts.members.filter((one) => !isValidator(one))
     : [];

@@ -29,7 +29,7 @@ const patched = (member: MemberFacts): MemberFacts => ({
   workload: { intent: WANTED.intent, observed: true },
 });
 
-const silent = (member: MemberFacts): MemberFacts => ({ ...member, answer: undefined });
+const silent = (member: MemberFacts): MemberFacts => ({ ...member, response: undefined });
 
 const nameIs = (name: string) => (member: MemberFacts) => member.member.name === name;
 
@@ -111,7 +111,10 @@ describe("rollout", () => {
       "QuorumReserve",
       (member: MemberFacts): MemberFacts => ({
         ...member,
-        answer: member.answer && { ...member.answer, lastSignedHeight: HEIGHT - SIGNING_WINDOW },
+        response: member.response && {
+          ...member.response,
+          lastSignedHeight: HEIGHT - SIGNING_WINDOW,
+        },
       }),
     ],
     [
@@ -119,7 +122,7 @@ describe("rollout", () => {
       "ProbeUnanswered",
       (member: MemberFacts): MemberFacts => ({
         ...member,
-        answer: member.answer && { ...member.answer, ageMs: FRESH_MS + 1 },
+        response: member.response && { ...member.response, ageMs: FRESH_MS + 1 },
       }),
     ],
   ])("grants nothing while %s", (_, reason, change) => {
@@ -192,13 +195,13 @@ function memberIn(state: MemberState, member: MemberFacts): MemberFacts {
     deleting: state.deleting,
   };
   const base = state.written ? patched(changed) : changed;
-  const { answer } = member;
-  const answers = state.answers && state.running && answer !== undefined;
+  const { response } = member;
+  const answers = state.answers && state.running && response !== undefined;
   return {
     ...base,
     pod: state.hasPod ? pod : undefined,
-    answer: answers
-      ? { ...answer, ageMs: state.ageMs, lastSignedHeight: HEIGHT - state.behind }
+    response: answers
+      ? { ...response, ageMs: state.ageMs, lastSignedHeight: HEIGHT - state.behind }
       : undefined,
     safety: state.answers ? { ageMs: state.ageMs, safe: state.safe, reason: "r" } : undefined,
   };
@@ -224,13 +227,13 @@ const world = fc
 
 /** Straight from the rule: others whose answer of the last two seconds shows a recent signature. */
 function othersSigning(facts: Facts, name: string): number {
-  const fresh = facts.members.flatMap(({ member, answer }) =>
-    answer !== undefined && answer.ageMs <= FRESH_MS ? [{ member, answer }] : [],
+  const fresh = facts.members.flatMap(({ member, response }) =>
+    response !== undefined && response.ageMs <= FRESH_MS ? [{ member, response }] : [],
   );
-  const top = Math.max(0, ...fresh.map(({ answer }) => answer.height));
+  const top = Math.max(0, ...fresh.map(({ response }) => response.height));
   return fresh.filter(
-    ({ member, answer }) =>
-      member.name !== name && (answer.lastSignedHeight ?? 0) > top - SIGNING_WINDOW,
+    ({ member, response }) =>
+      member.name !== name && (response.lastSignedHeight ?? 0) > top - SIGNING_WINDOW,
   ).length;
 }
 
@@ -304,13 +307,13 @@ function rolled(start: Facts, returnsAfter: number) {
       const left = away.get(name);
       if (left === undefined) return next;
       away.set(name, left - 1);
-      if (left > 0) return { ...next, pod: undefined, answer: undefined };
+      if (left > 0) return { ...next, pod: undefined, response: undefined };
       away.delete(name);
       const [healthy] = healthyFacts().members;
       return {
         ...next,
         pod: podOf("demo", name, { uid: `${name}-pod-2` }),
-        answer: healthy?.answer,
+        response: healthy?.response,
       };
     });
   }

@@ -4,7 +4,7 @@
  * the current spec and takes part again. Each call returns one step and keeps no state.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { Disruption } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { counted } from "../../api/wording.ts";
@@ -12,7 +12,7 @@ import { isKeptForDrain, movedForDrain, replacedForDrain } from "../drain/drain.
 import {
   type Facts,
   FRESH_MS,
-  hasSignedAnew,
+  hasSignedSinceRestart,
   hasStoppedAtHeight,
   isStopped,
   isValidator,
@@ -22,7 +22,7 @@ import {
 import { takesPart } from "../health/failing.ts";
 import { type Health, healthOf, signingMembers } from "../health/health.ts";
 import { canEverStopOne, neededBeside } from "../health/quorum.ts";
-import { isAtRisk, riskVerdict } from "../keys/at-risk.ts";
+import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { mayStop } from "./arbiter.ts";
 
 export interface Eviction {
@@ -36,20 +36,20 @@ export interface RolloutDecision {
   readonly update: readonly string[];
   readonly evict: Eviction | undefined;
   readonly disruptions: readonly Disruption[];
-  readonly blocked: Verdict;
+  readonly blocked: ConditionState;
   /** Responses younger than FRESH_MS are needed for the next step. */
-  readonly needsFreshAnswers: boolean;
+  readonly needsFreshResponses: boolean;
 }
 
 const DEADLINE_MS = 600_000;
 
-export const NOT_BLOCKED: Verdict = {
+export const NOT_BLOCKED: ConditionState = {
   status: "False",
   reason: "None",
   message: "no disruption waits",
 };
 
-const waits = (reason: Verdict["reason"], message: string): Verdict => ({
+const waits = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "True",
   reason,
   message,
@@ -73,20 +73,24 @@ export const membersToUpdate = (facts: Facts) =>
  */
 export function planRollout(
   facts: Facts,
-  quorate: Verdict,
+  quorate: ConditionState,
   waiting: readonly string[] = [],
 ): RolloutDecision {
   const step = nextStep(facts, quorate, waiting);
-  return { ...step, blocked: riskVerdict(facts) ?? step.blocked };
+  return { ...step, blocked: dataAtRisk(facts) ?? step.blocked };
 }
 
-function nextStep(facts: Facts, quorate: Verdict, waiting: readonly string[]): RolloutDecision {
+function nextStep(
+  facts: Facts,
+  quorate: ConditionState,
+  waiting: readonly string[],
+): RolloutDecision {
   const staying = facts.members.filter((each) => mustKeepPod(facts, each));
   const open = (facts.network.status.disruptions ?? [])
     .filter(isPermit)
     .filter((permit) => staying.every(({ member }) => member.name !== permit.member));
   const free = freeSteps(facts);
-  const base = { ...free, disruptions: open, blocked: NOT_BLOCKED, needsFreshAnswers: false };
+  const base = { ...free, disruptions: open, blocked: NOT_BLOCKED, needsFreshResponses: false };
   const [permit] = open;
   if (permit !== undefined) return withPermit(facts, { permit, quorate, base });
   if (free.evict !== undefined) return base;
@@ -134,7 +138,7 @@ function evictionOf({ member, pod }: MemberFacts): Eviction | undefined {
 }
 
 interface Step {
-  readonly quorate: Verdict;
+  readonly quorate: ConditionState;
   readonly base: RolloutDecision;
 }
 
@@ -151,13 +155,13 @@ function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }):
   if (pod !== undefined && podOutdated(subject) && pod.running && !pod.deleting) {
     return { ...base, disruptions: [permitFor(facts, subject, pod.uid)] };
   }
-  return { ...base, blocked: whyNotBack(facts, permit, pod), needsFreshAnswers: true };
+  return { ...base, blocked: whyNotBack(facts, permit, pod), needsFreshResponses: true };
 }
 
 /** Reasons for which every pod waits for a moment. */
 export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
 
-function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): Verdict {
+function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): ConditionState {
   // A terminating pod shows "Completed", which is not a fault.
   const waiting = pod?.deleting === false ? pod.waiting : "";
   const rest = "; no other member is restarted until then";
@@ -178,14 +182,14 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   // Replace a stuck pod first: the arbiter or the budget may be waiting for that member.
   if (base.evict !== undefined) return base;
   if (givesWay(facts, subject, quorate))
-    return { ...base, disruptions: [], needsFreshAnswers: true };
+    return { ...base, disruptions: [], needsFreshResponses: true };
   const ruling = mayStop(facts, subject, quorate);
-  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshAnswers: true };
-  return { ...base, evict: evictionOf(subject), needsFreshAnswers: true };
+  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshResponses: true };
+  return { ...base, evict: evictionOf(subject), needsFreshResponses: true };
 }
 
 /** Whether the permit should go to a member that does not take part instead. */
-function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean {
+function givesWay(facts: Facts, subject: MemberFacts, quorate: ConditionState): boolean {
   const health = healthOf(facts);
   const [first] = candidatesOf(facts);
   if (first === undefined || helps(health, first) || !helps(health, subject)) return false;
@@ -194,14 +198,14 @@ function givesWay(facts: Facts, subject: MemberFacts, quorate: Verdict): boolean
 
 /** A member that is ready but unresponsive may be signing. */
 const helps = (health: Health, subject: MemberFacts) =>
-  subject.answer === undefined ? subject.pod?.ready === true : takesPart(health, subject);
+  subject.response === undefined ? subject.pod?.ready === true : takesPart(health, subject);
 
 function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
   if (isStopped(facts, subject)) return true;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
   if (!isVoter(subject)) return true;
-  return hasSignedAnew(subject) && signingMembers(facts, FRESH_MS).has(member.name);
+  return hasSignedSinceRestart(subject) && signingMembers(facts, FRESH_MS).has(member.name);
 }
 
 function withoutPermit(
@@ -222,12 +226,12 @@ function withoutPermit(
     };
   }
   const ruling = mayStop(facts, subject, quorate);
-  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshAnswers: true };
+  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshResponses: true };
   const podUID = subject.pod?.uid ?? "";
   return {
     ...base,
     disruptions: [permitFor(facts, subject, podUID)],
-    needsFreshAnswers: true,
+    needsFreshResponses: true,
   };
 }
 

@@ -8,13 +8,13 @@ export function progressOf(facts: Facts, permit: TaskPermit): string {
   const holder = facts.tasks.find((each) => each.uid === uid);
   const state = holder?.status.conditions?.find(({ type }) => type === "Complete");
   const what = `${action} of ${members.join(", ")}`;
-  const told =
+  const reported =
     holder === undefined
       ? `is deleted or over. ${whyKept(facts, permit)}`
       : state?.reason === "Failed"
         ? `has failed (${what}): ${state.message}`
         : `runs: ${what}`;
-  return [`task ${name} ${told}`, ...rpcWarnings(facts, held)].join(". ");
+  return [`task ${name} ${reported}`, ...rpcWarnings(facts, held)].join(". ");
 }
 
 /** A permit outlives its task while a worker pod exists, or a key change may be in flight. */

@@ -2,13 +2,13 @@
  * Decides which task holds the network's permit, and which of its members must have no pod (docs/adr/0050). At most one
  * task does. The permit is written to the status in one reconcile, and acted on in a later one.
  */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
 import { isHeldByTask, type TaskPermit, taskInTheWay } from "../../api/task/task-permit.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
-import { healthOf, quorateVerdict, toldQuorate, validAnswer } from "../health/health.ts";
+import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { risksOf } from "../keys/at-risk.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
@@ -24,7 +24,7 @@ const BUSY_MS = 1_000;
 
 /** The two conditions that decide whether a task may start. */
 type Told = Readonly<
-  Record<"Accepted" | "Progressing", Omit<Verdict, "reason"> & { reason: string }>
+  Record<"Accepted" | "Progressing", Omit<ConditionState, "reason"> & { reason: string }>
 >;
 
 /** Grants or keeps a task's permit, and withdraws the actions that would interfere with it. */
@@ -40,7 +40,7 @@ export function withTask(facts: Facts, decision: Decision): Decision {
   if (open === undefined && task === undefined)
     return due.length === 0
       ? decision
-      : { ...decision, applyWorkloads: free, needsFreshAnswers: true };
+      : { ...decision, applyWorkloads: free, needsFreshResponses: true };
   // A StatefulSet is scaled to zero only if the stored permit says so and the arbiter still agrees.
   const written = open?.held ?? [];
   const holder = due.find(({ uid }) => uid === task?.uid);
@@ -60,14 +60,14 @@ export function withTask(facts: Facts, decision: Decision): Decision {
     // The task has the whole disruption budget, so no drain takes a second member.
     budget: { ...decision.budget, needed: decision.budget.active },
     verdicts: network.spec.suspend ? decision.verdicts : verdictsUnder(facts, task, decision),
-    needsFreshAnswers: true,
+    needsFreshResponses: true,
     requeueAfterMs: BUSY_MS,
   };
 }
 
 function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
   const message = task === undefined ? "a task ends" : progressOf(facts, task);
-  const Progressing: Verdict = { status: "True", reason: "RunningTask", message };
+  const Progressing: ConditionState = { status: "True", reason: "RunningTask", message };
   // The task restarts its own members, so their updates are not reported as blocked.
   const own = (task ?? facts.network.status.task)?.members;
   const isOwn =
@@ -155,12 +155,16 @@ export const subjectsOf = ({ members }: Facts, { status }: TimeCoinTask): readon
   members.filter(({ member }) => status.plan?.members.includes(member.name));
 
 /** Why the network gives this task no permit now; undefined if it does. */
-export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): string | undefined {
+export function whyNotAdopted(
+  facts: Facts,
+  task: TimeCoinTask,
+  reported: Told,
+): string | undefined {
   const { network } = facts;
   if (network.spec.paused) return `network ${network.name} is paused`;
   const other = taskInTheWay(network) ?? experimentInTheWay(facts);
   if (other !== undefined) return other;
-  const { Accepted, Progressing } = told;
+  const { Accepted, Progressing } = reported;
   if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasBegun(task)) return undefined;
@@ -169,9 +173,9 @@ export function whyNotAdopted(facts: Facts, task: TimeCoinTask, told: Told): str
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
   if (action === "RotateKey" && isDown) return `${task.spec.member} must be ready first`;
   // A rollout or a join may be waiting for the very member that the task repairs.
-  const mends =
-    action === "RecoverQuorum" || (action === "Restore" && (isDown || isStanding(facts)));
-  if (Progressing.status === "True" && !mends)
+  const repairs =
+    action === "RecoverQuorum" || (action === "Restore" && (isDown || isReportedHalted(facts)));
+  if (Progressing.status === "True" && !repairs)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
   return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
 }
@@ -185,7 +189,7 @@ export function whyNotStop(
   const { network } = all;
   const facts = { ...all, network: { ...network, status: { ...network.status, task: undefined } } };
   const { member, pod, claim } = subject;
-  const quorate = quorateVerdict(facts, healthOf(facts));
+  const quorate = quorateState(facts, healthOf(facts));
   const isRunning = pod?.running === true;
   // A pod that waits for a lost claim has no copy of it.
   const [risk] = claim === undefined && !isRunning ? [] : risksOf(facts, subject);
@@ -199,9 +203,9 @@ export function whyNotStop(
   // A pod that is down for a moment would come back. A backup keeps it down, so that is checked like a stop.
   if (!isRunning && (spec.action !== "Snapshot" || isMeantDown(facts, subject))) return undefined;
   if (network.spec.suspend) return `${member.name} is being suspended`;
-  if (keepsOldChain && isStanding(facts)) return undefined;
+  if (keepsOldChain && isReportedHalted(facts)) return undefined;
   // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
-  const isLost = validAnswer(facts, subject, FRESH_MS)?.isStateLost === true;
+  const isLost = validResponse(facts, subject, FRESH_MS)?.isStateLost === true;
   if (isLost && quorate.status !== "True") return undefined;
   const ruling = mayStop(facts, subject, quorate);
   if (ruling.allowed) return undefined;
@@ -214,5 +218,5 @@ export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFact
   spec.suspend || isFenced(spec, member);
 
 /** The members respond, and report that no block is decided. A short pause does not count. */
-export const isStanding = (facts: Facts): boolean =>
-  toldQuorate(facts, healthOf(facts)).status === "False";
+export const isReportedHalted = (facts: Facts): boolean =>
+  reportedQuorate(facts, healthOf(facts)).status === "False";

@@ -9,7 +9,7 @@ import {
 } from "../../../test/facts-fixture.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageOf, stopHeightOf } from "../../desired/member-image.ts";
-import type { AnswerFacts, Facts, PodFacts } from "../facts.ts";
+import type { Facts, PodFacts, ResponseFacts } from "../facts.ts";
 import { plan } from "../plan.ts";
 
 const image = { repository: "registry.example/timed", tag: "2.0.0" };
@@ -22,7 +22,7 @@ const switched = (members: string[]): UpgradeStatus => ({
   assigned: [{ image: target, members }],
 });
 
-type Change = { readonly pod?: Partial<PodFacts>; readonly answer?: Partial<AnswerFacts> };
+type Change = { readonly pod?: Partial<PodFacts>; readonly response?: Partial<ResponseFacts> };
 
 /** All members have stopped at HEIGHT, but for what `change` says of each. */
 function atHeight(
@@ -34,21 +34,21 @@ function atHeight(
   return withMembers(facts, (each, i) => ({
     ...each,
     pod: each.pod && { ...each.pod, stopHeight: HEIGHT, ...change(i).pod },
-    answer: each.answer && { ...each.answer, ...change(i).answer },
+    response: each.response && { ...each.response, ...change(i).response },
   }));
 }
 
 const givenIn = (facts: Facts) => plan(facts).upgrade.status?.assigned?.[0]?.members;
 
 it("gives the image to all once all have reached the height, and lets the budget spare them", () => {
-  expect(givenIn(atHeight(AWAITING, () => ({ answer: { height: HEIGHT - 1 } })))).toBeUndefined();
+  expect(givenIn(atHeight(AWAITING, () => ({ response: { height: HEIGHT - 1 } })))).toBeUndefined();
   expect(givenIn(atHeight(AWAITING))).toEqual(ALL);
   expect(plan(atHeight(AWAITING)).budget.idle).toEqual(ALL);
 });
 
 it("waits half a minute for a member that lacks the last block, and leaves it the old image until it has it", () => {
   const late = (commitAgeMs: number) => (i: number) => ({
-    answer: i === 3 ? { height: HEIGHT - 1 } : { commitAgeMs },
+    response: i === 3 ? { height: HEIGHT - 1 } : { commitAgeMs },
   });
   expect(givenIn(atHeight(AWAITING, late(1_000)))).toBeUndefined();
   const facts = atHeight(AWAITING, late(30_000));
@@ -59,7 +59,7 @@ it("waits half a minute for a member that lacks the last block, and leaves it th
 
 it.each([
   ["a member would not stop", 1, { pod: { stopHeight: HEIGHT + 5 } }],
-  ["two of four are above it", 2, { answer: { height: HEIGHT + 1 } }],
+  ["two of four are above it", 2, { response: { height: HEIGHT + 1 } }],
 ])("is called off at the height where %s", (_, count, change) => {
   const { upgrade, verdicts } = plan(atHeight(AWAITING, (i) => (i < count ? change : {})));
   expect(upgrade.status).toEqual({ stable });
@@ -67,9 +67,11 @@ it.each([
 });
 
 it("is not called off by the word of one member, even if no other responds", () => {
-  const facts = atHeight(AWAITING, (i) => ({ answer: { height: i === 0 ? HEIGHT + 1 : 900 } }));
+  const facts = atHeight(AWAITING, (i) => ({ response: { height: i === 0 ? HEIGHT + 1 : 900 } }));
   expect(plan(facts).upgrade.status).toEqual(AWAITING);
-  const alone = withMembers(facts, (each, i) => (i === 0 ? each : { ...each, answer: undefined }));
+  const alone = withMembers(facts, (each, i) =>
+    i === 0 ? each : { ...each, response: undefined },
+  );
   const told = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
   expect(plan(told).upgrade.status).toEqual(AWAITING);
   expect(plan(told).verdicts.Progressing.message).toContain("too few validators respond");
@@ -80,7 +82,10 @@ it.each([
   ["another one, and not checked yet", { ...AWAITING, target: `${target}-typo` }, {}],
 ])("keeps the stop, before the height and at it, where the image is %s", (_, before, policy) => {
   for (const height of [HEIGHT - 1, HEIGHT]) {
-    const facts = atHeight(before, () => ({ answer: { height } }), { atHeight: HEIGHT, ...policy });
+    const facts = atHeight(before, () => ({ response: { height } }), {
+      atHeight: HEIGHT,
+      ...policy,
+    });
     const { upgrade, verdicts } = plan(facts);
     expect(upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
     expect(verdicts.Progressing.message).toContain("4 of 4 members are set to stop");
@@ -103,7 +108,7 @@ it("gives the old image back only where no block of the new one is there or may 
   const passed = { ...given, wasDeciding: true };
   for (const facts of [
     setBack(passed, crashed),
-    setBack(given, (i) => (i === 0 ? { answer: { height: HEIGHT + 1 } } : {})),
+    setBack(given, (i) => (i === 0 ? { response: { height: HEIGHT + 1 } } : {})),
     setBack(given, () => ({ pod: { image: target, createdAtMs: NOW_MS } })),
   ]) {
     expect(plan(facts).verdicts.Progressing.reason).toBe("ImageWithheld");
@@ -132,7 +137,7 @@ it.each([
 it("reports in a pause how many are set to stop", () => {
   const facts = atHeight(AWAITING, (i) => ({
     pod: { stopHeight: HEIGHT + i },
-    answer: { height: 900 },
+    response: { height: 900 },
   }));
   const { Progressing } = plan(withSpec(facts, { paused: true })).verdicts;
   expect(Progressing.message).toMatch(/spec.paused.*1 of 4 members is set to stop/);

@@ -4,19 +4,19 @@
  * workloads from it, and rollout.ts replaces the pods.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
 import { imageName, pinned, switchedIn } from "../../desired/member-image.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../health/failing.ts";
-import { credibleHeight, type Health, standsStill } from "../health/health.ts";
+import { credibleHeight, type Health, isChainHalted } from "../health/health.ts";
 import { preparationOf } from "./preparation.ts";
 import { isCurrent, type UpgradeDecision } from "./upgrade.ts";
 
 interface Judged {
   readonly health: Health;
-  readonly quorate: Verdict;
+  readonly quorate: ConditionState;
 }
 
 interface Scene extends Judged {
@@ -38,12 +38,12 @@ const LAST_BLOCK_MS = 30_000;
 const FIRST_BLOCK_MS = 300_000;
 
 const nameOf = ({ member }: MemberFacts) => member.name;
-const busy = (reason: Verdict["reason"], message: string): Verdict => ({
+const busy = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "True",
   reason,
   message,
 });
-const rests = (reason: Verdict["reason"], message: string): Verdict => ({
+const rests = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
   reason,
   message,
@@ -61,7 +61,9 @@ export function planAtHeight(facts: Facts, judged: Judged): UpgradeDecision | un
   if (stopHeight === undefined)
     return before.stopHeight === undefined ? undefined : calledOff(before.stable);
   const height = credibleHeight(facts);
-  const members = facts.members.filter(({ standing }) => !["Left", "Ejected"].includes(standing));
+  const members = facts.members.filter(
+    ({ chainState }) => !["Left", "Ejected"].includes(chainState),
+  );
   const scene = { ...judged, facts, before, target, stopHeight, height, members };
   if (switched !== undefined) return afterSwitch(scene, switched);
   return before.stable === target ? undefined : approaching(scene);
@@ -97,7 +99,7 @@ function afterSwitch(scene: Scene, { image, members: names }: Switched): Upgrade
   if (isBack && !isPassed && !mayPass) return calledOff(before.stable);
   if (spec.upgrade.atHeight === undefined) return calledOff(image);
   if (target === image) return switching(scene, names);
-  if (!isBack && (!isPassed || standsStill(facts, health)))
+  if (!isBack && (!isPassed || isChainHalted(facts, health)))
     return preparing(scene, before) ?? switching(scene, names);
   const message = `no member gets ${target}: ${image} ${isPassed ? "has decided" : "may decide"} blocks above height ${stopHeight}. Name ${image} again. Or remove spec.upgrade.atHeight: ${target} is then checked and tried on a canary`;
   const goesOn = switching({ ...scene, target: image }, names);
@@ -111,7 +113,7 @@ function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDe
   const stop = isSet ? undefined : { image: kept.stable, height: stopHeight };
   const { checks, passed, failure } = preparationOf(facts, stop);
   const stands = isSet && switchedIn(kept) === undefined ? `; ${setText(scene)}` : "";
-  const waits = (progress: Verdict): UpgradeDecision => ({
+  const waits = (progress: ConditionState): UpgradeDecision => ({
     status: { ...kept, target, stage: "Preparing" },
     progress: { ...progress, message: `${progress.message}${stands}` },
     checks,
@@ -157,7 +159,9 @@ function approaching(scene: Scene): UpgradeDecision {
   if (checking !== undefined) return checking;
   const there = members.filter(hasStoppedAtHeight);
   const late = members.filter((each) => each.pod?.ready === true && !there.includes(each));
-  const hasWaited = there.some(({ answer }) => (answer?.commitAgeMs ?? Infinity) >= LAST_BLOCK_MS);
+  const hasWaited = there.some(
+    ({ response }) => (response?.commitAgeMs ?? Infinity) >= LAST_BLOCK_MS,
+  );
   if (willStop && height === stopHeight && there.length > 0 && (late.length === 0 || hasWaited))
     return switching(scene, []);
   return {
@@ -170,7 +174,7 @@ function approaching(scene: Scene): UpgradeDecision {
 function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
   const { facts, quorate, before, target, stopHeight, height, members } = scene;
   const isThere = (each: MemberFacts) =>
-    earlier.includes(nameOf(each)) || (each.answer?.height ?? 0) >= stopHeight;
+    earlier.includes(nameOf(each)) || (each.response?.height ?? 0) >= stopHeight;
   const names = facts.members.filter(isThere).map(nameOf);
   const assigned = [{ image: target, members: names }];
   const isAbove = (height ?? 0) > stopHeight;

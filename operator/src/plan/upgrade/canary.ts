@@ -7,18 +7,18 @@ import { durationMs } from "../../api/quantity.ts";
 import type { Pace, Reading } from "../../api/upgrade-status.ts";
 import { type Facts, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { isIdle } from "../health/failing.ts";
-import { type Health, validAnswer } from "../health/health.ts";
+import { type Health, validResponse } from "../health/health.ts";
 import { emptyBlockMsOf } from "../keys/external-validators.ts";
 
 /** Why a member that runs the new image has failed; undefined if it has not. */
 export function faultOf(facts: Facts, health: Health, subject: MemberFacts): string | undefined {
-  const { member, pod, answer } = subject;
+  const { member, pod, response } = subject;
   const { upgrade, disruptions = [] } = facts.network.status;
   if (pod === undefined || pod.deleting) return undefined;
   // By promoting an image, the user has accepted the restarts so far.
   const isExcused = upgrade?.promoted === true && pod.ready;
   if (pod.halted || (pod.restarts > 0 && !isExcused)) return `${member.name} has crashed`;
-  if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(facts, health, answer)) {
+  if (isVoter(subject) && isIdle(facts, health, subject) && isLeftOut(facts, health, response)) {
     return `${member.name} is ready but does not sign`;
   }
   const permit = disruptions.find((each) => each.member === member.name);
@@ -33,9 +33,9 @@ export function faultOf(facts: Facts, health: Health, subject: MemberFacts): str
 const BLOCKS_WITHOUT = 15;
 
 /** Counts from the last join, too: a new validator may have been ready long before it could vote. */
-const isLeftOut = ({ chain }: Facts, { height = 0 }: Health, answer: MemberFacts["answer"]) =>
-  answer !== undefined &&
-  height - Math.max(answer.firstHeight, chain?.lastJoinHeight ?? 0) >= BLOCKS_WITHOUT;
+const isLeftOut = ({ chain }: Facts, { height = 0 }: Health, response: MemberFacts["response"]) =>
+  response !== undefined &&
+  height - Math.max(response.firstHeight, chain?.lastJoinHeight ?? 0) >= BLOCKS_WITHOUT;
 
 export interface Period {
   /** The reading at the start of the current measurement period. */
@@ -69,10 +69,10 @@ export function periodOf(
 }
 
 function readingOf(facts: Facts, witness: MemberFacts): Reading | undefined {
-  const answer = validAnswer(facts, witness, STALE_MS);
-  if (answer?.finality === undefined || witness.pod === undefined) return undefined;
-  const atMs = Math.round(facts.nowMs - answer.ageMs);
-  return { podUID: witness.pod.uid, atMs, height: answer.height, ...answer.finality };
+  const response = validResponse(facts, witness, STALE_MS);
+  if (response?.finality === undefined || witness.pod === undefined) return undefined;
+  const atMs = Math.round(facts.nowMs - response.ageMs);
+  return { podUID: witness.pod.uid, atMs, height: response.height, ...response.finality };
 }
 
 const isSlower = (beforeMs: number, nowMs: number) =>

@@ -3,7 +3,7 @@
  * workloads would be built with the spec's image, which may be wrong for the chain's height. So none is written until
  * the pods have shown how far the upgrade has come (docs/adr/0055).
  */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageName } from "../../desired/member-image.ts";
 import type { Facts } from "../facts.ts";
@@ -13,7 +13,7 @@ import { isCurrent } from "./upgrade.ts";
 interface Found {
   /** The reconstructed status; undefined if there are no pods to derive it from. */
   readonly status: UpgradeStatus | undefined;
-  readonly progress: Verdict;
+  readonly progress: ConditionState;
 }
 
 /** Undefined if the status exists, or if the spec's image is right for all members. */

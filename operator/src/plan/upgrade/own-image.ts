@@ -2,7 +2,7 @@
  * Validators with an image of their own (`validators.members[].image`). It is pulled and checked on the validator's
  * worker before it is written to the workload. The check pod is the only record of that, and stays until then.
  */
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";
 import { ownImageOf } from "../../desired/member-image.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
@@ -32,16 +32,16 @@ export function withOwnImages(facts: Facts, upgrade: UpgradeDecision): UpgradeDe
   const own = facts.members.flatMap((each) => checkOf(facts, each) ?? []);
   if (own.length === 0) return upgrade;
   const checks = [...(upgrade.checks ?? []), ...own];
-  const told = verdictOn(facts, own);
-  if (told === undefined) return { ...upgrade, checks };
+  const reported = checkProgress(facts, own);
+  if (reported === undefined) return { ...upgrade, checks };
   const running = own.filter((check) => (podOf(facts, check)?.failure ?? "") === "");
   const waiting = [...(upgrade.waiting ?? []), ...running.map(({ member }) => member.name)];
   const first = upgrade.progress;
-  const progress = first && { ...first, message: `${first.message}; ${told.message}` };
-  return { ...upgrade, checks, waiting, progress: progress ?? told };
+  const progress = first && { ...first, message: `${first.message}; ${reported.message}` };
+  return { ...upgrade, checks, waiting, progress: progress ?? reported };
 }
 
-function verdictOn(facts: Facts, checks: readonly Check[]): Verdict | undefined {
+function checkProgress(facts: Facts, checks: readonly Check[]): ConditionState | undefined {
   const open = checks
     .map((check) => ({ ...check, pod: podOf(facts, check) }))
     .filter(({ pod }) => pod?.hasPassed !== true);

@@ -158,9 +158,9 @@ it("waits for a new signature of a member that got the image without a permit", 
   const assigned = [{ image: target, members: ["val-0"] }];
   const upgrade = { stable: "before", target, stage: "Rolling" as const, assigned };
   const facts = healthyFacts({ spec: { upgrade: { canary: 0 } }, status: { upgrade } });
-  const members = facts.members.map(({ answer, ...each }) => ({
+  const members = facts.members.map(({ response, ...each }) => ({
     ...each,
-    answer: answer && { ...answer, firstHeight: answer.height },
+    response: response && { ...response, firstHeight: response.height },
   }));
   expect(plan({ ...facts, members }).upgrade.status?.assigned).toEqual(assigned);
   expect(plan(facts).upgrade.status?.assigned).not.toEqual(assigned);
@@ -173,7 +173,7 @@ it("does not blame the image for a joiner that has served for long and has just 
   const facts = withMembers(healthyFacts({ status: { upgrade } }), (each, index) =>
     index > 0
       ? each
-      : { ...each, answer: each.answer && { ...each.answer, signedAgeMs: undefined } },
+      : { ...each, response: each.response && { ...each.response, signedAgeMs: undefined } },
   );
   const failureAt = (lastJoinHeight: number) =>
     plan({ ...facts, chain: { ...CHAIN, lastJoinHeight } }).upgrade.status?.failure;

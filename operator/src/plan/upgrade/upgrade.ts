@@ -3,18 +3,24 @@
  * `status.upgrade`. The next reconcile builds the workloads from it, and rollout.ts replaces the pods.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { Pace, UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
 import type { Check } from "../../desired/check-pod.ts";
 import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/member-image.ts";
 import { isKeptForDrain, lacksNode, replacedForDrain } from "../drain/drain.ts";
-import { type Facts, hasSignedAnew, isStopped, isVoter, type MemberFacts } from "../facts.ts";
+import {
+  type Facts,
+  hasSignedSinceRestart,
+  isStopped,
+  isVoter,
+  type MemberFacts,
+} from "../facts.ts";
 import { isFailing, takesPart } from "../health/failing.ts";
-import { type Health, standsStill } from "../health/health.ts";
+import { type Health, isChainHalted } from "../health/health.ts";
 import { canEverStopOne } from "../health/quorum.ts";
-import { isAtRisk, riskVerdict } from "../keys/at-risk.ts";
+import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { membersToUpdate } from "../permits/rollout.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { preparationOf } from "./preparation.ts";
@@ -22,7 +28,7 @@ import { preparationOf } from "./preparation.ts";
 export interface UpgradeDecision {
   readonly status: UpgradeStatus | undefined;
   /** For the condition Progressing; absent if there is no upgrade. */
-  readonly progress?: Verdict;
+  readonly progress?: ConditionState;
   /** The check pods that should exist. */
   readonly checks?: readonly Check[];
   /** The member whose finality is to be read. */
@@ -46,7 +52,11 @@ const nameOf = ({ member }: MemberFacts) => member.name;
 export const isCurrent = ({ pod, wanted }: MemberFacts) =>
   pod !== undefined && pod.templateHash === wanted?.templateHash;
 
-export function planUpgrade(facts: Facts, health: Health, quorate: Verdict): UpgradeDecision {
+export function planUpgrade(
+  facts: Facts,
+  health: Health,
+  quorate: ConditionState,
+): UpgradeDecision {
   const { network } = facts;
   const before = network.status.upgrade;
   const target = imageName(network.spec.image);
@@ -75,7 +85,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
   const rank = (each: MemberFacts) =>
     (hasAbandonedImage(network, each) ? 0 : 2) + Number(takesPart(health, each));
   return facts.members
-    .filter(({ standing }) => standing !== "Left" && standing !== "Ejected")
+    .filter(({ chainState }) => chainState !== "Left" && chainState !== "Ejected")
     .filter(({ member }) => ownImageOf(network.spec, member.name) === undefined)
     .filter(({ member }) => !replacedForDrain(facts).includes(member.name))
     .filter((each) => !isUnplacedNewcomer(each))
@@ -85,7 +95,7 @@ export function upgradeOrder(facts: Facts, health: Health): readonly MemberFacts
 
 /** It may stay unschedulable for long, and starts with the image that is stable by then. */
 const isUnplacedNewcomer = (subject: MemberFacts) =>
-  (subject.standing === "New" || subject.standing === "Registered") && lacksNode(subject);
+  (subject.chainState === "New" || subject.chainState === "Registered") && lacksNode(subject);
 
 /** It was given an earlier target, or has not returned from one yet. */
 function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boolean {
@@ -148,7 +158,7 @@ function rolling(scene: Scene): UpgradeDecision {
     return measuring(scene, canaries);
   const [next] = rest;
   if (next === undefined) {
-    if (riskVerdict(facts) === undefined) return { status: { stable: state.target } };
+    if (dataAtRisk(facts) === undefined) return { status: { stable: state.target } };
     return goesOn(scene, "it waits for members whose data is at risk");
   }
   if (mayGive) return gives(scene, next);
@@ -160,7 +170,7 @@ function rolling(scene: Scene): UpgradeDecision {
 function cannotJudge(scene: Scene): boolean {
   const { facts, health } = scene;
   if (!canEverStopOne(health.total) || facts.network.spec.suspend) return true;
-  return standsStill(facts, health) && !mayBeToBlame(scene);
+  return isChainHalted(facts, health) && !mayBeToBlame(scene);
 }
 
 const mayBeToBlame = ({ state, given }: Scene) =>
@@ -169,7 +179,7 @@ const mayBeToBlame = ({ state, given }: Scene) =>
 function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
   const { disruptions = [] } = facts.network.status;
   if (disruptions.some(({ member }) => member === nameOf(subject))) return false;
-  if (isVoter(subject) && !hasSignedAnew(subject)) return false;
+  if (isVoter(subject) && !hasSignedSinceRestart(subject)) return false;
   return isCurrent(subject) && takesPart(health, subject);
 }
 
@@ -178,7 +188,7 @@ function failureOf(scene: Scene): string | undefined {
   const [fault] = given.filter(isCurrent).flatMap((each) => faultOf(facts, health, each) ?? []);
   return (
     fault ??
-    (standsStill(facts, health) && mayBeToBlame(scene) ? "no blocks are decided" : undefined)
+    (isChainHalted(facts, health) && mayBeToBlame(scene) ? "no blocks are decided" : undefined)
   );
 }
 
@@ -283,7 +293,7 @@ const goesOn = (
 /** The upgrade waits for the user. */
 const rests = (
   status: UpgradeStatus,
-  reason: Verdict["reason"],
+  reason: ConditionState["reason"],
   message: string,
 ): UpgradeDecision => ({
   status,

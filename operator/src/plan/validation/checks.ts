@@ -4,7 +4,7 @@
  * not block the others.
  */
 
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import { counted } from "../../api/wording.ts";
 import { claimName, genesisName, keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
@@ -19,17 +19,17 @@ import {
 import { membersKnown } from "../keys/external-validators.ts";
 import { keysImported } from "../keys/imported.ts";
 import { keysReserved } from "../keys/reservations.ts";
-import { isUnbegun, specFault } from "./spec-checks.ts";
+import { hasNeverStarted, specFault } from "./spec-checks.ts";
 
-type Check = (facts: Facts) => Verdict | undefined;
+type Check = (facts: Facts) => ConditionState | undefined;
 
-const refused = (reason: Verdict["reason"], message: string): Verdict => ({
+const refused = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
   reason,
   message,
 });
 
-const BEGIN_ANEW =
+const START_NEW_CHAIN =
   "To begin a new chain, delete the network and all of its claims, those of full nodes and of former validators too, and apply it again";
 
 const names = (list: readonly { readonly member: { readonly name: string } }[]) =>
@@ -38,7 +38,7 @@ const names = (list: readonly { readonly member: { readonly name: string } }[]) 
 const claimsOf = (list: Parameters<typeof names>[0], one: string, many: string): string =>
   list.length === 1 ? `the claim of ${names(list)} ${one}` : `the claims of ${names(list)} ${many}`;
 
-function genesisReadable({ genesis, network }: Facts): Verdict | undefined {
+function genesisReadable({ genesis, network }: Facts): ConditionState | undefined {
   if (genesis.state !== "Invalid") return undefined;
   const name = genesisName(network.name);
   return refused(
@@ -47,7 +47,7 @@ function genesisReadable({ genesis, network }: Facts): Verdict | undefined {
   );
 }
 
-function genesisThere(facts: Facts): Verdict | undefined {
+function genesisThere(facts: Facts): ConditionState | undefined {
   if (facts.genesis.state !== "Missing") return undefined;
   const name = genesisName(facts.network.name);
   if (isGenesisRestorable(facts)) return undefined;
@@ -56,25 +56,25 @@ function genesisThere(facts: Facts): Verdict | undefined {
     const hash = holders[0]?.claim?.signsFor;
     return refused(
       "GenesisMismatch",
-      `${claimsOf(holders, "holds", "hold")} the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${BEGIN_ANEW}`,
+      `${claimsOf(holders, "holds", "hold")} the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${START_NEW_CHAIN}`,
     );
   }
   const { claimWithData } = facts.genesis;
   if (claimWithData !== undefined) {
     return refused(
       "GenesisMismatch",
-      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${BEGIN_ANEW}`,
+      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${START_NEW_CHAIN}`,
     );
   }
   const orphans = orphanedWorkloads(facts);
   if (orphans.length === 0) return undefined;
   return refused(
     "GenesisMismatch",
-    `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${BEGIN_ANEW}`,
+    `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${START_NEW_CHAIN}`,
   );
 }
 
-function keysDistinct({ members, network }: Facts): Verdict | undefined {
+function keysDistinct({ members, network }: Facts): ConditionState | undefined {
   const seen = new Map<string, string>();
   for (const { member, identity } of members) {
     if (identity.state !== "Present") continue;
@@ -91,10 +91,10 @@ function keysDistinct({ members, network }: Facts): Verdict | undefined {
   return undefined;
 }
 
-function keysThere(facts: Facts): Verdict | undefined {
+function keysThere(facts: Facts): ConditionState | undefined {
   const { network, genesis, members } = facts;
   // A newcomer that has lost its key is replaced by another (scaling.ts).
-  for (const { member, identity } of members.filter(({ standing }) => standing !== "New")) {
+  for (const { member, identity } of members.filter(({ chainState }) => chainState !== "New")) {
     const secret = keysName(network.name, member);
     if (identity.state === "Damaged") {
       return refused("KeyMissing", `Secret ${secret}: ${identity.reason}; restore it`);
@@ -109,7 +109,7 @@ function keysThere(facts: Facts): Verdict | undefined {
   return undefined;
 }
 
-function keysOfGenesis({ genesis, members, network }: Facts): Verdict | undefined {
+function keysOfGenesis({ genesis, members, network }: Facts): ConditionState | undefined {
   if (genesis.state !== "Present") return undefined;
   for (const { member, identity } of members.filter(isValidator)) {
     if (identity.state !== "Present") continue;
@@ -123,7 +123,7 @@ function keysOfGenesis({ genesis, members, network }: Facts): Verdict | undefine
   return undefined;
 }
 
-function stateThere(facts: Facts): Verdict | undefined {
+function stateThere(facts: Facts): ConditionState | undefined {
   const lost = lostMembers(facts);
   if (lost.length === 0) return undefined;
   return refused(
@@ -136,13 +136,13 @@ function stateThere(facts: Facts): Verdict | undefined {
 function wayBack(facts: Facts, lost: number): string {
   const { total, needed } = healthOf(facts);
   if (lost === total)
-    return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${BEGIN_ANEW}`;
+    return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${START_NEW_CHAIN}`;
   if (total - lost < needed)
     return "The others are not a quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
   return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/operations/recovery.md#a-claim-that-is-gone says";
 }
 
-function claimsOfThisChain(facts: Facts): Verdict | undefined {
+function claimsOfThisChain(facts: Facts): ConditionState | undefined {
   const strays = membersOfAnotherChain(facts);
   if (strays.length === 0) return undefined;
   return refused(
@@ -151,7 +151,7 @@ function claimsOfThisChain(facts: Facts): Verdict | undefined {
   );
 }
 
-function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined {
+function earlierNetworkGone({ leftovers, network }: Facts): ConditionState | undefined {
   const [first] = leftovers;
   if (first === undefined) return undefined;
   const message = `${counted(leftovers.length, "object is", "objects are")} left over from a deleted network ${network.name}, such as ${first}. This network starts once Kubernetes has removed them`;
@@ -159,9 +159,9 @@ function earlierNetworkGone({ leftovers, network }: Facts): Verdict | undefined 
 }
 
 /** Applies only before a member's first start. Afterwards such an object is data at risk (at-risk.ts). */
-function nothingLingers(facts: Facts): Verdict | undefined {
+function nothingLingers(facts: Facts): ConditionState | undefined {
   const { name } = facts.network;
-  const isNew = isUnbegun(facts);
+  const isNew = hasNeverStarted(facts);
   const [first] = facts.members
     .filter((each) => each.workload === undefined && (isNew || !isValidator(each)))
     .flatMap(({ member, claim, identity }) => {
@@ -191,7 +191,7 @@ const CHECKS: readonly Check[] = [
   nothingLingers,
 ];
 
-export function acceptedVerdict(facts: Facts): Verdict {
+export function acceptedState(facts: Facts): ConditionState {
   for (const check of CHECKS) {
     const verdict = check(facts);
     if (verdict !== undefined) return verdict;

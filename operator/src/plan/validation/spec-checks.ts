@@ -4,7 +4,7 @@
  * spec may be corrected in place (docs/adr/0029).
  */
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
-import type { Verdict } from "../../api/condition.ts";
+import type { ConditionState } from "../../api/condition.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
@@ -15,23 +15,23 @@ import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
 import { quantityFault } from "./quantity-checks.ts";
 
 /** The network has no genesis, and no trace of a lost one. */
-export const isUnbegun = (facts: Facts): boolean =>
+export const hasNeverStarted = (facts: Facts): boolean =>
   facts.genesis.state === "Missing" && !hasLostGenesis(facts);
 
 /** A full node that was just added to the spec. Nothing is created for it while the spec is refused. */
-export const isUnmade = ({ member, claim, workload }: MemberFacts): boolean =>
+export const isUncreated = ({ member, claim, workload }: MemberFacts): boolean =>
   member.role === "FullNode" && claim === undefined && workload === undefined;
 
 /** The members for which objects may be written. */
 export function membersToWrite({ members, network, refusal }: Facts): readonly MemberFacts[] {
   const isRefused = refusal !== undefined || quantityFault(network.spec) !== undefined;
   return members
-    .filter((each) => !isRefused || !isUnmade(each))
+    .filter((each) => !isRefused || !isUncreated(each))
     .filter(({ member }) => !lacksGroup(network.spec.validators, member));
 }
 
 /** Whether the status already says that this generation of a new network is refused. */
-export function isToldRefused({ generation, status }: Facts["network"]): boolean {
+export function isReportedRefused({ generation, status }: Facts["network"]): boolean {
   const accepted = status.conditions?.find(({ type }) => type === "Accepted");
   return (
     status.chain === undefined &&
@@ -40,7 +40,7 @@ export function isToldRefused({ generation, status }: Facts["network"]): boolean
   );
 }
 
-const refused = (reason: Verdict["reason"], message: string): Verdict => ({
+const refused = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
   reason,
   message,
@@ -53,12 +53,12 @@ const FIELDS: readonly (readonly [string, string])[] = [
   ["parameters.", ""],
 ];
 
-const inWordsOfTheSpec = (reason: string): string =>
+const withSpecFieldNames = (reason: string): string =>
   FIELDS.reduce((text, [ofFile, ofSpec]) => text.replaceAll(ofFile, ofSpec), reason);
 
 /** Why the spec cannot be acted on; undefined if it can. */
-export function specFault(facts: Facts): Verdict | undefined {
-  if (isUnbegun(facts)) {
+export function specFault(facts: Facts): ConditionState | undefined {
+  if (hasNeverStarted(facts)) {
     if (facts.sourceFault !== undefined)
       return refused("InvalidSpec", `spec.chain.genesis.from: ${facts.sourceFault}`);
     const fault = chainFault(facts.network) ?? externalsFault(facts);
@@ -87,5 +87,5 @@ function chainFault(network: BuildContext["network"]): string | undefined {
   if (twice !== undefined)
     return `allocations: ${twice} is listed twice; list it once, and set coins`;
   const checked = checkGenesisPlan(genesisPlanOf(network), network.spec.validators.replicas);
-  return checked.ok ? undefined : inWordsOfTheSpec(checked.reason);
+  return checked.ok ? undefined : withSpecFieldNames(checked.reason);
 }

@@ -14,24 +14,24 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { driftAt } from "../../../observe/drift.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
 import { isPodless } from "../../shared/dry-run.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
-import { tellRepair } from "../apply.ts";
+import { reportRepair } from "../apply.ts";
 
 const STOPPED_MS = 600_000;
 
 export async function keepPodLabels(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const { name: network, namespace } = gathered.facts.network;
-  for (const subject of gathered.facts.members) {
+  const { name: network, namespace } = view.facts.network;
+  for (const subject of view.facts.members) {
     const { member } = subject;
     const name = podName(network, member.name);
-    const live = gathered.live.pods.get(name) ?? (await unlistedPod(options, gathered, subject));
+    const live = view.live.pods.get(name) ?? (await unlistedPod(options, view, subject));
     if (live === undefined || live.metadata.deletionTimestamp !== undefined) continue;
     const labels = {
       [MANAGED_BY_LABEL]: MANAGED_BY,
@@ -47,8 +47,8 @@ export async function keepPodLabels(
     await options.http.mergePatch(ref, { metadata: { resourceVersion, labels } });
     options.pace.note(uid);
     const reason = "somebody changed them";
-    options.journal.did("restored labels", { network: gathered.key, member: member.name, reason });
-    tellRepair(options, object, { live, drift });
+    options.actionLog.did("restored labels", { network: view.key, member: member.name, reason });
+    reportRepair(options, object, { live, drift });
   }
 }
 
@@ -59,7 +59,7 @@ export async function keepPodLabels(
  */
 async function unlistedPod(
   { http, pace }: ReconcileOptions,
-  { facts, live }: Gathered,
+  { facts, live }: NetworkView,
   subject: MemberFacts,
 ): Promise<KubeObject | undefined> {
   const { name: network, namespace } = facts.network;

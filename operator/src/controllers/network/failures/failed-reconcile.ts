@@ -6,30 +6,30 @@ import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { TimeCoinNetwork } from "../../../api/network.ts";
 import { isConflict, KubeError } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { isRefusal, wordsOf } from "../../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 /** Undefined while the failure may still be transient. */
-export async function wordsOfFailedPass(
+export async function describeFailedReconcile(
   { http, streaks }: ReconcileOptions,
   network: TimeCoinNetwork,
   error: unknown,
 ): Promise<string | undefined> {
-  if (isRefusal(error)) return wordsOf(error);
-  if (isConflict(error)) return toldBefore(network);
+  if (isRefusal(error)) return describeRefusal(error);
+  if (isConflict(error)) return previousRefusal(network);
   const { name, namespace, uid } = network;
   // An outage of the whole API server cannot be reported while it lasts, and is irrelevant afterwards.
   const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
-  const [answer] = await Promise.allSettled([http.get(ref, { attempts: 1 })]);
-  if (answer.status === "fulfilled") streaks.failed(uid);
+  const [response] = await Promise.allSettled([http.get(ref, { attempts: 1 })]);
+  if (response.status === "fulfilled") streaks.failed(uid);
   else streaks.end(uid);
-  if (!streaks.lasts(uid)) return toldBefore(network);
-  return error instanceof KubeError ? wordsOf(error) : reasonOf(error);
+  if (!streaks.lasts(uid)) return previousRefusal(network);
+  return error instanceof KubeError ? describeRefusal(error) : reasonOf(error);
 }
 
 /** A reconcile that ended early has not shown that a refusal is over. */
-function toldBefore({ status, generation }: TimeCoinNetwork): string | undefined {
-  const told = status.conditions?.find(({ type }) => type === "Accepted");
-  const isTold = told?.reason === "Refused" && told.observedGeneration === generation;
-  return isTold ? told.message : undefined;
+function previousRefusal({ status, generation }: TimeCoinNetwork): string | undefined {
+  const reported = status.conditions?.find(({ type }) => type === "Accepted");
+  const isReported = reported?.reason === "Refused" && reported.observedGeneration === generation;
+  return isReported ? reported.message : undefined;
 }

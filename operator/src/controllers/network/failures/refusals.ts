@@ -3,7 +3,7 @@
  * condition reports the first refusal.
  */
 import { type Decision, evictionRefusedBy, refusedBy, scaleRefusedBy } from "../../../plan/plan.ts";
-import { isRefusal, wordsOf } from "../../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 
 export class Refusals {
@@ -12,14 +12,14 @@ export class Refusals {
   #ofScale: ScaleRefusal | undefined;
 
   /** False if the action is refused. Any other failure is thrown. */
-  async isDone(act: Promise<unknown>): Promise<boolean> {
+  async isDone(action: Promise<unknown>): Promise<boolean> {
     try {
-      await act;
+      await action;
       return true;
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (error instanceof ScaleRefusal) this.#ofScale = error;
-      else this.#words ??= wordsOf(error);
+      else this.#words ??= describeRefusal(error);
       return false;
     }
   }
@@ -38,9 +38,9 @@ export class Refusals {
   outcomeOf(planned: Decision): Decision {
     const decision =
       this.#ofBudget === undefined ? planned : evictionRefusedBy(planned, this.#ofBudget);
-    const told = this.#words === undefined ? decision : refusedBy(decision, this.#words);
-    if (this.#ofScale === undefined) return told;
+    const reported = this.#words === undefined ? decision : refusedBy(decision, this.#words);
+    if (this.#ofScale === undefined) return reported;
     const { reason, message } = this.#ofScale;
-    return scaleRefusedBy(told, { status: "True", reason, message });
+    return scaleRefusedBy(reported, { status: "True", reason, message });
   }
 }

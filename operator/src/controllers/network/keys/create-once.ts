@@ -30,7 +30,7 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import { validatorsIn } from "../../../observe/genesis-reader.ts";
 import { wipe } from "../../../observe/key-custody.ts";
 import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
 import { externalsOf, isShared } from "../../../plan/keys/external-validators.ts";
 import type { Decision } from "../../../plan/plan.ts";
@@ -45,23 +45,23 @@ const PARALLEL = 8;
 
 export async function createKeys(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   decision: Decision,
 ): Promise<void> {
-  const wanted = gathered.facts.members.filter(({ member }) =>
+  const wanted = view.facts.members.filter(({ member }) =>
     decision.createKeys.includes(member.name),
   );
   const forValidators = wanted.some(isValidator);
-  if (forValidators && (await genesisExists(options, gathered))) return;
-  const context = contextOf(options, gathered);
+  if (forValidators && (await genesisExists(options, view))) return;
+  const context = contextOf(options, view);
   await eachLimited(wanted, PARALLEL, async ({ member }) => {
     if (!(await options.custody.create(context, member))) return;
     const reason = "it had none, and no genesis names one";
-    options.journal.did("made keys", { network: gathered.key, member: member.name, reason });
+    options.actionLog.did("made keys", { network: view.key, member: member.name, reason });
   });
 }
 
-async function genesisExists({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
+async function genesisExists({ http }: ReconcileOptions, { facts }: NetworkView): Promise<boolean> {
   const { name, namespace } = facts.network;
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   return (await readIfThere(http, ref)) !== undefined;
@@ -70,30 +70,29 @@ async function genesisExists({ http }: ReconcileOptions, { facts }: Gathered): P
 /** Creates, restores or replaces the genesis as decided. */
 export async function settleGenesis(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   work: { readonly decision: Decision; readonly object: NetworkObject },
 ): Promise<void> {
-  await keepGenesisMetadata(options, gathered, work.object);
-  if (work.decision.genesis.kind === "Create") await createGenesis(options, gathered, work.object);
-  if (work.decision.genesis.kind === "Restore")
-    await restoreGenesis(options, gathered, work.object);
-  if (work.decision.genesis.kind === "Replace") await removeGenesis(options, gathered, work.object);
+  await keepGenesisMetadata(options, view, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(options, view, work.object);
+  if (work.decision.genesis.kind === "Restore") await restoreGenesis(options, view, work.object);
+  if (work.decision.genesis.kind === "Replace") await removeGenesis(options, view, work.object);
 }
 
 async function createGenesis(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const context = contextOf(options, gathered);
+  const context = contextOf(options, view);
   const { from } = context.network.spec.chain.genesis;
-  if (from !== undefined) return copyGenesis(options, gathered, { from, object });
-  const members = await newestKeys(options, gathered);
-  const own = await genesisValidators(options, gathered, members);
+  if (from !== undefined) return copyGenesis(options, view, { from, object });
+  const members = await newestKeys(options, view);
+  const own = await genesisValidators(options, view, members);
   if (own === undefined) return;
   const treasury = await treasuryOfGenesis(options, context);
   const validators = [
-    ...own.map((entry) => withBond(gathered.facts, entry, treasury.address)),
+    ...own.map((entry) => withBond(view.facts, entry, treasury.address)),
     ...externalsOf(context.network),
   ];
   const file = genesisFileOf(context, {
@@ -101,14 +100,14 @@ async function createGenesis(
     timeMs: options.clock.epochMs(),
     validators,
     treasury,
-    load: await loadAddress(options, gathered),
+    load: await loadAddress(options, view),
   });
   const parsed = parseGenesis(file, options.isPossessed);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
   const hash = toHex(genesisHashOf(parsed.value));
   const text = `${JSON.stringify(file, null, 2)}\n`;
   try {
-    const firstClaims = claimUidsOf(gathered.facts);
+    const firstClaims = claimUidsOf(view.facts);
     const rosterText = rosterTextOf(parsed.value, members);
     const firstMembers = isShared(context.network)
       ? validatorsIn(parsed.value).slice(0, own.length)
@@ -132,7 +131,7 @@ async function createGenesis(
     action: "CreateGenesis",
     note: `genesis ${hash} of ${counted(validators.length, "validator")}`,
   });
-  warnOfMissingOwners(options, gathered.facts, object);
+  warnOfMissingOwners(options, view.facts, object);
 }
 
 function warnOfMissingOwners(
@@ -172,7 +171,7 @@ function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
 /** The validators' entries with their proofs; undefined if a key is not there yet. */
 async function genesisValidators(
   { custody }: ReconcileOptions,
-  { facts }: Gathered,
+  { facts }: NetworkView,
   members: readonly Member[],
 ): Promise<GenesisFile["validators"] | undefined> {
   const entries: GenesisFile["validators"] = [];
@@ -193,16 +192,15 @@ async function genesisValidators(
  */
 async function removeGenesis(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const { network, genesis } = gathered.facts;
-  if (genesis.state !== "Present" || (await anythingLeft(options, gathered, genesis.genesis)))
-    return;
+  const { network, genesis } = view.facts;
+  if (genesis.state !== "Present" || (await anythingLeft(options, view, genesis.genesis))) return;
   const { namespace } = network;
-  for (const { member } of gathered.facts.members.filter(isValidator)) {
+  for (const { member } of view.facts.members.filter(isValidator)) {
     const name = workloadName(network.name, member.name);
-    const uid = gathered.live.statefulSets.get(name)?.metadata.uid;
+    const uid = view.live.statefulSets.get(name)?.metadata.uid;
     if (uid === undefined) continue;
     const ref = { kind: KINDS.StatefulSet, namespace, name };
     options.losses.mean(uid);
@@ -229,7 +227,7 @@ async function removeGenesis(
  */
 async function anythingLeft(
   { http }: ReconcileOptions,
-  { facts }: Gathered,
+  { facts }: NetworkView,
   { hash }: GenesisFacts,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;

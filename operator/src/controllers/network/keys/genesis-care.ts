@@ -14,19 +14,19 @@ import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../../kube/types.ts";
 import { type Drift, driftAt } from "../../../observe/drift.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
-import { tellRepair } from "../apply.ts";
+import { reportRepair } from "../apply.ts";
 
 export async function restoreGenesis(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const known = options.genesisReader.lastOf(gathered.facts.network);
+  const known = options.genesisReader.lastOf(view.facts.network);
   if (known === undefined) return;
   try {
-    const configMap = genesisConfigMap(contextOf(options, gathered), known);
+    const configMap = genesisConfigMap(contextOf(options, view), known);
     await options.http.create(KINDS.ConfigMap, configMap);
   } catch (error) {
     if (isAlreadyExists(error)) return; // the user was first
@@ -37,22 +37,22 @@ export async function restoreGenesis(
     type: "Warning",
     reason: "GenesisRestored",
     action: "RestoreGenesis",
-    note: `ConfigMap ${genesisName(gathered.facts.network.name)} was deleted while its chain exists: it is restored unchanged, genesis ${known.hash}`,
+    note: `ConfigMap ${genesisName(view.facts.network.name)} was deleted while its chain exists: it is restored unchanged, genesis ${known.hash}`,
   });
 }
 
 /** Repairs the labels and the roster annotation. */
 export async function keepGenesisMetadata(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
-  const { genesis, network } = gathered.facts;
+  const { genesis, network } = view.facts;
   if (genesis.state !== "Present" || genesis.deleting === true) return;
-  const live = gathered.genesisObject;
+  const live = view.genesisObject;
   const roster = options.genesisReader.lastOf(network)?.rosterText;
   if (live === undefined || !options.pace.isDue(genesis.genesis.uid)) return;
-  const drift = driftOfGenesis(gathered, live, roster);
+  const drift = driftOfGenesis(view, live, roster);
   if (drift.length === 0) return;
   const { namespace, name } = network;
   const metadata: JsonObject = {
@@ -66,11 +66,11 @@ export async function keepGenesisMetadata(
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(name) };
   await options.http.mergePatch(ref, { metadata, immutable: true });
   options.pace.note(genesis.genesis.uid);
-  tellRepair(options, object, { live, drift });
+  reportRepair(options, object, { live, drift });
 }
 
 function driftOfGenesis(
-  { facts: { network } }: Gathered,
+  { facts: { network } }: NetworkView,
   live: KubeObject,
   roster: string | undefined,
 ): readonly Drift[] {

@@ -13,10 +13,10 @@ import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { sha256Of, validatorsIn } from "../../../observe/genesis-reader.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { nodeKeyFault } from "../../../plan/keys/imported.ts";
-import { isUnbegun } from "../../../plan/validation/spec-checks.ts";
+import { hasNeverStarted } from "../../../plan/validation/spec-checks.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { newestKeys } from "./rotated-keys.ts";
 
@@ -64,7 +64,7 @@ export async function sourceFaultOf(
   facts: Facts,
 ): Promise<string | undefined> {
   const { from } = facts.network.spec.chain.genesis;
-  if (from === undefined || !isUnbegun(facts)) return undefined;
+  if (from === undefined || !hasNeverStarted(facts)) return undefined;
   const source = await readSource(options, facts, from);
   return "fault" in source ? source.fault : undefined;
 }
@@ -72,11 +72,11 @@ export async function sourceFaultOf(
 /** The validators of the network with their newest keys; undefined if a Secret has gone meanwhile. */
 async function firstMembersOf(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
 ): Promise<GenesisFacts["firstMembers"]> {
   const entries: GenesisValidatorFacts[] = [];
-  for (const member of await newestKeys(options, gathered)) {
-    const known = await options.custody.identityOf(gathered.facts.network, member, 0);
+  for (const member of await newestKeys(options, view)) {
+    const known = await options.custody.identityOf(view.facts.network, member, 0);
     if (known.state !== "Present") return undefined;
     const { publicKey = "", nodeID } = known.identity;
     const { name, keyNumber } = member;
@@ -87,20 +87,17 @@ async function firstMembersOf(
 
 export async function copyGenesis(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { from, object }: { readonly from: From; readonly object: NetworkObject },
 ): Promise<void> {
-  const source = await readSource(options, gathered.facts, from);
+  const source = await readSource(options, view.facts, from);
   if ("fault" in source) throw new TerminalError(source.fault);
-  const firstMembers = await firstMembersOf(options, gathered);
+  const firstMembers = await firstMembersOf(options, view);
   if (firstMembers === undefined) return;
   const rosterText = formatRoster(firstRoster(firstMembers));
   const genesis = { ...source, firstClaims: {}, firstMembers, rosterText };
   try {
-    await options.http.create(
-      KINDS.ConfigMap,
-      genesisConfigMap(contextOf(options, gathered), genesis),
-    );
+    await options.http.create(KINDS.ConfigMap, genesisConfigMap(contextOf(options, view), genesis));
   } catch (error) {
     if (isAlreadyExists(error)) return; // another leader was first
     throw error;

@@ -5,9 +5,9 @@
 import type { GenesisFacts, Identity } from "../../../desired/context.ts";
 import { memberManifests } from "../../../desired/desired.ts";
 import { keysName, type Member } from "../../../desired/names.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { howToImport, importsKeys, nodeKeyFault } from "../../../plan/keys/imported.ts";
-import { standingOf } from "../../../plan/membership/members.ts";
+import { chainStateOf } from "../../../plan/membership/members.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 import { applyOne } from "../apply.ts";
@@ -21,27 +21,27 @@ interface Newcomer {
 /** @throws ScaleRefusal if the key is missing or unusable. */
 export async function prepareImported(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { member, genesis, object }: Newcomer,
 ): Promise<void> {
-  const { network } = gathered.facts;
+  const { network } = view.facts;
   const known = await options.custody.identityOf(network, member, 0);
   if (known.state === "Missing" || known.state === "Unknown")
     throw new ScaleRefusal("KeyMissing", howToImport(network, member.name));
   const fault =
-    known.state === "Damaged" ? known.reason : faultOf(options, gathered, genesis, known.identity);
+    known.state === "Damaged" ? known.reason : faultOf(options, view, genesis, known.identity);
   if (fault !== undefined) {
     const next = importsKeys(network) ? "import another key" : "the operator makes a new one";
-    const words = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and ${next}`;
-    throw new ScaleRefusal("KeyUnusable", words);
+    const message = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and ${next}`;
+    throw new ScaleRefusal("KeyUnusable", message);
   }
-  const { claim } = memberManifests(contextOf(options, gathered), member, "");
+  const { claim } = memberManifests(contextOf(options, view), member, "");
   await applyOne(options, object, claim);
 }
 
 function faultOf(
   { collector }: ReconcileOptions,
-  { key, facts }: Gathered,
+  { key, facts }: NetworkView,
   genesis: GenesisFacts,
   identity: Identity,
 ): string | undefined {
@@ -52,8 +52,8 @@ function faultOf(
   if (twin !== undefined) return `has a key of ${twin.name}`;
   // Under Generate such a member is removed again, and the next number gets a new key.
   const list = importsKeys(facts.network) ? collector.listOf(key) : undefined;
-  const standing = list && standingOf(list, publicKey, genesis);
-  if (standing === "Left" || standing === "Leaving" || standing === "Ejected")
+  const chainState = list && chainStateOf(list, publicKey, genesis);
+  if (chainState === "Left" || chainState === "Leaving" || chainState === "Ejected")
     return `has key ${keyHash}, which has left the chain or was ejected, and never votes again`;
   return nodeKeyFault(genesis.validators, identity);
 }

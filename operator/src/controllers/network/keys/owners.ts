@@ -9,7 +9,7 @@ import { eachLimited } from "../../../kube/each-limited.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../../kube/types.ts";
 import { isApplied } from "../../../observe/drift.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import { mayHaveForeignClaims } from "../../../plan/keys/custody.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
@@ -23,13 +23,13 @@ interface Subject {
 }
 
 export async function keepOwners(
-  { http, attempts, journal }: ReconcileOptions,
-  gathered: Gathered,
+  { http, backoff, actionLog }: ReconcileOptions,
+  view: NetworkView,
 ): Promise<void> {
-  const { network } = gathered.facts;
+  const { network } = view.facts;
   const { namespace } = network;
   const policy = network.spec.template.storage.deletionPolicy;
-  await eachLimited(subjectsOf(gathered), PARALLEL_WRITES, async ({ kind, object, isInUse }) => {
+  await eachLimited(subjectsOf(view), PARALLEL_WRITES, async ({ kind, object, isInUse }) => {
     const { name = "", resourceVersion, deletionTimestamp, ownerReferences = [] } = object.metadata;
     const others = ownerReferences.filter(({ uid }) => uid !== network.uid);
     const isOwned = others.length < ownerReferences.length;
@@ -37,14 +37,14 @@ export async function keepOwners(
     if (!isOwned && (!isInUse || others.some(({ controller }) => controller === true))) return;
     const owners = isOwned ? others : [...others, ownerOf(network)];
     const metadata = { resourceVersion, ownerReferences: owners.length === 0 ? null : owners };
-    const act = { what: `set the owner of ${kind.kind} ${namespace}/${name}`, intent: policy };
-    await attempts.run(act, () => http.mergePatch({ kind, namespace, name }, { metadata }));
+    const action = { what: `set the owner of ${kind.kind} ${namespace}/${name}`, intent: policy };
+    await backoff.run(action, () => http.mergePatch({ kind, namespace, name }, { metadata }));
     const reason = `the deletion policy is ${policy}`;
-    journal.did("set the owner", { network: gathered.key, object: `${kind.kind} ${name}`, reason });
+    actionLog.did("set the owner", { network: view.key, object: `${kind.kind} ${name}`, reason });
   });
 }
 
-function subjectsOf({ facts, live, genesisObject }: Gathered): readonly Subject[] {
+function subjectsOf({ facts, live, genesisObject }: NetworkView): readonly Subject[] {
   const used = new Set(
     facts.members.map(({ member }) => claimName(facts.network.name, member.name)),
   );

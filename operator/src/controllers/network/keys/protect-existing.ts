@@ -15,7 +15,7 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
 import { childOf, childrenOf } from "../../../observe/stores.ts";
-import { isRefusal, wordsOf } from "../../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 
 const HOUR_MS = 3_600_000;
@@ -31,19 +31,19 @@ interface Subject {
 }
 
 export async function protectExisting(options: ReconcileOptions, key: string): Promise<void> {
-  const { reflectors, attempts, events } = options;
+  const { reflectors, backoff, events } = options;
   const [namespace = "", name = ""] = key.split("/");
   const place = { namespace, name };
   const object = reflectors.TimeCoinNetwork.store.get(key);
   const genesis = childOf(reflectors.ConfigMap, place, genesisName(name));
   const claims = [...childrenOf(reflectors, "PersistentVolumeClaim", place).values()];
-  const act = { what: `protect the keys and data of network ${key} from pruning`, intent: "" };
+  const action = { what: `protect the keys and data of network ${key} from pruning`, intent: "" };
   try {
-    await attempts.run(act, () => protectAll(options, { ...place, object, genesis, claims }));
+    await backoff.run(action, () => protectAll(options, { ...place, object, genesis, claims }));
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (object === undefined) return;
-    const note = `a GitOps tool may prune its keys or data: ${wordsOf(error)}`;
+    const note = `a GitOps tool may prune its keys or data: ${describeRefusal(error)}`;
     const event = { type: "Warning", reason: "NotProtected", action: "Protect", note } as const;
     events.record({ regarding: object, ...event });
   }
@@ -83,7 +83,7 @@ async function protectAll(options: ReconcileOptions, subject: Subject): Promise<
 }
 
 async function protectOne(
-  { http, pace, journal }: ReconcileOptions,
+  { http, pace, actionLog }: ReconcileOptions,
   network: Subject,
   { kind, metadata }: KubeObject,
 ): Promise<void> {
@@ -99,7 +99,7 @@ async function protectOne(
     throw error;
   }
   pace.note(`protection of ${uid}`);
-  journal.did("protected an object from pruning", {
+  actionLog.did("protected an object from pruning", {
     network: `${namespace}/${network.name}`,
     object: `${kind} ${name}`,
     reason: "it had the instance label, or lacked an annotation",

@@ -114,14 +114,14 @@ async function releaseAll(options: ReconcileOptions, unwanted: readonly Held[]):
 }
 
 async function release(
-  { http, journal }: ReconcileOptions,
+  { http, actionLog }: ReconcileOptions,
   [{ metadata }, { namespace, network, member }]: Held,
   reason: string,
 ): Promise<void> {
   const { name = "", uid = "", resourceVersion = "" } = metadata;
   const ref = { kind: KINDS.TimeCoinKeyReservation, name };
   if (!(await unlessOvertaken(http.delete(ref, { uid, resourceVersion })))) return;
-  journal.did("released a key", { network: `${namespace}/${network}`, member, reason });
+  actionLog.did("released a key", { network: `${namespace}/${network}`, member, reason });
 }
 
 /** False if someone has changed or deleted the reservation meanwhile. The cache will show that. */

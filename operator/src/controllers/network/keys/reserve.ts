@@ -17,7 +17,7 @@ import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { keyOf, mayHave } from "../../../observe/mounted-key.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import { rivalOf } from "../../../observe/reservations.ts";
 import type { ReservationFacts } from "../../../plan/facts.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
@@ -35,7 +35,7 @@ const PARALLEL = 8;
 /** By member name. From the caches alone, unless the pod of another member names one of the keys. */
 export async function reservationsOf(
   options: ReconcileOptions,
-  { facts: { network }, workloads, live }: Gathered,
+  { facts: { network }, workloads, live }: NetworkView,
 ): Promise<ReadonlyMap<string, ReservationFacts>> {
   const found = new Map<string, ReservationFacts>();
   for (const [member, { statefulSet }] of workloads) {
@@ -69,9 +69,9 @@ async function stateOf(
 /** Reserves the keys that the validators need, and releases those that they need no more. */
 export async function keepReservations(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
 ): Promise<void> {
-  const { network, reservations = new Map<string, ReservationFacts>(), members } = gathered.facts;
+  const { network, reservations = new Map<string, ReservationFacts>(), members } = view.facts;
   await eachLimited([...reservations], PARALLEL, async ([member, { key, state, isUnreserved }]) => {
     if (isUnreserved === true) return;
     const stored = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
@@ -93,7 +93,7 @@ const annotationsOf = ({ uid, spec }: TimeCoinNetwork) => ({
 });
 
 async function reserve(
-  { http, journal }: ReconcileOptions,
+  { http, actionLog }: ReconcileOptions,
   network: TimeCoinNetwork,
   { key, member }: { readonly key: ChainKey; readonly member: string },
 ): Promise<void> {
@@ -114,7 +114,7 @@ async function reserve(
     throw error;
   }
   const reason = `no pod may have key ${key.fingerprint} without a reservation`;
-  journal.did("reserved a key", { network: `${namespace}/${name}`, member, reason });
+  actionLog.did("reserved a key", { network: `${namespace}/${name}`, member, reason });
 }
 
 /** The write gives it a new version. So a release that was decided for the earlier network fails. */

@@ -7,8 +7,8 @@ import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { keysName, type Member, namedGroupOf, withNextKey } from "../../../desired/names.ts";
 import { firstRoster, formatRoster, withKey } from "../../../desired/roster.ts";
-import type { NodeAnswer } from "../../../observe/node-probe.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NodeResponse } from "../../../observe/node-probe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import { isHashOf, type KnownList } from "../../../observe/validator-list.ts";
 import { isValidator } from "../../../plan/facts.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
@@ -17,17 +17,17 @@ import { writeRoster } from "../membership/roster-steps.ts";
 /** Updates one roster entry whose key differs from the chain's. That makes the validator's pod outdated. */
 export async function followRotations(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
   const { collector, custody, events } = options;
-  const { network, genesis, members } = gathered.facts;
-  const list = collector.listOf(gathered.key);
+  const { network, genesis, members } = view.facts;
+  const list = collector.listOf(view.key);
   if (genesis.state !== "Present" || list?.genesisHash !== genesis.genesis.hash) return;
   const { roster } = genesis.genesis;
   for (const { member, pod } of members.filter(isValidator)) {
     const entry = roster.validators.find(({ name }) => name === member.name);
-    const own = collector.answerOf(gathered.key, member.name, pod?.uid ?? "")?.status;
+    const own = collector.responseOf(view.key, member.name, pod?.uid ?? "")?.status;
     if (entry === undefined || own === undefined) continue;
     const other = otherKeyOf(member, entry.publicKey, list, own);
     if (other === undefined || !isHashOf(list.members, own.membersHash)) continue;
@@ -37,7 +37,7 @@ export async function followRotations(
     if (listed === undefined) continue;
     const { keyNumber } = other.member;
     const noted = { ...entry, publicKey: listed.publicKey, keyNumber };
-    await writeRoster(options, gathered, withKey(roster, noted));
+    await writeRoster(options, view, withKey(roster, noted));
     const note = `${member.name} has the key in Secret ${keysName(network.name, other.member)} from now on. Back it up`;
     const event = { type: "Normal", reason: "KeyRotated", action: "RotateKey", note } as const;
     events.record({ regarding: object, ...event });
@@ -53,7 +53,7 @@ function otherKeyOf(
   member: Member,
   publicKey: string,
   { members }: KnownList,
-  own: NodeAnswer,
+  own: NodeResponse,
 ): { readonly member: Member; readonly listed: KnownList["members"] } | undefined {
   const changed = members.find(({ formerKey }) => formerKey === publicKey);
   // The old key signs one block after the one with the change.
@@ -73,7 +73,7 @@ function otherKeyOf(
  */
 export async function newestKeys(
   { custody }: ReconcileOptions,
-  { facts: { network, members } }: Gathered,
+  { facts: { network, members } }: NetworkView,
 ): Promise<readonly Member[]> {
   const newest = async (member: Member): Promise<Member> => {
     const next = withNextKey(member);

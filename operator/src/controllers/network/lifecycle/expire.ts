@@ -3,20 +3,20 @@
  */
 import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import { isVoter } from "../../../plan/facts.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { wouldComeBack } from "../permits/evict.ts";
 
 export async function expire(
-  { http, events, attempts }: ReconcileOptions,
-  { key, facts }: Gathered,
+  { http, events, backoff }: ReconcileOptions,
+  { key, facts }: NetworkView,
   object: NetworkObject,
 ): Promise<void> {
   const { name, namespace, uid, resourceVersion, spec } = facts.network;
   const ref = { kind: KINDS.TimeCoinNetwork, namespace, name };
   try {
-    await attempts.run({ what: `delete network ${key}`, intent: uid }, () =>
+    await backoff.run({ what: `delete network ${key}`, intent: uid }, () =>
       http.delete(ref, { uid, resourceVersion, propagation: "Background" }),
     );
   } catch (error) {
@@ -28,12 +28,9 @@ export async function expire(
 }
 
 /** Whether no validator's pod has the last copy of something, by fresh reads. */
-export async function losesNothing(
-  options: ReconcileOptions,
-  gathered: Gathered,
-): Promise<boolean> {
-  for (const { member, pod } of gathered.facts.members.filter(isVoter)) {
-    if (pod !== undefined && !(await wouldComeBack(options, gathered, member.name))) return false;
+export async function losesNothing(options: ReconcileOptions, view: NetworkView): Promise<boolean> {
+  for (const { member, pod } of view.facts.members.filter(isVoter)) {
+    if (pod !== undefined && !(await wouldComeBack(options, view, member.name))) return false;
   }
   return true;
 }

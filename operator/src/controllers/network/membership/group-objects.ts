@@ -9,31 +9,31 @@ import { groupName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { scaleOf } from "../../../observe/found-members.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { applyStatus } from "../../shared/apply-status.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
-import { refuseStranger } from "../apply.ts";
+import { refuseUnowned } from "../apply.ts";
 
 const KIND = KINDS.TimeCoinGroup;
 const TYPE = { apiVersion: API_VERSION, kind: GROUP_KIND };
 
 export async function keepGroupObjects(
-  { http, journal }: ReconcileOptions,
-  { key, facts, live }: Gathered,
+  { http, actionLog }: ReconcileOptions,
+  { key, facts, live }: NetworkView,
 ): Promise<void> {
   const { network } = facts;
   const own = { labels: networkLabels(network.name), ownerReferences: [ownerOf(network)] };
   for (const { name: group, replicas: fixedReplicas } of network.spec.fullNodes) {
     const place = { name: groupName(network.name, group), namespace: network.namespace };
     const manifest = { ...TYPE, metadata: { ...place, ...own } };
-    const object = live.groups.get(place.name) ?? (await refuseStranger(http, manifest));
+    const object = live.groups.get(place.name) ?? (await refuseUnowned(http, manifest));
     const groups = new Map(object === undefined ? [] : [[place.name, object]]);
     const replicas = fixedReplicas ?? scaleOf(network, group, { ...live, groups });
     const spec = { replicas, fixedReplicas };
     const did = (what: string, reason: string) =>
-      journal.did(what, { network: key, object: `${GROUP_KIND} ${place.name}`, reason });
+      actionLog.did(what, { network: key, object: `${GROUP_KIND} ${place.name}`, reason });
     if (object === undefined) {
       await http.create(KIND, { ...manifest, spec });
       did("made an object", "it was missing");

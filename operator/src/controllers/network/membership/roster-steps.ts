@@ -21,7 +21,7 @@ import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { importsKeys } from "../../../plan/keys/imported.ts";
 import type { ScaleStep } from "../../../plan/membership/scaling.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
@@ -31,7 +31,7 @@ import { wouldLoseClaim } from "../permits/evict.ts";
 /** Makes or finds the key of the next number, and notes it. Returns the name of the new member. */
 export async function addValidator(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   genesis: GenesisFacts,
   {
     group,
@@ -39,12 +39,12 @@ export async function addValidator(
     object,
   }: Extract<ScaleStep, { kind: "Add" }> & { readonly object: NetworkObject },
 ): Promise<string> {
-  const { network } = gathered.facts;
+  const { network } = view.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
   const isMade =
-    !importsKeys(network) && (await options.custody.create(contextOf(options, gathered), member));
+    !importsKeys(network) && (await options.custody.create(contextOf(options, view), member));
   // A Secret that is there already may have been imported before the spec went back to Generate.
-  if (!isMade) await prepareImported(options, gathered, { member, genesis, object });
+  if (!isMade) await prepareImported(options, view, { member, genesis, object });
   const known = await options.custody.identityOf(network, member);
   if (known.state !== "Present" || known.identity.publicKey === undefined) {
     const reason = known.state === "Damaged" ? known.reason : "cannot be read";
@@ -52,22 +52,22 @@ export async function addValidator(
   }
   const { publicKey, nodeID } = known.identity;
   const entry = { name: member.name, publicKey, nodeID, group: namedGroupOf(member), isGuest };
-  await writeRoster(options, gathered, withJoined(genesis.roster, entry));
+  await writeRoster(options, view, withJoined(genesis.roster, entry));
   return member.name;
 }
 
 /** Deletes the workload, then the claim by policy, then the roster entry. That may take several reconciles. */
 export async function removeValidator(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
 ): Promise<"Removed" | "Stopping"> {
-  const { network } = gathered.facts;
+  const { network } = view.facts;
   const { namespace } = network;
   const workload = { kind: KINDS.StatefulSet, namespace, name: workloadName(network.name, name) };
   const statefulSet = await readIfThere(options.http, workload);
   if (statefulSet !== undefined) {
-    if (await wouldLoseClaim(options, gathered, name)) return "Stopping";
+    if (await wouldLoseClaim(options, view, name)) return "Stopping";
     const { uid = "" } = statefulSet.metadata;
     await unlessGone(options.http.delete(workload, { uid, propagation: "Background" }));
     return "Stopping";
@@ -77,7 +77,7 @@ export async function removeValidator(
   if (network.spec.template.storage.deletionPolicy === "Delete") {
     await deleteClaim(options, { namespace, name: claimName(network.name, name) });
   }
-  await writeRoster(options, gathered, withoutMember(genesis.roster, name));
+  await writeRoster(options, view, withoutMember(genesis.roster, name));
   return "Removed";
 }
 
@@ -99,7 +99,7 @@ export async function deleteClaim(
 /** Guarded by the version that was read: of two operators one writes. */
 export async function writeRoster(
   { http }: ReconcileOptions,
-  { facts: { network }, genesisObject }: Gathered,
+  { facts: { network }, genesisObject }: NetworkView,
   roster: Roster,
 ): Promise<void> {
   const ref = {

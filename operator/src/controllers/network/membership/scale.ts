@@ -8,15 +8,15 @@ import type { GenesisFacts } from "../../../desired/context.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { wipe } from "../../../observe/key-custody.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
-import { answerOrNothing } from "../../../observe/validator-list.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
+import { resultOrNothing } from "../../../observe/validator-list.ts";
 import type { RequestKind } from "../../../plan/membership/scaling.ts";
 import type { Decision } from "../../../plan/plan.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { findTreasury, openFirstTreasury, openTreasury } from "../../shared/treasury.ts";
-import { refuseOldRuling } from "../permits/evict.ts";
+import { refuseStaleDecision } from "../permits/evict.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
 
 interface Work {
@@ -26,27 +26,27 @@ interface Work {
 
 export async function takeScaleStep(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { decision: { scale }, object }: Work,
 ): Promise<void> {
-  const { genesis } = gathered.facts;
+  const { genesis } = view.facts;
   if (scale === undefined || genesis.state !== "Present") return;
-  if (!(await isStillWanted(options, gathered))) return;
+  if (!(await isStillWanted(options, view))) return;
   const tell = (reason: string, note: string) =>
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
-    const name = await addValidator(options, gathered, genesis.genesis, { ...scale, object });
+    const name = await addValidator(options, view, genesis.genesis, { ...scale, object });
     tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
   const { kind, member: name } = scale;
   if (kind === "Remove") {
-    if (!(await mayRemove(options, gathered, { genesis: genesis.genesis, name }))) return;
-    const done = await removeValidator(options, gathered, { genesis: genesis.genesis, name });
+    if (!(await mayRemove(options, view, { genesis: genesis.genesis, name }))) return;
+    const done = await removeValidator(options, view, { genesis: genesis.genesis, name });
     if (done === "Removed") tell("ValidatorRemoved", `${name} has left, and is removed`);
     return;
   }
-  const txid = await request(options, gathered, { kind, name, genesis: genesis.genesis });
+  const txid = await request(options, view, { kind, name, genesis: genesis.genesis });
   if (txid !== undefined) tell(REASON[kind], `${name} ${WORDS[kind]}: transaction ${txid}`);
 }
 
@@ -63,7 +63,7 @@ const WORDS = {
 } as const satisfies Record<RequestKind, string>;
 
 /** The cache may lag behind the last reconcile, which may have granted a permit. */
-async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): Promise<boolean> {
+async function isStillWanted({ http }: ReconcileOptions, { facts }: NetworkView): Promise<boolean> {
   const { namespace, name, generation, status } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];
@@ -79,37 +79,37 @@ async function isStillWanted({ http }: ReconcileOptions, { facts }: Gathered): P
 
 async function mayRemove(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { genesis, name }: { readonly genesis: GenesisFacts; readonly name: string },
 ): Promise<boolean> {
-  const client = options.collector.clientOf(gathered.key);
+  const client = options.collector.clientOf(view.key);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || entry === undefined) return false;
-  const treasury = await findTreasury(options, contextOf(options, gathered));
+  const treasury = await findTreasury(options, contextOf(options, view));
   const { publicKey } = entry;
-  const question = isWithoutVote(client, { publicKey, genesis, treasury });
-  return (await answerOrNothing(question)) ?? false;
+  const check = isWithoutVote(client, { publicKey, genesis, treasury });
+  return (await resultOrNothing(check)) ?? false;
 }
 
 async function request(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   what: { readonly kind: RequestKind; readonly name: string; readonly genesis: GenesisFacts },
 ): Promise<string | undefined> {
   const { kind, name, genesis } = what;
-  const { network, members } = gathered.facts;
-  const client = options.collector.clientOf(gathered.key);
+  const { network, members } = view.facts;
+  const client = options.collector.clientOf(view.key);
   const subject = members.find(({ member }) => member.name === name);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || subject === undefined || entry === undefined) return undefined;
   const seeds = await options.custody.seedsOf(network, subject.member);
   if (seeds?.validatorSeed === undefined) return undefined;
-  const context = contextOf(options, gathered);
+  const context = contextOf(options, view);
   const treasury = await openTreasury(options, context);
   let firstTreasury: KeyPair | undefined;
   try {
     if (kind === "Register") firstTreasury = await openFirstTreasury(options, context);
-    else refuseOldRuling(options, gathered, name);
+    else refuseStaleDecision(options, view, name);
     const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     const { admissions = [] } = network.spec.validators.membership;
@@ -122,7 +122,7 @@ async function request(
       tier: tierOfGroup(network.spec.validators, subject.member.group),
       newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
       genesis,
-      ruledOn: { standing: subject.standing, setChanges: gathered.facts.chain?.setChanges },
+      ruledOn: { chainState: subject.chainState, setChanges: view.facts.chain?.setChanges },
     });
   } finally {
     wipe(seeds);

@@ -8,18 +8,18 @@ import { isBudgetRefusal, isConflict, isNotFound } from "../../../kube/errors.ts
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { podFactsOf } from "../../../observe/object-facts.ts";
-import type { Gathered } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../../observe/observe.ts";
 import { movedForDrain } from "../../../plan/drain/drain.ts";
 import type { Decision } from "../../../plan/plan.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import type { Refusals } from "../failures/refusals.ts";
 
 /** How old a decision may be when it stops a pod or changes the set. Another validator may have failed since. */
-const RULING_MS = 10_000;
+const MAX_DECISION_AGE_MS = 10_000;
 
 export async function evictAsDecided(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   work: {
     readonly decision: Decision;
     readonly object: NetworkObject;
@@ -28,29 +28,29 @@ export async function evictAsDecided(
 ): Promise<void> {
   const { evict } = work.decision;
   if (evict === undefined) return;
-  const { name: network, namespace } = gathered.facts.network;
+  const { name: network, namespace } = view.facts.network;
   const name = podName(network, evict.member);
   const refused = `eviction of ${evict.podUID}`;
-  const budgetWords = `a disruption budget refuses the eviction of ${evict.member}; it is retried later`;
+  const budgetMessage = `a disruption budget refuses the eviction of ${evict.member}; it is retried later`;
   // A budget lags behind every rollout for some seconds. If it keeps refusing, retry only every 30 s.
   if (options.streaks.lasts(refused) && !options.pace.isDue(refused)) {
-    work.refusals.noteBudget(budgetWords);
+    work.refusals.noteBudget(budgetMessage);
     return;
   }
   const pod = await readIfThere(options.http, { kind: KINDS.Pod, namespace, name });
-  const believed = gathered.facts.members.find(({ member }) => member.name === evict.member)?.pod;
+  const believed = view.facts.members.find(({ member }) => member.name === evict.member)?.pod;
   if (pod?.metadata.uid !== evict.podUID) return;
   // The pod has started since the plan saw it, so stopping it now needs the arbiter.
   if (believed?.running === false && podFactsOf(pod).running) return;
-  if (!(await wouldComeBack(options, gathered, evict.member))) return;
-  if (believed?.running === true) refuseOldRuling(options, gathered, name);
+  if (!(await wouldComeBack(options, view, evict.member))) return;
+  if (believed?.running === true) refuseStaleDecision(options, view, name);
   const event = { regarding: work.object, related: pod, action: "EvictPod" } as const;
   try {
     await options.http.evict({ namespace, name }, { uid: evict.podUID });
   } catch (error) {
     if (isNotFound(error) || isConflict(error)) return; // that pod is gone already
     if (!isBudgetRefusal(error)) throw error;
-    work.refusals.noteBudget(budgetWords);
+    work.refusals.noteBudget(budgetMessage);
     options.streaks.failed(refused);
     if (!options.pace.isDue(refused)) return;
     options.pace.note(refused);
@@ -58,23 +58,23 @@ export async function evictAsDecided(
       ...event,
       type: "Warning",
       reason: "EvictionRefused",
-      note: budgetWords,
+      note: budgetMessage,
     });
     return;
   }
-  const note = movedForDrain(gathered.facts).includes(evict.member)
+  const note = movedForDrain(view.facts).includes(evict.member)
     ? `stopped pod ${name} so that it leaves its cordoned worker`
     : `stopped pod ${name} so that an up-to-date one replaces it`;
   options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
 }
 
 /** Ends a reconcile whose responses are too old for an action that may cost a vote. */
-export function refuseOldRuling(
+export function refuseStaleDecision(
   { clock }: ReconcileOptions,
-  { readAtMs }: Gathered,
+  { readAtMs }: NetworkView,
   subject: string,
 ): void {
-  if (clock.monotonicMs() - readAtMs <= RULING_MS) return;
+  if (clock.monotonicMs() - readAtMs <= MAX_DECISION_AGE_MS) return;
   throw new Error(
     `the API server is so slow that the decision about ${subject} is too old to act on`,
   );
@@ -83,7 +83,7 @@ export function refuseOldRuling(
 /** Whether claim, key and genesis exist and are not being deleted. If not, the next reconcile reports DataAtRisk. */
 export async function wouldComeBack(
   options: ReconcileOptions,
-  { facts }: Gathered,
+  { facts }: NetworkView,
   member: string,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;
@@ -106,7 +106,7 @@ export async function wouldComeBack(
 /** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
 export async function wouldLoseClaim(
   { http }: ReconcileOptions,
-  { facts }: Gathered,
+  { facts }: NetworkView,
   member: string,
 ): Promise<boolean> {
   const { name: network, namespace } = facts.network;

@@ -19,7 +19,7 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { fileIn } from "../../../observe/key-custody.ts";
 import { isLeftover } from "../../../observe/object-facts.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { childrenOf } from "../../../observe/stores.ts";
 import { heldDown } from "../../../plan/permits/experiments.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
@@ -29,40 +29,34 @@ import { wouldComeBack } from "./evict.ts";
 /** Never 0: the API server would forget a pod whose process may still run. */
 const KILL = { gracePeriodSeconds: 1 };
 
-async function secretOf(options: ReconcileOptions, gathered: Gathered): Promise<KubeObject> {
-  const { http, randomBytes, journal } = options;
-  const { name: network, namespace } = gathered.facts.network;
+async function secretOf(options: ReconcileOptions, view: NetworkView): Promise<KubeObject> {
+  const { http, randomBytes, actionLog } = options;
+  const { name: network, namespace } = view.facts.network;
   const name = chaosSecretName(network);
   const found = await readIfThere(http, { kind: KINDS.Secret, namespace, name });
   if (found !== undefined) return found;
   const [token, key] = [toHex(randomBytes(32)), formatSeed(randomBytes(32))];
-  const made = await http.create(
-    KINDS.Secret,
-    chaosSecret(contextOf(options, gathered), token, key),
-  );
-  const act = { network: gathered.key, object: `Secret ${name}`, reason: "it was missing" };
-  journal.did("made the admin token and the key for loads", act);
+  const made = await http.create(KINDS.Secret, chaosSecret(contextOf(options, view), token, key));
+  const act = { network: view.key, object: `Secret ${name}`, reason: "it was missing" };
+  actionLog.did("made the admin token and the key for loads", act);
   return made;
 }
 
 /** No pod starts without the admin token. So while a pod waits, the Secret is checked, and recreated if it is gone. */
-export async function keepChaosSecret(
-  options: ReconcileOptions,
-  gathered: Gathered,
-): Promise<void> {
-  const { network, members } = gathered.facts;
+export async function keepChaosSecret(options: ReconcileOptions, view: NetworkView): Promise<void> {
+  const { network, members } = view.facts;
   if (hasFaultInjection(network) && members.some(({ pod }) => pod?.running === false))
-    await secretOf(options, gathered);
+    await secretOf(options, view);
 }
 
 /** The address that a new genesis funds for loads; undefined if it allows no faults. */
 export async function loadAddress(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
 ): Promise<string | undefined> {
-  const { network } = gathered.facts;
+  const { network } = view.facts;
   if (!hasFaultInjection(network)) return undefined;
-  const secret = await secretOf(options, gathered);
+  const secret = await secretOf(options, view);
   const file = fileIn(secret, RUNNER_FILES.loadKey);
   if (!file.ok || isLeftover(secret, network)) {
     const reason = file.ok ? "belongs to an earlier network" : file.reason;
@@ -82,15 +76,15 @@ export async function loadAddress(
  */
 export async function takeDown(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { decision, object, refusals }: Work,
 ): Promise<void> {
   const written = (decision.experiment?.down ?? []).filter(({ member }) =>
-    heldDown(gathered.facts.network).includes(member),
+    heldDown(view.facts.network).includes(member),
   );
   for (const down of written) {
-    await evictFor(options, gathered, decision.experiment, down);
-    const workload = gathered.workloads.get(down.member);
+    await evictFor(options, view, decision.experiment, down);
+    const workload = view.workloads.get(down.member);
     if (workload !== undefined && decision.applyWorkloads.includes(down.member))
       await refusals.isDone(applyOne(options, object, workload.statefulSet));
   }
@@ -98,15 +92,15 @@ export async function takeDown(
 
 async function evictFor(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   experiment: Work["decision"]["experiment"],
   { member, action }: HeldDown[number],
 ): Promise<void> {
-  const { network, members } = gathered.facts;
+  const { network, members } = view.facts;
   const pod = members.find((each) => each.member.name === member)?.pod;
   if (pod === undefined || pod.deleting) return;
   // Throwing ends the reconcile, so the StatefulSet keeps its replica too.
-  if (!(await wouldComeBack(options, gathered, member)))
+  if (!(await wouldComeBack(options, view, member)))
     throw new Error(`the claim, key or genesis of ${member} is being deleted, so its pod stays`);
   const ref = { namespace: network.namespace, name: pod.name };
   try {
@@ -114,21 +108,21 @@ async function evictFor(
       what: `evict pod ${ref.namespace}/${ref.name}`,
       intent: `${pod.uid}/${experiment?.uid}`,
     };
-    await options.attempts.run(act, () =>
+    await options.backoff.run(act, () =>
       options.http.evict(ref, { uid: pod.uid, ...(action === "Kill" ? KILL : {}) }),
     );
   } catch (error) {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   }
   const reason = `${action} of experiment ${experiment?.name}`;
-  options.journal.did("evicted a pod", { network: gathered.key, member, reason });
+  options.actionLog.did("evicted a pod", { network: view.key, member, reason });
 }
 
 /**
  * Scales the members that an experiment held down back up. Needed while the spec is refused, unreadable or paused,
  * because no workload is applied then.
  */
-export async function letGo(
+export async function restoreReplicas(
   { http, reflectors }: ReconcileOptions,
   network: NetworkHead,
 ): Promise<void> {

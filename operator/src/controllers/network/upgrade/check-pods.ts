@@ -6,18 +6,18 @@ import { checkName, checkPod } from "../../../desired/check-pod.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { contextOf, type Gathered } from "../../../observe/observe.ts";
+import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import type { Decision } from "../../../plan/plan.ts";
 import { isRefusal } from "../../shared/action-backoff.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 export async function keepCheckPods(
   options: ReconcileOptions,
-  gathered: Gathered,
+  view: NetworkView,
   { upgrade: { checks = [] } }: Decision,
 ): Promise<void> {
-  const { http, journal } = options;
-  const { facts, live, workloads } = gathered;
+  const { http, actionLog } = options;
+  const { facts, live, workloads } = view;
   const { network } = facts;
   const wanted = new Map(checks.map((check) => [checkName(network, check), check]));
   // Until the status says that they have passed, the pods are the only record of it.
@@ -34,9 +34,9 @@ export async function keepCheckPods(
     const config = workloads.get(check.member.name)?.config;
     if (live.pods.has(name) || config === undefined) continue;
     try {
-      await http.create(KINDS.Pod, checkPod(contextOf(options, gathered), check, config));
+      await http.create(KINDS.Pod, checkPod(contextOf(options, view), check, config));
       const reason = "the spec names a new image";
-      journal.did("made a check pod", { network: gathered.key, object: `Pod ${name}`, reason });
+      actionLog.did("made a check pod", { network: view.key, object: `Pod ${name}`, reason });
     } catch (error) {
       if (isAlreadyExists(error)) continue;
       if (!isRefusal(error)) throw error;
