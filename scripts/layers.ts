@@ -81,7 +81,8 @@ const NODE: Layers = {
   "time-cli": ["version", "cli"],
 };
 
-const OPERATOR_CORE = ["api", "desired", "plan", "kube", "reconcile"];
+const OPERATOR_CORE = ["api", "desired", "plan", "kube", "observe", "controllers/shared"];
+const CONTROLLERS = ["network", "task", "chaos", "latency"].map((name) => `controllers/${name}`);
 
 const OPERATOR: Layers = {
   api: [],
@@ -89,10 +90,13 @@ const OPERATOR: Layers = {
   desired: ["api"],
   plan: ["api", "desired"],
   status: ["api", "desired", "plan"],
-  reconcile: [...OPERATOR_CORE, "status"],
-  chaos: OPERATOR_CORE,
-  tasks: OPERATOR_CORE,
-  ".": ["chaos", "tasks", "plan", "reconcile", "kube"],
+  observe: ["api", "desired", "plan", "kube"],
+  "controllers/shared": [...OPERATOR_CORE, "status"],
+  "controllers/network": [...OPERATOR_CORE, "status"],
+  "controllers/task": OPERATOR_CORE,
+  "controllers/chaos": OPERATOR_CORE,
+  "controllers/latency": OPERATOR_CORE,
+  ".": [...OPERATOR_CORE, ...CONTROLLERS],
 
   plugin: OPERATOR_CORE,
   client: ["api", "desired", "kube"],

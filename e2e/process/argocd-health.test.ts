@@ -7,6 +7,7 @@ import * as runs from "@timecoin/operator/internal/controllers/chaos/states";
 import * as tasks from "@timecoin/operator/internal/controllers/task/states";
 import type { Facts, MemberFacts } from "@timecoin/operator/internal/plan/facts";
 import { plan } from "@timecoin/operator/internal/plan/plan";
+import { assess } from "@timecoin/operator/internal/status/conditions";
 import { networkStatus } from "@timecoin/operator/internal/status/network-status";
 import {
   healthyFacts,
@@ -23,7 +24,7 @@ import { fromRoot } from "../tools/network/product-images.ts";
 import { run } from "../tools/run-command.ts";
 
 const NOW = rfc3339(NOW_MS);
-const HEALTHY = networkStatus(healthyFacts(), plan(healthyFacts()));
+const HEALTHY = networkStatus(healthyFacts(), assess(plan(healthyFacts())));
 
 const objectOf = (kind: string, status: object | undefined, spec = {}, generation = 1) => ({
   kind,
@@ -33,7 +34,7 @@ const objectOf = (kind: string, status: object | undefined, spec = {}, generatio
 });
 
 const networkFrom = (facts: Facts) =>
-  objectOf("TimeCoinNetwork", networkStatus(facts, plan(facts)), facts.network.spec);
+  objectOf("TimeCoinNetwork", networkStatus(facts, assess(plan(facts))), facts.network.spec);
 
 /** A network that was healthy, after a change of its spec or its members. */
 const network = (spec: Partial<NetworkSpecInput>, change = (each: MemberFacts) => each) =>

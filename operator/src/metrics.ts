@@ -1,12 +1,13 @@
 /**
  * The operator's Prometheus metrics. Only this file knows the library. A network's gauges are removed with the network.
  */
+
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { NetworkObserver } from "./controllers/shared/options.ts";
 import type { RequestSample } from "./kube/connection/http-caller.ts";
 import type { ControllerMetrics, ReconcileSample } from "./kube/controller/controller.ts";
 import { quorumFigures } from "./plan/health/health.ts";
-import type { Decision } from "./plan/plan.ts";
+import type { Assessment } from "./status/conditions.ts";
 
 /** What is read at the time of a scrape. */
 export interface ScrapeSources {
@@ -100,10 +101,10 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
     this.#requests.observe({ verb, resource, code }, durationMs / 1000);
   }
 
-  planned(network: string, { health, verdicts }: Decision): void {
-    this.#margin.set({ network }, quorumFigures(health, verdicts.Quorate).margin);
+  planned(network: string, { health, conditions }: Assessment): void {
+    this.#margin.set({ network }, quorumFigures(health, conditions.Quorate).margin);
     const nowMs = performance.now();
-    if (verdicts.DisruptionBlocked.status !== "True") this.#blockedSince.delete(network);
+    if (conditions.DisruptionBlocked.status !== "True") this.#blockedSince.delete(network);
     else if (!this.#blockedSince.has(network)) this.#blockedSince.set(network, nowMs);
     const sinceMs = this.#blockedSince.get(network) ?? nowMs;
     this.#blockedSeconds.set({ network }, (nowMs - sinceMs) / 1000);

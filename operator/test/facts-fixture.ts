@@ -2,6 +2,7 @@
  * Facts for the tests of the pure rooms: a healthy network of a given size in which every member runs
  * the wanted template, signs and answers at once. Tests change what they are about.
  */
+
 import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import type { NetworkStatus } from "../src/api/network-status.ts";
@@ -10,6 +11,9 @@ import { type Member, podName } from "../src/desired/names.ts";
 import { firstRoster, withGroups } from "../src/desired/roster.ts";
 import type { ChainFacts, Facts, MemberFacts, PodFacts } from "../src/plan/facts.ts";
 import { membersOf } from "../src/plan/membership/members.ts";
+import { plan } from "../src/plan/plan.ts";
+import type { Assessment } from "../src/status/conditions.ts";
+import { assess } from "../src/status/conditions.ts";
 
 export const NOW_MS = Date.parse("2026-11-22T10:00:00Z");
 export const HEIGHT = 1000;
@@ -182,3 +186,6 @@ export function outdated(member: MemberFacts): MemberFacts {
   const pod = member.pod === undefined ? undefined : { ...member.pod, templateHash: "old" };
   return { ...member, workload: { intent: "old", observed: true }, pod };
 }
+
+/** The decision of the plan, with its conditions. */
+export const assessed = (facts: Facts): Assessment => assess(plan(facts));

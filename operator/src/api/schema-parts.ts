@@ -83,7 +83,7 @@ export function quantity(example: string, least = "0") {
 /**
  * A quantity inside a list, where it can have no CEL rule. Kubernetes before 1.34 estimates the cost of a rule on an
  * int-or-string as if the value were 3 MB long, multiplies it by the list's length, and refuses the CRD. So the API
- * server checks the form only, and the operator checks the bounds (plan/validation/quantity-checks.ts).
+ * server checks the form only, and the operator checks the bounds (plan/validation/spec-checks.ts).
  */
 export const listedQuantity = () => quantityWith({ pattern: QUANTITY_PATTERN.source, minimum: 0 });
 

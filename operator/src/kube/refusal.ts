@@ -2,7 +2,8 @@
  * Distinguishes refusals from transient failures, and adds the next step. The API server returns 403 for quotas,
  * limits, volumes and RBAC alike, so the advice depends on its message.
  */
-import type { KubeError } from "./errors.ts";
+import { TerminalError } from "./controller/controller.ts";
+import { KubeError, keepsFailing } from "./errors.ts";
 
 const RESOURCES = "spec.template.resources";
 
@@ -31,3 +32,22 @@ function fieldsDemandedIn(message: string): readonly string[] {
     .filter(([, , containers = ""]) => containers.split(",").includes("timed"))
     .map(([, name = ""]) => `${RESOURCES}.${name.includes(".") ? name : `requests.${name}`}`);
 }
+
+/** Whether the request itself was rejected, so that a retry helps only after something has changed. */
+export function isRefusal(error: unknown): error is KubeError | TerminalError {
+  if (error instanceof TerminalError || keepsFailing(error)) return true;
+  if (!(error instanceof KubeError) || error.status < 400) return false;
+  // An unhealthy API server or an unreachable webhook has not evaluated the request. But the eviction of a pod under
+  // two budgets is refused with a 500.
+  if (error.code === "ServerError")
+    return error.message.includes("more than one PodDisruptionBudget");
+  // An API server that has just started does not know the roles yet, and forbids everything to everybody.
+  if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
+  return !TRANSIENT.has(error.code);
+}
+
+/** The server's message and the next step. */
+export const describeRefusal = (error: KubeError | TerminalError): string =>
+  error instanceof KubeError ? `${error.message}. ${adviceOn(error)}` : error.message;
+
+const TRANSIENT: ReadonlySet<string> = new Set(["Unauthorized", "Conflict", "TooManyRequests"]);

@@ -2,13 +2,18 @@
  * Reads objects that the stores lack from the API server, by name. An object may only have lost the label that the
  * stores select by, or have been restored without it.
  */
+import type { Manifest } from "../api/manifest.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
+import { NETWORK_LABEL } from "../desired/labels.ts";
 import { claimName, genesisName, type Member } from "../desired/names.ts";
+import { TerminalError } from "../kube/controller/controller.ts";
 import { eachLimited } from "../kube/each-limited.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { isApplied } from "./drift.ts";
+import type { ChildKind } from "./stores.ts";
 
 type Http = Pick<KubeHttp, "get">;
 type Children = ReadonlyMap<string, KubeObject>;
@@ -43,4 +48,23 @@ export async function claimsOf(
     if (claim !== undefined) claims.set(name, claim);
   });
   return claims;
+}
+
+/**
+ * Reads an object that the stores lack: it may be newer than they are, or have lost its label. An object of this name
+ * that is not the network's is refused, because an apply would merge into it, often without a conflict.
+ */
+export async function refuseUnowned(
+  http: Pick<KubeHttp, "get">,
+  manifest: Manifest,
+): Promise<KubeObject | undefined> {
+  const kind = manifest.kind as ChildKind;
+  const { name, namespace, labels = {} } = manifest.metadata;
+  const live = await readIfThere(http, { kind: KINDS[kind], name, namespace });
+  if (live === undefined || isApplied(live)) return live;
+  if (live.metadata.labels?.[NETWORK_LABEL] === labels[NETWORK_LABEL]) return live;
+  const label = `${NETWORK_LABEL}=${labels[NETWORK_LABEL]}`;
+  throw new TerminalError(
+    `${kind} ${name} exists and is not this network's: remove or rename it, or hand it over with the label ${label}`,
+  );
 }

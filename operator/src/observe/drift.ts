@@ -10,7 +10,6 @@ import { hasTrust, withoutTrust } from "../desired/pod-template.ts";
 import { isJsonObject } from "../kube/errors.ts";
 import type { JsonObject, KubeObject } from "../kube/types.ts";
 import { listIn, nodeContainerIn, objectIn, textIn } from "./object-facts.ts";
-import { rivalFields } from "./rival-fields.ts";
 
 /** The prefix of the field managers of all operator versions. */
 const MANAGER_PREFIX = "timecoin-operator";
@@ -36,20 +35,6 @@ export function driftOf(intent: Manifest, live: KubeObject): readonly Drift[] {
     ...rivalFields(intent, live).map((fields) => driftAt(live, fields)),
     ...addedCommand(live),
   ];
-}
-
-/** By live object, the intent that it was last found to keep. A store replaces an object, and never changes one. */
-const keptIntents = new WeakMap<KubeObject, Manifest>();
-
-/**
- * Whether `driftOf` finds anything. With 1,000 pods, asking again in each reconcile took an eighth of the operator's
- * CPU time.
- */
-export function hasDrift(intent: Manifest, live: KubeObject): boolean {
-  if (keptIntents.get(live) === intent) return false;
-  if (driftOf(intent, live).length > 0) return true;
-  keptIntents.set(live, intent);
-  return false;
 }
 
 const COMMAND = [
@@ -284,3 +269,44 @@ export const hasEditedImage = ({ metadata }: KubeObject): boolean =>
     const owned = path.reduce((parent, field) => objectIn(parent, field), entry);
     return "f:image" in owned && !("f:args" in owned);
   });
+
+// Fields that the operator leaves unset, and that undo its own if someone adds them. An apply does not remove another
+// manager's field, and the API server refuses most of these next to ours. So they count as drift, and are removed
+// before the apply.
+
+const RIVALS: Readonly<Record<string, readonly Path[]>> = {
+  PodDisruptionBudget: [
+    ["spec", "minAvailable"],
+    ["spec", "maxUnavailable"],
+  ],
+  StatefulSet: [
+    ["spec", "ordinals"],
+    ["spec", "updateStrategy", "rollingUpdate"],
+  ],
+  Service: [["spec", "externalName"]],
+};
+
+const valueAt = (object: unknown, path: Path): unknown =>
+  path.reduce((value, name) => (isJsonObject(value) ? value[name] : undefined), object);
+
+/** The paths of those that `live` has and `intent` has not. */
+export const rivalFields = (intent: Manifest, live: KubeObject): readonly Path[] =>
+  (RIVALS[intent.kind] ?? []).filter(
+    (path) => valueAt(live, path) !== undefined && valueAt(intent, path) === undefined,
+  );
+
+/**
+ * The merge patch that removes them; undefined if there are none. It also restores their sibling fields, so the object
+ * is always valid and a budget never allows more in between.
+ */
+export function withoutRivals(intent: Manifest, live: KubeObject): JsonObject | undefined {
+  const paths = rivalFields(intent, live);
+  if (paths.length === 0) return undefined;
+  const { template: _, ...own } = structuredClone(valueAt(intent, ["spec"])) as JsonObject;
+  const patch = { spec: own };
+  for (const path of paths) {
+    const parent = valueAt(patch, path.slice(0, -1));
+    if (isJsonObject(parent)) Object.assign(parent, { [path.at(-1) ?? ""]: null });
+  }
+  return patch;
+}

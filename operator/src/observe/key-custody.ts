@@ -8,16 +8,10 @@ import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
 import { LRUCache } from "lru-cache";
-import type { BuildContext, Identity } from "../desired/context.ts";
-import {
-  type KeyFiles,
-  keysSecret,
-  NODE_KEY_FILE,
-  VALIDATOR_KEY_FILE,
-} from "../desired/keys-secret.ts";
+import type { Identity } from "../desired/context.ts";
+import { type KeyFiles, NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
 import { keysName, type Member } from "../desired/names.ts";
 import type { Clock } from "../kube/clock.ts";
-import { isAlreadyExists } from "../kube/errors.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
@@ -27,10 +21,8 @@ import { YOUNG_KEY_MS } from "./key-age.ts";
 import { isLeftover } from "./object-facts.ts";
 
 export interface KeyCustodyOptions {
-  readonly http: Pick<KubeHttp, "get" | "create">;
+  readonly http: Pick<KubeHttp, "get">;
   readonly clock: Clock;
-  /** Bytes of a cryptographic source. */
-  readonly randomBytes: (sizeBytes: number) => Uint8Array;
 }
 
 export interface MemberSeeds {
@@ -96,28 +88,6 @@ export class KeyCustody {
     } as const;
     this.#remembered.set(key, { facts, readMs: nowMs, version });
     return facts;
-  }
-
-  /** Returns whether it created the Secret. A rotation passes the `nodeSeed` to keep, which is wiped afterwards. */
-  async create(context: BuildContext, member: Member, nodeSeed?: Uint8Array): Promise<boolean> {
-    const { randomBytes, http } = this.#options;
-    const seeds = {
-      validatorSeed: member.role === "Validator" ? randomBytes(32) : undefined,
-      nodeSeed: nodeSeed ?? randomBytes(32),
-    };
-    const secret = keysSecret(context, member, {
-      files: filesOf(seeds),
-      identity: identityOfSeeds(seeds),
-    });
-    try {
-      await http.create(KINDS.Secret, secret);
-      return true;
-    } catch (error) {
-      if (isAlreadyExists(error)) return false;
-      throw error;
-    } finally {
-      wipe(seeds);
-    }
   }
 
   /** The member's seeds, read now. The caller wipes them. Undefined if missing or damaged. */

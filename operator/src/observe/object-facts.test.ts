@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
+import type { ParsedNodes } from "./object-facts.ts";
 import { nodeFactsOf, podFactsOf, runsAnything } from "./object-facts.ts";
+
+const parsed: ParsedNodes = new WeakMap();
 
 it("does not take an injected sidecar for the node", () => {
   const containers = [
@@ -30,7 +33,7 @@ it.each([
 
 it("parses each version of a TimeCoinNode once", () => {
   const node = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinNode", metadata: {} };
-  expect(nodeFactsOf(node)).toBe(nodeFactsOf(node));
+  expect(nodeFactsOf(node, parsed)).toBe(nodeFactsOf(node, parsed));
   const deleted = { ...node, metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" } };
-  expect([node, deleted].map((each) => nodeFactsOf(each)?.deleting)).toEqual([false, true]);
+  expect([node, deleted].map((each) => nodeFactsOf(each, parsed)?.deleting)).toEqual([false, true]);
 });

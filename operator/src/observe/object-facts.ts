@@ -219,14 +219,14 @@ export function isLeftover(
   return owner?.kind === NETWORK_KIND && owner.name === network.name && owner.uid !== network.uid;
 }
 
-/** The key is the object itself. That is safe: a store replaces an object, and never changes one. */
-const parsedNodes = new WeakMap<KubeObject, MemberFacts["node"]>();
+/** Keyed by the object itself. That is safe because a store replaces objects and never mutates them. */
+export type ParsedNodes = WeakMap<KubeObject, MemberFacts["node"]>;
 
 /**
  * The facts of a TimeCoinNode. Each version of the object is parsed once. With 1,000 pods, parsing in every reconcile
  * took an eighth of the operator's CPU time.
  */
-export function nodeFactsOf(node: KubeObject): MemberFacts["node"] {
+export function nodeFactsOf(node: KubeObject, parsedNodes: ParsedNodes): MemberFacts["node"] {
   const deleting = node.metadata.deletionTimestamp !== undefined;
   const facts = parsedNodes.get(node) ?? { ...parseNode(node), deleting };
   parsedNodes.set(node, facts);
@@ -256,3 +256,6 @@ export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
     observed: typeof observed === "number" && observed >= (statefulSet.metadata.generation ?? 0),
   };
 }
+
+export const lacksTrust = (pod: KubeObject): boolean =>
+  hasEndedWith(pod, DAEMON_EXITS.untrusting.number);

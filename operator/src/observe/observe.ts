@@ -4,14 +4,6 @@
  */
 
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { isHeldByTask } from "../api/task/task-permit.ts";
-import { lacksTrust, vouchedIfAsked } from "../controllers/shared/asked-trust.ts";
-import { workloadBuilder } from "../controllers/shared/build.ts";
-import { hasFieldsToTake } from "../controllers/shared/restored-fields.ts";
-import type { BuildContext, OperatorSettings } from "../desired/context.ts";
-import { type Workload, withoutPod } from "../desired/desired.ts";
-import { intentOf } from "../desired/intent-hash.ts";
-import { CONFIG_ANNOTATION } from "../desired/labels.ts";
 import {
   claimName,
   genesisName,
@@ -20,14 +12,12 @@ import {
   podName,
   workloadName,
 } from "../desired/names.ts";
+import { FENCE_GATE } from "../desired/pod-template.ts";
 import { portsOf } from "../desired/ports.ts";
 import { formatRoster } from "../desired/roster.ts";
-import type { Clock } from "../kube/clock.ts";
-import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type {
   ChainState,
-  ClaimFacts,
   Facts,
   GenesisState,
   IdentityFacts,
@@ -35,74 +25,59 @@ import type {
   PodFacts,
   WorkloadFacts,
 } from "../plan/facts.ts";
-import { trustFor } from "../plan/health/trusted-block.ts";
-import { isFirstClaim } from "../plan/keys/custody.ts";
-import { heldDown } from "../plan/permits/experiments.ts";
 import { claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, chainStatesOf, currentKeysOf } from "./chain-facts.ts";
-import type { CollectorTarget, NodeCollector } from "./collector.ts";
-import { additionsTo, hasDrift, hasEditedImage, isStray } from "./drift.ts";
+import type { CollectedResponse, CollectorTarget, NodeCollector } from "./collector.ts";
+import { awaitsCordons, cordonsOf } from "./cordons.ts";
+import { additionsTo, hasEditedImage, isStray } from "./drift.ts";
 import { foundRoster, membersNow } from "./found-members.ts";
-import type { GenesisReader } from "./genesis-reader.ts";
+import { sourceFaultOf } from "./genesis-source.ts";
 import { withHeldImages } from "./held-images.ts";
-import { type Identities, identitiesOf, nextKeyHashOf } from "./identities.ts";
-import { withKeptFences } from "./kept-fences.ts";
-import type { KeyCustody } from "./key-custody.ts";
-import type { NamespaceReader } from "./namespace-facts.ts";
+import { type Identities, identitiesOf } from "./identities.ts";
 import {
   checkFactsOf,
   claimFactsOf,
   isLeftover,
+  lacksTrust,
+  listIn,
   nodeFactsOf,
+  objectIn,
   podAddressOf,
   podFactsOf,
-  restartsOf,
+  textIn,
   workerFactsOf,
   workloadFactsOf,
 } from "./object-facts.ts";
+import type { LiveObjects, Observation, ObserveOptions } from "./observation.ts";
 import { withKeptPins, withoutPin } from "./pins.ts";
-import { responseFactsOf } from "./response-facts.ts";
+import { reservationsOf } from "./reservations.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "./stores.ts";
 
-export interface ObserveOptions {
-  readonly http: KubeHttp;
-  readonly reflectors: Reflectors;
-  readonly custody: KeyCustody;
-  readonly genesisReader: GenesisReader;
-  readonly namespaces: NamespaceReader;
-  readonly collector: NodeCollector;
-  readonly clock: Clock;
-  readonly operator: OperatorSettings;
-}
-
-type Children = ReadonlyMap<string, KubeObject>;
-
-export interface LiveObjects {
-  readonly configMaps: Children;
-  readonly statefulSets: Children;
-  readonly claims: Children;
-  readonly pods: Children;
-  readonly nodes: Children;
-  readonly groups: Children;
-}
-
-export interface NetworkView {
-  readonly key: string;
-  /** Monotonic: when the answers of the members were looked at. */
-  readonly readAtMs: number;
-  readonly genesisObject: KubeObject | undefined;
-  readonly facts: Facts;
-  readonly live: LiveObjects;
-  /** By member name; only members that could run now. */
-  readonly workloads: ReadonlyMap<string, Workload>;
-}
-
-/** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */
-export async function gather(
+/**
+ * Everything that the plan needs. Undefined until the members and the cordons have been queried once: before that, a
+ * new operator would take missing responses for an outage.
+ */
+export async function observeForPlan(
   options: ObserveOptions,
   network: TimeCoinNetwork,
   from: "Stores" | "Everything",
-): Promise<NetworkView> {
+): Promise<Observation | undefined> {
+  const observation = await observe(options, network, from);
+  const { key, facts } = observation;
+  options.collector.track(key, targetsOf(observation));
+  if (!options.collector.hasAsked(key) || awaitsCordons(options, network)) return undefined;
+  const reservations = await reservationsOf(options, observation);
+  const sourceFault = await sourceFaultOf(options, facts);
+  const cordons = await cordonsOf(options, observation);
+  return { ...observation, facts: { ...facts, reservations, sourceFault, ...cordons } };
+}
+
+/** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */
+export async function observe(
+  options: ObserveOptions,
+  network: TimeCoinNetwork,
+  from: "Stores" | "Everything",
+): Promise<Observation> {
   const stored = liveObjects(options.reflectors, network);
   const genesisObject =
     from === "Stores"
@@ -122,7 +97,7 @@ export async function gather(
   const tasks = tasksOn(options.reflectors, key);
   const held = withHeldImages(await options.namespaces.withFacts(network), members, live);
   const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
-  return { genesisObject, ...factsFrom(options, found) };
+  return factsFrom(options, { ...found, genesisObject });
 }
 
 async function readGenesis(
@@ -143,28 +118,24 @@ async function readGenesis(
   return { state: "Invalid", uid: state.genesis.uid, reason };
 }
 
-interface FactSources extends Pick<ObserveOptions, "clock" | "operator"> {
+interface FactSources extends Pick<ObserveOptions, "clock" | "parsedNodes"> {
   readonly collector: Pick<NodeCollector, "responseOf" | "listOf" | "signedRecently">;
 }
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
-  Partial<Pick<Facts, "experiments" | "tasks">> &
+  Partial<Pick<Facts, "experiments" | "tasks"> & Pick<Observation, "genesisObject">> &
   Pick<ReadContext, "live" | keyof Identities>;
 
 /** Derives the facts from objects that were already read, as the plugin does too. */
-export function factsFrom(options: FactSources, found: Found): Omit<NetworkView, "genesisObject"> {
-  const { genesis, live, leftovers, experiments = [], tasks = [] } = found;
+export function factsFrom(options: FactSources, found: Found): Observation {
+  const { genesis, genesisObject, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
-  const workloads = wantedWorkloads({ network, operator: options.operator }, { ...found, members });
-  for (const [name, wanted] of workloads)
-    if (heldDown(network).includes(name) || isHeldByTask(network, name))
-      workloads.set(name, withoutPod(wanted));
   const list = options.collector.listOf(key);
   const chainStates = chainStatesOf(genesis, list);
   const current = currentKeysOf(genesis, list);
-  const read = { ...found, options, network, key, workloads, chainStates, current };
+  const read = { ...found, options, network, key, chainStates, current };
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
     network,
@@ -178,7 +149,7 @@ export function factsFrom(options: FactSources, found: Found): Omit<NetworkView,
     tasks,
     workers: workerFactsOf(live.pods.values()),
   };
-  return { key, readAtMs: options.clock.monotonicMs(), facts, live, workloads };
+  return { key, readAtMs: options.clock.monotonicMs(), facts, live, genesisObject };
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {
@@ -188,12 +159,6 @@ function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly
       .map(({ metadata }) => `${kind} ${metadata.name}`),
   );
 }
-
-/** What the builders of desired/ build from. */
-export const contextOf = (
-  { operator }: Pick<ObserveOptions, "operator">,
-  { facts }: NetworkView,
-): BuildContext => ({ network: facts.network, operator });
 
 function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObjects {
   return {
@@ -206,57 +171,8 @@ function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObje
   };
 }
 
-/** The workloads of all members whose identity is known and, for validators, is that of the roster. */
-function wantedWorkloads(
-  context: BuildContext,
-  input: Identities & {
-    readonly members: readonly Member[];
-    readonly genesis: GenesisState;
-    readonly live: LiveObjects;
-  },
-): Map<string, Workload> {
-  const workloads = new Map<string, Workload>();
-  if (input.genesis.state !== "Present") return workloads;
-  const { genesis } = input.genesis;
-  const build = workloadBuilder(context, genesis);
-  for (const member of input.members) {
-    const known = input.identities.get(member.name);
-    if (known?.state !== "Present") continue;
-    const entry = genesis.roster.validators.find(({ name }) => name === member.name);
-    if (member.role === "Validator" && entry?.publicKey !== known.identity.publicKey) continue;
-    const claim = claimOf(context.network, member, input.live);
-    const isFirstStart = isFirstClaim(genesis, member, claim);
-    const { network } = context;
-    const statefulSet = input.live.statefulSets.get(workloadName(network.name, member.name));
-    const restarts = restartsOf(statefulSet);
-    const nextKeyHash = nextKeyHashOf(input.nextIdentities?.get(member.name), statefulSet);
-    const wanted = vouchedIfAsked(network.name, member.name, input.live, (asksForTrust) => {
-      const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      return build({
-        member,
-        identity: known.identity,
-        nextKeyHash,
-        isFirstStart,
-        trust,
-        restarts,
-      });
-    });
-    workloads.set(member.name, wanted);
-  }
-  return workloads;
-}
-
-function claimOf(
-  network: Pick<TimeCoinNetwork, "name">,
-  member: Member,
-  live: LiveObjects,
-): ClaimFacts | undefined {
-  const claim = live.claims.get(claimName(network.name, member.name));
-  return claim === undefined ? undefined : claimFactsOf(claim);
-}
-
 /** The pods that the collector asks from now on. */
-export function targetsOf({ facts: { network, members }, live }: NetworkView): CollectorTarget[] {
+export function targetsOf({ facts: { network, members }, live }: Observation): CollectorTarget[] {
   const { ops: port, rpc: rpcPort } = portsOf(network.spec.chain.profile);
   return members.flatMap(({ member }) => {
     const pod = live.pods.get(podName(network.name, member.name));
@@ -271,7 +187,7 @@ interface ReadContext extends Identities {
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;
-  readonly workloads: ReadonlyMap<string, Workload>;
+
   readonly chainStates: ReadonlyMap<string, ChainState>;
   readonly current: ReadonlySet<string> | undefined;
 }
@@ -280,8 +196,9 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   const { network, live } = read;
   const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
   const pod = live.pods.get(podName(network.name, member.name));
+  const claim = live.claims.get(claimName(network.name, member.name));
   const node = live.nodes.get(workloadName(network.name, member.name));
-  const wanted = read.workloads.get(member.name);
+
   const identity = read.identities.get(member.name) ?? { state: "Unknown" };
   const mountsMadeAt = [
     identity.state === "Present" ? identity.createdAt : undefined,
@@ -293,46 +210,89 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     isKeyCurrent: read.current?.has(member.name),
     identity,
     nextIdentity: read.nextIdentities?.get(member.name),
-    claim: claimOf(network, member, live),
-    workload: statefulSet === undefined ? undefined : workload(statefulSet, wanted),
-    wanted:
-      wanted === undefined
-        ? undefined
-        : {
-            intent: intentOf(wanted.statefulSet) ?? "",
-            templateHash: wanted.templateHash,
-          },
-    pod: pod === undefined ? undefined : podFacts(pod, statefulSet, wanted, mountsMadeAt),
+    claim: claim && claimFactsOf(claim),
+    workload: statefulSet && workloadFacts(statefulSet),
+    wanted: undefined,
+    pod: pod && podFacts(pod, statefulSet, mountsMadeAt),
     ...responseFactsOf(
       read.options.collector.responseOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.options.clock.monotonicMs(),
     ),
-    node: node === undefined ? undefined : nodeFactsOf(node),
+    node: node === undefined ? undefined : nodeFactsOf(node, read.options.parsedNodes),
   };
 }
 
-/** A workload that someone changed is as applied no longer, whatever its annotation says. */
-function workload(statefulSet: KubeObject, wanted: Workload | undefined): WorkloadFacts {
+function workloadFacts(statefulSet: KubeObject): WorkloadFacts {
   const additions = additionsTo(statefulSet).join(" and ");
-  const facts = { ...workloadFactsOf(statefulSet), ...(additions === "" ? {} : { additions }) };
-  if (wanted === undefined) return facts;
-  const isAsApplied = !hasDrift(wanted.statefulSet, statefulSet) && !hasFieldsToTake(statefulSet);
-  return isAsApplied ? facts : { ...facts, intent: "" };
+  return { ...workloadFactsOf(statefulSet), ...(additions === "" ? {} : { additions }) };
 }
 
 function podFacts(
   pod: KubeObject,
   statefulSet: KubeObject | undefined,
-  wanted: Workload | undefined,
+
   mountsMadeAt: readonly (string | undefined)[],
 ): PodFacts {
   const facts = podFactsOf(pod);
   const stray = lacksTrust(pod) || (statefulSet !== undefined && isStray(pod, statefulSet));
-  // An annotation of a pod can be edited, and its next container starts with it.
-  const config = pod.metadata.annotations?.[CONFIG_ANNOTATION];
-  const edited = facts.templateHash === wanted?.templateHash && config !== wanted.config;
   // The kubelet reads an immutable Secret or ConfigMap once. A pod that crashes on a wrong one never sees the right one.
   const crashes = !facts.running && !facts.deleting && facts.restarts > 0;
   const stale = crashes && mountsMadeAt.some((time) => Date.parse(time ?? "") > facts.createdAtMs);
-  return stray || edited || stale || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
+  return stray || stale || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
+}
+
+// A fenced validator stays fenced when the spec changes its state to Leave: its key must not sign again.
+
+/** Such a validator has two entries in the result: `Leave`, and `Stop`. Its StatefulSet is the record of its fence. */
+export function withKeptFences(
+  network: TimeCoinNetwork,
+  statefulSets: ReadonlyMap<string, KubeObject>,
+): TimeCoinNetwork {
+  const { spec } = network;
+  const { members } = spec.validators;
+  const kept = members
+    .filter(({ state }) => state === "Leave")
+    .filter(({ name }) => hasFence(statefulSets.get(workloadName(network.name, name))))
+    .map((entry) => ({ ...entry, state: "Stop" as const }));
+  const validators = { ...spec.validators, members: [...members, ...kept] };
+  return { ...network, spec: { ...spec, validators } };
+}
+
+function hasFence(statefulSet: KubeObject | undefined): boolean {
+  const podSpec = objectIn(objectIn(statefulSet?.spec, "template"), "spec");
+  return listIn(podSpec, "schedulingGates").some((gate) => textIn(gate, "name") === FENCE_GATE);
+}
+
+// Converts a node's last response for the plan: times become ages at `nowMs` (monotonic).
+
+export function responseFactsOf(
+  collected: CollectedResponse | undefined,
+  nowMs: number,
+): Pick<MemberFacts, "response" | "safety"> {
+  if (collected === undefined) return { response: undefined, safety: undefined };
+  const { status, safety, receivedAtMs, signedAtMs, aloneSinceMs } = collected;
+  const ageMs = nowMs - collected.askedAtMs;
+  return {
+    response:
+      status === undefined
+        ? undefined
+        : {
+            ageMs,
+            genesisHash: status.genesisHash,
+            height: status.height,
+            blockHash: status.blockHash,
+            commitAgeMs:
+              status.lastCommitAtMs === undefined
+                ? undefined
+                : Math.max(0, receivedAtMs - status.lastCommitAtMs),
+            lastSignedHeight: status.lastSignedHeight,
+            signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
+            isCatchingUp: status.isCatchingUp,
+            isStateLost: status.isStateLost,
+            firstHeight: collected.firstHeight ?? status.height,
+            aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
+            finality: collected.finality,
+          },
+    safety: safety === undefined ? undefined : { ageMs, ...safety },
+  };
 }

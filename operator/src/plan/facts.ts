@@ -298,3 +298,14 @@ export function runsRetiredKey({ member, pod, isKeyCurrent }: MemberFacts): bool
 /** Whether the current pod has signed. A node also reports the signatures of its previous pod. */
 export const hasSignedSinceRestart = ({ response }: MemberFacts) =>
   response !== undefined && (response.lastSignedHeight ?? 0) > response.firstHeight;
+
+/** The identity with which the member can run: its Secret is readable and, for a validator, matches the roster. */
+export function usableIdentity(
+  { roster }: GenesisFacts,
+  { member, identity: secret }: MemberFacts,
+): Identity | undefined {
+  if (secret.state !== "Present") return undefined;
+  const entry = roster.validators.find(({ name }) => name === member.name);
+  const isUsable = member.role !== "Validator" || entry?.publicKey === secret.identity.publicKey;
+  return isUsable ? secret.identity : undefined;
+}

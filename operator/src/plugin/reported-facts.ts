@@ -2,7 +2,9 @@
  * The facts of the operator's plan, gathered by the operator's own code from the objects that kubectl lists. What the
  * operator reads from Secrets and asks the nodes comes from the statuses that it has written.
  */
+
 import type { TimeCoinNetwork } from "../api/network.ts";
+import { build, WorkloadCache } from "../controllers/shared/build.ts";
 import { KEY_LABEL } from "../desired/labels.ts";
 import { genesisName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
@@ -63,14 +65,12 @@ export function reportedFacts(
       identityOf(each, live.statefulSets.get(workloadName(network.name, each.name)), genesis),
     ]),
   );
-  const { facts } = factsFrom(
-    {
-      collector: NO_RESPONSES,
-      clock: systemClock,
-      operator: { namespace: undefined, clusterDomain, podIps },
-    },
+  const observation = factsFrom(
+    { collector: NO_RESPONSES, clock: systemClock, parsedNodes: new WeakMap() },
     { network: { ...network, namespaceFacts }, genesis, live, identities, leftovers: [] },
   );
+  const operator = { namespace: undefined, clusterDomain, podIps };
+  const { facts } = build({ operator, workloadCache: new WorkloadCache() }, observation);
   return { ...facts, members: facts.members.map((each) => asReported(network, each)) };
 }
 

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
-import { healthyFacts } from "../../test/facts-fixture.ts";
-import { plan } from "../plan/plan.ts";
+import { assessed, healthyFacts } from "../../test/facts-fixture.ts";
 import { StatusDebouncer } from "./debouncer.ts";
 
 const FAILING = {
@@ -11,12 +10,12 @@ const FAILING = {
 
 /** The reported status of Ready, for reconciles that are a minute apart. "x" is a reconcile with a failing member. */
 function toldOf(replicas: number, passes: string): string[] {
-  const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
-  const failing = { ...well, verdicts: { ...well.verdicts, Ready: FAILING } };
-  const patience = new StatusDebouncer();
+  const well = assessed(healthyFacts({ spec: { validators: { replicas } } }));
+  const failing = { ...well, conditions: { ...well.conditions, Ready: FAILING } };
+  const debouncer = new StatusDebouncer();
   return passes.split("").map((pass, minute) => {
-    const told = patience.told("chain/demo", pass === "x" ? failing : well, minute * 60_000);
-    return told.verdicts.Ready.status;
+    const told = debouncer.debounce("chain/demo", pass === "x" ? failing : well, minute * 60_000);
+    return told.conditions.Ready.status;
   });
 }
 
@@ -33,13 +32,13 @@ it.each([
   [32, ["True", "False", "False", "False", "True"]],
   [31, ["True", "False", "True", "True", "True"]],
 ])("with %i validators, a short halt is reported as %j", (replicas, told) => {
-  const well = plan(healthyFacts({ spec: { validators: { replicas } } }));
+  const well = assessed(healthyFacts({ spec: { validators: { replicas } } }));
   const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
-  const halted = { ...well, verdicts: { ...well.verdicts, Quorate } };
-  const patience = new StatusDebouncer();
+  const halted = { ...well, conditions: { ...well.conditions, Quorate } };
+  const debouncer = new StatusDebouncer();
   const statuses = [well, halted, well, well, well].map(
     (decision, pass) =>
-      patience.told("chain/demo", decision, pass * 20_000).verdicts.Quorate.status,
+      debouncer.debounce("chain/demo", decision, pass * 20_000).conditions.Quorate.status,
   );
   expect(statuses).toEqual(told);
 });

@@ -7,10 +7,11 @@
  * minutes without a failure.
  * - When Ready, Quorate or FaultTolerant of a large network stops being True, none of them turns True for a minute.
  */
+
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../api/condition.ts";
 import type { Reason } from "../api/conditions.ts";
-import type { Decision } from "../plan/plan.ts";
+import type { Assessment, Conditions } from "./conditions.ts";
 
 const GRACE_MS = 60_000;
 
@@ -38,13 +39,13 @@ const SOON: ConditionState = {
   message: "nothing has waited for long",
 };
 
-const PATIENT = ["DisruptionBlocked", "ScaleRefused"] as const;
+const DELAYED = ["DisruptionBlocked", "ScaleRefused"] as const;
 
 const STEADY = ["Ready", "Quorate", "FaultTolerant"] as const;
 
 /** The last reported conditions of a large network, and when one of the STEADY ones last stopped being True. */
-interface Told {
-  readonly verdicts: Decision["verdicts"];
+interface Reported {
+  readonly conditions: Conditions;
   readonly worseAtMs: number;
 }
 
@@ -54,41 +55,44 @@ export class StatusDebouncer {
   /** Of large networks that have been Ready: when a member was last seen to fail. */
   readonly #failedAtMs = new Map<string, number>();
 
-  readonly #reported = new Map<string, Told>();
+  readonly #reported = new Map<string, Reported>();
 
   /** The assessment as it is to be reported at `nowMs` (monotonic). */
-  reported(network: string, decision: Decision, nowMs: number): Decision {
-    const reported = PATIENT.map((type) => {
-      const verdict = decision.verdicts[type];
-      return [type, this.#isNews(`${type} ${network}`, verdict, nowMs) ? verdict : SOON];
+  debounce(network: string, assessment: Assessment, nowMs: number): Assessment {
+    const reported = DELAYED.map((type) => {
+      const state = assessment.conditions[type];
+      return [type, this.#isDue(`${type} ${network}`, state, nowMs) ? state : SOON];
     });
-    const Ready = this.#ready(network, decision, nowMs);
-    const verdicts = { ...decision.verdicts, ...Object.fromEntries(reported), Ready };
-    const isLarge = decision.health.total > FAST_VALIDATORS;
-    return { ...decision, verdicts: isLarge ? this.#steady(network, verdicts, nowMs) : verdicts };
+    const Ready = this.#ready(network, assessment, nowMs);
+    const conditions = { ...assessment.conditions, ...Object.fromEntries(reported), Ready };
+    const isLarge = assessment.health.total > FAST_VALIDATORS;
+    return {
+      ...assessment,
+      conditions: isLarge ? this.#steady(network, conditions, nowMs) : conditions,
+    };
   }
 
-  #steady(network: string, now: Decision["verdicts"], nowMs: number): Decision["verdicts"] {
-    const last = this.#reported.get(network) ?? { verdicts: now, worseAtMs: -Infinity };
-    const wasTrue = (type: (typeof STEADY)[number]) => last.verdicts[type].status === "True";
+  #steady(network: string, now: Conditions, nowMs: number): Conditions {
+    const last = this.#reported.get(network) ?? { conditions: now, worseAtMs: -Infinity };
+    const wasTrue = (type: (typeof STEADY)[number]) => last.conditions[type].status === "True";
     const isWorse = STEADY.some((type) => wasTrue(type) && now[type].status !== "True");
     const worseAtMs = isWorse ? nowMs : last.worseAtMs;
-    const verdicts = { ...now };
+    const conditions = { ...now };
     for (const type of STEADY) {
       if (wasTrue(type) || now[type].status !== "True" || nowMs - worseAtMs >= GRACE_MS) continue;
-      verdicts[type] = {
-        ...last.verdicts[type],
+      conditions[type] = {
+        ...last.conditions[type],
         message:
           "the cause is gone. In a large network this condition turns True again after a minute",
       };
     }
-    this.#reported.set(network, { verdicts, worseAtMs });
-    return verdicts;
+    this.#reported.set(network, { conditions, worseAtMs });
+    return conditions;
   }
 
   #ready(
     network: string,
-    { health, verdicts: { Ready } }: Decision,
+    { health, conditions: { Ready } }: Assessment,
     nowMs: number,
   ): ConditionState {
     if (health.total <= FAST_VALIDATORS) return Ready;
@@ -101,7 +105,7 @@ export class StatusDebouncer {
     return Ready.status === "True" && nowMs - failedAtMs < CALM_MS ? NOT_CALM : Ready;
   }
 
-  #isNews(key: string, { reason }: ConditionState, nowMs: number): boolean {
+  #isDue(key: string, { reason }: ConditionState, nowMs: number): boolean {
     if (!TRANSIENT.has(reason)) {
       this.#waitingSinceMs.delete(key);
       return true;
@@ -114,6 +118,6 @@ export class StatusDebouncer {
   forget(network: string): void {
     this.#failedAtMs.delete(network);
     this.#reported.delete(network);
-    for (const type of PATIENT) this.#waitingSinceMs.delete(`${type} ${network}`);
+    for (const type of DELAYED) this.#waitingSinceMs.delete(`${type} ${network}`);
   }
 }

@@ -3,14 +3,16 @@
  * done before it is. Stalled makes a pipeline fail at once, so only a fault that needs a person sets it. If neither is
  * True, kstatus goes by Ready: a suspended or unhealthy network is InProgress.
  */
+
 import type { ConditionState } from "../api/condition.ts";
 import { type Reason, UPGRADE_FAULTS } from "../api/conditions.ts";
 import { type Kstatus, reconciling, SETTLED, stalled } from "../api/kstatus.ts";
 import { type Facts, isStopped } from "../plan/facts.ts";
 import { whatFails } from "../plan/health/failing.ts";
 import { outdatedMembers } from "../plan/permits/rollout.ts";
-import { type Decision, outdatedText } from "../plan/plan.ts";
+import { outdatedText } from "../plan/progress.ts";
 import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
+import type { Assessment } from "./conditions.ts";
 
 /** The other reasons of ScaleRefused resolve by themselves, or are a manual step that the spec asks for. */
 const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
@@ -21,20 +23,23 @@ const SCALE_FAULTS: ReadonlySet<Reason> = new Set([
   "TreasuryEmpty",
 ]);
 
-export function networkKstatus(facts: Facts, decision: Decision): Kstatus {
-  const work = openWork(facts, decision);
-  const fault = faultOf(facts, decision);
+export function networkKstatus(facts: Facts, assessment: Assessment): Kstatus {
+  const work = openWork(facts, assessment);
+  const fault = faultOf(facts, assessment);
   if (fault !== undefined) return stalled(fault);
   if (work === undefined) return SETTLED;
-  const { DisruptionBlocked } = decision.verdicts;
+  const { DisruptionBlocked } = assessment.conditions;
   return DisruptionBlocked.reason === "DataAtRisk" ? stalled(DisruptionBlocked) : reconciling(work);
 }
 
 type Cause = Omit<ConditionState, "status">;
 
 /** Ready is not used: in a large network it keeps the reason of an earlier spec for a minute. */
-function faultOf(facts: Facts, { verdicts, upgrade: { progress } }: Decision): Cause | undefined {
-  const { Accepted, ScaleRefused } = verdicts;
+function faultOf(
+  facts: Facts,
+  { conditions, upgrade: { progress } }: Assessment,
+): Cause | undefined {
+  const { Accepted, ScaleRefused } = conditions;
   // A secret store may deliver the imported keys after the network was created.
   const awaitsImport = Accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
@@ -42,8 +47,8 @@ function faultOf(facts: Facts, { verdicts, upgrade: { progress } }: Decision): C
   return SCALE_FAULTS.has(ScaleRefused.reason) ? ScaleRefused : undefined;
 }
 
-function openWork(facts: Facts, { verdicts, isInterrupted }: Decision): Cause | undefined {
-  const { Accepted, Progressing, Quorate, DisruptionBlocked } = verdicts;
+function openWork(facts: Facts, { conditions, isInterrupted }: Assessment): Cause | undefined {
+  const { Accepted, Progressing, Quorate, DisruptionBlocked } = conditions;
   if (Accepted.status !== "True") return Accepted;
   if (Progressing.status === "True") return Progressing;
   if (DisruptionBlocked.reason === "Paused") return DisruptionBlocked;

@@ -17,9 +17,9 @@ import { provenOf } from "../plan/health/trusted-block.ts";
 import { hasEnded } from "../plan/keys/custody.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
 import { sharesOf } from "../plan/membership/shares.ts";
-import type { Decision } from "../plan/plan.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
+import type { Assessment } from "./conditions.ts";
 import { networkKstatus } from "./network-kstatus.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -33,45 +33,45 @@ const CONDITION_ORDER: readonly ConditionType[] = [
   "ScaleRefused",
 ];
 
-export function networkStatus(facts: Facts, decision: Decision): NetworkStatus {
+export function networkStatus(facts: Facts, assessment: Assessment): NetworkStatus {
   const { network, members, nowMs } = facts;
   const previous = network.status.conditions ?? [];
   const context = { previous, generation: network.generation, now: rfc3339(nowMs) };
   const expiryMs = expiryMsOf(network);
   const validators = members.filter(isVoter);
-  const pinnedImages = pinnedImagesOf(facts, decision.upgrade.status);
-  const kstatus = networkKstatus(facts, decision);
-  const { doing, detail } = summaryOf(facts, decision, kstatus);
-  const Progressing = { ...decision.verdicts.Progressing, message: detail };
-  const verdicts = { ...decision.verdicts, Progressing, ...kstatus };
+  const pinnedImages = pinnedImagesOf(facts, assessment.upgrade.status);
+  const kstatus = networkKstatus(facts, assessment);
+  const { doing, detail } = summaryOf(facts, assessment, kstatus);
+  const Progressing = { ...assessment.conditions.Progressing, message: detail };
+  const states = { ...assessment.conditions, Progressing, ...kstatus };
   const ready = validators.filter(isReady).length;
   return {
     observedGeneration: network.generation,
     observedAt: rfc3339(nowMs),
     doing,
-    ...chainStatus(facts, decision),
+    ...chainStatus(facts, assessment),
     ...(facts.genesis.state === "Present" ? { endpoints: endpointsOf(network) } : {}),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
-    quorum: quorumStatus(decision),
+    quorum: quorumStatus(assessment),
     validators: {
       active: validators.length,
       replicas: validators.length,
       ready,
-      updated: validators.filter((each) => worksUpdated(facts, decision, each)).length,
+      updated: validators.filter((each) => worksUpdated(facts, assessment, each)).length,
       summary: `${ready}/${validators.length}`,
     },
-    groups: groupsOf(facts, decision),
+    groups: groupsOf(facts, assessment),
     version: {
       current: currentVersion(facts),
       target: network.spec.image.tag,
     },
-    ...(decision.upgrade.status === undefined ? {} : { upgrade: decision.upgrade.status }),
+    ...(assessment.upgrade.status === undefined ? {} : { upgrade: assessment.upgrade.status }),
     ...(pinnedImages.length === 0 ? {} : { pinnedImages }),
-    disruptions: [...decision.disruptions],
-    ...(decision.experiment === undefined ? {} : { experiment: decision.experiment }),
-    ...(decision.task === undefined ? {} : { task: decision.task }),
+    disruptions: [...assessment.disruptions],
+    ...(assessment.experiment === undefined ? {} : { experiment: assessment.experiment }),
+    ...(assessment.task === undefined ? {} : { task: assessment.task }),
     conditions: [...CONDITION_ORDER, ...KSTATUS_TYPES].map((type) =>
-      conditionOf(type, verdicts[type], context),
+      conditionOf(type, states[type], context),
     ),
   };
 }
@@ -107,14 +107,14 @@ export function unobservedStatus(
 
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;
 
-const worksUpdated = (facts: Facts, { health }: Decision, subject: MemberFacts) =>
+const worksUpdated = (facts: Facts, { health }: Assessment, subject: MemberFacts) =>
   isUpdated(facts, subject) && takesPart(health, subject);
 
 /**
  * The CRD makes spec.chain immutable once `status.chain` exists. So it is written before the genesis is created, and
  * stays if the genesis is lost.
  */
-function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkStatus, "chain"> {
+function chainStatus(facts: Facts, { health, genesis }: Assessment): Pick<NetworkStatus, "chain"> {
   const before = facts.network.status.chain;
   if (facts.genesis.state !== "Present") {
     if (before?.genesisHash !== undefined) return { chain: before };
@@ -131,9 +131,9 @@ function chainStatus(facts: Facts, { health, genesis }: Decision): Pick<NetworkS
   return { chain: { genesisHash, height, observedAt, ...provenOf(facts) } };
 }
 
-function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus["quorum"]> {
+function quorumStatus({ health, conditions }: Assessment): NonNullable<NetworkStatus["quorum"]> {
   const { total, needed, reserve } = health;
-  const { signing, margin } = quorumFigures(health, verdicts.Quorate);
+  const { signing, margin } = quorumFigures(health, conditions.Quorate);
   return {
     total,
     needed,
@@ -144,7 +144,7 @@ function quorumStatus({ health, verdicts }: Decision): NonNullable<NetworkStatus
   };
 }
 
-function groupsOf(facts: Facts, decision: Decision): NonNullable<NetworkStatus["groups"]> {
+function groupsOf(facts: Facts, assessment: Assessment): NonNullable<NetworkStatus["groups"]> {
   const { network, members } = facts;
   const validators = members.filter(isValidator).map(({ member }) => member);
   const groups = [
@@ -166,7 +166,7 @@ function groupsOf(facts: Facts, decision: Decision): NonNullable<NetworkStatus["
       role,
       desired,
       ready,
-      updated: own.filter((each) => worksUpdated(facts, decision, each)).length,
+      updated: own.filter((each) => worksUpdated(facts, assessment, each)).length,
     };
   });
 }

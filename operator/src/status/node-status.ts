@@ -16,23 +16,23 @@ import {
 import { crashes, whatFails } from "../plan/health/failing.ts";
 import { type Health, signingResponse } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
-import type { Decision } from "../plan/plan.ts";
+import type { Assessment } from "./conditions.ts";
 
 /** The reason of a member that needs manual intervention. */
 export const HALTED = "Halted";
 
-export function nodeStatus(facts: Facts, subject: MemberFacts, decision: Decision): NodeStatus {
+export function nodeStatus(facts: Facts, subject: MemberFacts, assessment: Assessment): NodeStatus {
   const { identity, claim, pod, node } = subject;
   const generation = node?.generation ?? 1;
   const previous = node?.status.conditions ?? [];
   const context = { previous, generation, now: rfc3339(facts.nowMs) };
   const known = identity.state === "Present" ? identity.identity : undefined;
-  const trouble = chainTrouble(decision);
-  const beside = (verdict: ConditionState): ConditionState =>
-    verdict.status === "True" && trouble !== undefined
-      ? { ...verdict, message: `${trouble}; ${verdict.message}` }
-      : verdict;
-  const signing = signingState(facts, subject, decision.health);
+  const trouble = chainTrouble(assessment);
+  const beside = (state: ConditionState): ConditionState =>
+    state.status === "True" && trouble !== undefined
+      ? { ...state, message: `${trouble}; ${state.message}` }
+      : state;
+  const signing = signingState(facts, subject, assessment.health);
   const conditions = [
     conditionOf("Ready", beside(readyState(facts, subject)), context),
     conditionOf("Signing", beside(signing), context),
@@ -52,7 +52,7 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, decision: Decisio
  * A ready member may be level with a halted chain, so its message says so. A slow chain is not mentioned, because that
  * could cost a write for each member every minute.
  */
-function chainTrouble({ verdicts: { Quorate } }: Decision): string | undefined {
+function chainTrouble({ conditions: { Quorate } }: Assessment): string | undefined {
   if (Quorate.reason === "NotStarted") return "the chain has not started";
   return Quorate.reason === "NoRecentCommit" ? "the chain is halted" : undefined;
 }

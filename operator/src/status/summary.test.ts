@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
@@ -11,12 +12,11 @@ import {
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import type { Facts, PodFacts, ResponseFacts } from "../plan/facts.ts";
-import { plan } from "../plan/plan.ts";
 import { networkStatus, unobservedStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
 import { networkStatusIsDue } from "./worth-writing.ts";
 
-const statusOf = (facts: Facts) => networkStatus(facts, plan(facts));
+const statusOf = (facts: Facts) => networkStatus(facts, assessed(facts));
 const conditionIn = ({ conditions }: Pick<NetworkStatus, "conditions">, type: string) =>
   conditions?.find((each) => each.type === type);
 const lineOf = (status: NetworkStatus) =>
@@ -82,7 +82,7 @@ describe("DOING and DETAIL", () => {
       reason: "Complete",
     });
     const next = withStatus(facts, status);
-    const [, , member] = next.members.map((each) => nodeStatus(next, each, plan(next)));
+    const [, , member] = next.members.map((each) => nodeStatus(next, each, assessed(next)));
     expect(conditionIn(member ?? {}, "Ready")?.message).toMatch(
       status.doing === "Slow"
         ? /^its pod is ready$/

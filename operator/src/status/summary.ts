@@ -3,6 +3,7 @@
  * change, and programs wait for that. But people read it as "all is well". So DOING shows Complete only if nothing is
  * wrong. Otherwise it names the problem, which also replaces the success text in the message.
  */
+
 import type { ConditionState } from "../api/condition.ts";
 import type { Kstatus } from "../api/kstatus.ts";
 import { counted } from "../api/wording.ts";
@@ -10,7 +11,8 @@ import { type Facts, isStopped, RECENT_MS } from "../plan/facts.ts";
 import { crashes, whatFails } from "../plan/health/failing.ts";
 import { blockLimitMs, credibleHeight, quorateState } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
-import { ALL_CURRENT, type Decision } from "../plan/plan.ts";
+import { ALL_CURRENT } from "../plan/progress.ts";
+import type { Assessment } from "./conditions.ts";
 
 export interface Summary {
   readonly doing: string;
@@ -33,15 +35,15 @@ const BESIDE_SCALING: ReadonlySet<string> = new Set([
   "Switching",
 ]);
 
-export function summaryOf(facts: Facts, decision: Decision, kstatus: Kstatus): Summary {
-  const { Progressing, Quorate } = decision.verdicts;
+export function summaryOf(facts: Facts, assessment: Assessment, kstatus: Kstatus): Summary {
+  const { Progressing, Quorate } = assessment.conditions;
   const { reason, message } = Progressing;
   if (reason !== "Complete") {
-    const doing = decision.isScaling && BESIDE_SCALING.has(reason) ? `${reason},Scaling` : reason;
+    const doing = assessment.isScaling && BESIDE_SCALING.has(reason) ? `${reason},Scaling` : reason;
     const isHalted = Quorate.reason === "NoRecentCommit";
     return { doing, detail: isHalted ? joined(message, Quorate.message) : message };
   }
-  const troubles = troublesOf(facts, decision, kstatus);
+  const troubles = troublesOf(facts, assessment, kstatus);
   const [first] = troubles;
   if (first === undefined) return { doing: reason, detail: message };
   const rest = message.split("; ").filter((part) => part !== ALL_CURRENT);
@@ -53,8 +55,8 @@ const joined = (...texts: readonly string[]): string =>
   [...new Set(texts.flatMap((text) => text.split("; ")))].join("; ");
 
 /** Causes come before their effects. */
-function troublesOf(facts: Facts, decision: Decision, { Reconciling }: Kstatus): Summary[] {
-  const { Accepted, Ready } = decision.verdicts;
+function troublesOf(facts: Facts, assessment: Assessment, { Reconciling }: Kstatus): Summary[] {
+  const { Accepted, Ready } = assessment.conditions;
   const crashing = facts.members.find((each) => !isStopped(facts, each) && crashes(facts, each));
   const alone = noPeersText(facts);
   return [
@@ -64,7 +66,7 @@ function troublesOf(facts: Facts, decision: Decision, { Reconciling }: Kstatus):
     Ready.status === "True" ? undefined : toSummary(Ready),
     Reconciling.status === "True" ? toSummary(Reconciling) : undefined,
     memberDown(facts),
-    Ready.status === "True" ? slowness(facts, decision) : undefined,
+    Ready.status === "True" ? slowness(facts, assessment) : undefined,
   ].filter((each) => each !== undefined);
 }
 
@@ -86,7 +88,7 @@ function memberDown(facts: Facts): Summary | undefined {
 const LEAST_WINDOW_MS = 30_000;
 
 /** Quorate stays True through pauses of half a minute. So the pace is judged here, since the last status write. */
-function slowness(facts: Facts, { health }: Decision): Summary | undefined {
+function slowness(facts: Facts, { health }: Assessment): Summary | undefined {
   const slow = (detail: string): Summary => ({
     doing: SLOW,
     detail: `the chain is slow: ${detail}`,

@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { healthyFacts, NOW_MS, withMembers, withStatus } from "../../test/facts-fixture.ts";
+import {
+  assessed,
+  healthyFacts,
+  NOW_MS,
+  withMembers,
+  withStatus,
+} from "../../test/facts-fixture.ts";
 import type { Facts, MemberFacts, PodFacts } from "../plan/facts.ts";
-import { plan } from "../plan/plan.ts";
 import { networkStatus } from "./network-status.ts";
 import { nodeStatus } from "./node-status.ts";
 import {
@@ -11,7 +16,7 @@ import {
   writtenNow,
 } from "./worth-writing.ts";
 
-const statusOf = (facts: Facts) => networkStatus(facts, plan(facts));
+const statusOf = (facts: Facts) => networkStatus(facts, assessed(facts));
 
 /** The same network `laterMs` later and some blocks higher, with the status that was written before. */
 function later(facts: Facts, laterMs: number): Facts {
@@ -102,7 +107,7 @@ describe("a node's status", () => {
     }));
     const [first] = facts.members;
     if (first === undefined) throw new Error("no member");
-    const status = nodeStatus(facts, first, plan(facts));
+    const status = nodeStatus(facts, first, assessed(facts));
     const signing = status.conditions?.find(({ type }) => type === "Signing");
     expect(signing).toMatchObject({ status: "False", reason: "StateLost" });
     expect(signing?.message).not.toMatch(/\d/);
@@ -115,7 +120,7 @@ describe("a node's status", () => {
     }));
     const [first] = facts.members;
     if (first === undefined) throw new Error("no member");
-    const [ready] = nodeStatus(facts, first, plan(facts)).conditions ?? [];
+    const [ready] = nodeStatus(facts, first, assessed(facts)).conditions ?? [];
     expect(ready).toMatchObject({ status: "False", reason: "Halted" });
     expect(ready?.message).toContain("timed halt show");
   });
@@ -124,7 +129,7 @@ describe("a node's status", () => {
     const facts = healthyFacts();
     const [first] = facts.members;
     if (first === undefined) throw new Error("no member");
-    const decision = plan(facts);
+    const decision = assessed(facts);
     const status = nodeStatus(facts, first, decision);
     const readyAfter = (pauseMs: number) => {
       const pod = first.pod && { ...first.pod, ready: false, readyTurnedAtMs: NOW_MS - pauseMs };
@@ -136,7 +141,7 @@ describe("a node's status", () => {
 
   it("is written on transitions only", () => {
     const facts = healthyFacts();
-    const decision = plan(facts);
+    const decision = assessed(facts);
     const [first] = facts.members;
     if (first === undefined) throw new Error("no member");
     const written = nodeStatus(facts, first, decision);
@@ -164,7 +169,7 @@ describe("the first status of a member that starts", () => {
     const subject = { ...starting, ...fields };
     const members = [subject, ...others.members.slice(1)];
     const facts = withStatus({ ...others, members, nowMs: NOW_MS + laterMs }, statusOf(others));
-    return firstStatusWaits(facts, subject, plan(facts));
+    return firstStatusWaits(facts, subject, assessed(facts));
   }
 
   it("waits for a while, and only until the network is Ready", () => {
@@ -175,7 +180,7 @@ describe("the first status of a member that starts", () => {
     ]);
   });
 
-  const status = nodeStatus(healthy, first, plan(healthy));
+  const status = nodeStatus(healthy, first, assessed(healthy));
   it.each<[string, Partial<MemberFacts>]>([
     ["works", first],
     ["has a status already", { node: { generation: 1, status } }],
@@ -195,8 +200,10 @@ describe("the first status of a member that starts", () => {
 
 describe("the statuses of members in one reconcile", () => {
   const due = Array.from({ length: 10 }, (_, place) => place);
-  const ready = plan(healthyFacts());
-  const starting = plan(withMembers(healthyFacts(), (member) => ({ ...member, pod: undefined })));
+  const ready = assessed(healthyFacts());
+  const starting = assessed(
+    withMembers(healthyFacts(), (member) => ({ ...member, pod: undefined })),
+  );
 
   it("are all that are due, before a network says Ready", () => {
     expect(writtenNow(due, ready, NOW_MS)).toEqual(due);

@@ -9,7 +9,7 @@ import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
 import type { Facts, MemberFacts } from "../plan/facts.ts";
 import { isStuck, takesPart } from "../plan/health/failing.ts";
-import type { Decision } from "../plan/plan.ts";
+import type { Assessment } from "./conditions.ts";
 import { SLOW } from "./summary.ts";
 
 const REST_MS = 60_000;
@@ -46,10 +46,10 @@ export const nodeStatusIsDue = (previous: NodeStatus, next: NodeStatus): boolean
  */
 export function writtenNow<T>(
   due: readonly T[],
-  { verdicts }: Decision,
+  { conditions }: Assessment,
   nowMs: number,
 ): readonly T[] {
-  if (verdicts.Ready.status === "True") return due;
+  if (conditions.Ready.status === "True") return due;
   const first = Math.floor(nowMs) % due.length;
   return [...due.slice(first), ...due.slice(0, first)].slice(0, STATUSES_PER_RECONCILE);
 }
@@ -59,8 +59,12 @@ export function writtenNow<T>(
  * network is Ready or refused, or the start has taken too long. An absent status claims nothing, so it hides no
  * failure.
  */
-export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: Decision): boolean {
-  const { Accepted, Ready, Quorate } = decision.verdicts;
+export function firstStatusWaits(
+  facts: Facts,
+  subject: MemberFacts,
+  assessment: Assessment,
+): boolean {
+  const { Accepted, Ready, Quorate } = assessment.conditions;
   if (subject.node?.status.conditions !== undefined) return false;
   if (Accepted.status !== "True" || facts.network.spec.suspend) return false;
   if (Ready.status === "True" || Ready.reason === "MemberFailing") return false;
@@ -69,7 +73,7 @@ export function firstStatusWaits(facts: Facts, subject: MemberFacts, decision: D
     reported?.status === "True" ? facts.nowMs - Date.parse(reported.lastTransitionTime) : 0;
   if (lastedMs >= Math.min(LONGEST_START_MS, START_MS_PER_MEMBER * facts.members.length))
     return false;
-  const works = takesPart(decision.health, subject) && Quorate.reason !== "NotStarted";
+  const works = takesPart(assessment.health, subject) && Quorate.reason !== "NotStarted";
   return !works && !failsToStart(subject);
 }
 

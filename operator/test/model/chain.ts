@@ -1,6 +1,6 @@
 /** The model's chain: who votes, blocks, joins and exits, and what the nodes answer. It has its own arithmetic. */
+import type { RequestKind } from "../../src/plan/decision.ts";
 import type { ChainFacts, ChainState } from "../../src/plan/facts.ts";
-import type { RequestKind } from "../../src/plan/membership/scaling.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";
 

@@ -2,9 +2,9 @@
  * The promises of the operator. Each method throws where an act breaks one. It judges by what is true in the model,
  * and excuses only what nobody can know yet: a ready pod that has just ceased to sign, or has just begun.
  */
+
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
-import type { RequestKind } from "../../src/plan/membership/scaling.ts";
-import type { Decision } from "../../src/plan/plan.ts";
+import type { Decision, RequestKind } from "../../src/plan/decision.ts";
 import { type Chain, MAX_CHANGES, MIN_VALIDATORS, quorumIn } from "./chain.ts";
 import { type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 

@@ -2,14 +2,16 @@
  * The model's operator: it gives the real plan the facts that reconcile/ would gather, and does what the plan decides,
  * in the order of controllers/network/reconcile.ts. The plan sees only answers, which may be old. Each act goes to the judge.
  */
+
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
 import { validatorBudget } from "../../src/desired/budgets.ts";
 import { checkName } from "../../src/desired/check-pod.ts";
 import { imageOf } from "../../src/desired/member-image.ts";
+import type { Decision } from "../../src/plan/decision.ts";
 import type { CheckFacts, Facts, MemberFacts } from "../../src/plan/facts.ts";
-import { type Decision, plan } from "../../src/plan/plan.ts";
+import type { Assessment } from "../../src/status/conditions.ts";
 import { networkStatus } from "../../src/status/network-status.ts";
-import { genesisOf, healthyFacts, podOf } from "../facts-fixture.ts";
+import { assessed, genesisOf, healthyFacts, podOf } from "../facts-fixture.ts";
 import type { Chain } from "./chain.ts";
 import { type Budget, type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 import type { Judge } from "./judge.ts";
@@ -55,7 +57,7 @@ export class Operator {
   pass(writes = WRITES): void {
     this.counts.states += 1;
     const facts = this.#facts();
-    const decision = plan(facts);
+    const decision = assessed(facts);
     this.needsFreshResponses = decision.needsFreshResponses;
     let isDown = false;
     const acts = [
@@ -153,7 +155,7 @@ export class Operator {
     this.counts.exits += Number(scale.kind === "Exit");
   }
 
-  #writeStatus(facts: Facts, decision: Decision): void {
+  #writeStatus(facts: Facts, decision: Assessment): void {
     const before = this.network.status.experiment;
     this.network = { ...this.network, status: networkStatus(facts, decision) };
     const { experiment } = decision;

@@ -37,10 +37,6 @@ interface WithPermit {
   readonly status: { readonly task?: TaskPermit | undefined };
 }
 
-/** What a rollout or a scale step says while a permit is open; undefined where none is. */
-export const taskInTheWay = ({ status: { task } }: WithPermit): string | undefined =>
-  task && `it waits for the end of task ${task.name}`;
-
 /** Whether the member must have no pod now, by the permit as it is written. */
 export const isHeldByTask = ({ status }: WithPermit, member: string): boolean =>
   status.task?.held.includes(member) === true;

@@ -2,6 +2,7 @@
  * The NetworkChaos objects of a run whose faults say `via: ChaosMesh` (docs/adr/0066). The runner only chooses among
  * the faults of the spec and the members of the permit. For any other experiment nothing here calls the API server.
  */
+
 import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";
 import {
   MAX_TEXT,
@@ -18,8 +19,8 @@ import { podName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isNotFound, KubeError } from "../../kube/errors.ts";
 import { NETWORK_CHAOS as kind } from "../../kube/kinds.ts";
+import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import { apiVersionOf, type KubeObject } from "../../kube/types.ts";
-import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { ownedBy, runnerName } from "./manifests.ts";
 import type { ChaosOptions, Run } from "./runner.ts";
 

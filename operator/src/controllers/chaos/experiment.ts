@@ -13,13 +13,14 @@ import type { Reconcile, ReconcileResult, Source } from "../../kube/controller/c
 import { keyOf } from "../../kube/controller/store.ts";
 import { keepsFailing } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { isRestored, keepRecord } from "../../observe/run-record.ts";
+import { isRestored } from "../../observe/run-record.ts";
 import type { Reflectors } from "../../observe/stores.ts";
 import { experimentRefusal } from "../../plan/permits/experiments.ts";
-import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { applyStatus } from "../shared/apply-status.ts";
 import { keepFinalStatus } from "../shared/final-status.ts";
+import { keepRecord } from "../shared/run-record.ts";
 import { endMeshFaults, meshRefusal } from "./chaos-mesh.ts";
 import { endRestoredExperiment } from "./restored.ts";
 import { type ChaosOptions, endRunner, followRunner, type Run, startRunner } from "./runner.ts";

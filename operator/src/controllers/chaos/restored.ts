@@ -1,4 +1,5 @@
 /** An experiment that was restored from a backup: it gets its earlier verdict and its report back, and never runs. */
+
 import { ChaosStatusSchema, type TimeCoinChaos } from "../../api/chaos.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { EXPERIMENT_LABEL } from "../../desired/labels.ts";
@@ -7,7 +8,7 @@ import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject, ResourceKind } from "../../kube/types.ts";
-import { endRestored, RESTORED_WITHOUT_RESULT, recordedStatus } from "../../observe/run-record.ts";
+import { endRestored, RESTORED_WITHOUT_RESULT, recordedStatus } from "../shared/run-record.ts";
 import { ownedBy } from "./manifests.ts";
 import type { ChaosOptions } from "./runner.ts";
 import { inconclusive, statusOf } from "./states.ts";

@@ -2,7 +2,7 @@
  * The runner of one experiment: started once, asked every second, ended after the verdict. It begins only when it is
  * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
  */
-import { isIPv6 } from "node:net";
+
 import { timesOf } from "@timecoin/chaos/plan/changes";
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import {
@@ -22,7 +22,7 @@ import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { podAddressOf, podFactsOf } from "../../observe/object-facts.ts";
 import { permitMsOf } from "../../plan/permits/experiments.ts";
-import { endsOf, memberPods, withoutReplica } from "../shared/member-pods.ts";
+import { endsOf, hostOf, memberPods, withoutReplica } from "../shared/member-pods.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
 import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
@@ -54,8 +54,6 @@ export interface Run {
   readonly spec: ExperimentSpec;
   readonly network: TimeCoinNetwork;
 }
-
-export const hostOf = (address: string): string => (isIPv6(address) ? `[${address}]` : address);
 
 /** Undefined where the runner gives no answer that can be read. */
 export async function askRunner(

@@ -2,6 +2,7 @@
  * One pass over a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
  * and tell the last verdict. A run is named after its minute, so a pass that is repeated creates no second one.
  */
+
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import { parseCron, type Schedule } from "@timecoin/chaos/plan/schedule";
 import { CHAOS_KIND, MAX_CHAOS_NAME, parseChaos, type TimeCoinChaos } from "../../api/chaos.ts";
@@ -10,8 +11,8 @@ import { rfc3339 } from "../../api/rfc3339.ts";
 import { SCHEDULE_LABEL } from "../../desired/labels.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
-import { describeRefusal, isRefusal } from "../shared/action-backoff.ts";
 import { ownedBy } from "./manifests.ts";
 import { adopt } from "./restored.ts";
 import type { ChaosOptions } from "./runner.ts";

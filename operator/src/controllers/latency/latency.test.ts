@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
-import { healthyFacts } from "../../../test/facts-fixture.ts";
+import { assessed, healthyFacts } from "../../../test/facts-fixture.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
-import { plan } from "../../plan/plan.ts";
 import { latencyCalls, latencyReconcile } from "./latency.ts";
 
 const MINUTE_MS = 60_000;
@@ -27,7 +26,7 @@ it("does not accept a region that the preset does not have", () => {
   const facts = healthyFacts({
     spec: { latency: { preset: "aws-13", regions: [{ name: "Tokio" }] } },
   });
-  expect(plan(facts).verdicts.Accepted.message).toContain(
+  expect(assessed(facts).conditions.Accepted.message).toContain(
     "spec.latency: neither preset nor links know Tokio",
   );
 });

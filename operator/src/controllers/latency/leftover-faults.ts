@@ -13,8 +13,7 @@ import { adminPortOf } from "../../desired/ports.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import { hostOf } from "../chaos/runner.ts";
-import { memberPods } from "../shared/member-pods.ts";
+import { hostOf, memberPods } from "../shared/member-pods.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
 

@@ -11,15 +11,16 @@ import { quantityBytes } from "../../api/quantity.ts";
 import { isHeldByTask } from "../../api/task/task-permit.ts";
 import { memberManifests, networkManifests } from "../../desired/desired.ts";
 import { intentOf, sealed } from "../../desired/intent-hash.ts";
-import { MEMBER_LABEL, NETWORK_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
+import { MEMBER_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
 import { rpcServiceName, runnerServiceName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import { readIfThere } from "../../kube/read-if-there.ts";
+import { isRefusal } from "../../kube/refusal.ts";
 import type { KubeObject } from "../../kube/types.ts";
+import { refuseUnowned } from "../../observe/by-name.ts";
 import {
   type Drift,
   driftOf,
@@ -30,17 +31,17 @@ import {
   isApplied,
   withoutCommand,
   withoutEdit,
+  withoutRivals,
 } from "../../observe/drift.ts";
-import { contextOf, type NetworkView } from "../../observe/observe.ts";
-import { withoutRivals } from "../../observe/rival-fields.ts";
 import { type ChildKind, childOf } from "../../observe/stores.ts";
-import type { Decision } from "../../plan/plan.ts";
+import type { Decision } from "../../plan/decision.ts";
 import { membersToWrite } from "../../plan/validation/spec-checks.ts";
-import { isRefusal } from "../shared/action-backoff.ts";
+import type { NetworkView } from "../shared/build.ts";
+import { contextOf } from "../shared/build.ts";
+import { refuseStaleDecision, wouldComeBack } from "../shared/guards.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 import { hasFieldsToTake, withoutRestorer } from "../shared/restored-fields.ts";
 import type { Refusals } from "./failures/refusals.ts";
-import { refuseStaleDecision, wouldComeBack } from "./permits/evict.ts";
 
 const PARALLEL_WRITES = 8;
 
@@ -223,25 +224,6 @@ async function retireManagers(
 
 const isInvalid = (error: unknown): boolean =>
   error instanceof KubeError && error.code === "Invalid";
-
-/**
- * Reads an object that the stores lack: it may be newer than they are, or have lost its label. An object of this name
- * that is not the network's is refused, because an apply would merge into it, often without a conflict.
- */
-export async function refuseUnowned(
-  http: Pick<KubeHttp, "get">,
-  manifest: Manifest,
-): Promise<KubeObject | undefined> {
-  const kind = manifest.kind as ChildKind;
-  const { name, namespace, labels = {} } = manifest.metadata;
-  const live = await readIfThere(http, { kind: KINDS[kind], name, namespace });
-  if (live === undefined || isApplied(live)) return live;
-  if (live.metadata.labels?.[NETWORK_LABEL] === labels[NETWORK_LABEL]) return live;
-  const label = `${NETWORK_LABEL}=${labels[NETWORK_LABEL]}`;
-  throw new TerminalError(
-    `${kind} ${name} exists and is not this network's: remove or rename it, or hand it over with the label ${label}`,
-  );
-}
 
 /** A claim cannot shrink: one that someone made larger than the spec says keeps its size. */
 function asGrown(manifest: Manifest, live: KubeObject): Manifest {

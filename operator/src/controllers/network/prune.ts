@@ -7,6 +7,7 @@
  * the rest step by step.
  * - The network: its Ingress, budgets without members, and the TimeCoinGroup of a removed group.
  */
+
 import { MEMBER_LABEL, ROLE_LABEL } from "../../desired/labels.ts";
 import {
   fullNodeBudgetName,
@@ -18,13 +19,13 @@ import {
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import type { NetworkView } from "../../observe/observe.ts";
 import { childrenOf, type WatchedKind } from "../../observe/stores.ts";
 import { isVoter } from "../../plan/facts.ts";
 import { isAtRisk } from "../../plan/keys/at-risk.ts";
 import { lostMembers } from "../../plan/keys/custody.ts";
+import type { NetworkView } from "../shared/build.ts";
+import { wouldLoseClaim } from "../shared/guards.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
-import { wouldLoseClaim } from "./permits/evict.ts";
 
 const PRUNED = ["StatefulSet", "TimeCoinNode", "PersistentVolumeClaim"] as const;
 

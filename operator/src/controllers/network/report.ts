@@ -2,6 +2,7 @@
  * The report step: writes the statuses that are due, and records Events for transitions. The network's status is
  * written with the resourceVersion that the decision was based on, so a permit is never granted on stale state.
  */
+
 import type { Condition, ConditionState } from "../../api/condition.ts";
 import { type ConditionType, UPGRADE_FAULTS } from "../../api/conditions.ts";
 import { API_VERSION, NETWORK_KIND, type NetworkHead } from "../../api/network.ts";
@@ -11,8 +12,7 @@ import { workloadName } from "../../desired/names.ts";
 import { eachLimited } from "../../kube/each-limited.ts";
 import { isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import type { NetworkView } from "../../observe/observe.ts";
-import type { Decision } from "../../plan/plan.ts";
+import type { Assessment } from "../../status/conditions.ts";
 import { networkStatus, unobservedStatus } from "../../status/network-status.ts";
 import { HALTED, nodeStatus } from "../../status/node-status.ts";
 import {
@@ -23,6 +23,7 @@ import {
   writtenNow,
 } from "../../status/worth-writing.ts";
 import { applyStatus, tryStatus } from "../shared/apply-status.ts";
+import type { NetworkView } from "../shared/build.ts";
 import { awaitsCrd, OldCrd } from "../shared/old-crd.ts";
 import type { NetworkObject, ReconcileOptions } from "../shared/options.ts";
 
@@ -31,10 +32,10 @@ const PARALLEL_WRITES = 8;
 export async function writeNetworkStatus(
   options: ReconcileOptions,
   view: NetworkView,
-  work: { readonly decision: Decision; readonly object: NetworkObject },
+  work: { readonly assessment: Assessment; readonly object: NetworkObject },
 ): Promise<void> {
   const { network, nowMs } = view.facts;
-  const next = networkStatus(view.facts, work.decision);
+  const next = networkStatus(view.facts, work.assessment);
   if (!networkStatusIsDue(network.status, next, nowMs)) return;
   const subject = { network, object: work.object };
   try {
@@ -47,7 +48,7 @@ export async function writeNetworkStatus(
     throw error;
   }
   logPermits(options, view, next.disruptions ?? []);
-  announcePace(options, work.object, work.decision);
+  announcePace(options, work.object, work.assessment);
 }
 
 interface Subject {
@@ -99,7 +100,7 @@ async function putStatus(
 function announcePace(
   { events }: ReconcileOptions,
   object: NetworkObject,
-  { upgrade }: Decision,
+  { upgrade }: Assessment,
 ): void {
   if (upgrade.pace === undefined) return;
   const { intervalMs, finalityMs } = upgrade.pace;
@@ -139,19 +140,19 @@ function logPermits(
 export async function writeNodeStatuses(
   { http, events, backoff }: ReconcileOptions,
   { facts, live }: NetworkView,
-  decision: Decision,
+  assessment: Assessment,
 ): Promise<void> {
   const { namespace, name: network } = facts.network;
   const due = facts.members.flatMap((subject) => {
     const name = workloadName(network, subject.member.name);
     const node = live.nodes.get(name);
     if (node === undefined) return []; // its status follows once it exists
-    if (firstStatusWaits(facts, subject, decision)) return [];
-    const status = nodeStatus(facts, subject, decision);
+    if (firstStatusWaits(facts, subject, assessment)) return [];
+    const status = nodeStatus(facts, subject, assessment);
     const before = subject.node?.status ?? {};
     return nodeStatusIsDue(before, status) ? [{ name, node, before, status }] : [];
   });
-  const written = writtenNow(due, decision, facts.nowMs);
+  const written = writtenNow(due, assessment, facts.nowMs);
   await eachLimited(written, PARALLEL_WRITES, async ({ name, node, before, status }) => {
     const what = `write the status of TimeCoinNode ${namespace}/${name}`;
     try {

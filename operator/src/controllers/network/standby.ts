@@ -3,13 +3,17 @@
  * responses, so that its first reconcile as the leader is fast. The leader checks the age of each key and response
  * (docs/adr/0047-a-standby-that-reads.md).
  */
+
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import type { Reconcile } from "../../kube/controller/controller.ts";
 import { GenesisReader } from "../../observe/genesis-reader.ts";
-import { gather, type ObserveOptions, targetsOf } from "../../observe/observe.ts";
+import type { ObserveOptions } from "../../observe/observation.ts";
+import { observe, targetsOf } from "../../observe/observe.ts";
 import { isReportedRefused } from "../../plan/validation/spec-checks.ts";
+import type { BuildOptions } from "../shared/build.ts";
+import { build } from "../shared/build.ts";
 
-interface StandbyOptions extends ObserveOptions {
+interface StandbyOptions extends ObserveOptions, BuildOptions {
   readonly operatorClass: string;
 }
 
@@ -26,7 +30,7 @@ export function standbyReconcile(options: StandbyOptions, ended: AbortSignal): R
       collector.forget(key);
       return {};
     }
-    const view = await gather(reading, parsed.network, "Everything");
+    const view = build(options, await observe(reading, parsed.network, "Everything"));
     if (ended.aborted) return {};
     collector.track(key, targetsOf(view));
     collector.attend(key, isAtRest(parsed.network) ? "Relaxed" : "Attentive");

@@ -3,6 +3,7 @@
 
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   GENESIS_HASH,
   healthyFacts,
   withMembers,
@@ -13,9 +14,8 @@ import type { NetworkStatus } from "../../api/network-status.ts";
 import { sleep } from "../../kube/clock.ts";
 import { NodeCollector } from "../../observe/collector.ts";
 import type { NodeResponse } from "../../observe/node-probe.ts";
-import { responseFactsOf } from "../../observe/response-facts.ts";
+import { responseFactsOf } from "../../observe/observe.ts";
 import type { Facts } from "../../plan/facts.ts";
-import { plan } from "../../plan/plan.ts";
 import { networkStatus } from "../../status/network-status.ts";
 import { networkStatusIsDue } from "../../status/worth-writing.ts";
 
@@ -124,8 +124,8 @@ class StarvedNetwork {
   /** What the operator does of it: plan, and write the status where that is due. */
   #pass(): void {
     const facts = this.#facts();
-    const decision = plan(facts);
-    const isAtRest = decision.verdicts.Quorate.status === "True";
+    const decision = assessed(facts);
+    const isAtRest = decision.conditions.Quorate.status === "True";
     this.#collector.attend(KEY, isAtRest ? "Relaxed" : "Attentive");
     const next = networkStatus(facts, decision);
     if (!networkStatusIsDue(this.status, next, facts.nowMs)) return;

@@ -10,9 +10,8 @@ import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
 import { backoffMs } from "../../kube/backoff.ts";
 import type { Clock } from "../../kube/clock.ts";
-import { TerminalError } from "../../kube/controller/controller.ts";
-import { isConflict, KubeError, keepsFailing } from "../../kube/errors.ts";
-import { adviceOn } from "../../kube/refusal.ts";
+import { isConflict, KubeError } from "../../kube/errors.ts";
+import { isRefusal } from "../../kube/refusal.ts";
 import { Streaks } from "./streaks.ts";
 
 export interface Action {
@@ -93,22 +92,3 @@ export class ActionBackoff {
 }
 
 const keyOf = ({ what, intent }: Action): string => `${what} ${intent}`;
-
-/** Whether the request itself was rejected, so that a retry helps only after something has changed. */
-export function isRefusal(error: unknown): error is KubeError | TerminalError {
-  if (error instanceof TerminalError || keepsFailing(error)) return true;
-  if (!(error instanceof KubeError) || error.status < 400) return false;
-  // An unhealthy API server or an unreachable webhook has not evaluated the request. But the eviction of a pod under
-  // two budgets is refused with a 500.
-  if (error.code === "ServerError")
-    return error.message.includes("more than one PodDisruptionBudget");
-  // An API server that has just started does not know the roles yet, and forbids everything to everybody.
-  if (error.code === "Forbidden" && /RBAC: .*not found/.test(error.message)) return false;
-  return !TRANSIENT.has(error.code);
-}
-
-/** The server's message and the next step. */
-export const describeRefusal = (error: KubeError | TerminalError): string =>
-  error instanceof KubeError ? `${error.message}. ${adviceOn(error)}` : error.message;
-
-const TRANSIENT: ReadonlySet<string> = new Set(["Unauthorized", "Conflict", "TooManyRequests"]);

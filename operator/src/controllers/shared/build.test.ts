@@ -3,7 +3,7 @@ import { healthyFacts } from "../../../test/facts-fixture.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { workloadOf } from "../../desired/desired.ts";
-import { workloadBuilder } from "./build.ts";
+import { WorkloadCache } from "./build.ts";
 
 const { network, genesis: state, members } = healthyFacts();
 const [first] = members;
@@ -12,7 +12,8 @@ const { genesis } = state;
 const operator = { namespace: "o", clusterDomain: "cluster.local" };
 const { member } = first;
 const input = { member, identity: first.identity.identity, isFirstStart: true, restarts: {} };
-const build = (own: TimeCoinNetwork) => workloadBuilder({ network: own, operator }, genesis)(input);
+const cache = new WorkloadCache();
+const build = (own: TimeCoinNetwork) => cache.builder({ network: own, operator }, genesis)(input);
 
 it("builds nothing again for a status that was written again", () => {
   const status = { ...network.status, observedAt: "2026-01-01T00:00:00Z" };
@@ -26,7 +27,7 @@ it.each<[string, TimeCoinNetwork, GenesisFacts, boolean]>([
 ])("follows a change of the %s", (_, own, chain, isFirstStart) => {
   const before = build(network);
   const context = { network: own, operator };
-  const after = workloadBuilder(context, chain)({ ...input, isFirstStart });
+  const after = cache.builder(context, chain)({ ...input, isFirstStart });
   expect(after).not.toEqual(before);
   expect(after).toEqual(workloadOf(context, { ...input, isFirstStart, genesis: chain }));
 });

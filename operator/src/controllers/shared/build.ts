@@ -1,40 +1,189 @@
 /**
- * Building the workloads took half of a reconcile, and nearly every reconcile builds the same ones. So the last
- * workload of each member is kept, by a hash of all that its builder was given. Bound: 2,000 members.
+ * The build step: builds the workloads that the members should have (desired/), and adds to the facts how the live
+ * objects differ from them. It sends no request.
  */
+
 import { LRUCache } from "lru-cache";
-import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
-import { type Workload, workloadOf } from "../../desired/desired.ts";
+import type { Manifest } from "../../api/manifest.ts";
+import { isHeldByTask } from "../../api/task/task-permit.ts";
+import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired/context.ts";
+import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
+import { intentOf } from "../../desired/intent-hash.ts";
+import { CONFIG_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
+import { podName, workloadName } from "../../desired/names.ts";
 import type { PodInput } from "../../desired/pod-template.ts";
+import { VOUCH_FLAG } from "../../desired/pod-template.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { driftOf, hasEditedImage } from "../../observe/drift.ts";
 import { sha256Of } from "../../observe/genesis-reader.ts";
+import { nextKeyHashOf } from "../../observe/identities.ts";
+import {
+  lacksTrust,
+  nodeContainerIn,
+  objectIn,
+  podFactsOf,
+  restartsOf,
+  textIn,
+} from "../../observe/object-facts.ts";
+import type { Observation } from "../../observe/observation.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
+import { usableIdentity } from "../../plan/facts.ts";
+import { trustFor } from "../../plan/health/trusted-block.ts";
+import { isFirstClaim } from "../../plan/keys/custody.ts";
+import { heldDown } from "../../plan/permits/experiments.ts";
+import { hasFieldsToTake } from "./restored-fields.ts";
 
-const MAX_KEPT = 2_000;
+export interface BuildOptions {
+  readonly operator: OperatorSettings;
+  readonly workloadCache: WorkloadCache;
+}
 
-const kept = new LRUCache<string, { readonly hash: string; readonly workload: Workload }>({
-  max: MAX_KEPT,
-});
+/** A network as it was observed, and its desired workloads. */
+export interface NetworkView extends Observation {
+  /** By member name; only members that could run now. */
+  readonly workloads: ReadonlyMap<string, Workload>;
+}
 
-/** `workloadOf` for the members of one network. The builders do not get the parts of the status that change all the time. */
-export function workloadBuilder(
-  { network, operator }: BuildContext,
-  genesis: GenesisFacts,
-): (input: Omit<PodInput, "genesis">) => Workload {
-  const { observedAt: _at, chain: _chain, conditions: _conditions, ...lasting } = network.status;
-  const { quorum: _quorum, validators: _validators, groups: _groups, ...status } = lasting;
-  const { name, namespace, uid, spec, heldImages = {} } = network;
-  const namespaceFacts = { assignedUser: network.namespaceFacts?.assignedUser };
-  const context = {
-    operator,
-    network: { name, namespace, uid, spec, status, heldImages, namespaceFacts },
+export function build(options: BuildOptions, observation: Observation): NetworkView {
+  const { facts } = observation;
+  const workloads = desiredWorkloads(options, observation);
+  const members = facts.members.map((each) => {
+    const wanted = workloads.get(each.member.name);
+    return wanted === undefined
+      ? each
+      : comparedWith(wanted, each, observation, options.workloadCache);
+  });
+  return { ...observation, facts: { ...facts, members }, workloads };
+}
+
+export const contextOf = (
+  { operator }: Pick<BuildOptions, "operator">,
+  { facts }: Observation,
+): BuildContext => ({ network: facts.network, operator });
+
+function desiredWorkloads(options: BuildOptions, observation: Observation): Map<string, Workload> {
+  const { facts, live } = observation;
+  const { network } = facts;
+  const workloads = new Map<string, Workload>();
+  if (facts.genesis.state !== "Present") return workloads;
+  const { genesis } = facts.genesis;
+  const buildOne = options.workloadCache.builder(contextOf(options, observation), genesis);
+  for (const subject of facts.members) {
+    const { member, claim } = subject;
+    const identity = usableIdentity(genesis, subject);
+    if (identity === undefined) continue;
+    const isFirstStart = isFirstClaim(genesis, member, claim);
+    const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
+    const restarts = restartsOf(statefulSet);
+    const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
+    const wanted = vouchedIfAsked(network.name, member.name, live, (asksForTrust) => {
+      const trust = trustFor(network, member, { genesis, claim, asksForTrust });
+      return buildOne({ member, identity, nextKeyHash, isFirstStart, trust, restarts });
+    });
+    const isDown = heldDown(network).includes(member.name) || isHeldByTask(network, member.name);
+    workloads.set(member.name, isDown ? withoutPod(wanted) : wanted);
+  }
+  return workloads;
+}
+
+/** A StatefulSet or pod that someone edited counts as outdated, whatever hash its annotation has. */
+function comparedWith(
+  wanted: Workload,
+  subject: MemberFacts,
+  { facts: { network }, live }: Observation,
+  cache: WorkloadCache,
+): MemberFacts {
+  const { member, workload, pod } = subject;
+  const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
+  const hasDrifted =
+    statefulSet !== undefined &&
+    (cache.hasDrift(wanted.statefulSet, statefulSet) || hasFieldsToTake(statefulSet));
+  // The annotations of a pod can be edited, and its next container starts with that configuration.
+  const config = live.pods.get(podName(network.name, member.name))?.metadata.annotations?.[
+    CONFIG_ANNOTATION
+  ];
+  const isEdited = pod?.templateHash === wanted.templateHash && config !== wanted.config;
+  return {
+    ...subject,
+    wanted: { intent: intentOf(wanted.statefulSet) ?? "", templateHash: wanted.templateHash },
+    workload: workload && hasDrifted ? { ...workload, intent: "" } : workload,
+    pod: isEdited ? { ...pod, templateHash: "" } : pod,
   };
-  const shared = sha256Of(JSON.stringify([context, genesis]));
-  return (input) => {
-    const place = `${uid}/${input.member.name}`;
-    const hash = sha256Of(shared + JSON.stringify(input));
-    const known = kept.get(place);
-    if (known?.hash === hash) return known.workload;
-    const workload = workloadOf(context, { ...input, genesis });
-    kept.set(place, { hash, workload });
-    return workload;
-  };
+}
+
+const MAX_CACHED = 2_000;
+
+/**
+ * Nearly every reconcile builds the same workloads, which takes half of its CPU time. With 1,000 pods, searching them
+ * for drift takes another eighth. So both results are cached. Bound: 2,000 members.
+ */
+export class WorkloadCache {
+  /** The last workload of each member, with a hash of all inputs of its builder. */
+  readonly #built = new LRUCache<string, { readonly hash: string; readonly workload: Workload }>({
+    max: MAX_CACHED,
+  });
+  /** By live object, the intent that it last matched. A store replaces objects and never mutates them. */
+  readonly #matched = new WeakMap<KubeObject, Manifest>();
+
+  /** `workloadOf` for the members of one network. It does not get the parts of the status that change all the time. */
+  builder(
+    { network, operator }: BuildContext,
+    genesis: GenesisFacts,
+  ): (input: Omit<PodInput, "genesis">) => Workload {
+    const { observedAt: _at, chain: _chain, conditions: _conditions, ...lasting } = network.status;
+    const { quorum: _quorum, validators: _validators, groups: _groups, ...status } = lasting;
+    const { name, namespace, uid, spec, heldImages = {} } = network;
+    const namespaceFacts = { assignedUser: network.namespaceFacts?.assignedUser };
+    const context = {
+      operator,
+      network: { name, namespace, uid, spec, status, heldImages, namespaceFacts },
+    };
+    const shared = sha256Of(JSON.stringify([context, genesis]));
+    return (input) => {
+      const id = `${uid}/${input.member.name}`;
+      const hash = sha256Of(shared + JSON.stringify(input));
+      const known = this.#built.get(id);
+      if (known?.hash === hash) return known.workload;
+      const workload = workloadOf(context, { ...input, genesis });
+      this.#built.set(id, { hash, workload });
+      return workload;
+    };
+  }
+
+  hasDrift(intent: Manifest, live: KubeObject): boolean {
+    if (this.#matched.get(live) === intent) return false;
+    if (driftOf(intent, live).length > 0) return true;
+    this.#matched.set(live, intent);
+    return false;
+  }
+}
+
+// A node without blocks refuses to start if the genesis is old. The operator then vouches for a block in the member's
+// StatefulSet, and replaces the pod (docs/adr/0062).
+
+type Live = Readonly<Record<"pods" | "statefulSets", ReadonlyMap<string, KubeObject>>>;
+
+/**
+ * The member's workload, with a vouched block only if a pod of this same template needed one. Another template may have
+ * an older image that does not know the flags.
+ */
+export function vouchedIfAsked<T extends { readonly templateHash: string }>(
+  network: string,
+  member: string,
+  live: Live,
+  build: (asksForTrust: boolean) => T,
+): T {
+  const plain = build(false);
+  return askingTemplate(network, member, live) === plain.templateHash ? build(true) : plain;
+}
+
+/** The hash of the template whose pod needed a trusted block. Between two pods, the StatefulSet records it. */
+function askingTemplate(network: string, member: string, live: Live): string | undefined {
+  const pod = live.pods.get(podName(network, member));
+  if (pod !== undefined && pod.metadata.deletionTimestamp === undefined)
+    return lacksTrust(pod) && !hasEditedImage(pod) ? podFactsOf(pod).templateHash : undefined;
+  const template = objectIn(live.statefulSets.get(workloadName(network, member))?.spec, "template");
+  const args = nodeContainerIn(objectIn(template, "spec"))?.["args"];
+  if (!Array.isArray(args) || !args.includes(VOUCH_FLAG)) return undefined;
+  return textIn(objectIn(objectIn(template, "metadata"), "annotations"), TEMPLATE_ANNOTATION);
 }

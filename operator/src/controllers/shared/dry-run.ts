@@ -4,6 +4,7 @@
  * whole. Success is cached. A refusal is retried with backoff, because a quota or a StorageClass may be fixed without a
  * change of the spec. Bound: 1,000 networks.
  */
+
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
 import { intentHash, intentOf } from "../../desired/intent-hash.ts";
@@ -13,14 +14,17 @@ import { TerminalError } from "../../kube/controller/controller.ts";
 import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
 import { KINDS } from "../../kube/kinds.ts";
+import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
+import { refuseUnowned } from "../../observe/by-name.ts";
 import { driftOf, FIELD_MANAGER, hasEditor } from "../../observe/drift.ts";
-import { contextOf, type NetworkView, type ObserveOptions } from "../../observe/observe.ts";
 import { QuotaCheck } from "../../observe/quota-check.ts";
 import type { WatchedKind } from "../../observe/stores.ts";
-import type { Facts, MemberFacts } from "../../plan/facts.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
+import { isPodless } from "../../plan/health/failing.ts";
 import { hasNeverStarted, isUncreated } from "../../plan/validation/spec-checks.ts";
-import { refuseUnowned } from "../network/apply.ts";
-import { type ActionBackoff, describeRefusal, isRefusal } from "./action-backoff.ts";
+import { type ActionBackoff } from "./action-backoff.ts";
+import type { BuildOptions, NetworkView } from "./build.ts";
+import { contextOf } from "./build.ts";
 
 export interface DryRunOptions {
   readonly http: Pick<KubeHttp, "get" | "list" | "tryApply" | "tryCreate">;
@@ -46,7 +50,7 @@ export class DryRun {
 
   /** Why the server would refuse the spec; undefined if it would not, or nothing is to change. */
   async refusalOf(
-    options: Pick<ObserveOptions, "operator">,
+    options: Pick<BuildOptions, "operator">,
     view: NetworkView,
   ): Promise<string | undefined> {
     const manifests = manifestsToTry(options, view);
@@ -163,7 +167,7 @@ const idOf = (subject: Subject): string =>
  * Otherwise the missing pod of a workload, so that the server explains why it is missing.
  */
 function manifestsToTry(
-  options: Pick<ObserveOptions, "operator">,
+  options: Pick<BuildOptions, "operator">,
   view: NetworkView,
 ): readonly Manifest[] {
   const { facts, workloads } = view;
@@ -185,14 +189,4 @@ function manifestsToTry(
 function needsDryRun({ wanted, workload, pod }: MemberFacts): boolean {
   if (wanted === undefined || wanted.intent === workload?.intent) return false;
   return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;
-}
-
-/** A StatefulSet has its next pod within a second or two. */
-const PODLESS_MS = 10_000;
-
-/** Whether the member has a StatefulSet, and has had no pod for longer than a new one takes. */
-export function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
-  if (pod !== undefined || workload?.observed !== true) return false;
-  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
-  return ready?.reason === "NoPod" && nowMs - Date.parse(ready.lastTransitionTime) >= PODLESS_MS;
 }

@@ -3,8 +3,8 @@
  * restarting member fails for some seconds, so a failure is reported after a minute. Bound: the networks that are
  * served.
  */
+import type { ConditionState } from "../../api/condition.ts";
 import type { Clock } from "../../kube/clock.ts";
-import type { Decision } from "../../plan/plan.ts";
 
 const GRACE_MS = 60_000;
 
@@ -25,12 +25,11 @@ export class LatencyFailures {
     this.#failures.delete(network);
   }
 
-  /** Every other reason against Ready comes first. */
-  reported(network: string, decision: Decision): Decision {
+  /** Undefined until the failure has lasted for a minute. */
+  stateOf(network: string): ConditionState | undefined {
     const failure = this.#failures.get(network);
-    if (failure === undefined || decision.verdicts.Ready.status !== "True") return decision;
-    if (this.#clock.monotonicMs() - failure.sinceMs < GRACE_MS) return decision;
-    const Ready = { status: "False", reason: "LatencyNotSet", message: failure.message } as const;
-    return { ...decision, verdicts: { ...decision.verdicts, Ready } };
+    if (failure === undefined || this.#clock.monotonicMs() - failure.sinceMs < GRACE_MS)
+      return undefined;
+    return { status: "False", reason: "LatencyNotSet", message: failure.message };
   }
 }

@@ -2,6 +2,7 @@
  * What the runner is told of the members' pods. It gets addresses and no names: the cluster's DNS keeps an old answer
  * for half a minute, and the verdict would count that as the member's time to come back.
  */
+import { isIPv6 } from "node:net";
 import type { MemberPod, RunnerRequest } from "@timecoin/chaos/plan/runner-protocol";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../../api/network.ts";
@@ -53,3 +54,5 @@ export const withoutReplica = (reflectors: Reflectors, network: TimeCoinNetwork)
   [...childrenOf(reflectors, "StatefulSet", network).values()]
     .filter((one) => one.spec?.["replicas"] === 0 && workloadFactsOf(one).observed)
     .map(({ metadata }) => metadata.labels?.[MEMBER_LABEL] ?? "");
+
+export const hostOf = (address: string): string => (isIPv6(address) ? `[${address}]` : address);

@@ -3,6 +3,7 @@
  * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
  * payment of the treasury is pending. The chain also rejects duplicates.
  */
+
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import {
   admissionOf,
@@ -25,9 +26,9 @@ import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { MemberSeeds } from "../../observe/key-custody.ts";
 import { ListSchema } from "../../observe/validator-list.ts";
+import type { RequestKind } from "../../plan/decision.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
-import type { RequestKind } from "../../plan/membership/scaling.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
 import { coinsOf, SPENDABLE_COINS } from "./treasury-coins.ts";

@@ -1,5 +1,7 @@
 /** The dependencies of all controllers: built once by the composition root, or by a test on the fake API server. */
+
 import type { Logger } from "pino";
+import type { OperatorSettings } from "../../desired/context.ts";
 import type { Clock } from "../../kube/clock.ts";
 import type { EventInput } from "../../kube/events.ts";
 import type { KubeObject } from "../../kube/types.ts";
@@ -7,11 +9,13 @@ import { GenesisReader } from "../../observe/genesis-reader.ts";
 import { KeyCustody } from "../../observe/key-custody.ts";
 import { Losses } from "../../observe/losses.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
-import type { ObserveOptions } from "../../observe/observe.ts";
-import type { Decision } from "../../plan/plan.ts";
+import type { ObserveOptions } from "../../observe/observation.ts";
+import type { Assessment } from "../../status/conditions.ts";
 import { StatusDebouncer } from "../../status/debouncer.ts";
 import { ActionBackoff } from "./action-backoff.ts";
 import { ActionLog } from "./action-log.ts";
+import type { BuildOptions } from "./build.ts";
+import { WorkloadCache } from "./build.ts";
 import { DryRun } from "./dry-run.ts";
 import { LatencyFailures } from "./latency-failures.ts";
 import { RepairPace } from "./repair-pace.ts";
@@ -19,13 +23,14 @@ import { Streaks } from "./streaks.ts";
 
 export interface NetworkObserver {
   /** A network was planned: for metrics. */
-  planned(key: string, decision: Decision): void;
+  planned(key: string, assessment: Assessment): void;
   forgotten(key: string): void;
 }
 
 /** What differs between a process and a test. */
 export interface GivenOptions
-  extends Omit<ObserveOptions, "custody" | "genesisReader" | "namespaces"> {
+  extends Omit<ObserveOptions, "custody" | "genesisReader" | "namespaces" | "parsedNodes"> {
+  readonly operator: OperatorSettings;
   readonly events: { record(event: EventInput): void };
   readonly observer: NetworkObserver;
   readonly operatorClass: string;
@@ -37,12 +42,12 @@ export interface GivenOptions
   readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
 }
 
-export interface ReconcileOptions extends GivenOptions, ObserveOptions {
+export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOptions {
   readonly actionLog: ActionLog;
   readonly backoff: ActionBackoff;
   readonly streaks: Streaks;
   readonly dryRun: DryRun;
-  readonly patience: StatusDebouncer;
+  readonly debouncer: StatusDebouncer;
   readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
   readonly losses: Losses;
@@ -59,7 +64,7 @@ export function reconcileOptionsOf(
   given: GivenOptions,
   { logger, pauses, memory }: ReconcileClocks & { readonly logger: Logger },
 ): ReconcileOptions {
-  const { http, randomBytes } = given;
+  const { http } = given;
   const backoff = new ActionBackoff({ clock: pauses, logger });
   const actionLog = new ActionLog(logger);
   return {
@@ -68,11 +73,13 @@ export function reconcileOptionsOf(
     actionLog,
     backoff,
     streaks: new Streaks(pauses),
-    custody: new KeyCustody({ http, randomBytes, clock: memory }),
+    custody: new KeyCustody({ http, clock: memory }),
+    parsedNodes: new WeakMap(),
+    workloadCache: new WorkloadCache(),
     genesisReader: new GenesisReader(given.isPossessed),
     namespaces: new NamespaceReader({ http, reflectors: given.reflectors, clock: memory }),
     dryRun: new DryRun({ http, backoff }),
-    patience: new StatusDebouncer(),
+    debouncer: new StatusDebouncer(),
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
     losses: new Losses(given.reflectors),

@@ -1,4 +1,5 @@
 /** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
+
 import { reservationName } from "../../api/keys/reservation.ts";
 import type { TimeCoinTask } from "../../api/task/task.ts";
 import { memberManifests } from "../../desired/desired.ts";
@@ -9,11 +10,12 @@ import { isAlreadyExists, isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { FIELD_MANAGER } from "../../observe/drift.ts";
 import { wipe } from "../../observe/key-custody.ts";
-import { contextOf, type NetworkView } from "../../observe/observe.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
-import { deleteClaim } from "../network/membership/roster-steps.ts";
-import { refuseStaleDecision } from "../network/permits/evict.ts";
+import type { NetworkView } from "../shared/build.ts";
+import { contextOf } from "../shared/build.ts";
+import { deleteClaim, refuseStaleDecision } from "../shared/guards.ts";
+import { createMemberKeys } from "../shared/member-keys.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { openTreasury } from "../shared/treasury.ts";
@@ -49,7 +51,7 @@ export async function perform(
       const next = withNextKey(member);
       const seeds = await options.custody.seedsOf(context.network, member);
       seeds?.validatorSeed?.fill(0);
-      const isMade = seeds && (await options.custody.create(context, next, seeds.nodeSeed));
+      const isMade = seeds && (await createMemberKeys(options, context, next, seeds.nodeSeed));
       return isMade === true
         ? `made Secret ${keysName(network, next)} with the new key`
         : undefined;

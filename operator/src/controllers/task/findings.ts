@@ -1,4 +1,5 @@
 /** What a task must know beside the facts of its network: of its backup's claim, and of the chain. Nothing is written. */
+
 import { ask } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import type { TaskSpec, TimeCoinTask } from "../../api/task/task.ts";
@@ -6,12 +7,13 @@ import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { NodeResponse } from "../../observe/node-probe.ts";
-import { contextOf, type NetworkView } from "../../observe/observe.ts";
 import { resultOrNothing } from "../../observe/validator-list.ts";
 import { type IdentityFacts, STALE_MS } from "../../plan/facts.ts";
 import { healthOf, validResponse } from "../../plan/health/health.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import type { ListedValidator } from "../../plan/membership/members.ts";
+import type { NetworkView } from "../shared/build.ts";
+import { contextOf } from "../shared/build.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { whyNoTreasury } from "../shared/treasury.ts";
 

@@ -1,10 +1,11 @@
 /** A task that was restored from a backup: it gets its earlier result back, and never runs. */
+
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { TaskStatusSchema } from "../../api/task/task.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
-import { endRestored, RESTORED_WITHOUT_RESULT, recordedStatus } from "../../observe/run-record.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
+import { endRestored, RESTORED_WITHOUT_RESULT, recordedStatus } from "../shared/run-record.ts";
 import { refused, statusOf } from "./states.ts";
 
 export async function endRestoredTask(

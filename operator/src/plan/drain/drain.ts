@@ -3,10 +3,11 @@
  * validator whose volume can move counts as outdated, so the rollout moves it. One whose volume cannot move is marked
  * to leave, so scaling first adds a replacement. With `Wait`, this only explains why a drain waits.
  */
+
 import type { ConditionState } from "../../api/condition.ts";
 import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
+import type { Decision } from "../decision.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
-import type { Decision } from "../plan.ts";
 
 const GUIDE = "docs/operations/drain.md";
 
@@ -51,27 +52,21 @@ export function withMovesDue(facts: Facts): Facts {
   return { ...facts, members };
 }
 
-/** What cordoned workers, and `onDrain: Replace`, change of a decision. */
+/** Adds why a drain waits. With `onDrain: Replace` it also closes the disruption budget. */
 export function withDrain(facts: Facts, decision: Decision): Decision {
   const held = isReplacing(facts) ? withBudgetHeld(decision) : decision;
   const { cordons = [], cordonFault } = facts;
   if (cordons.length === 0 && cordonFault === undefined) return held;
-  const { DisruptionBlocked, Progressing } = held.verdicts;
   const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
-  const blocked: ConditionState =
-    why === undefined || DisruptionBlocked.status === "True"
-      ? DisruptionBlocked
+  const wait: ConditionState | undefined =
+    why === undefined
+      ? undefined
       : { status: "True", reason: "DrainWaits", message: `${why}: ${GUIDE}` };
-  const reported = isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : [];
-  const unseen = cordonFault === undefined ? [] : [unseenText(cordonFault)];
-  const progress = {
-    ...Progressing,
-    message: [...unseen, ...reported, Progressing.message].join("; "),
-  };
-  return {
-    ...held,
-    verdicts: { ...held.verdicts, DisruptionBlocked: blocked, Progressing: progress },
-  };
+  const notes = [
+    ...(cordonFault === undefined ? [] : [unseenText(cordonFault)]),
+    ...(isReplacing(facts) ? cordons.slice(0, MAX_NAMED).map(wayText) : []),
+  ];
+  return { ...held, findings: { ...held.findings, drain: { wait, notes } } };
 }
 
 /**
@@ -120,8 +115,8 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
 }
 
 /** If too few validators sign for a replacement: which one does not, and how to restore its vote. */
-function whichVoteLacks(facts: Facts, { verdicts, health }: Decision): string | undefined {
-  if (verdicts.ScaleRefused.reason !== "QuorumReserve") return undefined;
+function whichVoteLacks(facts: Facts, { findings, health }: Decision): string | undefined {
+  if (findings.scaleWait.reason !== "QuorumReserve") return undefined;
   const replaced = (facts.cordons ?? []).filter(({ way }) => way === "Replace");
   const among = (some: readonly MemberFacts[]) =>
     replaced.find(({ member }) => some.some((each) => each.member.name === member));

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   GENESIS_HASH,
   HEIGHT,
   healthyFacts,
@@ -15,7 +16,6 @@ import { podFactsOf } from "../../observe/object-facts.ts";
 import { networkStatus } from "../../status/network-status.ts";
 import { networkStatusIsDue } from "../../status/worth-writing.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 
 const MINUTE_MS = 60_000;
 const at = (agoMs: number) => rfc3339(NOW_MS - agoMs);
@@ -98,10 +98,10 @@ describe("a network with a member that fails", () => {
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
     ["does not sign", idle, "val-2 is ready but does not sign"],
   ])("is not Ready once the member %s for half a minute", (_, change, words) => {
-    const { Ready, Quorate } = plan(withVal2(change)).verdicts;
+    const { Ready, Quorate } = assessed(withVal2(change)).conditions;
     expect(Quorate.status).toBe("True");
     expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: words });
-    expect(plan(withVal2(change)).verdicts.Progressing.message).toContain(words);
+    expect(assessed(withVal2(change)).conditions.Progressing.message).toContain(words);
   });
 
   it("is not Ready again because the member has a new pod that fails, too", () => {
@@ -109,7 +109,7 @@ describe("a network with a member that fails", () => {
     const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
     const { conditions = [] } = facts.network.status;
     const status = { conditions: [...conditions, { ...told, lastTransitionTime: at(10_000) }] };
-    expect(plan(withStatus(facts, status)).verdicts.Ready.reason).toBe("MemberFailing");
+    expect(assessed(withStatus(facts, status)).conditions.Ready.reason).toBe("MemberFailing");
   });
 
   it("of more than 31 does not take a turn of a rollout for the failure that it still reports", () => {
@@ -118,7 +118,7 @@ describe("a network with a member that fails", () => {
       const facts = withVal2({ ...podless(downMs), ...unready(downMs) }, permits, replicas);
       const { status } = facts.network;
       const conditions = [...(status.conditions ?? []), { ...told, lastTransitionTime: at(0) }];
-      return plan(withStatus(facts, { ...status, conditions })).verdicts.Ready.reason;
+      return assessed(withStatus(facts, { ...status, conditions })).conditions.Ready.reason;
     };
     expect(reasonOf(5_000, [permit])).toBe("Ready");
     expect(reasonOf(MINUTE_MS, [permit])).toBe("MemberFailing");
@@ -128,13 +128,13 @@ describe("a network with a member that fails", () => {
 
   it("stays Ready while a member restarts, or does not answer the operator", () => {
     for (const change of [unready(10_000), podless(10_000), { response: undefined }]) {
-      expect(plan(withVal2(change)).verdicts.Ready.status).toBe("True");
+      expect(assessed(withVal2(change)).conditions.Ready.status).toBe("True");
     }
   });
 
   it("stays Ready while the member whose turn it is gets its image, and no longer", () => {
     const readyOf = (waiting: string, permits: readonly Disruption[]) =>
-      plan(withVal2(unready(MINUTE_MS, waiting), permits)).verdicts.Ready.status;
+      assessed(withVal2(unready(MINUTE_MS, waiting), permits)).conditions.Ready.status;
     expect(readyOf("ContainerCreating", [permit])).toBe("True");
     expect(readyOf("ImagePullBackOff", [permit])).toBe("False");
     expect(readyOf("ContainerCreating", [{ ...permit, deadline: at(1_000) }])).toBe("False");
@@ -157,7 +157,7 @@ it.each([
   ["catches up", unready(MINUTE_MS), "Ready"],
   ["waits for its vote", idle, "Ready"],
 ])("judges a newcomer that %s", (_, change, reason) => {
-  expect(plan(withVal2({ ...change, chainState: "New" })).verdicts.Ready.reason).toBe(reason);
+  expect(assessed(withVal2({ ...change, chainState: "New" })).conditions.Ready.reason).toBe(reason);
 });
 
 describe("a member that crashes", () => {
@@ -177,18 +177,18 @@ describe("a member that crashes", () => {
     [BACK_OFF, { reason: "OOMKilled", exitCode: 137 }, "OOMKilled"],
   ])("is named at once, with cause and next step: %j after %j", (state, end, words) => {
     const facts = crashed(state, end);
-    const decision = plan(facts);
+    const decision = assessed(facts);
     for (const type of ["Ready", "Progressing"] as const)
-      expect(decision.verdicts[type].message).toContain(`val-2 has crashed with ${words}`);
+      expect(decision.conditions[type].message).toContain(`val-2 has crashed with ${words}`);
     const well = withVal2({});
-    const before = networkStatus(well, plan(well));
+    const before = networkStatus(well, assessed(well));
     expect(networkStatusIsDue(before, networkStatus(facts, decision), NOW_MS)).toBe(true);
   });
 
   it.each([{ finishedAt: at(2 * MINUTE_MS) }, { exitCode: 72 }, { exitCode: 0 }])(
     "is not one that runs after %j",
     (end) => {
-      const { message } = plan(crashed({ running: {} }, end)).verdicts.Progressing;
+      const { message } = assessed(crashed({ running: {} }, end)).conditions.Progressing;
       expect(message).toBe("all members run the current spec");
     },
   );
@@ -198,7 +198,7 @@ it("names a member that cannot start after a suspension", () => {
   const pod = podOf("demo", "val-2", { ready: false, running: false, waiting: "ErrImagePull" });
   const told = { type: "Progressing", status: "False", reason: "Suspended", message: "" } as const;
   const conditions = [{ ...told, lastTransitionTime: at(MINUTE_MS) }];
-  const { Ready, Progressing } = plan(withStatus(withVal2({ pod }), { conditions })).verdicts;
+  const { Ready, Progressing } = assessed(withStatus(withVal2({ pod }), { conditions })).conditions;
   for (const { reason, message } of [Ready, Progressing]) {
     expect(reason).toBe("Resuming");
     expect(message).toContain("val-2 is not ready (ErrImagePull)");

@@ -4,7 +4,9 @@
  */
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
+import { isFenced } from "../../api/lifecycle-spec.ts";
 import { isHeldByTask } from "../../api/task/task-permit.ts";
+import type { Causes } from "../decision.ts";
 import {
   type ChainState,
   type Facts,
@@ -16,7 +18,7 @@ import {
 } from "../facts.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
 import { type Health, validResponse } from "./health.ts";
-import { hasNoPeers } from "./no-peers.ts";
+import { hasNoPeers, noPeersText } from "./no-peers.ts";
 
 const GRACE_MS = 30_000;
 
@@ -152,4 +154,26 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   if (pod.halted) return `${member.name} has halted permanently`;
   if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;
   return `${member.name} is not ready${pod.waiting === "" ? "" : ` (${pod.waiting})`}`;
+}
+
+/** Undefined during a suspension, when no member is expected to run. */
+export function causesOf(facts: Facts, health: Health): Causes | undefined {
+  const { spec } = facts.network;
+  if (spec.suspend) return undefined;
+  const broken = facts.members
+    .filter((each) => !isFenced(spec, each.member) && (crashes(facts, each) || isStuck(each)))
+    .map((each) => whatFails(facts, each));
+  const connected = facts.members.filter((each) => !hasNoPeers(facts, each));
+  const isolated = [noPeersText(facts) ?? []].flat();
+  return { broken, isolated, failing: failures(facts, health, connected) };
+}
+
+/** A StatefulSet has its next pod within a second or two. */
+const PODLESS_MS = 10_000;
+
+/** Whether the member has a StatefulSet, and has had no pod for longer than a new one takes. */
+export function isPodless({ nowMs }: Facts, { pod, workload, node }: MemberFacts): boolean {
+  if (pod !== undefined || workload?.observed !== true) return false;
+  const ready = node?.status.conditions?.find(({ type }) => type === "Ready");
+  return ready?.reason === "NoPod" && nowMs - Date.parse(ready.lastTransitionTime) >= PODLESS_MS;
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   CHAIN,
   GENESIS_HASH,
   HEIGHT,
@@ -11,7 +12,6 @@ import {
 import { networkStatus } from "../../status/network-status.ts";
 import { nodeStatus } from "../../status/node-status.ts";
 import type { Facts, ResponseFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 import { healthOf, isChainHalted } from "./health.ts";
 import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
@@ -51,7 +51,7 @@ describe("quorum", () => {
 
 describe("Quorate", () => {
   it("is True while enough members report fresh blocks", () => {
-    const { Quorate, Ready, FaultTolerant } = plan(healthyFacts()).verdicts;
+    const { Quorate, Ready, FaultTolerant } = assessed(healthyFacts()).conditions;
     expect([Quorate.reason, Ready.reason, FaultTolerant.reason]).toEqual([
       "CommitsFresh",
       "Ready",
@@ -60,16 +60,18 @@ describe("Quorate", () => {
   });
 
   it("is Unknown where fewer than a quorum answer, and too few of them tell of a fresh block", () => {
-    expect(plan(withAnswers(2, () => undefined)).verdicts.Quorate.reason).toBe("CommitsFresh");
-    const { Quorate, FaultTolerant } = plan(withAnswers(3, () => undefined)).verdicts;
+    expect(assessed(withAnswers(2, () => undefined)).conditions.Quorate.reason).toBe(
+      "CommitsFresh",
+    );
+    const { Quorate, FaultTolerant } = assessed(withAnswers(3, () => undefined)).conditions;
     expect(Quorate).toMatchObject({ status: "Unknown", reason: "ProbesUnanswered" });
     expect(FaultTolerant.status).toBe("Unknown");
   });
 
   it("is False where no block was decided for too long", () => {
-    const { Quorate, Ready } = plan(
+    const { Quorate, Ready } = assessed(
       withAnswers(4, (response) => ({ ...response, commitAgeMs: 60_000 })),
-    ).verdicts;
+    ).conditions;
     expect(Quorate).toMatchObject({ status: "False", reason: "NoRecentCommit" });
     expect(Ready.reason).toBe("NoRecentCommit");
   });
@@ -81,7 +83,7 @@ describe("Quorate", () => {
         left -= 1;
         return { ...response, commitAgeMs: 60_000, isStateLost: left >= 0 };
       });
-      return plan(facts).verdicts.Quorate.message;
+      return assessed(facts).conditions.Quorate.message;
     };
     expect(stands(0)).not.toContain("sign states");
     expect(stands(1)).toContain("the sign state of val-0 is lost");
@@ -92,18 +94,18 @@ describe("Quorate", () => {
 
   it("does not believe f members alone that there are fresh blocks", () => {
     const facts = withAnswers(3, (response) => ({ ...response, commitAgeMs: 60_000 }));
-    expect(plan(facts).verdicts.Quorate.reason).toBe("NoRecentCommit");
+    expect(assessed(facts).conditions.Quorate.reason).toBe("NoRecentCommit");
   });
 
   it("does not count answers about another chain", () => {
     const facts = withAnswers(3, (response) => ({ ...response, genesisHash: "00" }));
-    expect(plan(facts).verdicts.Quorate.reason).toBe("ProbesUnanswered");
+    expect(assessed(facts).conditions.Quorate.reason).toBe("ProbesUnanswered");
   });
 
   it("is True of a chain that goes on though its genesis is lost", () => {
     const status = { chain: { genesisHash: GENESIS_HASH, height: 1 } };
     const lost: Facts = { ...healthyFacts({ status }), genesis: { state: "Missing" } };
-    const { Quorate, Ready } = plan(lost).verdicts;
+    const { Quorate, Ready } = assessed(lost).conditions;
     expect(Quorate.reason).toBe("CommitsFresh");
     expect(Ready.reason).toBe("GenesisMismatch");
   });
@@ -111,7 +113,7 @@ describe("Quorate", () => {
   it("is reported late where it was True, and at once where it becomes True", () => {
     const chainState = (commitAgeMs: number, before: "True" | "False") => {
       const facts = withAnswers(4, (response) => ({ ...response, commitAgeMs }));
-      return plan(withQuorate(facts, before)).verdicts.Quorate.status;
+      return assessed(withQuorate(facts, before)).conditions.Quorate.status;
     };
     expect([chainState(20_000, "True"), chainState(60_000, "True")]).toEqual(["True", "False"]);
     expect([chainState(20_000, "False"), chainState(500, "False")]).toEqual(["False", "True"]);
@@ -128,7 +130,7 @@ describe("Quorate", () => {
             }
           : member,
       );
-      const decision = plan(facts);
+      const decision = assessed(facts);
       const [first] = facts.members.map((member) => nodeStatus(facts, member, decision));
       const signing = first?.conditions?.find(({ type }) => type === "Signing");
       return [networkStatus(facts, decision).quorum?.margin, signing?.reason];
@@ -139,8 +141,8 @@ describe("Quorate", () => {
 
   it("leaves no negative margin beside it", () => {
     const facts = withAnswers(3, (response) => ({ ...response, signedAgeMs: undefined }));
-    const decision = plan(facts);
-    expect(decision.verdicts.Quorate.status).toBe("True");
+    const decision = assessed(facts);
+    expect(decision.conditions.Quorate.status).toBe("True");
     expect(networkStatus(facts, decision).quorum).toMatchObject({ signing: 3, margin: 0 });
   });
 });
@@ -151,7 +153,7 @@ describe("FaultTolerant", () => {
       ...member,
       pod: podOf("demo", member.member.name, { nodeName: "one" }),
     }));
-    const { FaultTolerant, Ready } = plan(facts).verdicts;
+    const { FaultTolerant, Ready } = assessed(facts).conditions;
     expect(FaultTolerant.reason).toBe("DomainTooLarge");
     expect(FaultTolerant.message).toContain("node one runs 4 of 4");
     expect(Ready.status).toBe("True");
@@ -159,12 +161,12 @@ describe("FaultTolerant", () => {
 
   it("has no reserve where one of four does not sign", () => {
     const facts = withAnswers(1, (response) => ({ ...response, signedAgeMs: undefined }));
-    expect(plan(facts).verdicts.FaultTolerant.reason).toBe("NoReserve");
+    expect(assessed(facts).conditions.FaultTolerant.reason).toBe("NoReserve");
   });
 
   it("says that three tolerate nothing", () => {
     const validators = { replicas: 3, allowNoFaultTolerance: true };
-    const { FaultTolerant } = plan(healthyFacts({ spec: { validators } })).verdicts;
+    const { FaultTolerant } = assessed(healthyFacts({ spec: { validators } })).conditions;
     expect(FaultTolerant.reason).toBe("TooFewValidators");
   });
 });
@@ -184,7 +186,7 @@ it("a chain that decides blocks does not stand still, though its status says so 
 it("the height in the status is one that no single validator can raise", () => {
   const heightWith = (liars: number) => {
     const facts = withAnswers(liars, (response) => ({ ...response, height: 9_000_000 }));
-    return networkStatus(facts, plan(facts)).chain?.height;
+    return networkStatus(facts, assessed(facts)).chain?.height;
   };
   expect([heightWith(1), heightWith(2)]).toEqual([HEIGHT, 9_000_000]);
 });
@@ -201,15 +203,15 @@ describe("one member of a chain with external validators", () => {
   }
 
   it("does not take old blocks for new ones while it catches up", () => {
-    expect(plan(shared({})).verdicts.Quorate.status).toBe("True");
-    expect(plan(shared({ isCatchingUp: true })).verdicts.Quorate).toMatchObject({
+    expect(assessed(shared({})).conditions.Quorate.status).toBe("True");
+    expect(assessed(shared({ isCatchingUp: true })).conditions.Quorate).toMatchObject({
       status: "Unknown",
       message: expect.stringContaining("val-0 must catch up"),
     });
   });
 
   it("is left to a drain only while the others decide blocks", () => {
-    const needed = (commitAgeMs: number) => plan(shared({ commitAgeMs })).budget.needed;
+    const needed = (commitAgeMs: number) => assessed(shared({ commitAgeMs })).budget.needed;
     expect([needed(500), needed(20_000)]).toEqual([0, 3]);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   healthyFacts,
   outdated,
   podOf,
@@ -8,7 +9,6 @@ import {
 } from "../../../test/facts-fixture.ts";
 import { keptBudget, validatorBudget } from "../../desired/budgets.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 
 const VICTIM = "val-2";
 
@@ -57,13 +57,13 @@ describe("a member whose data goes with its pod", () => {
     const leaving = withMembers(facts, (each) =>
       each.member.name === "rpc-0" ? outdated(keyLeaves(each)) : each,
     );
-    const { verdicts, disruptions } = plan(leaving);
-    expect(verdicts.DisruptionBlocked.message).toContain("demo-rpc-0-keys is being deleted");
+    const { conditions, disruptions } = assessed(leaving);
+    expect(conditions.DisruptionBlocked.message).toContain("demo-rpc-0-keys is being deleted");
     expect(disruptions).toEqual([]);
   });
 
   it.each(losses)("is told at once where %s", (_, change, object) => {
-    const { DisruptionBlocked } = plan(changing(healthyFacts(), change)).verdicts;
+    const { DisruptionBlocked } = assessed(changing(healthyFacts(), change)).conditions;
     expect(DisruptionBlocked).toMatchObject({ status: "True", reason: "DataAtRisk" });
     expect(DisruptionBlocked.message).toContain(object);
     expect(DisruptionBlocked.message).toContain("demo-val-2-0");
@@ -71,15 +71,15 @@ describe("a member whose data goes with its pod", () => {
 
   it.each(losses)("is not touched by a rollout where %s, and the others roll", (_, change) => {
     const facts = changing(withMembers(healthyFacts(), outdated), change);
-    const others = plan(facts);
+    const others = assessed(facts);
     expect(others.disruptions.map(({ member }) => member)).toEqual(["val-0"]);
     // Even with a permit from before, written and seen by the controller: the last step is not taken.
     const ready = changing(withStatus(facts, { disruptions: [permit] }), (member) => ({
       ...member,
       workload: { intent: "new", observed: true },
     }));
-    expect(plan(ready).evict).toBeUndefined();
-    expect(plan(withStatus(facts, { disruptions: [permit] })).applyWorkloads).toEqual([]);
+    expect(assessed(ready).evict).toBeUndefined();
+    expect(assessed(withStatus(facts, { disruptions: [permit] })).applyWorkloads).toEqual([]);
   });
 
   it("is not replaced where its pod does not run either", () => {
@@ -89,12 +89,12 @@ describe("a member whose data goes with its pod", () => {
         pod: podOf("demo", VICTIM, { running: false, ready: false, templateHash: "old" }),
       }),
     );
-    expect(plan(stuck).evict).toBeUndefined();
+    expect(assessed(stuck).evict).toBeUndefined();
   });
 
   it("is taken by no drain, and one of the others may still go", () => {
     const facts = changing(healthyFacts(), claimLeaves);
-    const { budget } = plan(facts);
+    const { budget } = assessed(facts);
     const context = {
       network: facts.network,
       operator: { namespace: "timecoin-system", clusterDomain: "cluster.local" },
@@ -115,8 +115,8 @@ describe("a member whose data goes with its pod", () => {
     const facts = withMembers(healthyFacts(), outdated);
     const { genesis } = facts;
     if (genesis.state !== "Present") throw new Error("no genesis");
-    const decision = plan({ ...facts, genesis: { ...genesis, deleting: true } });
+    const decision = assessed({ ...facts, genesis: { ...genesis, deleting: true } });
     expect(decision.disruptions).toEqual([]);
-    expect(decision.verdicts.DisruptionBlocked.message).toContain("demo-genesis");
+    expect(decision.conditions.DisruptionBlocked.message).toContain("demo-genesis");
   });
 });

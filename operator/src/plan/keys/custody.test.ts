@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
+import { assessed, genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 import { isFirstClaim } from "./custody.ts";
 
 /** A network that has just been applied: nothing is there but its object. */
@@ -41,22 +40,22 @@ const without = (facts: Facts, name: string, lost: Partial<MemberFacts>): Facts 
 
 describe("a new network", () => {
   it("gets keys and claims first, the genesis once all of them are there", () => {
-    const first = plan(newFacts());
+    const first = assessed(newFacts());
     expect(first.createKeys).toEqual(ALL);
     expect(first.applyClaims).toEqual(ALL);
     expect(first.genesis.kind).toBe("Wait");
-    const keysOnly = plan(withMembers(newFacts(), keyed));
+    const keysOnly = assessed(withMembers(newFacts(), keyed));
     expect(keysOnly.createKeys).toEqual([]);
     expect(keysOnly.genesis.kind).toBe("Wait");
-    const both = plan(withMembers(withMembers(newFacts(), keyed), claimed));
+    const both = assessed(withMembers(withMembers(newFacts(), keyed), claimed));
     expect(both.genesis.kind).toBe("Create");
   });
 
   it("starts a member once its TimeCoinNode is there, without a status", () => {
     const ready = without(healthyFacts(), "val-1", { workload: undefined, pod: undefined });
-    expect(plan(ready).applyWorkloads).toEqual(["val-1"]);
+    expect(assessed(ready).applyWorkloads).toEqual(["val-1"]);
     const withNode = (node: MemberFacts["node"]) =>
-      plan(without(ready, "val-1", { node })).applyWorkloads;
+      assessed(without(ready, "val-1", { node })).applyWorkloads;
     expect([withNode({ generation: 1, status: {} }), withNode(undefined)]).toEqual([["val-1"], []]);
   });
 
@@ -65,24 +64,24 @@ describe("a new network", () => {
     const create = { allocations: [{ address, amount: "1" }] };
     const chain = { id: "demo-1", profile: "Testnet" as const, genesis: { create } };
     const typo = { ...newFacts(), network: healthyFacts({ spec: { chain } }).network };
-    expect(plan(typo).verdicts.Accepted.reason).toBe("InvalidSpec");
-    expect(plan(typo).genesis.kind).toBe("Keep");
+    expect(assessed(typo).conditions.Accepted.reason).toBe("InvalidSpec");
+    expect(assessed(typo).genesis.kind).toBe("Keep");
   });
 });
 
 describe("what is lost", () => {
   it("a validator's key is never recreated once there is a genesis", () => {
-    const decision = plan(without(healthyFacts(), "val-2", { identity: { state: "Missing" } }));
+    const decision = assessed(without(healthyFacts(), "val-2", { identity: { state: "Missing" } }));
     expect(decision.createKeys).toEqual([]);
-    expect(decision.verdicts.Accepted.reason).toBe("KeyMissing");
-    expect(decision.verdicts.Ready.status).toBe("False");
+    expect(decision.conditions.Accepted.reason).toBe("KeyMissing");
+    expect(decision.conditions.Ready.status).toBe("False");
   });
 
   it("a validator's claim is not replaced by an empty one", () => {
-    const decision = plan(without(healthyFacts(), "val-2", { claim: undefined }));
+    const decision = assessed(without(healthyFacts(), "val-2", { claim: undefined }));
     expect(decision.applyClaims).not.toContain("val-2");
     expect(decision.genesis.kind).toBe("Keep");
-    expect(decision.verdicts.Accepted).toMatchObject({ status: "False", reason: "StateLost" });
+    expect(decision.conditions.Accepted).toMatchObject({ status: "False", reason: "StateLost" });
   });
 
   it.each([
@@ -93,7 +92,7 @@ describe("what is lost", () => {
     const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
       index < lost ? { ...member, claim: undefined } : member,
     );
-    const { message } = plan(facts).verdicts.Accepted;
+    const { message } = assessed(facts).conditions.Accepted;
     expect(message).toContain(way);
     expect(message.includes("new chain")).toBe(isAllLost);
   });
@@ -106,12 +105,12 @@ describe("what is lost", () => {
       pod: undefined,
       response: undefined,
     }));
-    expect(plan(gone).genesis.kind).toBe("Replace");
-    expect(plan(gone).applyClaims).toEqual([]);
+    expect(assessed(gone).genesis.kind).toBe("Replace");
+    expect(assessed(gone).applyClaims).toEqual([]);
     const running = withMembers(healthyFacts(), (member) => ({ ...member, claim: undefined }));
-    expect(plan(running).genesis.kind).toBe("Wait");
+    expect(assessed(running).genesis.kind).toBe("Wait");
     const keyless = without(gone, "val-0", { identity: { state: "Missing" } });
-    expect(plan(keyless).genesis.kind).toBe("Keep");
+    expect(assessed(keyless).genesis.kind).toBe("Keep");
   });
 
   it("claims with the data of a chain without its genesis start no new chain", () => {
@@ -120,13 +119,13 @@ describe("what is lost", () => {
         ...member,
         claim: { uid: "old", deleting: false, signsFor },
       }));
-    expect(plan(holding("9f")).genesis.kind).toBe("Keep");
-    expect(plan(holding("9f")).verdicts.Accepted.reason).toBe("GenesisMismatch");
+    expect(assessed(holding("9f")).genesis.kind).toBe("Keep");
+    expect(assessed(holding("9f")).conditions.Accepted.reason).toBe("GenesisMismatch");
     // Nor is one of them made empty beside the others.
-    const fewer = plan(without(holding("9f"), "val-1", { claim: undefined }));
+    const fewer = assessed(without(holding("9f"), "val-1", { claim: undefined }));
     expect(fewer.applyClaims).not.toContain("val-1");
     // Claims that no validator ever used are not lost data, however old they are.
-    expect(plan(holding("")).genesis.kind).toBe("Create");
+    expect(assessed(holding("")).genesis.kind).toBe("Create");
   });
 
   it("a genesis that this operator remembers is restored under its own data only", () => {
@@ -134,24 +133,24 @@ describe("what is lost", () => {
       ...healthyFacts(),
       genesis: { state: "Missing", remembered },
     });
-    expect(plan(facts(genesisOf(4).hash)).genesis.kind).toBe("Restore");
-    expect(plan(facts("another")).genesis.kind).toBe("Keep");
+    expect(assessed(facts(genesisOf(4).hash)).genesis.kind).toBe("Restore");
+    expect(assessed(facts("another")).genesis.kind).toBe("Keep");
   });
 
   it("members that ran from a genesis that is gone keep running and get no other", () => {
     const facts: Facts = { ...healthyFacts(), genesis: { state: "Missing" } };
-    const decision = plan(facts);
+    const decision = assessed(facts);
     expect(decision.genesis.kind).toBe("Keep");
     expect(decision.createKeys).toEqual([]);
     expect(decision.evict).toBeUndefined();
-    expect(decision.verdicts.Accepted.reason).toBe("GenesisMismatch");
+    expect(decision.conditions.Accepted.reason).toBe("GenesisMismatch");
   });
 
   it("two members with one key are refused", () => {
     const [first] = healthyFacts().members;
     const identity = first?.identity ?? { state: "Missing" };
-    const decision = plan(without(healthyFacts(), "val-1", { identity }));
-    expect(decision.verdicts.Accepted.reason).toBe("DuplicateKey");
+    const decision = assessed(without(healthyFacts(), "val-1", { identity }));
+    expect(decision.conditions.Accepted.reason).toBe("DuplicateKey");
   });
 });
 
@@ -172,17 +171,17 @@ describe("the first claim of a validator", () => {
 
   it("is marked once its own node has answered about this very chain", () => {
     const fresh = without(healthyFacts(), "val-1", { claim: first });
-    expect(plan(fresh).markClaims).toEqual(["val-1"]);
-    expect(plan(healthyFacts()).markClaims).toEqual([]);
-    expect(plan(without(fresh, "val-1", { response: undefined })).markClaims).toEqual([]);
+    expect(assessed(fresh).markClaims).toEqual(["val-1"]);
+    expect(assessed(healthyFacts()).markClaims).toEqual([]);
+    expect(assessed(without(fresh, "val-1", { response: undefined })).markClaims).toEqual([]);
     // A claim that a person recreated is marked, too: it holds the data of this chain from now on.
     const again = { ...first, uid: "made-again" };
-    expect(plan(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);
+    expect(assessed(without(fresh, "val-1", { claim: again })).markClaims).toEqual(["val-1"]);
   });
 });
 
 it("makes nothing for a spec that is refused, and looks at it every half minute", () => {
-  const decision = plan({ ...newFacts(), refusal: "exceeded quota" });
+  const decision = assessed({ ...newFacts(), refusal: "exceeded quota" });
   expect(decision).toMatchObject({ isHeld: true, requeueAfterMs: 30_000 });
-  expect(plan(newFacts()).requeueAfterMs).toBe(1_000);
+  expect(assessed(newFacts()).requeueAfterMs).toBe(1_000);
 });

@@ -8,8 +8,10 @@
  * nobody holds a vote of the old chain, and a fresh nonce makes the old votes worthless in the new one.
  * 4. A sign state is initialized only on the claim that the genesis names, and only until it is known to exist.
  */
+
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { Member } from "../../desired/names.ts";
+import type { GenesisDecision } from "../decision.ts";
 import {
   type ClaimFacts,
   type Facts,
@@ -20,16 +22,6 @@ import {
 } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { importsKeys } from "./imported.ts";
-
-export type GenesisDecision =
-  /** Nothing to do, or nothing that may be done now. */
-  | { readonly kind: "Keep" }
-  | { readonly kind: "Wait"; readonly reason: string }
-  | { readonly kind: "Create" }
-  /** Recreate the genesis that was deleted while its chain's data still exists. */
-  | { readonly kind: "Restore" }
-  /** After fresh reads have shown that no claim and no running pod is left. */
-  | { readonly kind: "Replace" };
 
 /** Validators whose claim existed when the genesis was created, and is gone now. */
 export function lostMembers(facts: Facts): readonly MemberFacts[] {

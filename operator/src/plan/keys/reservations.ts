@@ -6,8 +6,8 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { reservationName } from "../../api/keys/reservation.ts";
 import { counted } from "../../api/wording.ts";
+import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
-import type { Decision } from "../plan.ts";
 
 /** The decision without the workloads that would give a pod a key which is not reserved for it. */
 export function withReservations(facts: Facts, decision: Decision): Decision {

@@ -4,12 +4,11 @@ import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { imageName, isPromoted } from "../../desired/member-image.ts";
+import type { Decision, UpgradeDecision } from "../decision.ts";
+import { pendingChange } from "../decision.ts";
 import { type Facts, isStopped } from "../facts.ts";
 import { dataAtRisk } from "../keys/at-risk.ts";
-import { NOT_REFUSED } from "../membership/scaling.ts";
 import { NOT_BLOCKED, patchPending } from "../permits/rollout.ts";
-import type { Decision } from "../plan.ts";
-import type { UpgradeDecision } from "../upgrade/upgrade.ts";
 
 export function withLifecycle(facts: Facts, decision: Decision): Decision {
   const { spec } = facts.network;
@@ -46,19 +45,17 @@ export function frozenUpgrade({ network: { status } }: Facts): UpgradeDecision {
 }
 
 function paused(facts: Facts, decision: Decision): Decision {
-  const { verdicts } = decision;
-  const isDue = verdicts.Progressing.status === "True";
+  const { findings } = decision;
+  const isDue = pendingChange(findings).status === "True";
   const message = `spec.paused blocks every change${isDue ? ", and one is due" : ""}`;
   // The chain goes on towards the height of an upgrade.
   const { progress } = decision.upgrade;
   const atHeight = facts.network.spec.upgrade.atHeight && progress ? `; ${progress.message}` : "";
   const pause = { status: "False", reason: "Paused", message: `${message}${atHeight}` } as const;
   const failed = `the new image has failed: ${decision.upgrade.status?.failure}; ${message}`;
-  const ready: ConditionState =
-    verdicts.Ready.reason === "RollingBack"
-      ? { status: "False", reason: "Degraded", message: failed }
-      : verdicts.Ready;
-  const blocked = dataAtRisk(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
+  const failedUpgrade = { status: "False", reason: "Degraded", message: failed } as const;
+  const wait: ConditionState =
+    dataAtRisk(facts) ?? (isDue ? { ...pause, status: "True" } : NOT_BLOCKED);
   return {
     ...decision,
     ...NO_STEP,
@@ -66,7 +63,7 @@ function paused(facts: Facts, decision: Decision): Decision {
     genesis: { kind: "Keep" },
     upgrade: frozenUpgrade(facts),
     disruptions: facts.network.status.disruptions ?? [],
-    verdicts: { ...verdicts, Ready: ready, Progressing: pause, DisruptionBlocked: blocked },
+    findings: { ...findings, pause: { progress: pause, wait, failedUpgrade } },
     requeueAfterMs: REST_MS,
   };
 }
@@ -86,16 +83,9 @@ function suspended(facts: Facts, decision: Decision): Decision {
   const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;
   const stopping = { status: "True", reason: "Suspending", message } as const;
-  const reported: Partial<Decision["verdicts"]> =
-    pods > 0
-      ? { Ready: { ...stopping, status: "False" }, Progressing: stopping }
-      : {
-          Ready: SUSPENDED,
-          Quorate: SUSPENDED,
-          FaultTolerant: { ...SUSPENDED, status: "Unknown", reason: "NotApplicable" },
-          Progressing: upgrade.progress ?? SUSPENDED,
-        };
-  const nothingWaits = { DisruptionBlocked: risk ?? NOT_BLOCKED, ScaleRefused: NOT_REFUSED };
+  const state = pods > 0 ? stopping : SUSPENDED;
+  const progress = pods > 0 ? stopping : (upgrade.progress ?? SUSPENDED);
+  const suspension = { state, progress, wait: risk ?? NOT_BLOCKED };
   return {
     ...decision,
     ...NO_STEP,
@@ -103,28 +93,28 @@ function suspended(facts: Facts, decision: Decision): Decision {
     applyWorkloads: risk === undefined ? pending : [],
     // Keep the permit, in case the suspension is cancelled while its member is still down.
     disruptions: pods > 0 ? (network.status.disruptions ?? []) : [],
-    verdicts: { ...decision.verdicts, ...nothingWaits, ...reported },
+    findings: { ...decision.findings, suspension },
     requeueAfterMs: REST_MS,
   };
 }
 
 function resuming(facts: Facts, decision: Decision): Decision {
-  const { verdicts } = decision;
+  const { findings } = decision;
   const { conditions = [], upgrade } = facts.network.status;
   const wasAway = conditions.some(({ type, reason, lastTransitionTime }) => {
     if (reason === "Suspended" || reason === "Suspending") return true;
     const isYoung = facts.nowMs - Date.parse(lastTransitionTime) < RESUME_MS;
     return type === "Progressing" && reason === "Resuming" && isYoung;
   });
-  if (!wasAway || verdicts.Accepted.status !== "True") return decision;
+  if (!wasAway || findings.accepted.status !== "True") return decision;
   const away = facts.members.filter((each) => each.pod?.ready !== true && !isStopped(facts, each));
-  if (away.length === 0 && verdicts.Quorate.status === "True") return decision;
-  const message = `${shareOf(away.length, facts.members.length, "member", ["is", "are"])} not ready yet; ${verdicts.Quorate.message}`;
+  if (away.length === 0 && findings.quorate.status === "True") return decision;
+  const message = `${shareOf(away.length, facts.members.length, "member", ["is", "are"])} not ready yet; ${findings.quorate.message}`;
   const progress = { status: "True", reason: "Resuming", message } as const;
   return {
     ...decision,
     // A chain that waits for an upgrade at a height decides no block before it.
     upgrade: upgrade?.stopHeight === undefined ? frozenUpgrade(facts) : decision.upgrade,
-    verdicts: { ...verdicts, Progressing: progress, Ready: { ...progress, status: "False" } },
+    findings: { ...findings, resuming: progress },
   };
 }

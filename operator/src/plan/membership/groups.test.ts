@@ -1,11 +1,10 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { healthyFacts, networkOf, withMembers } from "../../../test/facts-fixture.ts";
+import { assessed, healthyFacts, networkOf, withMembers } from "../../../test/facts-fixture.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import { templateOf } from "../../desired/member-template.ts";
 import { validatorNamed } from "../../desired/names.ts";
 import type { Facts } from "../facts.ts";
-import { plan } from "../plan.ts";
 import { sharesOf } from "./shares.ts";
 
 type Validators = NetworkSpecInput["validators"];
@@ -60,13 +59,13 @@ describe("the next step", () => {
       exit("val-0"),
     ],
   ])("%s", (_, validators, step) => {
-    expect(plan(changed(six, validators)).scale).toEqual(step);
+    expect(assessed(changed(six, validators)).scale).toEqual(step);
   });
 
   it("takes a dead validator off before its successor joins, where the chain has enough", () => {
     const stepOf = (replicas: number) => {
       const facts = changed({ replicas }, leaving("val-1", { replicas }));
-      return plan(
+      return assessed(
         withMembers(facts, (each, i) => (i === 1 ? { ...each, response: undefined } : each)),
       );
     };
@@ -76,21 +75,22 @@ describe("the next step", () => {
 
   it("puts the successor of a last validator without a vote into the group that lacks one", () => {
     const facts = changed(grouped(1, { eu: 1 }), grouped(1, { eu: 0, us: 1 }));
-    const { scale } = plan(withMembers(facts, (each) => ({ ...each, chainState: "New" })));
+    const { scale } = assessed(withMembers(facts, (each) => ({ ...each, chainState: "New" })));
     expect(scale).toEqual(add("us"));
   });
 
   it("is none where a group with validators is missing, and no pod is written", () => {
-    const decision = plan(changed(six, grouped(6, { eu: 1 })));
+    const decision = assessed(changed(six, grouped(6, { eu: 1 })));
     expect(decision).toMatchObject({ scale: undefined, applyWorkloads: [] });
-    expect(decision.verdicts.Ready.message).toContain("group us is missing, and val-1, val-3");
+    expect(decision.conditions.Ready.message).toContain("group us is missing, and val-1, val-3");
   });
 });
 
 describe("a region", () => {
   it("with a third of the validators is too large to lose", () => {
     const verdictOf = (weights: Record<string, number>) =>
-      plan(healthyFacts({ spec: { validators: grouped(7, weights) } })).verdicts.FaultTolerant;
+      assessed(healthyFacts({ spec: { validators: grouped(7, weights) } })).conditions
+        .FaultTolerant;
     expect(verdictOf({ a: 2, b: 3, c: 2 }).message).toContain("region b has 3 of 7");
     expect(verdictOf({ a: 2, b: 2, c: 2, d: 1 }).status).toBe("True");
   });
@@ -101,7 +101,7 @@ describe("a region", () => {
     [{ preset: "aws-13" as const, regions: [{ name: "eu" }] }, "must have no regions"],
   ])("is where spec.latency %j looks for it", (latency, words) => {
     const facts = healthyFacts({ spec: { validators: grouped(4, { eu: 1, us: 1 }), latency } });
-    expect(plan(facts).verdicts.Accepted.message).toContain(words);
+    expect(assessed(facts).conditions.Accepted.message).toContain(words);
   });
 
   it("narrows each term of the user's own affinity", () => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   CHAIN,
   healthyFacts,
   networkOf,
@@ -8,7 +9,6 @@ import {
   withStatus,
 } from "../../../test/facts-fixture.ts";
 import type { ChainFacts, ChainState, Facts, MemberFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 
 /** A healthy network of `size`, whose spec asks for `wanted`. */
 function scaled(size: number, wanted: number, chain: Partial<ChainFacts> = {}): Facts {
@@ -23,26 +23,26 @@ const change = (facts: Facts, name: string, fields: Partial<MemberFacts>): Facts
 const chainState = (facts: Facts, name: string, now: ChainState): Facts =>
   change(facts, name, { chainState: now });
 
-const refusalOf = (facts: Facts) => plan(facts).verdicts.ScaleRefused.reason;
+const refusalOf = (facts: Facts) => assessed(facts).conditions.ScaleRefused.reason;
 
 describe("more validators", () => {
   it("come one after the other: a key, register, ready", () => {
-    const first = plan(scaled(4, 7));
+    const first = assessed(scaled(4, 7));
     expect(first.scale).toEqual({ kind: "Add", group: "val" });
-    expect(first.verdicts.Progressing).toMatchObject({ status: "True", reason: "Scaling" });
-    expect(first.verdicts.Progressing.message).toContain("4 of 7 validators vote");
-    expect(first.verdicts.Ready.status).toBe("True");
+    expect(first.conditions.Progressing).toMatchObject({ status: "True", reason: "Scaling" });
+    expect(first.conditions.Progressing.message).toContain("4 of 7 validators vote");
+    expect(first.conditions.Ready.status).toBe("True");
     const joining = scaled(5, 7);
-    expect(plan(chainState(joining, "val-4", "New")).scale).toEqual({
+    expect(assessed(chainState(joining, "val-4", "New")).scale).toEqual({
       kind: "Register",
       member: "val-4",
     });
-    expect(plan(chainState(joining, "val-4", "Registered")).scale).toEqual({
+    expect(assessed(chainState(joining, "val-4", "Registered")).scale).toEqual({
       kind: "Begin",
       member: "val-4",
     });
-    expect(plan(joining).scale).toEqual({ kind: "Add", group: "val" });
-    expect(plan(scaled(7, 7)).verdicts.Progressing.reason).toBe("Complete");
+    expect(assessed(joining).scale).toEqual({ kind: "Add", group: "val" });
+    expect(assessed(scaled(7, 7)).conditions.Progressing.reason).toBe("Complete");
   });
 
   it("wait until the newcomer serves, and say why it does not", () => {
@@ -52,11 +52,13 @@ describe("more validators", () => {
         ? { ...each, pod: { ...each.pod, ready: false, running: false, waiting: "ErrImagePull" } }
         : each,
     );
-    expect(plan(stuck).scale).toBeUndefined();
-    expect(plan(stuck).verdicts.Progressing.message).toContain("val-4 is not ready yet (ErrImage");
-    expect(plan(stuck).verdicts.Ready.reason).toBe("MemberFailing");
+    expect(assessed(stuck).scale).toBeUndefined();
+    expect(assessed(stuck).conditions.Progressing.message).toContain(
+      "val-4 is not ready yet (ErrImage",
+    );
+    expect(assessed(stuck).conditions.Ready.reason).toBe("MemberFailing");
     // The chain does not count on it.
-    expect(plan(stuck).health.total).toBe(4);
+    expect(assessed(stuck).health.total).toBe(4);
   });
 
   it.each([
@@ -72,16 +74,16 @@ describe("more validators", () => {
           ? { ...each, response: { ...each.response, isStateLost: true } }
           : each,
       );
-      expect(plan(registered).scale).toEqual({ kind: "Begin", member: name });
-      expect(plan(waiting).scale).toEqual(step);
+      expect(assessed(registered).scale).toEqual({ kind: "Begin", member: name });
+      expect(assessed(waiting).scale).toEqual(step);
     },
   );
 
   it("get a claim, also where the chain has begun; one that votes gets no empty one", () => {
     const bare = change(scaled(5, 5), "val-4", { claim: undefined, pod: undefined });
-    expect(plan(chainState(bare, "val-4", "New")).applyClaims).toContain("val-4");
-    expect(plan(bare).applyClaims).not.toContain("val-4");
-    expect(plan(bare).verdicts.Accepted.reason).toBe("StateLost");
+    expect(assessed(chainState(bare, "val-4", "New")).applyClaims).toContain("val-4");
+    expect(assessed(bare).applyClaims).not.toContain("val-4");
+    expect(assessed(bare).conditions.Accepted.reason).toBe("StateLost");
   });
 
   it("do not begin while the larger set could not do without them", () => {
@@ -89,7 +91,7 @@ describe("more validators", () => {
     const silent = withMembers(registered, (each) =>
       each.member.name === "val-1" ? { ...each, response: undefined } : each,
     );
-    expect(plan(silent).scale).toBeUndefined();
+    expect(assessed(silent).scale).toBeUndefined();
     expect(refusalOf(silent)).toBe("QuorumReserve");
   });
 
@@ -100,19 +102,19 @@ describe("more validators", () => {
       workload: { intent: "new", observed: true },
       ...(each.pod === undefined ? {} : { pod: { ...each.pod, templateHash: "old" } }),
     }));
-    expect(plan(outdated).scale?.kind).toBe("Begin");
-    expect(plan(outdated).disruptions).toEqual([]);
+    expect(assessed(outdated).scale?.kind).toBe("Begin");
+    expect(assessed(outdated).disruptions).toEqual([]);
   });
 });
 
 describe("fewer validators", () => {
   it("leave from the highest number on, and are removed once they have left", () => {
     const facts = scaled(7, 5);
-    expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-6" });
+    expect(assessed(facts).scale).toEqual({ kind: "Exit", member: "val-6" });
     const leaving = chainState(facts, "val-6", "Leaving");
-    expect(plan(leaving).scale).toBeUndefined();
-    expect(plan(leaving).health.total).toBe(7);
-    const left = plan(chainState(facts, "val-6", "Left"));
+    expect(assessed(leaving).scale).toBeUndefined();
+    expect(assessed(leaving).health.total).toBe(7);
+    const left = assessed(chainState(facts, "val-6", "Left"));
     expect(left.scale).toEqual({ kind: "Remove", member: "val-6" });
     expect(left.health.total).toBe(6);
     expect(left.applyClaims).not.toContain("val-6");
@@ -122,14 +124,14 @@ describe("fewer validators", () => {
     const workload = { intent: "without a replica", observed: true };
     const left = change(scaled(5, 4), "val-4", { chainState: "Left", workload, pod: undefined });
     const task = { name: "a", uid: "a", action: "Snapshot" as const, members: ["val-4"], held: [] };
-    const { applyWorkloads, scale } = plan(withStatus(left, { task }));
+    const { applyWorkloads, scale } = assessed(withStatus(left, { task }));
     expect([applyWorkloads, scale]).toEqual([["val-4"], undefined]);
   });
 
   it("lose those first who have no vote", () => {
     const one = chainState(scaled(7, 6), "val-2", "Ejected");
-    expect(plan(one).scale).toEqual({ kind: "Remove", member: "val-2" });
-    expect(plan(chainState(scaled(7, 6), "val-4", "Registered")).scale).toEqual({
+    expect(assessed(one).scale).toEqual({ kind: "Remove", member: "val-2" });
+    expect(assessed(chainState(scaled(7, 6), "val-4", "Registered")).scale).toEqual({
       kind: "Exit",
       member: "val-4",
     });
@@ -137,9 +139,9 @@ describe("fewer validators", () => {
 
   it("stay as many as the chain keeps, with a word what to do", () => {
     const facts = scaled(4, 3);
-    expect(plan(facts).scale).toBeUndefined();
+    expect(assessed(facts).scale).toBeUndefined();
     expect(refusalOf(facts)).toBe("BelowMinimum");
-    expect(plan(facts).verdicts.ScaleRefused.message).toContain("replicas to 4 or more");
+    expect(assessed(facts).conditions.ScaleRefused.message).toContain("replicas to 4 or more");
   });
 
   it("stay as many as a reserve in the spec needs, with a word what to do", () => {
@@ -147,13 +149,13 @@ describe("fewer validators", () => {
       ...scaled(size, replicas),
       network: networkOf({ spec: { validators: { replicas }, disruption: { reserve } } }),
     });
-    expect(plan(withReserve(11, 4, 2)).scale?.kind).toBe("Exit");
-    expect(plan(withReserve(10, 4, 1)).scale?.kind).toBe("Exit");
+    expect(assessed(withReserve(11, 4, 2)).scale?.kind).toBe("Exit");
+    expect(assessed(withReserve(10, 4, 1)).scale?.kind).toBe("Exit");
     // This set has never had room for it.
-    expect(plan(withReserve(5, 4, 1)).scale?.kind).toBe("Exit");
-    const { scale, verdicts, budget } = plan(withReserve(10, 4, 2));
-    expect([scale, verdicts.ScaleRefused.reason]).toEqual([undefined, "BelowReserve"]);
-    expect(verdicts.ScaleRefused.message).toBe(
+    expect(assessed(withReserve(5, 4, 1)).scale?.kind).toBe("Exit");
+    const { scale, conditions, budget } = assessed(withReserve(10, 4, 2));
+    expect([scale, conditions.ScaleRefused.reason]).toEqual([undefined, "BelowReserve"]);
+    expect(conditions.ScaleRefused.message).toBe(
       "disruption.reserve is 2, and 9 validators can keep a reserve of only 1. Set validators.replicas to 10 or more, or disruption.reserve to 1",
     );
     expect(budget.needed).toBe(9);
@@ -163,13 +165,13 @@ describe("fewer validators", () => {
     const members = [{ name: "val-0", state: "Leave" } as const];
     const spec = { validators: { replicas: 7, members }, disruption: { reserve: 1 } };
     const facts = change(healthyFacts({ spec }), "val-0", { response: undefined });
-    expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-0" });
+    expect(assessed(facts).scale).toEqual({ kind: "Exit", member: "val-0" });
   });
 
   it("have an ejected one among them until fewer are wanted: a person should look first", () => {
     const facts = chainState(scaled(7, 7), "val-2", "Ejected");
-    expect(plan(facts).scale).toBeUndefined();
-    expect(plan(facts).verdicts.Progressing.reason).toBe("Complete");
+    expect(assessed(facts).scale).toBeUndefined();
+    expect(assessed(facts).conditions.Progressing.reason).toBe("Complete");
   });
 });
 
@@ -187,22 +189,22 @@ describe("a change of the set waits", () => {
     ["a join", chainState(scaled(8, 8), "val-7", "Registered")],
   ])("for fresh responses, and asks for them: %s just after two of seven froze", (_, facts) => {
     const frozen = late(facts, "val-0", "val-1");
-    expect(plan(frozen)).toMatchObject({ scale: undefined, needsFreshResponses: true });
+    expect(assessed(frozen)).toMatchObject({ scale: undefined, needsFreshResponses: true });
     expect(refusalOf(frozen)).toBe("ProbeUnanswered");
-    expect(plan(facts).scale).toBeDefined();
+    expect(assessed(facts).scale).toBeDefined();
   });
 
   it("while validators that it counts on are being stopped", () => {
     const pod = podOf("demo", "val-0", { deleting: true });
     const both = change(change(scaled(7, 6), "val-0", { pod }), "val-1", { pod });
-    expect(plan(both).scale).toBeUndefined();
+    expect(assessed(both).scale).toBeUndefined();
   });
 
   it("for the next epoch, without a refusal", () => {
     const facts = scaled(7, 5, { setChanges: 1, maxSetChanges: 1, nextEpoch: 1021 });
-    expect(plan(facts).scale).toBeUndefined();
+    expect(assessed(facts).scale).toBeUndefined();
     expect(refusalOf(facts)).toBe("None");
-    expect(plan(facts).verdicts.Progressing.message).toContain("from height 1021 on");
+    expect(assessed(facts).conditions.Progressing.message).toContain("from height 1021 on");
   });
 
   it("while a member is stopped for a rollout", () => {
@@ -215,13 +217,13 @@ describe("a change of the set waits", () => {
       deadline: "2026-11-22T10:10:00Z",
     } as const;
     const facts = withStatus(scaled(7, 5), { disruptions: [permit] });
-    expect(plan(facts).scale).toBeUndefined();
+    expect(assessed(facts).scale).toBeUndefined();
     expect(refusalOf(facts)).toBe("RolloutOpen");
   });
 
   it("while too few members report the validator set", () => {
     const facts = { ...scaled(7, 5), chain: undefined };
-    expect(plan(facts).scale).toBeUndefined();
+    expect(assessed(facts).scale).toBeUndefined();
     expect(refusalOf(facts)).toBe("ProbeUnanswered");
     expect(refusalOf({ ...scaled(7, 7), chain: undefined })).toBe("None");
   });
@@ -230,15 +232,15 @@ describe("a change of the set waits", () => {
 describe("validators outside of the cluster", () => {
   it("count for the quorum, and nobody here is asked for them", () => {
     const facts = scaled(4, 4, { others: 2, othersSigning: 2 });
-    const { health, verdicts, budget } = plan(facts);
+    const { health, conditions, budget } = assessed(facts);
     expect(health).toMatchObject({ total: 6, needed: 5, othersSigning: 2 });
-    expect(verdicts.Quorate.status).toBe("True");
-    expect(verdicts.FaultTolerant.status).toBe("True");
+    expect(conditions.Quorate.status).toBe("True");
+    expect(conditions.FaultTolerant.status).toBe("True");
     expect(budget).toMatchObject({ active: 4, needed: 3 });
   });
 });
 
 it("a silent validator leaves before one that signs", () => {
   const facts = change(scaled(5, 4), "val-1", { response: undefined });
-  expect(plan(facts).scale).toEqual({ kind: "Exit", member: "val-1" });
+  expect(assessed(facts).scale).toEqual({ kind: "Exit", member: "val-1" });
 });

@@ -4,33 +4,18 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { taskInTheWay } from "../../api/task/task-permit.ts";
 import { counted, shareOf } from "../../api/wording.ts";
+import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 import { type Health, signersOf } from "../health/health.ts";
 import { neededBeside, quorumOf } from "../health/quorum.ts";
 import { risksOf } from "../keys/at-risk.ts";
 import { freshSignersBeside } from "../permits/arbiter.ts";
-import {
-  experimentInTheWay,
-  lacksGuest,
-  wantedReserve,
-  wantedValidators,
-} from "../permits/experiments.ts";
+import { lacksGuest, wantedReserve, wantedValidators } from "../permits/experiments.ts";
+import { permitHolder } from "../permits/holder.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
-import { manualStep } from "./manual.ts";
 import { isToLeave } from "./shares.ts";
-
-/** What a validator asks the chain for: `register`, `ready` or `exit`. */
-export type RequestKind = "Register" | "Begin" | "Exit";
-
-export type ScaleStep =
-  /** Create the key of the next validator number, and add it to this group. */
-  | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
-  | { readonly kind: RequestKind; readonly member: string }
-  /** Delete the objects of a validator that has no vote. */
-  | { readonly kind: "Remove"; readonly member: string };
 
 export interface ScalingDecision {
   readonly step: ScaleStep | undefined;
@@ -151,23 +136,18 @@ function nextPlan(
     return waits("too few members report the validator set", "ProbeUnanswered");
   const wanted = wantedValidators(facts).replicas;
   const gone = validators.find(({ chainState }) => chainState === "Left");
-  // A task may wait for that member to start again, and nothing is started that is being removed.
-  const task = taskInTheWay(network);
-  if (gone !== undefined) return task === undefined ? removal(gone) : waits(task, "TaskRunning");
+  if (gone !== undefined) {
+    const task = permitHolder(network, "RemoveMember");
+    return task === undefined ? removal(gone) : waits(task.message, task.reason);
+  }
   const leaving = validators.find(({ chainState }) => chainState === "Leaving");
   if (leaving !== undefined) return waits(`${leaving.member.name} votes for the last time`);
   const isNew = ({ chainState }: MemberFacts) =>
     chainState === "New" || chainState === "Registered";
   const newcomer = validators.find(isNew);
   if (isClosed(gap) && newcomer === undefined) return undefined;
-  const experiment = experimentInTheWay(facts, "Join", "Leave");
-  if (experiment !== undefined) return waits(experiment, "ExperimentRunning");
-  if (task !== undefined) return waits(task, "TaskRunning");
-  const [open] = network.status.disruptions ?? [];
-  if (open !== undefined) {
-    const text = `it waits until ${open.member} is back, which was stopped for a rollout`;
-    return waits(text, "RolloutOpen");
-  }
+  const holder = permitHolder(network, "ChangeValidators");
+  if (holder !== undefined) return waits(holder.message, holder.reason);
   const [spare] = gap.surplus;
   if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
     return waits("no validator is chosen to leave until cordons are known");
@@ -270,5 +250,35 @@ function changeOfSet(
   return {
     ...(fresh < needed ? waits(text, "ProbeUnanswered") : change),
     needsFreshResponses: true,
+  };
+}
+
+// `membership.mode: Manual`: the operator sends no request of a validator, and says which one a person must send.
+
+const COMMANDS = {
+  Register: "register --key PAYER --validator-key FILE --node-key FILE",
+  Begin: "ready --key PAYER --validator-key FILE",
+  Exit: "exit --key PAYER --validator-key FILE",
+} as const;
+
+const STATES = {
+  Register: "is not known to the chain. If it is the right key",
+  Begin: "is registered. To let it vote",
+  Exit: "is to leave. To remove it from the validator set permanently",
+} as const;
+
+/**
+ * With `membership.mode: Manual` the operator sends no validator request. Returns the one that the user must send;
+ * undefined if the operator takes the step itself.
+ */
+export function manualStep(facts: Facts, step: ScaleStep | undefined): ConditionState | undefined {
+  if (facts.network.spec.validators.membership.mode !== "Manual") return undefined;
+  if (step === undefined || step.kind === "Add" || step.kind === "Remove") return undefined;
+  const identity = facts.members.find(({ member }) => member.name === step.member)?.identity;
+  const key = identity?.state === "Present" ? `key ${identity.identity.keyHash}` : "the key";
+  return {
+    status: "True",
+    reason: step.kind === "Exit" ? "AwaitingExit" : "AwaitingRegistration",
+    message: `${key} of ${step.member} ${STATES[step.kind]}, run: time-cli validator ${COMMANDS[step.kind]}`,
   };
 }

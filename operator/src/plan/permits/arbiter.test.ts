@@ -1,6 +1,11 @@
 import { expect, it } from "vitest";
-import { healthyFacts, outdated, podOf, withMembers } from "../../../test/facts-fixture.ts";
-import { plan } from "../plan.ts";
+import {
+  assessed,
+  healthyFacts,
+  outdated,
+  podOf,
+  withMembers,
+} from "../../../test/facts-fixture.ts";
 
 it.each([
   ["is being deleted", { deleting: true }],
@@ -11,6 +16,6 @@ it.each([
     if (index === 0) return outdated(member);
     return index === 1 ? { ...member, pod } : member;
   });
-  const { disruptions, verdicts } = plan(facts);
-  expect([disruptions, verdicts.DisruptionBlocked.reason]).toEqual([[], "QuorumReserve"]);
+  const { disruptions, conditions } = assessed(facts);
+  expect([disruptions, conditions.DisruptionBlocked.reason]).toEqual([[], "QuorumReserve"]);
 });

@@ -6,7 +6,6 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
-import { taskInTheWay } from "../../api/task/task-permit.ts";
 import { counted } from "../../api/wording.ts";
 import {
   type Facts,
@@ -21,7 +20,8 @@ import { neededBeside, reserveOf } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isShared } from "../keys/external-validators.ts";
 import { stopRuleOf } from "../membership/gap.ts";
-import { experimentInTheWay, heldDown, wantedReserve } from "./experiments.ts";
+import { heldDown, wantedReserve } from "./experiments.ts";
+import { permitHolder } from "./holder.ts";
 
 export type Ruling =
   | { readonly allowed: true }
@@ -37,10 +37,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   const { member } = subject;
   const risk = isAtRisk(facts, subject) ? dataAtRisk(facts) : undefined;
   if (risk !== undefined) return { allowed: false, verdict: risk };
-  const experiment = experimentInTheWay(facts, "Rollout");
-  if (experiment !== undefined) return blocked("ExperimentRunning", experiment);
-  const task = taskInTheWay(facts.network);
-  if (task !== undefined) return blocked("TaskRunning", task);
+  const holder = permitHolder(facts.network, "StopMember");
+  if (holder !== undefined) return blocked(holder.reason, holder.message);
   const health = healthOf(facts);
   const rule = stopRuleOf(facts, health, wantedReserve(facts));
   const isJoiner = member.name === rule.joiner?.member.name && subject.pod?.ready === true;

@@ -2,7 +2,7 @@
  * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
  * grants it.
  */
-import { type Change, timesOf } from "@timecoin/chaos/plan/changes";
+import { timesOf } from "@timecoin/chaos/plan/changes";
 import {
   type ExperimentSpec,
   ejectsTargets,
@@ -213,16 +213,6 @@ export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validat
 /** The reserve that a stop or a change of the set must leave. An experiment may use it up. */
 export const wantedReserve = ({ network: { spec, status } }: Facts) =>
   status.experiment === undefined ? spec.disruption.reserve : 0;
-
-/** What an action says while a permit is open; undefined if none is, or where the experiment asks for one of `own`. */
-export function experimentInTheWay(
-  { network }: Facts,
-  ...own: readonly Change[]
-): string | undefined {
-  const { name, changes } = network.status.experiment ?? {};
-  if (changes?.open !== undefined && own.includes(changes.open)) return undefined;
-  return name === undefined ? undefined : `it waits for the verdict of experiment ${name}`;
-}
 
 /** The members that must have no pod now, according to the permit in the status. */
 export const heldDown = ({ status }: Pick<TimeCoinNetwork, "status">): readonly string[] =>

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
+  assessed,
   HEIGHT,
   healthyFacts,
   NOW_MS,
@@ -13,7 +14,6 @@ import {
 import type { Disruption } from "../../api/network-status.ts";
 import { type Facts, FRESH_MS, type MemberFacts, SIGNING_WINDOW } from "../facts.ts";
 import { neededBeside } from "../health/quorum.ts";
-import { plan } from "../plan.ts";
 
 const permit = (member: string, podUID = `${member}-pod-1`): Disruption => ({
   id: `rollout-1-${member}-${podUID.slice(0, 8)}`,
@@ -43,15 +43,15 @@ const replicas = (count: number) => ({
 
 describe("rollout", () => {
   it("does nothing where all run the wanted spec", () => {
-    const decision = plan(healthyFacts());
+    const decision = assessed(healthyFacts());
     expect(decision.applyWorkloads).toEqual([]);
     expect(decision.disruptions).toEqual([]);
     expect(decision.evict).toBeUndefined();
-    expect(decision.verdicts.Progressing.reason).toBe("Complete");
+    expect(decision.conditions.Progressing.reason).toBe("Complete");
   });
 
   it("grants one permit before it touches anything", () => {
-    const decision = plan(withMembers(healthyFacts(), outdated));
+    const decision = assessed(withMembers(healthyFacts(), outdated));
     expect(decision.disruptions.map(({ member, podUID }) => [member, podUID])).toEqual([
       ["val-0", "val-0-pod-1"],
     ]);
@@ -63,10 +63,10 @@ describe("rollout", () => {
     const all = withStatus(withMembers(healthyFacts(), outdated), {
       disruptions: [permit("val-2")],
     });
-    const first = plan(all);
+    const first = assessed(all);
     expect(first.applyWorkloads).toEqual(["val-2"]);
     expect(first.evict).toBeUndefined();
-    const second = plan(changing(all, "val-2", patched));
+    const second = assessed(changing(all, "val-2", patched));
     expect(second.applyWorkloads).toEqual([]);
     expect(second.evict).toEqual({
       member: "val-2",
@@ -83,25 +83,25 @@ describe("rollout", () => {
       ...member,
       workload: { intent: WANTED.intent, observed: false },
     }));
-    expect(plan(unseen).evict).toBeUndefined();
+    expect(assessed(unseen).evict).toBeUndefined();
   });
 
   it("takes no entry that someone else wrote for a permit", () => {
     const foreign = { ...permit("val-2"), id: "mine" };
     const down = changing(healthyFacts(), "val-2", silent);
-    const decision = plan(withStatus(down, { disruptions: [foreign] }));
+    const decision = assessed(withStatus(down, { disruptions: [foreign] }));
     expect(decision.disruptions).toEqual([]);
-    expect(decision.verdicts.DisruptionBlocked.reason).toBe("None");
+    expect(decision.conditions.DisruptionBlocked.reason).toBe("None");
     const rolling = withStatus(withMembers(healthyFacts(), outdated), { disruptions: [foreign] });
-    expect(plan(rolling).disruptions.map(({ member }) => member)).toEqual(["val-0"]);
+    expect(assessed(rolling).disruptions.map(({ member }) => member)).toEqual(["val-0"]);
   });
 
   it("keeps the permit until the member signs again, then closes it", () => {
     const facts = withStatus(healthyFacts(), { disruptions: [permit("val-2", "val-2-pod-0")] });
     const away = changing(facts, "val-2", silent);
-    expect(plan(away).disruptions).toHaveLength(1);
-    expect(plan(away).verdicts.DisruptionBlocked.reason).toBe("MemberCatchingUp");
-    expect(plan(facts).disruptions).toEqual([]);
+    expect(assessed(away).disruptions).toHaveLength(1);
+    expect(assessed(away).conditions.DisruptionBlocked.reason).toBe("MemberCatchingUp");
+    expect(assessed(facts).disruptions).toEqual([]);
   });
 
   it.each([
@@ -127,9 +127,9 @@ describe("rollout", () => {
     ],
   ])("grants nothing while %s", (_, reason, change) => {
     const facts = changing(withMembers(healthyFacts(), outdated), "val-3", change);
-    const decision = plan(facts);
+    const decision = assessed(facts);
     expect(decision.disruptions).toEqual([]);
-    expect(decision.verdicts.DisruptionBlocked).toMatchObject({ status: "True", reason });
+    expect(decision.conditions.DisruptionBlocked).toMatchObject({ status: "True", reason });
   });
 
   it("grants nothing while the member itself objects or does not respond", () => {
@@ -137,21 +137,21 @@ describe("rollout", () => {
       ...member,
       safety: { ageMs: 10, safe: false, reason: "too few sign" },
     }));
-    expect(plan(objecting).verdicts.DisruptionBlocked.reason).toBe("QuorumReserve");
-    expect(plan(objecting).disruptions).toEqual([]);
+    expect(assessed(objecting).conditions.DisruptionBlocked.reason).toBe("QuorumReserve");
+    expect(assessed(objecting).disruptions).toEqual([]);
     const unasked = withMembers(withMembers(healthyFacts(), outdated), (member) => ({
       ...member,
       safety: undefined,
     }));
-    expect(plan(unasked).verdicts.DisruptionBlocked.reason).toBe("ProbeUnanswered");
+    expect(assessed(unasked).conditions.DisruptionBlocked.reason).toBe("ProbeUnanswered");
   });
 
   it("says that a network without a spare validator can never roll, and leaves its pods alone", () => {
-    const decision = plan(withMembers(healthyFacts(replicas(3)), outdated));
+    const decision = assessed(withMembers(healthyFacts(replicas(3)), outdated));
     expect(decision.disruptions).toEqual([]);
     expect(decision.evict).toBeUndefined();
     expect(decision.applyWorkloads).toEqual(["val-0", "val-1", "val-2"]);
-    expect(decision.verdicts.DisruptionBlocked.message).toContain("can never spare one");
+    expect(decision.conditions.DisruptionBlocked.message).toContain("can never spare one");
   });
 
   it("replaces pods that do not run without asking, one a reconcile, so that a fix can roll", () => {
@@ -164,8 +164,8 @@ describe("rollout", () => {
         waiting: "ImagePullBackOff",
       }),
     }));
-    expect(plan(stuck).evict?.member).toBe("val-0");
-    expect(plan(stuck).disruptions).toEqual([]);
+    expect(assessed(stuck).evict?.member).toBe("val-0");
+    expect(assessed(stuck).disruptions).toEqual([]);
   });
 });
 
@@ -242,7 +242,7 @@ describe("rollout properties", () => {
     let stops = 0;
     fc.assert(
       fc.property(world, (facts) => {
-        const { evict } = plan(facts);
+        const { evict } = assessed(facts);
         const subject = facts.members.find(({ member }) => member.name === evict?.member);
         if (evict === undefined || subject?.pod?.running !== true) return;
         stops++;
@@ -258,7 +258,7 @@ describe("rollout properties", () => {
   it("never holds two permits, and grants one only where a stop is safe now", () => {
     fc.assert(
       fc.property(world, (facts) => {
-        const { disruptions } = plan(facts);
+        const { disruptions } = assessed(facts);
         expect(disruptions.length).toBeLessThanOrEqual(1);
         const [granted] = disruptions;
         if (granted === undefined || (facts.network.status.disruptions ?? []).length > 0) return;
@@ -281,7 +281,7 @@ describe("rollout properties", () => {
           );
           expect(outcome.mostAway).toBe(1);
           expect(outcome.facts.members.every(({ pod }) => pod?.templateHash === "new")).toBe(true);
-          const last = plan(outcome.facts);
+          const last = assessed(outcome.facts);
           expect([last.applyWorkloads, last.evict, last.disruptions]).toEqual([[], undefined, []]);
         },
       ),
@@ -296,7 +296,7 @@ function rolled(start: Facts, returnsAfter: number) {
   let mostAway = 0;
   const away = new Map<string, number>();
   for (let pass = 0; pass < 200; pass++) {
-    const { applyWorkloads, evict, disruptions } = plan(facts);
+    const { applyWorkloads, evict, disruptions } = assessed(facts);
     const isOpen = [...disruptions, ...(facts.network.status.disruptions ?? [])].length > 0;
     if (applyWorkloads.length === 0 && evict === undefined && !isOpen) break;
     if (evict !== undefined) away.set(evict.member, returnsAfter);
@@ -331,14 +331,14 @@ describe("permits", () => {
       { disruptions: [late] },
     );
     expect(facts.nowMs).toBe(NOW_MS);
-    const decision = plan(facts);
-    expect(decision.verdicts.DisruptionBlocked.message).toContain("val-1 is overdue");
+    const decision = assessed(facts);
+    expect(decision.conditions.DisruptionBlocked.message).toContain("val-1 is overdue");
     expect(decision.evict).toBeUndefined();
     expect(decision.disruptions).toEqual([late]);
   });
 
   it("drops the permit of a member that is no more", () => {
     const facts = withStatus(healthyFacts(), { disruptions: [permit("rpc-0")] });
-    expect(plan(facts).disruptions).toEqual([]);
+    expect(assessed(facts).disruptions).toEqual([]);
   });
 });

@@ -8,6 +8,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { Disruption } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { counted } from "../../api/wording.ts";
+import type { Eviction } from "../decision.ts";
 import { isKeptForDrain, movedForDrain, replacedForDrain } from "../drain/drain.ts";
 import {
   type Facts,
@@ -24,12 +25,6 @@ import { type Health, healthOf, signingMembers } from "../health/health.ts";
 import { canEverStopOne, neededBeside } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { mayStop } from "./arbiter.ts";
-
-export interface Eviction {
-  readonly member: string;
-  readonly podName: string;
-  readonly podUID: string;
-}
 
 export interface RolloutDecision {
   /** Members whose workload may be written as wanted. */

@@ -2,28 +2,29 @@
  * Decides which task holds the network's permit, and which of its members must have no pod (docs/adr/0050). At most one
  * task does. The permit is written to the status in one reconcile, and acted on in a later one.
  */
+
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
-import { isHeldByTask, type TaskPermit, taskInTheWay } from "../../api/task/task-permit.ts";
-import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
+import { isHeldByTask, type TaskPermit } from "../../api/task/task-permit.ts";
+import type { Decision } from "../decision.ts";
+import { pendingChange } from "../decision.ts";
+import { type Facts, FRESH_MS, isValidator, type MemberFacts } from "../facts.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
 import { risksOf } from "../keys/at-risk.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
-import type { Decision } from "../plan.ts";
 import { mayStop } from "./arbiter.ts";
-import { experimentInTheWay } from "./experiments.ts";
-import { NOT_BLOCKED, outdatedMembers, patchPending } from "./rollout.ts";
-import { progressOf } from "./task-progress.ts";
+import { permitHolder } from "./holder.ts";
+import { outdatedMembers, patchPending } from "./rollout.ts";
 
 /** The transaction of a deleted rotation task may still be in flight. The validator keeps both keys for this long. */
 const ROTATION_MS = 30_000;
 const BUSY_MS = 1_000;
 
 /** The two conditions that decide whether a task may start. */
-type Told = Readonly<
+type NetworkState = Readonly<
   Record<"Accepted" | "Progressing", Omit<ConditionState, "reason"> & { reason: string }>
 >;
 
@@ -50,6 +51,7 @@ export function withTask(facts: Facts, decision: Decision): Decision {
     .filter((each) => holder !== undefined && whyNotStop(facts, holder, each) === undefined)
     .map(({ member }) => member.name);
   const others = free.filter((name) => !written.includes(name));
+  const finding = network.spec.suspend ? {} : { task: findingOf(facts, task, decision) };
   return {
     ...decision,
     task,
@@ -59,21 +61,21 @@ export function withTask(facts: Facts, decision: Decision): Decision {
     upgrade: frozenUpgrade(facts),
     // The task has the whole disruption budget, so no drain takes a second member.
     budget: { ...decision.budget, needed: decision.budget.active },
-    verdicts: network.spec.suspend ? decision.verdicts : verdictsUnder(facts, task, decision),
+    findings: { ...decision.findings, ...finding },
     needsFreshResponses: true,
     requeueAfterMs: BUSY_MS,
   };
 }
 
-function verdictsUnder(facts: Facts, task: TaskPermit | undefined, { verdicts }: Decision) {
+function findingOf(facts: Facts, task: TaskPermit | undefined, { findings }: Decision) {
   const message = task === undefined ? "a task ends" : progressOf(facts, task);
-  const Progressing: ConditionState = { status: "True", reason: "RunningTask", message };
+  const progress: ConditionState = { status: "True", reason: "RunningTask", message };
   // The task restarts its own members, so their updates are not reported as blocked.
   const own = (task ?? facts.network.status.task)?.members;
-  const isOwn =
-    verdicts.DisruptionBlocked.reason === "TaskRunning" &&
+  const coversRollout =
+    findings.rolloutWait.reason === "TaskRunning" &&
     outdatedMembers(facts).every(({ member }) => own?.includes(member.name));
-  return { ...verdicts, Progressing, ...(isOwn ? { DisruptionBlocked: NOT_BLOCKED } : {}) };
+  return { progress, coversRollout };
 }
 
 const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
@@ -90,6 +92,8 @@ const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly s
 /** A task that has already started comes first: its network was applied again, or has lost its status. */
 function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision) {
   if (decision.experiment !== undefined) return undefined;
+  const { findings } = decision;
+  const conditions = { Accepted: findings.accepted, Progressing: pendingChange(findings) };
   const next = due
     .toSorted(
       (a, b) =>
@@ -97,7 +101,7 @@ function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision)
         a.createdAtMs - b.createdAtMs ||
         a.name.localeCompare(b.name),
     )
-    .find((task) => whyNotAdopted(facts, task, decision.verdicts) === undefined);
+    .find((task) => whyNotAdopted(facts, task, conditions) === undefined);
   return next && permitOf(next);
 }
 
@@ -158,13 +162,13 @@ export const subjectsOf = ({ members }: Facts, { status }: TimeCoinTask): readon
 export function whyNotAdopted(
   facts: Facts,
   task: TimeCoinTask,
-  reported: Told,
+  conditions: NetworkState,
 ): string | undefined {
   const { network } = facts;
   if (network.spec.paused) return `network ${network.name} is paused`;
-  const other = taskInTheWay(network) ?? experimentInTheWay(facts);
-  if (other !== undefined) return other;
-  const { Accepted, Progressing } = reported;
+  const holder = permitHolder(network, "StartTask");
+  if (holder !== undefined) return holder.message;
+  const { Accepted, Progressing } = conditions;
   if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasBegun(task)) return undefined;
@@ -220,3 +224,37 @@ export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFact
 /** The members respond, and report that no block is decided. A short pause does not count. */
 export const isReportedHalted = (facts: Facts): boolean =>
   reportedQuorate(facts, healthOf(facts)).status === "False";
+
+// What the status of a network says of the task that holds its permit. Pure.
+
+/** The message of the condition Progressing. */
+export function progressOf(facts: Facts, permit: TaskPermit): string {
+  const { name, uid, action, members, held } = permit;
+  const holder = facts.tasks.find((each) => each.uid === uid);
+  const state = holder?.status.conditions?.find(({ type }) => type === "Complete");
+  const what = `${action} of ${members.join(", ")}`;
+  const reported =
+    holder === undefined
+      ? `is deleted or over. ${whyKept(facts, permit)}`
+      : state?.reason === "Failed"
+        ? `has failed (${what}): ${state.message}`
+        : `runs: ${what}`;
+  return [`task ${name} ${reported}`, ...rpcWarnings(facts, held)].join(". ");
+}
+
+/** A permit outlives its task while a worker pod exists, or a key change may be in flight. */
+function whyKept({ workers }: Facts, { uid, members, endsAt }: TaskPermit): string {
+  const worker = workers.find(({ task }) => task === uid);
+  return worker === undefined
+    ? `The change of the key may be on its way to the chain. So ${members.join(", ")} keeps both keys, and other changes wait, until ${endsAt}`
+    : `The network waits until its pod ${worker.name} is gone`;
+}
+
+/** A warning if stopping these members leaves the RPC Service without endpoints. */
+export function rpcWarnings({ network, members }: Facts, stopped: readonly string[]): string[] {
+  const servers = members.filter((each) => !isValidator(each)).map(({ member }) => member.name);
+  const isDown = servers.length > 0 && servers.every((name) => stopped.includes(name));
+  return isDown && network.spec.expose.rpc.servedBy === "FullNodes"
+    ? [`RPC is down while ${servers.join(", ")} is stopped, because no other full node serves it.`]
+    : [];
+}

@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import {
+  assessed,
   HEIGHT,
   healthyFacts,
   NOW_MS,
@@ -10,7 +11,6 @@ import {
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageOf, stopHeightOf } from "../../desired/member-image.ts";
 import type { Facts, PodFacts, ResponseFacts } from "../facts.ts";
-import { plan } from "../plan.ts";
 
 const image = { repository: "registry.example/timed", tag: "2.0.0" };
 const [stable, target] = ["registry.example/timed:1.4.0", "registry.example/timed:2.0.0"];
@@ -38,12 +38,12 @@ function atHeight(
   }));
 }
 
-const givenIn = (facts: Facts) => plan(facts).upgrade.status?.assigned?.[0]?.members;
+const givenIn = (facts: Facts) => assessed(facts).upgrade.status?.assigned?.[0]?.members;
 
 it("gives the image to all once all have reached the height, and lets the budget spare them", () => {
   expect(givenIn(atHeight(AWAITING, () => ({ response: { height: HEIGHT - 1 } })))).toBeUndefined();
   expect(givenIn(atHeight(AWAITING))).toEqual(ALL);
-  expect(plan(atHeight(AWAITING)).budget.idle).toEqual(ALL);
+  expect(assessed(atHeight(AWAITING)).budget.idle).toEqual(ALL);
 });
 
 it("waits half a minute for a member that lacks the last block, and leaves it the old image until it has it", () => {
@@ -53,7 +53,9 @@ it("waits half a minute for a member that lacks the last block, and leaves it th
   expect(givenIn(atHeight(AWAITING, late(1_000)))).toBeUndefined();
   const facts = atHeight(AWAITING, late(30_000));
   expect(givenIn(facts)).toEqual(ALL.slice(0, 3));
-  expect(plan(facts).verdicts.Progressing.message).toContain("until val-3 has reached height 1000");
+  expect(assessed(facts).conditions.Progressing.message).toContain(
+    "until val-3 has reached height 1000",
+  );
   expect(givenIn(atHeight(switched(ALL.slice(0, 3))))).toEqual(ALL);
 });
 
@@ -61,20 +63,20 @@ it.each([
   ["a member would not stop", 1, { pod: { stopHeight: HEIGHT + 5 } }],
   ["two of four are above it", 2, { response: { height: HEIGHT + 1 } }],
 ])("is called off at the height where %s", (_, count, change) => {
-  const { upgrade, verdicts } = plan(atHeight(AWAITING, (i) => (i < count ? change : {})));
+  const { upgrade, conditions } = assessed(atHeight(AWAITING, (i) => (i < count ? change : {})));
   expect(upgrade.status).toEqual({ stable });
-  expect(verdicts.Ready).toMatchObject({ status: "False", reason: "HeightPassed" });
+  expect(conditions.Ready).toMatchObject({ status: "False", reason: "HeightPassed" });
 });
 
 it("is not called off by the word of one member, even if no other responds", () => {
   const facts = atHeight(AWAITING, (i) => ({ response: { height: i === 0 ? HEIGHT + 1 : 900 } }));
-  expect(plan(facts).upgrade.status).toEqual(AWAITING);
+  expect(assessed(facts).upgrade.status).toEqual(AWAITING);
   const alone = withMembers(facts, (each, i) =>
     i === 0 ? each : { ...each, response: undefined },
   );
   const told = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
-  expect(plan(told).upgrade.status).toEqual(AWAITING);
-  expect(plan(told).verdicts.Progressing.message).toContain("too few validators respond");
+  expect(assessed(told).upgrade.status).toEqual(AWAITING);
+  expect(assessed(told).conditions.Progressing.message).toContain("too few validators respond");
 });
 
 it.each([
@@ -86,9 +88,9 @@ it.each([
       atHeight: HEIGHT,
       ...policy,
     });
-    const { upgrade, verdicts } = plan(facts);
+    const { upgrade, conditions } = assessed(facts);
     expect(upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
-    expect(verdicts.Progressing.message).toContain("4 of 4 members are set to stop");
+    expect(conditions.Progressing.message).toContain("4 of 4 members are set to stop");
   }
 });
 
@@ -104,18 +106,18 @@ it("gives the old image back only where no block of the new one is there or may 
     return withSpec(facts, { image: { ...facts.network.spec.image, tag: "1.4.0" } });
   };
   const crashed = () => ({ pod: { image: target, running: false } });
-  expect(plan(setBack(given, crashed)).upgrade.status).toEqual({ stable });
+  expect(assessed(setBack(given, crashed)).upgrade.status).toEqual({ stable });
   const passed = { ...given, wasDeciding: true };
   for (const facts of [
     setBack(passed, crashed),
     setBack(given, (i) => (i === 0 ? { response: { height: HEIGHT + 1 } } : {})),
     setBack(given, () => ({ pod: { image: target, createdAtMs: NOW_MS } })),
   ]) {
-    expect(plan(facts).verdicts.Progressing.reason).toBe("ImageWithheld");
+    expect(assessed(facts).conditions.Progressing.reason).toBe("ImageWithheld");
     const { network } = facts;
     expect([imageOf(network, "val-0"), stopHeightOf(network, "val-3")]).toEqual([target, HEIGHT]);
   }
-  expect(plan(setBack(passed, crashed, {})).upgrade.status).toEqual({ stable: target });
+  expect(assessed(setBack(passed, crashed, {})).upgrade.status).toEqual({ stable: target });
 });
 
 const [ONE, OTHER] = [`sha256:${"1".repeat(64)}`, `sha256:${"2".repeat(64)}`];
@@ -130,8 +132,10 @@ it.each([
   const running = atHeight(upgrade, () => ({ pod: { image: target, createdAtMs: NOW_MS } }));
   const pinnedImages = old === stable ? [`${stable}@${ONE}`] : [];
   const facts = withStatus(running, { upgrade, pinnedImages });
-  const { verdicts } = plan(withSpec(facts, { image: { ...facts.network.spec.image, ...named } }));
-  expect(verdicts.Progressing.reason).toBe(reason);
+  const { conditions } = assessed(
+    withSpec(facts, { image: { ...facts.network.spec.image, ...named } }),
+  );
+  expect(conditions.Progressing.reason).toBe(reason);
 });
 
 it("reports in a pause how many are set to stop", () => {
@@ -139,20 +143,20 @@ it("reports in a pause how many are set to stop", () => {
     pod: { stopHeight: HEIGHT + i },
     response: { height: 900 },
   }));
-  const { Progressing } = plan(withSpec(facts, { paused: true })).verdicts;
+  const { Progressing } = assessed(withSpec(facts, { paused: true })).conditions;
   expect(Progressing.message).toMatch(/spec.paused.*1 of 4 members is set to stop/);
 });
 
 it("reports why no member is set to stop", () => {
   const spec = { image, validators: { replicas: 3 }, upgrade: { atHeight: 2_000 } };
   const facts = healthyFacts({ spec, status: { upgrade: { ...AWAITING, stopHeight: 2_000 } } });
-  const { Progressing } = plan(withMembers(facts, outdated)).verdicts;
+  const { Progressing } = assessed(withMembers(facts, outdated)).conditions;
   expect(Progressing.message).toMatch(/0 of 3 members are set.*until you delete the pods/);
 });
 
 it("sets nobody to stop before the image has passed its check, nor while it is held", () => {
   const statusWith = (policy: object) =>
-    plan(atHeight({ stable }, undefined, { atHeight: 2_000, ...policy })).upgrade.status;
+    assessed(atHeight({ stable }, undefined, { atHeight: 2_000, ...policy })).upgrade.status;
   expect(statusWith({})).toEqual({ stable, target, stage: "Preparing" });
   expect(statusWith({ prepare: false, hold: true })?.stopHeight).toBeUndefined();
   expect(statusWith({ prepare: false })?.stopHeight).toBe(2_000);
@@ -161,14 +165,14 @@ it("sets nobody to stop before the image has passed its check, nor while it is h
 it("reports an image that runs and decides no block", () => {
   const reasonAfter = (ms: number) => {
     const pod = { image: target, createdAtMs: NOW_MS - ms };
-    return plan(atHeight(switched(ALL), () => ({ pod }))).verdicts.Progressing.reason;
+    return assessed(atHeight(switched(ALL), () => ({ pod }))).conditions.Progressing.reason;
   };
   expect([reasonAfter(60_000), reasonAfter(600_000)]).toEqual(["Switching", "Degraded"]);
 });
 
 it("keeps the new image where the height is taken away after the switch, and the old one before", () => {
   const stableAfter = (upgrade: UpgradeStatus) =>
-    plan(atHeight(upgrade, undefined, {})).upgrade.status;
+    assessed(atHeight(upgrade, undefined, {})).upgrade.status;
   expect(stableAfter(switched(["val-0"]))).toEqual({ stable: target });
   expect(stableAfter(AWAITING)).toEqual({ stable });
 });
@@ -177,7 +181,7 @@ it("finds by the pods how far it has come where the status is lost, and begins n
   const pods = (i: number) => ({
     pod: i === 0 ? { image: target } : { templateHash: "old", stopHeight: 2_000 },
   });
-  const decision = plan(atHeight(undefined, pods, { atHeight: 2_000 }));
+  const decision = assessed(atHeight(undefined, pods, { atHeight: 2_000 }));
   expect(decision.upgrade.status).toMatchObject({ stable, assigned: [{ members: ["val-0"] }] });
   expect(decision.disruptions).toEqual([]);
 });
@@ -187,13 +191,13 @@ it("writes no workload in the reconcile that finds the status lost, and keeps th
     atHeight(undefined, (i) => ({ pod: { running: i !== 0 } })),
     (each, i) => ({ ...outdated(each), ...(i === 1 ? { workload: each.workload } : {}) }),
   );
-  const { applyWorkloads, evict, upgrade } = plan(lost);
+  const { applyWorkloads, evict, upgrade } = assessed(lost);
   expect([applyWorkloads, evict]).toEqual([[], undefined]);
-  const next = plan(withStatus(lost, { upgrade: upgrade.status }));
+  const next = assessed(withStatus(lost, { upgrade: upgrade.status }));
   expect(next.upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
 });
 
 it("sets no stop where the status is lost and no pod has one", () => {
   const facts = healthyFacts({ spec: { image, upgrade: { atHeight: 2_000 } } });
-  expect(plan(withMembers(facts, outdated)).upgrade.status).toEqual({ stable });
+  expect(assessed(withMembers(facts, outdated)).upgrade.status).toEqual({ stable });
 });

@@ -8,11 +8,12 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
 import { imageName, pinned, switchedIn } from "../../desired/member-image.ts";
+import type { UpgradeDecision } from "../decision.ts";
 import { type Facts, hasStoppedAtHeight, type MemberFacts } from "../facts.ts";
 import { takesPart } from "../health/failing.ts";
 import { credibleHeight, type Health, isChainHalted } from "../health/health.ts";
 import { preparationOf } from "./preparation.ts";
-import { isCurrent, type UpgradeDecision } from "./upgrade.ts";
+import { isCurrent } from "./upgrade.ts";
 
 interface Judged {
   readonly health: Health;

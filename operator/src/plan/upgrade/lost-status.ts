@@ -3,11 +3,12 @@
  * workloads would be built with the spec's image, which may be wrong for the chain's height. So none is written until
  * the pods have shown how far the upgrade has come (docs/adr/0055).
  */
+
 import type { ConditionState } from "../../api/condition.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { imageName } from "../../desired/member-image.ts";
+import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
-import type { Decision } from "../plan.ts";
 import { isCurrent } from "./upgrade.ts";
 
 interface Found {
@@ -51,15 +52,12 @@ export function withLostUpgrade(facts: Facts, decision: Decision): Decision {
   if (upgrade === undefined) return decision;
   const { spec, status } = facts.network;
   if (spec.suspend || spec.paused) return { ...decision, upgrade };
-  const { verdicts } = decision;
-  const { progress } = upgrade;
-  const isCause = progress.status === "False" && verdicts.Accepted.status === "True";
   return {
     ...decision,
     upgrade,
     applyWorkloads: [],
     evict: undefined,
     disruptions: status.disruptions ?? [],
-    verdicts: { ...verdicts, Progressing: progress, Ready: isCause ? progress : verdicts.Ready },
+    findings: { ...decision.findings, lostUpgrade: upgrade.progress },
   };
 }

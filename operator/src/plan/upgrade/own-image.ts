@@ -2,11 +2,12 @@
  * Validators with an image of their own (`validators.members[].image`). It is pulled and checked on the validator's
  * worker before it is written to the workload. The check pod is the only record of that, and stays until then.
  */
+
 import type { ConditionState } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";
 import { ownImageOf } from "../../desired/member-image.ts";
+import type { UpgradeDecision } from "../decision.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
-import type { UpgradeDecision } from "./upgrade.ts";
 
 /** A pod that is not ready may be on a worker that is gone, so the scheduler chooses one for its check. */
 export const ownCheckOf = (

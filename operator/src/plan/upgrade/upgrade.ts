@@ -5,10 +5,10 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
-import type { Pace, UpgradeStatus } from "../../api/upgrade-status.ts";
+import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
-import type { Check } from "../../desired/check-pod.ts";
 import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/member-image.ts";
+import type { UpgradeDecision } from "../decision.ts";
 import { isKeptForDrain, lacksNode, replacedForDrain } from "../drain/drain.ts";
 import {
   type Facts,
@@ -24,20 +24,6 @@ import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { membersToUpdate } from "../permits/rollout.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { preparationOf } from "./preparation.ts";
-
-export interface UpgradeDecision {
-  readonly status: UpgradeStatus | undefined;
-  /** For the condition Progressing; absent if there is no upgrade. */
-  readonly progress?: ConditionState;
-  /** The check pods that should exist. */
-  readonly checks?: readonly Check[];
-  /** The member whose finality is to be read. */
-  readonly witness?: string | undefined;
-  /** The pace of the period that has just ended. */
-  readonly pace?: Pace | undefined;
-  /** Members whose other changes wait for the image, so that they stop once and not twice. */
-  readonly waiting?: readonly string[];
-}
 
 interface Scene {
   readonly facts: Facts;

@@ -2,6 +2,7 @@
  * Restores the labels that select a member's pod. Without them its StatefulSet orphans it, and no budget, Service or
  * NetworkPolicy covers it. A StatefulSet does not restore them itself.
  */
+
 import {
   MANAGED_BY,
   MANAGED_BY_LABEL,
@@ -14,9 +15,9 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { driftAt } from "../../../observe/drift.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
 import type { MemberFacts } from "../../../plan/facts.ts";
-import { isPodless } from "../../shared/dry-run.ts";
+import { isPodless } from "../../../plan/health/failing.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { reportRepair } from "../apply.ts";
 

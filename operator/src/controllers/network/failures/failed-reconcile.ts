@@ -2,11 +2,15 @@
  * The condition message for a failed reconcile. action-backoff.ts covers single actions; this covers the rest: reads,
  * and bugs of the operator.
  */
+
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { TimeCoinNetwork } from "../../../api/network.ts";
+import { NETWORK_LABEL } from "../../../desired/labels.ts";
 import { isConflict, KubeError } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
+import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
+import { CHILD_KINDS } from "../../../observe/stores.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 /** Undefined while the failure may still be transient. */
@@ -32,4 +36,21 @@ function previousRefusal({ status, generation }: TimeCoinNetwork): string | unde
   const reported = status.conditions?.find(({ type }) => type === "Accepted");
   const isReported = reported?.reason === "Refused" && reported.observedGeneration === generation;
   return isReported ? reported.message : undefined;
+}
+
+// A cache whose list request fails is stale, and nothing else would notice. So the reconcile repeats that request, and
+// reports its failure like that of any action. cordons.ts handles the Node cache, which is optional.
+
+export async function checkCaches(
+  { http, reflectors, backoff }: ReconcileOptions,
+  { key, facts: { network } }: NetworkView,
+): Promise<void> {
+  const labelSelector = `${NETWORK_LABEL}=${network.name}`;
+  const kinds = [...CHILD_KINDS, "TimeCoinKeyReservation"] as const;
+  for (const kind of kinds.filter((each) => reflectors[each].listFails)) {
+    const scope = KINDS[kind].clusterScoped ? {} : { namespace: network.namespace };
+    await backoff.run({ what: `list ${kind} of network ${key}`, intent: network.uid }, () =>
+      http.list({ kind: KINDS[kind], ...scope, labelSelector }),
+    );
+  }
 }

@@ -2,12 +2,14 @@
  * Collects what was refused in one reconcile. The reconcile continues with everything that does not depend on it, and a
  * condition reports the first refusal.
  */
-import { type Decision, evictionRefusedBy, refusedBy, scaleRefusedBy } from "../../../plan/plan.ts";
-import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
+
+import type { ConditionState } from "../../../api/condition.ts";
+import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
+import type { ActionResults } from "../../../status/conditions.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 
 export class Refusals {
-  #words: string | undefined;
+  #refused: string | undefined;
   #ofBudget: string | undefined;
   #ofScale: ScaleRefusal | undefined;
 
@@ -19,28 +21,32 @@ export class Refusals {
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (error instanceof ScaleRefusal) this.#ofScale = error;
-      else this.#words ??= describeRefusal(error);
+      else this.#refused ??= describeRefusal(error);
       return false;
     }
   }
 
   /** A failure has ended the reconcile. */
-  noteFailure(words: string | undefined): void {
-    this.#words ??= words;
+  noteFailure(message: string | undefined): void {
+    this.#refused ??= message;
   }
 
   /** A disruption budget has refused an eviction. */
-  noteBudget(words: string): void {
-    this.#ofBudget = words;
+  noteBudget(message: string): void {
+    this.#ofBudget = message;
   }
 
-  /** What the conditions say after them. */
-  outcomeOf(planned: Decision): Decision {
-    const decision =
-      this.#ofBudget === undefined ? planned : evictionRefusedBy(planned, this.#ofBudget);
-    const reported = this.#words === undefined ? decision : refusedBy(decision, this.#words);
-    if (this.#ofScale === undefined) return reported;
-    const { reason, message } = this.#ofScale;
-    return scaleRefusedBy(reported, { status: "True", reason, message });
+  get results(): ActionResults {
+    return {
+      refused: stateOf("False", "Refused", this.#refused),
+      evictionRefused: stateOf("True", "EvictionRefused", this.#ofBudget),
+      scaleRefused: this.#ofScale && stateOf("True", this.#ofScale.reason, this.#ofScale.message),
+    };
   }
 }
+
+const stateOf = (
+  status: ConditionState["status"],
+  reason: ConditionState["reason"],
+  message: string | undefined,
+): ConditionState | undefined => (message === undefined ? undefined : { status, reason, message });

@@ -24,16 +24,19 @@ import {
 } from "../../../desired/names.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
-import { isAlreadyExists, isNotFound } from "../../../kube/errors.ts";
+import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { validatorsIn } from "../../../observe/genesis-reader.ts";
 import { wipe } from "../../../observe/key-custody.ts";
 import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
+import type { Decision } from "../../../plan/decision.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
 import { externalsOf, isShared } from "../../../plan/keys/external-validators.ts";
-import type { Decision } from "../../../plan/plan.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
+import { unlessGone } from "../../shared/guards.ts";
+import { createMemberKeys } from "../../shared/member-keys.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { treasuryOfGenesis } from "../../shared/treasury.ts";
 import { loadAddress } from "../permits/experiments.ts";
@@ -55,7 +58,7 @@ export async function createKeys(
   if (forValidators && (await genesisExists(options, view))) return;
   const context = contextOf(options, view);
   await eachLimited(wanted, PARALLEL, async ({ member }) => {
-    if (!(await options.custody.create(context, member))) return;
+    if (!(await createMemberKeys(options, context, member))) return;
     const reason = "it had none, and no genesis names one";
     options.actionLog.did("made keys", { network: view.key, member: member.name, reason });
   });
@@ -204,10 +207,10 @@ async function removeGenesis(
     if (uid === undefined) continue;
     const ref = { kind: KINDS.StatefulSet, namespace, name };
     options.losses.mean(uid);
-    await ignoreMissing(options.http.delete(ref, { uid, propagation: "Background" }));
+    await unlessGone(options.http.delete(ref, { uid, propagation: "Background" }));
   }
   const ref = { kind: KINDS.ConfigMap, namespace, name: genesisName(network.name) };
-  await ignoreMissing(options.http.delete(ref, { uid: genesis.genesis.uid }));
+  await unlessGone(options.http.delete(ref, { uid: genesis.genesis.uid }));
   // Otherwise a restored old claim would bring it back.
   options.genesisReader.forget(network);
   // An external chain has not ended. Its genesis is copied again, for the members of this spec.
@@ -255,12 +258,4 @@ async function anythingLeft(
     if (found !== undefined && runsAnything(found)) isLeft = true;
   });
   return isLeft;
-}
-
-async function ignoreMissing(deletion: Promise<void>): Promise<void> {
-  try {
-    await deletion;
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
 }

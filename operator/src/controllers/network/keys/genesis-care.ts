@@ -2,6 +2,7 @@
  * Maintains an existing genesis. Its content never changes, but its labels, roster and owner (owners.ts) do. If it is
  * deleted while its chain's data exists, an operator that has seen it recreates it.
  */
+
 import { genesisConfigMap } from "../../../desired/genesis-config-map.ts";
 import {
   GENESIS_HASH_ANNOTATION,
@@ -14,7 +15,8 @@ import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../../kube/types.ts";
 import { type Drift, driftAt } from "../../../observe/drift.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { reportRepair } from "../apply.ts";
 

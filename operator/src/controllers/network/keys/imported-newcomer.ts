@@ -2,12 +2,14 @@
  * Prepares a validator with an imported key for joining a running network (docs/adr/0053). Its key may already vote, so
  * its claim is created first: a voting member without a claim would count as having lost it.
  */
+
 import type { GenesisFacts, Identity } from "../../../desired/context.ts";
 import { memberManifests } from "../../../desired/desired.ts";
 import { keysName, type Member } from "../../../desired/names.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { howToImport, importsKeys, nodeKeyFault } from "../../../plan/keys/imported.ts";
 import { chainStateOf } from "../../../plan/membership/members.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { ScaleRefusal } from "../../shared/scale-refusal.ts";
 import { applyOne } from "../apply.ts";

@@ -3,14 +3,15 @@
  * `storage.deletionPolicy` before any other action, even during a pause. This is a separate patch, because an apply may
  * be refused for another field.
  */
+
 import { ownerOf } from "../../../api/network.ts";
 import { claimName } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject, ResourceKind } from "../../../kube/types.ts";
 import { isApplied } from "../../../observe/drift.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
 import { mayHaveForeignClaims } from "../../../plan/keys/custody.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 const PARALLEL_WRITES = 8;

@@ -3,6 +3,7 @@
  * no network object, so it also reaches what a deleted network has left. Only metadata is patched, so no pod restarts.
  * Nothing is patched more than once an hour, and a refusal holds up nothing else.
  */
+
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
 import { BACKUP_LABEL, MEMBER_LABEL, ROSTER_ANNOTATION } from "../../../desired/labels.ts";
 import { chaosSecretName, genesisName, keysName, treasuryName } from "../../../desired/names.ts";
@@ -12,10 +13,10 @@ import { eachLimited } from "../../../kube/each-limited.ts";
 import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
+import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
 import { childOf, childrenOf } from "../../../observe/stores.ts";
-import { describeRefusal, isRefusal } from "../../shared/action-backoff.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 
 const HOUR_MS = 3_600_000;

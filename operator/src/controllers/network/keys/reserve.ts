@@ -2,24 +2,22 @@
  * Reserves the keys of a network's validators (docs/adr/0052). A reservation is a create, so only one of two networks
  * wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
  */
+
 import {
   type ChainKey,
   holderOf,
-  isSameHolder,
   RESERVATION_KIND,
   reservationName,
 } from "../../../api/keys/reservation.ts";
 import { API_VERSION, type TimeCoinNetwork } from "../../../api/network.ts";
 import { NETWORK_LABEL } from "../../../desired/labels.ts";
-import { podName, workloadName } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
-import { keyOf, mayHave } from "../../../observe/mounted-key.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
-import { rivalOf } from "../../../observe/reservations.ts";
+import { NETWORK_UID_ANNOTATION } from "../../../observe/reservations.ts";
 import type { ReservationFacts } from "../../../plan/facts.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 import {
   CLASS_ANNOTATION,
@@ -28,43 +26,7 @@ import {
   unlessOvertaken,
 } from "./release.ts";
 
-/** On a reservation: the network object that has relied on it last. */
-const NETWORK_UID_ANNOTATION = "timecoin.dev/network-uid";
 const PARALLEL = 8;
-
-/** By member name. From the caches alone, unless the pod of another member names one of the keys. */
-export async function reservationsOf(
-  options: ReconcileOptions,
-  { facts: { network }, workloads, live }: NetworkView,
-): Promise<ReadonlyMap<string, ReservationFacts>> {
-  const found = new Map<string, ReservationFacts>();
-  for (const [member, { statefulSet }] of workloads) {
-    const key = keyOf(statefulSet);
-    if (key === undefined) continue;
-    const isInUse =
-      live.statefulSets.has(workloadName(network.name, member)) &&
-      mayHave(live.pods.get(podName(network.name, member)), reservationName(key));
-    found.set(member, { key, isInUse, ...(await stateOf(options, key, { network, member })) });
-  }
-  return found;
-}
-
-async function stateOf(
-  options: ReconcileOptions,
-  key: ChainKey,
-  { network, member }: { readonly network: TimeCoinNetwork; readonly member: string },
-): Promise<Omit<ReservationFacts, "key" | "isInUse">> {
-  const self = { namespace: network.namespace, network: network.name, member };
-  const reservation = options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key));
-  const holder = reservation && holderOf(reservation);
-  if (reservation !== undefined && !isSameHolder(holder, self)) return { state: "Taken", holder };
-  // A pod without a reservation has priority: an older operator created it, or someone deleted its reservation.
-  const rival = await rivalOf(options, key, self);
-  if (rival !== undefined) return { state: "Taken", holder: rival, isUnreserved: true };
-  if (reservation === undefined) return { state: "Free" };
-  const isOwn = reservation.metadata.annotations?.[NETWORK_UID_ANNOTATION] === network.uid;
-  return { state: isOwn ? "Held" : "Inherited" };
-}
 
 /** Reserves the keys that the validators need, and releases those that they need no more. */
 export async function keepReservations(

@@ -2,15 +2,16 @@
  * Follows key rotations (docs/adr/0051). The roster follows the chain, whatever became of the task that sent the
  * request. So a task that is deleted halfway never costs a validator its vote.
  */
+
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { keysName, type Member, namedGroupOf, withNextKey } from "../../../desired/names.ts";
 import { firstRoster, formatRoster, withKey } from "../../../desired/roster.ts";
 import type { NodeResponse } from "../../../observe/node-probe.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
 import { isHashOf, type KnownList } from "../../../observe/validator-list.ts";
 import { isValidator } from "../../../plan/facts.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { writeRoster } from "../membership/roster-steps.ts";
 

@@ -1,12 +1,13 @@
 /**
  * Deletes a network whose ttl has expired. The resourceVersion is a precondition, so a ttl that was just raised wins.
  */
+
 import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
 import { isVoter } from "../../../plan/facts.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { wouldComeBack } from "../../shared/guards.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
-import { wouldComeBack } from "../permits/evict.ts";
 
 export async function expire(
   { http, events, backoff }: ReconcileOptions,

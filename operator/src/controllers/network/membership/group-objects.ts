@@ -2,19 +2,20 @@
  * Keeps the TimeCoinGroup of each group of full nodes (docs/adr/0054). It is patched and never applied: the number may
  * be someone else's, and each patch is guarded by the version that it was read from.
  */
+
 import { GROUP_KIND } from "../../../api/groups/group.ts";
 import { API_VERSION, ownerOf } from "../../../api/network.ts";
 import { MEMBER_LABEL, NETWORK_LABEL, networkLabels } from "../../../desired/labels.ts";
 import { groupName } from "../../../desired/names.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
+import { refuseUnowned } from "../../../observe/by-name.ts";
 import { scaleOf } from "../../../observe/found-members.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
 import type { Facts } from "../../../plan/facts.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
 import { applyStatus } from "../../shared/apply-status.ts";
+import type { NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
-import { refuseUnowned } from "../apply.ts";
 
 const KIND = KINDS.TimeCoinGroup;
 const TYPE = { apiVersion: API_VERSION, kind: GROUP_KIND };

@@ -6,7 +6,7 @@
 
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
 import type { GenesisFacts, Roster } from "../../../desired/context.ts";
-import { CONFIRMED_ANNOTATION, ROSTER_ANNOTATION } from "../../../desired/labels.ts";
+import { ROSTER_ANNOTATION } from "../../../desired/labels.ts";
 import {
   claimName,
   genesisName,
@@ -18,15 +18,16 @@ import {
 } from "../../../desired/names.ts";
 import { formatRoster, withJoined, withoutMember } from "../../../desired/roster.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
-import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
+import type { ScaleStep } from "../../../plan/decision.ts";
 import { importsKeys } from "../../../plan/keys/imported.ts";
-import type { ScaleStep } from "../../../plan/membership/scaling.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
+import { deleteClaim, unlessGone, wouldLoseClaim } from "../../shared/guards.ts";
+import { createMemberKeys } from "../../shared/member-keys.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { prepareImported } from "../keys/imported-newcomer.ts";
-import { wouldLoseClaim } from "../permits/evict.ts";
 
 /** Makes or finds the key of the next number, and notes it. Returns the name of the new member. */
 export async function addValidator(
@@ -42,7 +43,7 @@ export async function addValidator(
   const { network } = view.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
   const isMade =
-    !importsKeys(network) && (await options.custody.create(contextOf(options, view), member));
+    !importsKeys(network) && (await createMemberKeys(options, contextOf(options, view), member));
   // A Secret that is there already may have been imported before the spec went back to Generate.
   if (!isMade) await prepareImported(options, view, { member, genesis, object });
   const known = await options.custody.identityOf(network, member);
@@ -81,21 +82,6 @@ export async function removeValidator(
   return "Removed";
 }
 
-/** With `uid`, deletes the claim only if it has that UID. */
-export async function deleteClaim(
-  { http }: ReconcileOptions,
-  { uid, ...place }: { readonly namespace: string; readonly name: string; readonly uid?: string },
-): Promise<void> {
-  const ref = { kind: KINDS.PersistentVolumeClaim, ...place };
-  const claim = await readIfThere(http, ref);
-  if (claim === undefined || (uid !== undefined && claim.metadata.uid !== uid)) return;
-  // The chart's admission policy requires this annotation before a validator's claim may be deleted.
-  const metadata = { annotations: { [CONFIRMED_ANNOTATION]: "true" } };
-  if (claim.metadata.annotations?.[CONFIRMED_ANNOTATION] !== "true")
-    await http.mergePatch(ref, { metadata });
-  await unlessGone(http.delete(ref, { uid: claim.metadata.uid ?? "", propagation: "Background" }));
-}
-
 /** Guarded by the version that was read: of two operators one writes. */
 export async function writeRoster(
   { http }: ReconcileOptions,
@@ -112,12 +98,4 @@ export async function writeRoster(
     annotations: { [ROSTER_ANNOTATION]: formatRoster(roster) },
   };
   await http.mergePatch(ref, { metadata });
-}
-
-async function unlessGone(deletion: Promise<void>): Promise<void> {
-  try {
-    await deletion;
-  } catch (error) {
-    if (!isNotFound(error)) throw error;
-  }
 }

@@ -2,21 +2,22 @@
  * Takes the scaling step that the plan has chosen. The network is read again first, and the step is skipped if its spec
  * or its permits have changed.
  */
+
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { tierOfGroup } from "../../../api/groups/group-spec.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { wipe } from "../../../observe/key-custody.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { resultOrNothing } from "../../../observe/validator-list.ts";
-import type { RequestKind } from "../../../plan/membership/scaling.ts";
-import type { Decision } from "../../../plan/plan.ts";
+import type { Decision, RequestKind } from "../../../plan/decision.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
+import { refuseStaleDecision } from "../../shared/guards.ts";
 import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { findTreasury, openFirstTreasury, openTreasury } from "../../shared/treasury.ts";
-import { refuseStaleDecision } from "../permits/evict.ts";
 import { addValidator, removeValidator } from "./roster-steps.ts";
 
 interface Work {

@@ -3,19 +3,18 @@
  * since the plan would be lost with the pod. The UID binds the eviction to that pod, and the eviction API enforces the
  * disruption budgets.
  */
-import { claimName, genesisName, keysName, podName } from "../../../desired/names.ts";
+
+import { podName } from "../../../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { podFactsOf } from "../../../observe/object-facts.ts";
-import type { NetworkView } from "../../../observe/observe.ts";
+import type { Decision } from "../../../plan/decision.ts";
 import { movedForDrain } from "../../../plan/drain/drain.ts";
-import type { Decision } from "../../../plan/plan.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { refuseStaleDecision, wouldComeBack } from "../../shared/guards.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import type { Refusals } from "../failures/refusals.ts";
-
-/** How old a decision may be when it stops a pod or changes the set. Another validator may have failed since. */
-const MAX_DECISION_AGE_MS = 10_000;
 
 export async function evictAsDecided(
   options: ReconcileOptions,
@@ -66,52 +65,4 @@ export async function evictAsDecided(
     ? `stopped pod ${name} so that it leaves its cordoned worker`
     : `stopped pod ${name} so that an up-to-date one replaces it`;
   options.events.record({ ...event, type: "Normal", reason: "PodEvicted", note });
-}
-
-/** Ends a reconcile whose responses are too old for an action that may cost a vote. */
-export function refuseStaleDecision(
-  { clock }: ReconcileOptions,
-  { readAtMs }: NetworkView,
-  subject: string,
-): void {
-  if (clock.monotonicMs() - readAtMs <= MAX_DECISION_AGE_MS) return;
-  throw new Error(
-    `the API server is so slow that the decision about ${subject} is too old to act on`,
-  );
-}
-
-/** Whether claim, key and genesis exist and are not being deleted. If not, the next reconcile reports DataAtRisk. */
-export async function wouldComeBack(
-  options: ReconcileOptions,
-  { facts }: NetworkView,
-  member: string,
-): Promise<boolean> {
-  const { name: network, namespace } = facts.network;
-  const subject = facts.members.find((each) => each.member.name === member)?.member;
-  const keys = keysName(network, subject ?? { name: member });
-  const needed = await Promise.all([
-    readIfThere(options.http, {
-      kind: KINDS.PersistentVolumeClaim,
-      namespace,
-      name: claimName(network, member),
-    }),
-    readIfThere(options.http, { kind: KINDS.Secret, namespace, name: keys }),
-    readIfThere(options.http, { kind: KINDS.ConfigMap, namespace, name: genesisName(network) }),
-  ]);
-  return needed.every(
-    (object) => object !== undefined && object.metadata.deletionTimestamp === undefined,
-  );
-}
-
-/** Whether the member's claim is being deleted and only waits for its pod to stop, by fresh reads. */
-export async function wouldLoseClaim(
-  { http }: ReconcileOptions,
-  { facts }: NetworkView,
-  member: string,
-): Promise<boolean> {
-  const { name: network, namespace } = facts.network;
-  const claim = { kind: KINDS.PersistentVolumeClaim, namespace, name: claimName(network, member) };
-  if ((await readIfThere(http, claim))?.metadata.deletionTimestamp === undefined) return false;
-  const pod = { kind: KINDS.Pod, namespace, name: podName(network, member) };
-  return (await readIfThere(http, pod)) !== undefined;
 }

@@ -19,12 +19,13 @@ import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { fileIn } from "../../../observe/key-custody.ts";
 import { isLeftover } from "../../../observe/object-facts.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
 import { childrenOf } from "../../../observe/stores.ts";
 import { heldDown } from "../../../plan/permits/experiments.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
+import { wouldComeBack } from "../../shared/guards.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 import { applyOne, type Work } from "../apply.ts";
-import { wouldComeBack } from "./evict.ts";
 
 /** Never 0: the API server would forget a pod whose process may still run. */
 const KILL = { gracePeriodSeconds: 1 };

@@ -2,13 +2,15 @@
  * Creates the pods that check a new image, and removes those that are no longer needed. They are evicted, because the
  * operator has no permission to delete pods: that would bypass the members' disruption budgets.
  */
+
 import { checkName, checkPod } from "../../../desired/check-pod.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { contextOf, type NetworkView } from "../../../observe/observe.ts";
-import type { Decision } from "../../../plan/plan.ts";
-import { isRefusal } from "../../shared/action-backoff.ts";
+import { isRefusal } from "../../../kube/refusal.ts";
+import type { Decision } from "../../../plan/decision.ts";
+import type { NetworkView } from "../../shared/build.ts";
+import { contextOf } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
 export async function keepCheckPods(

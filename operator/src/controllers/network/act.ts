@@ -1,0 +1,74 @@
+/** The act step: carries out a decision, feature by feature. */
+
+import type { Decision } from "../../plan/decision.ts";
+import { heldDown } from "../../plan/permits/experiments.ts";
+import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
+import type { NetworkView } from "../shared/build.ts";
+import { awaitsCrd } from "../shared/old-crd.ts";
+import type { ReconcileOptions } from "../shared/options.ts";
+import type { Work } from "./apply.ts";
+import { applyMembers, applyShared } from "./apply.ts";
+import { keepPodLabels } from "./drift/pod-labels.ts";
+import { createKeys, settleGenesis } from "./keys/create-once.ts";
+import { keepReservations } from "./keys/reserve.ts";
+import { followRotations } from "./keys/rotated-keys.ts";
+import { keepGroupObjects } from "./membership/group-objects.ts";
+import { takeScaleStep } from "./membership/scale.ts";
+import { evictAsDecided } from "./permits/evict.ts";
+import { keepChaosSecret, restoreReplicas, takeDown } from "./permits/experiments.ts";
+import { prune } from "./prune.ts";
+import { keepCheckPods } from "./upgrade/check-pods.ts";
+
+/** The actions in their order. A refusal skips those that depend on it; any other failure ends them all. */
+export async function act(options: ReconcileOptions, view: NetworkView, work: Work): Promise<void> {
+  const { decision, object, refusals } = work;
+  const { key, facts } = view;
+  const { uid, generation, spec } = facts.network;
+  // A change of the genesis decision resets the backoff.
+  const intent = `${uid}/${generation}/${decision.genesis.kind}`;
+  const attempt = (what: string, step: () => Promise<void>) =>
+    refusals.isDone(options.backoff.run({ what: `${what} of network ${key}`, intent }, step));
+  const isIdle = spec.paused || awaitsCrd(facts.network);
+  if (isIdle || decision.findings.accepted.status !== "True")
+    await refusals.isDone(restoreReplicas(options, facts.network));
+  if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
+  const hasKeys = await attempt("make keys", () => createKeys(options, view, decision));
+  if (!hasKeys && hasNeverStarted(facts)) return;
+  if (isChainFixed(view, decision)) {
+    await attempt("make the genesis", () => settleGenesis(options, view, work));
+  }
+  await attempt("note a rotated key", () => followRotations(options, view, object));
+  await attempt("reserve keys", () => keepReservations(options, view));
+  const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, view));
+  const mayStop = (await applyShared(options, view, work)) && hasToken;
+  if (mayStop) await refusals.isDone(takeDown(options, view, work));
+  // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.
+  const applyWorkloads = decision.applyWorkloads.filter(
+    (name) => !heldDown(facts.network).includes(name),
+  );
+  const unwritten = await applyMembers(options, view, {
+    ...work,
+    decision: { ...decision, applyWorkloads },
+  });
+  await attempt("restore the labels of a pod", () => keepPodLabels(options, view, object));
+  await attempt("keep the groups", () => keepGroupObjects(options, view));
+  if (!mayStop) return;
+  if (!unwritten.has(decision.evict?.member ?? ""))
+    await attempt("evict a pod", () => evictAsDecided(options, view, work));
+  await attempt("prune", () => prune(options, view, object));
+  await attempt("check the image", () => keepCheckPods(options, view, decision));
+  await options.backoff.run(
+    { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
+    () => takeScaleStep(options, view, work),
+  );
+}
+
+/** The longest backoff after someone has funded an empty treasury. */
+const PAY_MS = 20_000;
+
+const scaleText = ({ scale }: Decision): string =>
+  scale === undefined || scale.kind === "Add" ? "add a validator" : `${scale.kind} ${scale.member}`;
+
+/** A genesis is created only once `status.chain` exists, which makes spec.chain immutable. */
+const isChainFixed = ({ facts }: NetworkView, { genesis }: Decision): boolean =>
+  genesis.kind !== "Create" || facts.network.status.chain !== undefined;

@@ -1,0 +1,45 @@
+/** What the observe step works with, and what it returns. */
+
+import type { Clock } from "../kube/clock.ts";
+import { KubeHttp } from "../kube/http.ts";
+import type { KubeObject } from "../kube/types.ts";
+import type { Facts } from "../plan/facts.ts";
+import { NodeCollector } from "./collector.ts";
+import { GenesisReader } from "./genesis-reader.ts";
+import { KeyCustody } from "./key-custody.ts";
+import { NamespaceReader } from "./namespace-facts.ts";
+import type { ParsedNodes } from "./object-facts.ts";
+import type { Reflectors } from "./stores.ts";
+
+export interface ObserveOptions {
+  readonly http: KubeHttp;
+  readonly reflectors: Reflectors;
+  readonly custody: KeyCustody;
+  readonly genesisReader: GenesisReader;
+  readonly namespaces: NamespaceReader;
+  readonly collector: NodeCollector;
+  readonly clock: Clock;
+  readonly parsedNodes: ParsedNodes;
+}
+
+type Children = ReadonlyMap<string, KubeObject>;
+
+export interface LiveObjects {
+  readonly configMaps: Children;
+  readonly statefulSets: Children;
+  readonly claims: Children;
+  readonly pods: Children;
+  readonly nodes: Children;
+  readonly groups: Children;
+}
+
+export interface Observation {
+  /** "namespace/name" of the network. */
+  readonly key: string;
+  /** Monotonic: when the members' responses were read from the collector. */
+  readonly readAtMs: number;
+  readonly genesisObject: KubeObject | undefined;
+  /** Without `wanted` and `refusal`, which need the manifests of the build step. */
+  readonly facts: Facts;
+  readonly live: LiveObjects;
+}

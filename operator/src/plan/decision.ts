@@ -1,0 +1,140 @@
+/** The result of the plan: every action that this reconcile may take, and the findings to report. */
+
+import type { ConditionState } from "../api/condition.ts";
+import type { ExperimentPermit } from "../api/network-chaos.ts";
+import type { Disruption } from "../api/network-status.ts";
+import type { TaskPermit } from "../api/task/task-permit.ts";
+import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
+import type { ValidatorBudgetInput } from "../desired/budgets.ts";
+import type { Check } from "../desired/check-pod.ts";
+import type { Health } from "./health/health.ts";
+
+export interface Decision {
+  /** The spec is refused and nothing exists yet, so nothing is created. */
+  readonly isHeld: boolean;
+  /** The ttl has expired and no data is at risk: the network is deleted, and nothing else is done. */
+  readonly isExpired: boolean;
+  /** This and the next three lists hold member names, in member order. */
+  readonly createKeys: readonly string[];
+  readonly applyClaims: readonly string[];
+  /** Members whose claim gets the annotation that it holds data of this chain. */
+  readonly markClaims: readonly string[];
+  readonly applyWorkloads: readonly string[];
+  readonly genesis: GenesisDecision;
+  readonly evict: Eviction | undefined;
+  readonly scale: ScaleStep | undefined;
+  /** The chain does not have the validators of the spec yet. */
+  readonly isScaling: boolean;
+  readonly upgrade: UpgradeDecision;
+  /** The three kinds of permit, as they are to be written to the status (permits/holder.ts). */
+  readonly disruptions: readonly Disruption[];
+  readonly experiment: ExperimentPermit | undefined;
+  readonly task?: TaskPermit | undefined;
+  readonly health: Health;
+  readonly budget: ValidatorBudgetInput;
+  readonly findings: Findings;
+  readonly needsFreshResponses: boolean;
+  readonly requeueAfterMs: number;
+}
+
+/** What the features found. Each writes only its own fields. status/conditions.ts ranks them. */
+export interface Findings {
+  /** validation/checks.ts: the first check that fails, or Valid. */
+  readonly accepted: ConditionState;
+  /** validation/spec-checks.ts: why the spec cannot be applied. */
+  readonly specFault: ConditionState | undefined;
+  /** health/health.ts */
+  readonly quorate: ConditionState;
+  readonly faultTolerant: ConditionState;
+  /** health/failing.ts: one sentence for each failing member. */
+  readonly failing: readonly string[];
+  readonly causes: Causes | undefined;
+  /** progress.ts: the creation, rollout, upgrade or scaling that is in progress, or Complete. */
+  readonly change: ConditionState;
+  /** upgrade/: the state of the upgrade, also while another change goes on. */
+  readonly upgrade: ConditionState | undefined;
+  /** upgrade/lost-status.ts: the state of an upgrade at a height whose status is lost. */
+  readonly lostUpgrade?: ConditionState;
+  /** permits/rollout.ts: True if the next pod replacement waits. */
+  readonly rolloutWait: ConditionState;
+  /** membership/scaling.ts: True if the next join or exit waits. */
+  readonly scaleWait: ConditionState;
+  readonly drain?: {
+    readonly wait: ConditionState | undefined;
+    /** What happens to the validators on cordoned workers. */
+    readonly notes: readonly string[];
+  };
+  readonly suspension?: {
+    /** Suspending while pods are left, then Suspended. */
+    readonly state: ConditionState;
+    /** The same, or the check of an image that was promoted during the suspension. */
+    readonly progress: ConditionState;
+    readonly wait: ConditionState;
+  };
+  readonly resuming?: ConditionState;
+  readonly pause?: {
+    readonly progress: ConditionState;
+    readonly wait: ConditionState;
+    /** Replaces RollingBack, because nothing is rolled back during a pause. */
+    readonly failedUpgrade: ConditionState;
+  };
+  readonly task?: {
+    readonly progress: ConditionState;
+    /** The rollout waits only for members that the task restarts anyway. */
+    readonly coversRollout: boolean;
+  };
+}
+
+/** Sentences about broken members. They extend messages, and change no status or reason. */
+export interface Causes {
+  /** Members that crash or cannot start. */
+  readonly broken: readonly string[];
+  /** At most one sentence, which names all members without peers. */
+  readonly isolated: readonly string[];
+  /** The failing members that have peers. */
+  readonly failing: readonly string[];
+}
+
+/** What a task waits for, and a pause holds back, if its status is True. */
+export const pendingChange = ({ suspension, resuming, change }: Findings): ConditionState =>
+  suspension?.progress ?? resuming ?? change;
+
+export type GenesisDecision =
+  /** Nothing to do, or nothing that may be done now. */
+  | { readonly kind: "Keep" }
+  | { readonly kind: "Wait"; readonly reason: string }
+  | { readonly kind: "Create" }
+  /** Recreate the genesis that was deleted while its chain's data still exists. */
+  | { readonly kind: "Restore" }
+  /** After fresh reads have shown that no claim and no running pod is left. */
+  | { readonly kind: "Replace" };
+
+export interface Eviction {
+  readonly member: string;
+  readonly podName: string;
+  readonly podUID: string;
+}
+
+/** What a validator asks the chain for: `register`, `ready` or `exit`. */
+export type RequestKind = "Register" | "Begin" | "Exit";
+
+export type ScaleStep =
+  /** Create the key of the next validator number, and add it to this group. */
+  | { readonly kind: "Add"; readonly group: string; readonly isGuest?: true }
+  | { readonly kind: RequestKind; readonly member: string }
+  /** Delete the objects of a validator that has no vote. */
+  | { readonly kind: "Remove"; readonly member: string };
+
+export interface UpgradeDecision {
+  readonly status: UpgradeStatus | undefined;
+  /** For the condition Progressing; absent if there is no upgrade. */
+  readonly progress?: ConditionState;
+  /** The check pods that should exist. */
+  readonly checks?: readonly Check[];
+  /** The member whose finality is to be read. */
+  readonly witness?: string | undefined;
+  /** The pace of the period that has just ended. */
+  readonly pace?: Pace | undefined;
+  /** Members whose other changes wait for the image, so that they stop once and not twice. */
+  readonly waiting?: readonly string[];
+}
