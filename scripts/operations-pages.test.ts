@@ -50,7 +50,7 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
   [
     "command",
     /`?time-cli ([a-z]+(?:-[a-z]+)*)/g,
-    (name) => REFERENCE.cli.includes(`### time-cli ${name}`),
+    (name) => new RegExp(`^(### |\\| \`)time-cli ${name}\\b`, "m").test(REFERENCE.cli),
   ],
 ];
 

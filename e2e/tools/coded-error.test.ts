@@ -7,7 +7,7 @@ const failure = {
   code: "CLUSTER_ENGINE_START",
   thing: "dockerd",
   place: "/cache/engine",
-  reason: "it ended before it answered",
+  reason: "it exited before it was ready",
   action: "read /cache/logs/dockerd.log.",
 } as const;
 
@@ -23,7 +23,7 @@ describe("formatFailure", () => {
 
   it("shows code, thing, place, reason and next step", () => {
     expect(formatFailure(new ToolingError(failure))).toBe(
-      "error CLUSTER_ENGINE_START: dockerd at /cache/engine: it ended before it answered\n" +
+      "error CLUSTER_ENGINE_START: dockerd at /cache/engine: it exited before it was ready\n" +
         "next: read /cache/logs/dockerd.log.",
     );
   });

@@ -7,7 +7,7 @@ import { kubectlOf } from "@timecoin/operator/internal/plugin/kubectl";
 import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
-import { Command } from "commander";
+import { Command, type Option } from "commander";
 import { code, pageHead, table } from "./markdown.ts";
 
 const GENESIS = `## Typed values
@@ -73,32 +73,31 @@ const INTRO = `\`time-cli\` creates keys and genesis files, sends payments, and 
 The node's URL is \`-r, --rpc-url\`, or \`TIME_RPC_URL\`, or ${DEFAULT_RPC_URL}. With \`--json\`, a result is one line of JSON on standard output, and an error is \`{"error": {"code", "message", "action"}}\` on standard error.
 `;
 
-function usageOf(command: Command, parents: string): string {
+const pathOf = (command: Command): string =>
+  command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
+
+function usageOf(command: Command): string {
   const args = command.registeredArguments.map((argument) =>
     argument.required ? `<${argument.name()}>` : `[${argument.name()}]`,
   );
-  return [parents, command.name(), ...args].join(" ");
+  return [pathOf(command), ...args].join(" ");
 }
 
-function sections(
-  command: Command,
-  parents: string,
-  isShown: (long: string | undefined) => boolean = () => true,
-): readonly string[] {
-  const path = `${parents} ${command.name()}`;
-  if (command.commands.length > 0) {
-    return command.commands.flatMap((child) => sections(child, path, isShown));
-  }
-  const shown = command.options.filter(({ long }) => isShown(long));
-  const options = shown.map(({ flags, description, defaultValue, mandatory }) => [
+const leavesOf = (command: Command): readonly Command[] =>
+  command.commands.length === 0 ? [command] : command.commands.flatMap(leavesOf);
+
+function optionTable(options: readonly Option[]): string {
+  const rows = options.map(({ flags, description, defaultValue, mandatory }) => [
     code(flags),
     description,
     mandatory ? "**required**" : defaultOf(defaultValue as unknown),
   ]);
-  const rows =
-    options.length === 0 ? "" : `\n${table(["option", "meaning", "default"], options)}\n`;
+  return rows.length === 0 ? "" : `\n${table(["option", "meaning", "default"], rows)}\n`;
+}
+
+function section(command: Command, options = command.options, note = ""): string {
   const alias = command.alias() === undefined ? "" : ` Also \`${command.alias()}\`.`;
-  return [`### ${usageOf(command, parents)}\n\n${command.description()}.${alias}\n${rows}`];
+  return `### ${usageOf(command)}\n\n${command.description()}.${alias}${note}\n${optionTable(options)}`;
 }
 
 const defaultOf = (value: unknown): string =>
@@ -115,23 +114,62 @@ function timedSections(): readonly string[] {
   const timed = new Command("timed");
   addRunCommands(timed);
   addDevnetCommand(timed, "timed");
-  return timed.commands.flatMap((command) =>
-    sections(
-      command,
-      "timed",
-      (long) => !CONFIGURED.includes(command.name()) || OWN_OPTIONS.includes(long ?? ""),
-    ),
+  return leavesOf(timed).map((command) =>
+    CONFIGURED.includes(command.name())
+      ? section(
+          command,
+          command.options.filter(({ long = "" }) => OWN_OPTIONS.includes(long)),
+        )
+      : section(command),
   );
 }
 
+/** The options that `command` has in addition to `shared`, or undefined if it lacks one of those. */
+function optionsBeyond(command: Command, shared: readonly Option[]): readonly Option[] | undefined {
+  const own = command.options.filter(({ long }) => !shared.some((option) => option.long === long));
+  return own.length === command.options.length - shared.length ? own : undefined;
+}
+
+/** Queries and admin commands are table rows, and options that many commands share are listed once. */
+function cliSections(program: Command): readonly string[] {
+  const commands = leavesOf(program);
+  const optionsOf = (name: string) => commands.find((one) => one.name() === name)?.options ?? [];
+  const [payment, admin] = [optionsOf("send"), optionsOf("reload")];
+  const queries = commands.filter((one) => one.parent === program && one.options.length === 0);
+  const admins = commands.filter((one) => optionsBeyond(one, admin) !== undefined);
+  const others = commands.filter((one) => !queries.includes(one) && !admins.includes(one));
+  const rowOf = (command: Command): string[] => {
+    const own = (optionsBeyond(command, admin) ?? []).map(
+      ({ flags, description, defaultValue }) => {
+        const fallback = defaultOf(defaultValue as unknown);
+        return `. ${code(flags)}: ${description}${fallback === "" ? "" : ` (default ${fallback})`}`;
+      },
+    );
+    return [code(usageOf(command)), [command.description(), ...own].join("")];
+  };
+  return [
+    "## Commands\n",
+    ...others.map((command) => {
+      const own = command.name() === "send" ? undefined : optionsBeyond(command, payment);
+      return section(
+        command,
+        own,
+        own === undefined ? "" : " It also takes the options of `send`.",
+      );
+    }),
+    `## RPC commands\n\n${table(["command", "meaning"], queries.map(rowOf))}\n`,
+    "## Admin commands\n",
+    `These call the [admin API](admin.md). Only \`list-banned\` also works without the token.\n${optionTable(admin)}`,
+    `${table(["command", "meaning"], admins.map(rowOf))}\n`,
+  ];
+}
+
 export function cliReference(): string {
-  const program = createProgram(NO_IO, "");
   const rowsOf = (codes: typeof EXIT_CODES | typeof DAEMON_EXITS) =>
     Object.values(codes).map(({ number, meaning }) => [String(number), meaning]);
   return [
     pageHead("time-cli", "node/src/cli/program.ts", INTRO),
-    "## Commands\n",
-    ...program.commands.flatMap((command) => sections(command, "time-cli")),
+    ...cliSections(createProgram(NO_IO, "")),
     "## Commands of timed\n",
     "`run`, `init` and `config` also take each key of the [configuration](config.md) as an option.\n",
     ...timedSections(),
@@ -151,6 +189,6 @@ export function pluginReference(): string {
     pageHead(program.name(), "operator/src/plugin/program.ts", PLUGIN_INTRO),
     `${table(["option of all commands", "meaning"], options)}\n`,
     "## Commands\n",
-    ...program.commands.flatMap((command) => sections(command, program.name())),
+    ...leavesOf(program).map((command) => section(command)),
   ].join("\n");
 }

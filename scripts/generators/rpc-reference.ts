@@ -66,20 +66,23 @@ Calls run one at a time, also within a batch, and client addresses take turns. E
 
 function paramsOf({ params }: RpcMethod): string {
   const { rows } = schemaTable(params, "input");
-  if (rows.length === 0) return "No parameters.\n";
+  if (rows.length === 0) return "";
   const cells = rows.map(({ path, type, isOptional, fallback, description }) => [
     code(path),
     type,
     isOptional ? (fallback === "" ? "optional" : code(fallback)) : "**required**",
     description,
   ]);
-  return `${table(["parameter", "type", "default", "meaning"], cells)}\n`;
+  return `${table(["parameter", "type", "default", "meaning"], cells)}\n\n`;
 }
 
-function resultOf({ result }: RpcMethod): string {
+function resultOf(method: RpcMethod): string {
+  const { result } = method;
   const { type, description, rows } = schemaTable(result, "output");
   const what = description === "" ? type : `${type}: ${description}`;
   if (rows.length === 0) return `Result: ${what}.\n`;
+  const first = RPC_METHODS.find((other) => other.result === result) ?? method;
+  if (first !== method) return `Result: ${what}: the fields of \`${first.name}\`.\n`;
   const cells = rows.map(({ path, type: fieldType, isOptional, description: meaning }) => [
     code(path),
     isOptional ? `${fieldType}, optional` : fieldType,
@@ -90,7 +93,7 @@ function resultOf({ result }: RpcMethod): string {
 
 const methodSection = (method: RpcMethod): string => {
   const names = Object.keys(method.params.shape).join(", ");
-  return `## ${method.name} (${names})\n\n${method.summary}\n\n${paramsOf(method)}\n${resultOf(method)}`;
+  return `## ${method.name} (${names})\n\n${method.summary}\n\n${paramsOf(method)}${resultOf(method)}`;
 };
 
 export function rpcReference(): string {

@@ -59,13 +59,17 @@ const methodSections = (): (Section & { readonly method: string })[] =>
 export const rpcMethods = (): string[] => methodSections().map(({ method }) => method);
 
 function* takeRpc(): Generator<NamedEntry> {
-  for (const { method, title, text, rows } of methodSections()) {
+  const sections = methodSections();
+  for (const { method, title, text, rows } of sections) {
+    const [, sameResultAs] = /the fields of `(\w+)`\.$/m.exec(text) ?? [];
+    const otherRows = sections.find((other) => other.method === sameResultAs)?.rows ?? [];
+    const resultRows = otherRows.filter(({ field }) => field !== undefined);
     const [, result = ""] = /^Result: ([^:.\n]+)/m.exec(text) ?? [];
     yield* rpcEntries(`rpc ${method} result`, result);
     yield [`rpc ${method} params`, {}];
     for (const [index, name] of wordsOf(title).slice(1).entries())
       yield [`rpc ${method} position ${index + 1} is ${name}`, {}];
-    for (const { parameter, field, type = "", default: fallback } of rows) {
+    for (const { parameter, field, type = "", default: fallback } of [...rows, ...resultRows]) {
       const path = parameter === undefined ? `result.${field}` : `params.${parameter}`;
       yield* rpcEntries(`rpc ${method} ${path}`, type, fallback);
     }
