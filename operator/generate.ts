@@ -1,7 +1,6 @@
 /**
- * Every file that the operator's schemas own: CRDs, their copies in the CRD chart, the schemas of the charts'
- * values, the reference pages.
- * The repository's generator writes them; run alone, this writes the same files.
+ * Generates every file derived from the operator's schemas: the CRDs, their copies in the CRD chart, the charts' values
+ * schemas, and the reference pages. `npm run gen` includes this; it can also run alone.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -13,17 +12,16 @@ import { crdReference } from "./src/api/crd-reference.ts";
 
 const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** Helm keeps CRDs of this chart when it is removed: deleting a CRD deletes every network. */
+/** Helm keeps the CRDs when the chart is uninstalled, because deleting a CRD deletes every network. */
 const KEEP = "    helm.sh/resource-policy: keep\n";
 
 function chartCopy({ path, text }: GeneratedFile): GeneratedFile {
   const kept = text.replace("metadata:\n", `metadata:\n  annotations:\n${KEEP}`);
-  // Rules and patterns hold braces that Helm would take for its own.
+  // Rules and patterns contain braces that Helm would read as template actions.
   const escaped = kept.replaceAll("{{", '{{ "{{" }}');
   return { path: `charts/timecoin-crds/templates/${basename(path)}`, text: escaped };
 }
 
-/** All generated files of the operator with their texts. */
 export function operatorFiles(): GeneratedFile[] {
   const crds = generateCrds();
   const values = Object.entries(chartSchemas()).map(([chart, schema]) => ({

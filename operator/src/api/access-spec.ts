@@ -1,6 +1,6 @@
 /**
- * Who reaches the members from outside: the RPC Service, an Ingress before it, and the peers that the
- * NetworkPolicy lets in. Only `rpc.idleTimeout` and `rpc.ipFamilyPolicy` can restart the members.
+ * External access to the members: the RPC Service, its Ingress, and the peers that the NetworkPolicy allows. Only
+ * `rpc.idleTimeout` and `rpc.ipFamilyPolicy` can restart the members.
  */
 import { z } from "zod";
 import { LabelSelector } from "./affinity.ts";
@@ -9,25 +9,27 @@ import { atomic, duration, rules, text } from "./schema-parts.ts";
 const PeerSchema = z
   .object({
     podSelector: LabelSelector.optional().describe(
-      "Pods by label. Without namespaceSelector: of the network's own namespace",
+      "Selects pods by label. Without namespaceSelector, only in the network's namespace",
     ),
-    namespaceSelector: LabelSelector.optional().describe("Namespaces by label. {} means all"),
+    namespaceSelector: LabelSelector.optional().describe(
+      "Selects namespaces by label. {} selects all",
+    ),
     ipBlock: z
       .object({
         cidr: text(
           43,
           /^[0-9a-fA-F.:]+\/[0-9]{1,3}$/,
-          "must be a range of addresses, e.g. 192.0.2.0/24",
-        ).describe("Range of addresses"),
+          "must be a CIDR range, e.g. 192.0.2.0/24",
+        ).describe("CIDR range to allow"),
         except: z
           .array(z.string().max(43))
           .max(16)
           .optional()
-          .describe("Ranges within it that are left out")
+          .describe("CIDR ranges to exclude")
           .meta(atomic),
       })
       .optional()
-      .describe("Addresses outside of the cluster"),
+      .describe("Addresses outside the cluster"),
   })
   .meta(
     rules({
@@ -47,7 +49,7 @@ const annotations = (what: string) =>
       maxProperties: 32,
       ...rules({
         rule: "self.all(key, !key.startsWith('timecoin.dev/'))",
-        message: "annotations of timecoin.dev/ are the operator's own",
+        message: "annotations under timecoin.dev/ are reserved for the operator",
       }),
     });
 
@@ -56,17 +58,17 @@ const IngressSchema = z.object({
     253,
     /^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/,
     "must be a DNS name, e.g. rpc.example.org",
-  ).describe("Name under which clients call RPC"),
+  ).describe("Host name at which clients call RPC"),
   className: z
     .string()
     .max(253)
     .default("")
-    .describe("IngressClass. Empty means the default of the cluster"),
+    .describe("IngressClass. Empty means the cluster's default"),
   tlsSecretName: z
     .string()
     .max(253)
     .default("")
-    .describe("Secret with the certificate of the host. Empty means without TLS"),
+    .describe("Secret with the host's TLS certificate. Empty disables TLS"),
   annotations: annotations("Annotations of the Ingress, e.g. for cert-manager"),
 });
 
@@ -75,29 +77,29 @@ const RpcSchema = z.object({
     .enum(["ClusterIP", "NodePort", "LoadBalancer"])
     .default("ClusterIP")
     .describe(
-      "Type of the Service NETWORK-rpc. RPC has no authentication: whoever reaches it may use it",
+      "Type of the Service NETWORK-rpc. RPC has no authentication: anyone who can reach it can use it",
     ),
   servedBy: z
     .enum(["All", "FullNodes"])
     .default("All")
-    .describe("Which members answer clients. FullNodes spares the validators"),
-  annotations: annotations("Annotations of the Service, e.g. for the load balancer of a cloud"),
+    .describe("Which members serve clients. FullNodes keeps the load off the validators"),
+  annotations: annotations("Annotations of the Service, e.g. for a cloud load balancer"),
   idleTimeout: duration("1s", "24h")
     .optional()
     .describe(
-      "How long a member keeps an idle connection open. It must be above the idle timeout of the load balancer. Without it: the node's default, 620s. A change restarts the members. A node image without the key rpc.idleTimeoutMs does not start with it",
+      "How long a member keeps an idle connection open. Must exceed the load balancer's idle timeout. Defaults to the node's 620s. A change restarts the members. A node image that lacks the config key rpc.idleTimeoutMs fails to start if this is set",
     ),
   ipFamilyPolicy: z
     .enum(["SingleStack", "PreferDualStack", "RequireDualStack"])
     .optional()
     .describe(
-      "IP families of the Service. Without it a new Service has the cluster's first family, and an existing one keeps what it has. Members restart if they have to listen on IPv6 for it",
+      "IP family policy of the Service. If unset, a new Service gets the cluster's primary family and an existing one is unchanged. Members restart if they must start listening on IPv6",
     ),
-  ingress: IngressSchema.optional().describe("An Ingress before the Service"),
+  ingress: IngressSchema.optional().describe("An Ingress in front of the Service"),
   from: peers
     .optional()
     .describe(
-      "Who may call RPC besides the pods of this namespace. Without it: nobody else, or everybody where type or ingress expose it",
+      "Who may call RPC, in addition to the pods of this namespace. If unset, nobody else, or everybody if type or ingress exposes RPC",
     )
     .meta(atomic),
 });
@@ -110,7 +112,7 @@ const MetricsSchema = z.object({
         podSelector: { matchLabels: { "app.kubernetes.io/name": "prometheus" } },
       },
     ])
-    .describe("Who may read metrics and status besides the operator")
+    .describe("Who may read metrics and status, in addition to the operator")
     .meta(atomic),
 });
 
@@ -118,9 +120,13 @@ export const ExposeSchema = z.object({
   rpc: RpcSchema.prefault({}).describe("How clients reach RPC"),
   p2p: z
     .object({
-      from: peers.describe("Who may dial the members besides each other").meta(atomic),
+      from: peers
+        .describe("Who may connect to the members, in addition to other members")
+        .meta(atomic),
     })
     .optional()
-    .describe("How other nodes reach the members. Without it the members only dial out"),
-  metrics: MetricsSchema.prefault({}).describe("How metrics are read"),
+    .describe(
+      "How external nodes reach the members. If unset, the members accept no external connections",
+    ),
+  metrics: MetricsSchema.prefault({}).describe("Access to metrics"),
 });

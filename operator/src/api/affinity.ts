@@ -1,6 +1,6 @@
 /**
- * Affinity of pods, as Kubernetes has it, so that `kubectl explain` and the API server know every field of it.
- * Selectors are used by the peers of a NetworkPolicy as well.
+ * The Kubernetes affinity and label selector types, spelled out so that `kubectl explain` and the API server know every
+ * field.
  */
 import { z } from "zod";
 import { atomic } from "./schema-parts.ts";
@@ -15,7 +15,7 @@ const values = z
   .meta(atomic);
 
 export const LabelRequirement = z.object({
-  key: z.string().min(1).max(317).describe("Name of the label"),
+  key: z.string().min(1).max(317).describe("Label key"),
   operator: z
     .enum(["In", "NotIn", "Exists", "DoesNotExist"])
     .describe("How the label is compared with the values"),
@@ -25,7 +25,7 @@ export const LabelRequirement = z.object({
 const matchLabels = z
   .record(z.string(), z.string().max(63))
   .optional()
-  .describe("Labels with the values that they must have")
+  .describe("Labels that must match exactly")
   .meta({ maxProperties: MAX_TERMS });
 
 /** metav1.LabelSelector. An empty one selects everything. */
@@ -35,12 +35,12 @@ export const LabelSelector = z.object({
     .array(LabelRequirement)
     .max(MAX_TERMS)
     .optional()
-    .describe("Comparisons that must all hold")
+    .describe("Requirements that must all be met")
     .meta(atomic),
 });
 
 const NodeRequirement = z.object({
-  key: z.string().min(1).max(317).describe("Name of the label or field"),
+  key: z.string().min(1).max(317).describe("Label key or field name"),
   operator: z
     .enum(["In", "NotIn", "Exists", "DoesNotExist", "Gt", "Lt"])
     .describe("How it is compared with the values"),
@@ -51,29 +51,27 @@ const nodeRequirements = (what: string) =>
   z.array(NodeRequirement).max(MAX_TERMS).optional().describe(what).meta(atomic);
 
 const NodeSelectorTerm = z.object({
-  matchExpressions: nodeRequirements("Comparisons of the node's labels that must all hold"),
-  matchFields: nodeRequirements("Comparisons of the node's fields that must all hold"),
+  matchExpressions: nodeRequirements("Requirements on the node's labels. All must be met"),
+  matchFields: nodeRequirements("Requirements on the node's fields. All must be met"),
 });
 
 const PodAffinityTerm = z.object({
-  topologyKey: z
-    .string()
-    .min(1)
-    .max(317)
-    .describe("Label of nodes that says what counts as one place"),
-  labelSelector: LabelSelector.optional().describe("The pods that are meant"),
+  topologyKey: z.string().min(1).max(317).describe("Node label that defines the topology domain"),
+  labelSelector: LabelSelector.optional().describe("Selects the pods"),
   namespaces: z
     .array(z.string().max(63))
     .max(MAX_TERMS)
     .optional()
-    .describe("Their namespaces. Without it: that of the network")
+    .describe("Namespaces of the pods. Defaults to the network's")
     .meta(atomic),
-  namespaceSelector: LabelSelector.optional().describe("Their namespaces, by label"),
+  namespaceSelector: LabelSelector.optional().describe(
+    "Selects the namespaces of the pods by label",
+  ),
 });
 
-const weight = z.int().min(1).max(100).describe("How much it counts, from 1 to 100");
+const weight = z.int().min(1).max(100).describe("Weight of the term, from 1 to 100");
 
-/** Required and preferred terms of the affinity to pods, and of that against them. */
+/** The shape that podAffinity and podAntiAffinity share. */
 const podTerms = (what: string) =>
   z
     .object({
@@ -81,15 +79,18 @@ const podTerms = (what: string) =>
         .array(PodAffinityTerm)
         .max(MAX_TERMS)
         .optional()
-        .describe("A pod that cannot have all of these waits")
+        .describe("A pod stays Pending unless all of these terms are met")
         .meta(atomic),
       preferredDuringSchedulingIgnoredDuringExecution: z
         .array(
-          z.object({ weight, podAffinityTerm: PodAffinityTerm.describe("The pods and the place") }),
+          z.object({
+            weight,
+            podAffinityTerm: PodAffinityTerm.describe("The pods and the topology domain"),
+          }),
         )
         .max(MAX_TERMS)
         .optional()
-        .describe("The scheduler looks for a node with most of these")
+        .describe("The scheduler prefers nodes that meet these terms")
         .meta(atomic),
     })
     .optional()
@@ -104,20 +105,20 @@ export const AffinitySchema = z.object({
             .array(NodeSelectorTerm)
             .min(1)
             .max(MAX_TERMS)
-            .describe("One of these must hold")
+            .describe("At least one term must be met")
             .meta(atomic),
         })
         .optional()
-        .describe("A pod for which no node fits waits"),
+        .describe("A pod stays Pending unless a node matches"),
       preferredDuringSchedulingIgnoredDuringExecution: z
-        .array(z.object({ weight, preference: NodeSelectorTerm.describe("What the node has") }))
+        .array(z.object({ weight, preference: NodeSelectorTerm.describe("The preferred nodes") }))
         .max(MAX_TERMS)
         .optional()
-        .describe("The scheduler looks for a node with most of these")
+        .describe("The scheduler prefers nodes that meet these terms")
         .meta(atomic),
     })
     .optional()
-    .describe("Which nodes the pods want"),
-  podAffinity: podTerms("Which pods they want to be near"),
-  podAntiAffinity: podTerms("Which pods they want to be away from"),
+    .describe("Which nodes to schedule the pods on"),
+  podAffinity: podTerms("Which pods to schedule them near"),
+  podAntiAffinity: podTerms("Which pods to schedule them away from"),
 });

@@ -1,6 +1,6 @@
 /**
- * TimeCoinChaos: one run of an experiment on a network (docs/adr/0041). Its spec is the node's schema of an experiment
- * file, and most of its status is what the runner reports.
+ * TimeCoinChaos: one run of an experiment on a network (docs/adr/0041). Its spec is the schema of an experiment file,
+ * and most of its status is reported by the runner.
  */
 import { ExperimentSpec, withPlainDurations } from "@timecoin/chaos/plan/experiment";
 import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/chaos/plan/runner-protocol";
@@ -13,7 +13,7 @@ import { readStatus } from "./read-status.ts";
 import { dateTime, rules, StoredObjectSchema, unchanged } from "./schema-parts.ts";
 
 export const CHAOS_KIND = "TimeCoinChaos";
-/** Leaves room for the suffixes of its Job and of that Job's pod. */
+/** Short enough for the name suffixes of its Job and that Job's pod. */
 export const MAX_CHAOS_NAME = 48;
 
 export const ChaosSpecSchema = ExperimentSpec.meta(
@@ -28,12 +28,12 @@ const name = (what: string) => z.string().max(253).describe(what);
 
 export const ChaosStatusSchema = z
   .object({
-    observedGeneration: z.int().min(0).describe("Generation of the spec that this status is about"),
-    network: name("The network that it runs on"),
-    job: name("The Job of its runner, whose log tells the run"),
-    startTime: dateTime.describe("When that Job was made"),
+    observedGeneration: z.int().min(0).describe("Generation of the spec that this status reflects"),
+    network: name("The target network"),
+    job: name("The runner's Job. Its log shows the progress of the run"),
+    startTime: dateTime.describe("When the Job was created"),
     completionTime: dateTime.describe("When the verdict was written"),
-    lastScheduleTime: dateTime.describe("Of a schedule: the last time at which a run was due"),
+    lastScheduleTime: dateTime.describe("For a schedule, the last time a run was due"),
     ...RunProgress.shape,
     down: HeldDown,
     changes: Changes,
@@ -53,17 +53,17 @@ export interface TimeCoinChaos {
   readonly uid: string;
   readonly generation: number;
   readonly createdAtMs: number;
-  /** For the runner, which may be older: as it is stored, but with durations in the form that every version reads. */
+  /** The spec to pass to the runner, which may be older: as stored, but with durations that every version can parse. */
   readonly writtenSpec: unknown;
-  /** Undefined where it breaks a rule that the API server does not know, or the status does; `specFaults` says which. */
+  /** Undefined if the spec or the status fails a check that the API server does not make. `specFaults` says which. */
   readonly spec: ExperimentSpec | undefined;
   readonly specFaults: string;
   readonly status: ChaosStatus;
 }
 
 /**
- * Undefined where there is none, it is being deleted, or it has a verdict in a status that cannot be read. Without a
- * verdict such a status ends the experiment: it must never start a second run.
+ * Returns undefined if the object is absent, is being deleted, or has a verdict in an unreadable status. An unreadable
+ * status without a verdict ends the experiment, because it must never start a second run.
  */
 export function parseChaos(object: unknown): TimeCoinChaos | undefined {
   const { data } = StoredObjectSchema.safeParse(object);

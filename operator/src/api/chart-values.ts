@@ -1,16 +1,16 @@
 /**
- * The values of the two charts that have any. values.schema.json of each is generated from here, so helm refuses
- * an unknown or a wrong value before anything is sent; charts/*\/values.yaml has the defaults and their reasons.
+ * Schemas of the charts' values. Each values.schema.json is generated from them, so Helm rejects an unknown or invalid
+ * value before it sends anything. The defaults are in each chart's values.yaml.
  */
 import { DURATION_PATTERN } from "@timecoin/runtime/pure/duration";
 import { z } from "zod";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
 import type { Schema } from "./structural-schema.ts";
 
-/** What a chart above this one passes to all of its parts. */
+/** Helm passes a parent chart's global values to every subchart. */
 const global = z.looseObject({}).optional().describe("Not used");
 
-/** The API server knows the fields, and refuses what is wrong. */
+/** Passed through unchecked: the API server validates these fields. */
 const asInKubernetes = z.looseObject({});
 
 const labels = z.record(z.string(), z.string());
@@ -21,55 +21,59 @@ const NetworkValues = z.object({
     .string()
     .max(MAX_NETWORK_NAME)
     .optional()
-    .describe("Name of the network. Empty means the name of the release"),
+    .describe("Name of the network. Empty means the release name"),
   spec: NetworkSpecSchema.describe("The spec of the TimeCoinNetwork"),
 });
 
 const OperatorValues = z.object({
   global,
-  replicas: z.int().min(1).max(5).describe("Pods of the operator. One acts, the others wait"),
+  replicas: z
+    .int()
+    .min(1)
+    .max(5)
+    .describe("Number of operator pods. One is the leader, and the others are on standby"),
   image: z.object({
     repository: z.string().min(1),
-    tag: z.string().describe("Empty means the version of the chart. It may end in @ and a digest"),
+    tag: z.string().describe("Empty means the chart's appVersion. May end in @ and a digest"),
     // Optional, because `helm upgrade --reuse-values` does not add new defaults.
     digest: z
       .string()
       .regex(/^(sha256:[0-9a-f]{64})?$/)
       .optional()
-      .describe("If set, the pods run this image whatever the tag says"),
+      .describe("If set, pins the image and overrides the tag"),
     pullPolicy: z.enum(["IfNotPresent", "Always", "Never"]),
     pullSecrets: z.array(z.object({ name: z.string() })),
   }),
   watchNamespace: z
     .string()
     .regex(/^(\*|[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?)?$/)
-    .describe("The namespace to serve. Empty means that of the release, * means all"),
+    .describe("The namespace to watch. Empty means the release's namespace, and * means all"),
   operatorClass: z
     .string()
     .regex(/^[a-z0-9]([a-z0-9-]{0,40}[a-z0-9])?$/)
-    .describe("The operator serves networks of this spec.operatorClass"),
+    .describe("The operator manages the networks with this spec.operatorClass"),
   clusterDomain: z.string().min(1).describe("The cluster's DNS domain"),
   logLevel: z.enum(["debug", "info", "warn", "error"]),
-  workers: z.int().min(1).max(32).describe("Networks worked on at once"),
+  workers: z.int().min(1).max(32).describe("Number of networks reconciled concurrently"),
   deletionGuard: z
     .boolean()
-    .describe("Refuse to delete keys and claims in use, unless an annotation confirms it"),
-  chaosMesh: z.boolean().describe("Experiments may have faults made by Chaos Mesh"),
-  resources: asInKubernetes.describe("As in the spec of a container"),
-  podLabels: labels.optional().describe("Labels of the operator's pods, besides the chart's own"),
+    .describe("Deny the deletion of keys and claims in use, unless an annotation confirms it"),
+  chaosMesh: z.boolean().describe("Allow experiments to inject faults through Chaos Mesh"),
+  resources: asInKubernetes.describe("As in a container spec"),
+  podLabels: labels.optional().describe("Additional labels of the operator's pods"),
   podAnnotations: labels.optional().describe("Annotations of the operator's pods"),
   runAsUser: z
     .int()
     .min(1)
     .max(2 ** 31 - 1)
     .optional()
-    .describe("UID and GID of the operator's pods. Without it the platform or the image decides"),
+    .describe("UID and GID of the operator's pods. If unset, the platform or the image decides"),
   nodeSelector: labels,
   tolerations: z.array(asInKubernetes),
   affinity: asInKubernetes,
   priorityClassName: z.string(),
   networkPolicy: z.object({
-    enabled: z.boolean().describe("Whether only `metricsFrom` may call the operator's pods"),
+    enabled: z.boolean().describe("Allow only `metricsFrom` to connect to the operator's pods"),
     metricsFrom: z.array(asInKubernetes).describe("Who may read metrics, as in a NetworkPolicy"),
     egress: z
       .array(asInKubernetes)
@@ -79,14 +83,16 @@ const OperatorValues = z.object({
   podMonitor: z.object({
     enabled: z
       .boolean()
-      .describe("Monitors of operator and nodes, where the cluster knows the kind"),
-    labels: labels.describe("Labels by which your Prometheus finds its monitors"),
-    // Prometheus also takes 0s, for its default.
+      .describe(
+        "Create PodMonitors for the operator and the members, if the cluster has that kind",
+      ),
+    labels: labels.describe("Labels by which your Prometheus selects monitors"),
+    // Prometheus also accepts 0s, meaning its default.
     interval: z.string().regex(new RegExp(`^[0-9]+(ms|s|m)$|${DURATION_PATTERN.source}`)),
   }),
 });
 
-/** As JSON Schema for helm, which checks the user's values over those of values.yaml. Unknown ones are refused. */
+/** The JSON Schema that Helm checks the merged values against. It rejects unknown values. */
 function valuesSchema(type: z.ZodType): Schema {
   return z.toJSONSchema(type, {
     io: "input",
@@ -99,13 +105,12 @@ function valuesSchema(type: z.ZodType): Schema {
   });
 }
 
-/** The values by the name of their chart. */
 export const CHART_VALUES = {
   "timecoin-network": NetworkValues,
   "timecoin-operator": OperatorValues,
 } as const;
 
-/** The schema files by the name of their chart. */
+/** The contents of each values.schema.json, by chart name. */
 export const chartSchemas = (): Readonly<Record<string, Schema>> =>
   Object.fromEntries(
     Object.entries(CHART_VALUES).map(([chart, type]) => [chart, valuesSchema(type)]),

@@ -1,42 +1,40 @@
 /**
- * metav1.Condition: its schema, and the rule that lastTransitionTime moves only when the status does.
- * Types and reasons are in conditions.ts. Written by status/, read by users and by
- * `kubectl wait`.
+ * metav1.Condition: its schema, and the rule that lastTransitionTime changes only when the status does. Types and
+ * reasons are in conditions.ts.
  */
 import { z } from "zod";
 import type { Reason } from "./conditions.ts";
 
 export const ConditionSchema = z.object({
-  type: z.string().max(64).describe("Name of the condition"),
-  status: z.enum(["True", "False", "Unknown"]).describe("Whether it holds"),
+  type: z.string().max(64).describe("Type of the condition"),
+  status: z.enum(["True", "False", "Unknown"]).describe("Whether the condition holds"),
   observedGeneration: z
     .int()
     .min(0)
     .optional()
-    .describe("Generation of the spec that it was judged on"),
+    .describe("Generation of the spec that the condition is based on"),
   lastTransitionTime: z
     .string()
     .max(40)
-    .describe("When the status changed last")
+    .describe("When the status last changed")
     .meta({ format: "date-time" }),
   reason: z
     .string()
     .max(128)
     .regex(/^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/)
-    .describe("Why, as a stable name for programs"),
-  message: z.string().max(2048).describe("Why, as a sentence for people"),
+    .describe("Stable, machine-readable reason"),
+  message: z.string().max(2048).describe("Human-readable explanation"),
 });
 
 export type Condition = z.output<typeof ConditionSchema>;
 
-/** A judgement before it meets the previous status: what the checks of plan/ return. */
-export interface ConditionState {
+/** A condition without its type and timestamps, as plan/ computes it. */
+export interface Verdict {
   readonly status: Condition["status"];
   readonly reason: Reason;
   readonly message: string;
 }
 
-/** Bound of the conditions in one status. */
 export const MAX_CONDITIONS = 16;
 
 export const ConditionsSchema = z
@@ -45,8 +43,8 @@ export const ConditionsSchema = z
   .meta({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["type"] });
 
 /**
- * `verdict` as a condition: it keeps the previous transition time where the status is the same.
- * `now` is RFC 3339 in UTC, whole seconds.
+ * Builds a condition. It keeps the previous transition time if the status is unchanged. `now` is RFC 3339 in UTC, in
+ * whole seconds.
  */
 export function conditionOf(
   type: string,

@@ -7,14 +7,13 @@ interface Row {
   readonly type: string;
   readonly fallback: string;
   readonly meaning: string;
-  /** What the API server says where a rule is broken. */
+  /** The messages of the field's validation rules. */
   readonly refusals: readonly string[];
 }
 
 const isSchema = (value: unknown): value is Schema =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The page as Markdown. */
 export function crdReference(): string {
   const sections = DEFINITIONS.map(({ kind, shortNames, description, spec, status, rules }) => {
     const rows = [...rowsOf(spec, "spec"), ...rowsOf(status ?? {}, "status")];
@@ -36,13 +35,13 @@ export function crdReference(): string {
   return [
     "# Custom resources, timecoin.dev/v1alpha1",
     "",
-    "Generated from operator/src/api; do not edit. The API server refuses or prunes a field that is not listed, and refuses an object that breaks a rule.",
+    "Generated from operator/src/api; do not edit. The API server rejects or prunes a field that is not listed, and rejects an object that breaks a rule.",
     "",
     ...sections,
   ].join("\n");
 }
 
-/** Types that are as in every pod: their fields are left to `kubectl explain`. */
+/** Standard pod fields. The page leaves their subfields to `kubectl explain`. */
 const KUBERNETES_OWN: ReadonlySet<string> = new Set(["affinity"]);
 
 function rowsOf(schema: Schema, path: string): Row[] {
@@ -72,7 +71,7 @@ function typeText(schema: Schema): string {
   const choices = schema["enum"];
   if (Array.isArray(choices)) return choices.join(", ");
   if (schema["x-kubernetes-int-or-string"] === true) return "quantity";
-  if (schema["additionalProperties"] !== undefined) return "map of texts";
+  if (schema["additionalProperties"] !== undefined) return "map of strings";
   if (type === "array") return `list, at most ${figure(maxItems)}`;
   const bounds =
     minimum === undefined && maximum === undefined ? "" : ` ${figure(minimum)}..${figure(maximum)}`;

@@ -1,6 +1,6 @@
 /**
- * The CustomResourceDefinitions, generated from the schemas of this folder. crds/*.yaml are checked
- * in and drift-tested; nobody edits them by hand. Called by operator/generate.ts and by tests.
+ * Builds the CustomResourceDefinitions from the schemas in src/api, and adds what belongs to a whole object: names,
+ * printer columns, subresources, and rules that span spec, status and metadata.
  */
 
 import { stringify } from "yaml";
@@ -37,12 +37,11 @@ interface Definition {
   readonly description: string;
   readonly spec: Schema;
   readonly status?: Schema;
-  /** Its objects are in no namespace. */
   readonly scope?: "Cluster";
-  /** Rules over the whole object. Each names its field: else users read "<nil>" in front of the message. */
+  /** Rules over the whole object. Each needs a fieldPath, or users see "<nil>" in front of the message. */
   readonly rules: readonly Required<Rule>[];
   readonly columns: readonly Column[];
-  /** Where `kubectl scale` writes and reads the number. */
+  /** The scale subresource, for `kubectl scale`. */
   readonly scale?: {
     readonly specReplicasPath: string;
     readonly statusReplicasPath: string;
@@ -58,10 +57,10 @@ const conditionPath = (type: string, field = "status") =>
 
 const age: Column = { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp" };
 
-/** A field that may be corrected until the operator makes the genesis: status.chain tells. */
+/** A field that is mutable until the operator creates the genesis, which sets status.chain. */
 const fixedWithGenesis = (field: string, why: string) => ({
   rule: `self.spec.${field} == oldSelf.spec.${field} || !has(oldSelf.status) || !has(oldSelf.status.chain)`,
-  message: `spec.${field} must stay as it is once the network has its genesis: ${why}`,
+  message: `spec.${field} is immutable once the network has its genesis: ${why}`,
   fieldPath: `.spec.${field}`,
 });
 
@@ -80,7 +79,7 @@ export const DEFINITIONS: readonly Definition[] = [
     spec: structuralSchemaOf(NetworkSpecSchema),
     status: { ...structuralSchemaOf(NetworkStatusSchema), default: UNOBSERVED },
     rules: [
-      fixedWithGenesis("chain", "another chain is another network"),
+      fixedWithGenesis("chain", "a different chain needs a new network"),
       NO_TTL_ON_MAINNET,
       SOURCE_IS_NO_CHILD,
       FENCES_LEAVE_A_QUORUM,
@@ -143,7 +142,7 @@ export const DEFINITIONS: readonly Definition[] = [
     plural: "timecoingroups",
     shortNames: ["tcg"],
     description:
-      "One group of full nodes of a TimeCoinNetwork, to scale it. The operator makes it.",
+      "A group of full nodes of a TimeCoinNetwork, as a target for scaling. The operator creates it.",
     spec: structuralSchemaOf(GroupSpecSchema),
     status: structuralSchemaOf(GroupStatusSchema),
     rules: GROUP_RULES,
@@ -180,7 +179,7 @@ export const DEFINITIONS: readonly Definition[] = [
     kind: TASK_KIND,
     plural: "timecointasks",
     shortNames: ["tct"],
-    description: "One guarded operation on a TimeCoinNetwork, done once.",
+    description: "A one-time operation on a TimeCoinNetwork, with safety checks.",
     spec: structuralSchemaOf(TaskSpecSchema),
     status: { ...structuralSchemaOf(TaskStatusSchema), default: UNOBSERVED },
     rules: [nameOfAtMost(MAX_TASK_NAME)],
@@ -211,7 +210,7 @@ export const DEFINITIONS: readonly Definition[] = [
   },
 ];
 
-/** The CRD object of a definition; throws RangeError where its schema is not structural. */
+/** Throws RangeError if the schema is not structural. */
 export function crdOf(definition: Definition): Schema {
   const { kind, plural, shortNames, description, spec, status, rules, columns, scale } = definition;
   const parts = { spec, ...(status === undefined ? {} : { status }) };
@@ -258,7 +257,7 @@ export interface GeneratedFile {
   readonly text: string;
 }
 
-/** crds/*.yaml: every CRD as a file of its own. */
+/** crds/*.yaml, one file for each CRD. */
 export function generateCrds(): GeneratedFile[] {
   return DEFINITIONS.map((definition) => {
     const yaml = stringify(crdOf(definition), { lineWidth: 100, aliasDuplicateObjects: false });

@@ -1,6 +1,6 @@
 /**
  * The conditions Reconciling and Stalled, which kstatus reads for `helm --wait` and Flux. At most one of them is True.
- * Each kind derives them from its other conditions and repeats the reason and message of the one that decides.
+ * Each kind derives them from its other conditions, and copies the reason and message of the deciding one.
  */
 import type { Condition, ConditionState } from "./condition.ts";
 
@@ -13,8 +13,8 @@ type Cause = Pick<Condition, "reason" | "message">;
 export type Kstatus = Readonly<Record<KstatusType, Cause & Pick<ConditionState, "status">>>;
 
 /**
- * The CRD's default for the whole status. Without it, kstatus takes an object that no operator has seen for Current.
- * Generations start at 1, and 0 is a value that every version of the operator can read.
+ * The CRD's default status. Without it, kstatus reports an object that no operator has seen as Current. Generations
+ * start at 1, and every operator version can read 0.
  */
 export const UNOBSERVED = { observedGeneration: 0 } as const;
 

@@ -1,4 +1,4 @@
-/** The fields of a network's spec that stop a member, the network, or the operator's work on it (docs/adr/0044). */
+/** The fields of a network's spec that stop a member, the network, or its reconciliation (docs/adr/0044). */
 import { z } from "zod";
 import { duration, mapByName, type Rule, text } from "./schema-parts.ts";
 import { ListedResourcesSchema } from "./template-spec.ts";
@@ -7,17 +7,17 @@ export const LIFECYCLE_FIELDS = {
   suspend: z
     .boolean()
     .default(false)
-    .describe("Stop all members at once, and with them the chain. Keys and data stay"),
+    .describe("Stop all members at once, which halts the chain. Keys and data are kept"),
   paused: z
     .boolean()
     .default(false)
     .describe(
-      "The operator changes nothing of this network, and goes on reporting its status. Only a change of template.storage.deletionPolicy still takes effect",
+      "The operator makes no changes to this network, but keeps reporting its status. Only a change of template.storage.deletionPolicy still takes effect",
     ),
   ttl: duration("1m", "8760h")
     .optional()
     .describe(
-      "The operator deletes the network so long after its creation. Keys and claims follow their deletion policies",
+      "The operator deletes the network this long after its creation. Keys and claims follow their deletion policies",
     ),
 };
 
@@ -27,7 +27,10 @@ export const NO_TTL_ON_MAINNET: Required<Rule> = {
   fieldPath: ".spec.ttl",
 };
 
-/** A pod that starts anew meets its fence without the arbiter, for example after a suspension. Zero replicas have an error of their own. */
+/**
+ * A recreated pod, for example after a suspension, is fenced without the arbiter's check, so the spec itself must leave
+ * a quorum. Zero replicas has its own error.
+ */
 export const FENCES_LEAVE_A_QUORUM: Required<Rule> = {
   rule: "self.spec.validators.replicas < 1 || 3 * self.spec.validators.members.filter(m, m.state == 'Stop').size() < self.spec.validators.replicas",
   message:
@@ -38,7 +41,7 @@ export const FENCES_LEAVE_A_QUORUM: Required<Rule> = {
 export const ONE_IMAGE_AT_A_HEIGHT: Required<Rule> = {
   rule: "!has(self.spec.upgrade.atHeight) || self.spec.validators.members.all(m, !has(m.image))",
   message:
-    "in an upgrade at a height all members must change the image together; take away upgrade.atHeight, or the images of single members",
+    "in an upgrade at a height all members must change the image together; remove upgrade.atHeight, or the images of individual members",
   fieldPath: ".spec.validators.members",
 };
 
@@ -54,7 +57,7 @@ export const MemberStatesSchema = z
         .enum(["Run", "Stop", "Leave"])
         .default("Run")
         .describe(
-          "Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave takes it off the chain for good, and keeps a fence that it has. Another validator joins in its place, unless replicas is lowered",
+          "Stop fences the validator once the chain can spare it; it keeps its key, data and vote. Leave removes it from the chain permanently, and keeps an existing fence. Another validator joins instead, unless replicas is lowered",
         ),
       image: text(
         512,
@@ -63,20 +66,19 @@ export const MemberStatesSchema = z
       )
         .optional()
         .describe(
-          "Image of this validator, in the place of spec.image. It is checked before the validator stops. An upgrade passes this validator over",
+          "Overrides spec.image for this validator. The image is checked before the validator stops. Upgrades skip this validator",
         ),
       resources: ListedResourcesSchema.optional().describe(
-        "CPU and memory of this validator, in the place of those of its group",
+        "Overrides the group's CPU and memory for this validator",
       ),
     }),
   )
   .max(100)
-  // zod leaves a `default` out of the CRD where a quantity stands below it.
+  // zod omits a `default` from the CRD if the schema contains a quantity.
   .prefault([])
-  .describe("Exceptions for single validators")
+  .describe("Overrides for individual validators")
   .meta(mapByName);
 
-/** Whether the spec wants this member stopped. */
 export const isFenced = (
   {
     validators,

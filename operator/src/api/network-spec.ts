@@ -1,8 +1,7 @@
 /**
- * The spec of a TimeCoinNetwork: types, defaults, bounds and CEL rules in one place. The CRD, its copy
- * in the CRD chart and the reference page are generated from it. A field stands here only once the
- * operator acts on it; the API server prunes and reports all others. The objects are not strict, so
- * that an object stored by a newer version still parses after a downgrade.
+ * The spec of a TimeCoinNetwork: types, defaults, bounds and CEL rules. README.md has the steps to add a field. A field
+ * is declared only if the operator acts on it; the API server prunes and reports all others. The objects are not
+ * strict, so that an object stored by a newer version still parses after a downgrade.
  */
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
@@ -25,7 +24,7 @@ import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
 export { VALIDATOR_GROUP } from "./groups/group-spec.ts";
 export const MAX_NETWORK_NAME = 24;
 
-/** A host with its port, then lowercase names: a tag in it or a capital would only fail on the node. */
+/** An optional host and port, then lowercase names. A tag or a capital letter would otherwise fail only at the pull. */
 const REPOSITORY =
   /^([a-zA-Z0-9][a-zA-Z0-9.-]*(:[0-9]+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
 
@@ -39,14 +38,16 @@ const ImageSchema = z.object({
     128,
     /^[A-Za-z0-9_][A-Za-z0-9._-]*$/,
     "must be the tag of an image, e.g. 1.4.0",
-  ).describe("Tag of the image. A change reaches the members one at a time, as spec.upgrade says"),
+  ).describe(
+    "Tag of the image. A change is rolled out one member at a time, as configured in spec.upgrade",
+  ),
   digest: text(
     71,
     /^sha256:[0-9a-f]{64}$/,
     "must be sha256: and 64 hex digits, as the registry shows it",
   )
     .optional()
-    .describe("Digest of the image. With it the pods run this very image, whatever the tag says"),
+    .describe("Digest of the image. If set, it pins the image and overrides the tag"),
   pullPolicy: z
     .enum(["IfNotPresent", "Always", "Never"])
     .default("IfNotPresent")
@@ -55,7 +56,7 @@ const ImageSchema = z.object({
     .array(z.object({ name: z.string().min(1).max(253).describe("Name of the Secret") }))
     .max(8)
     .default([])
-    .describe("Secrets with the credentials of the registry, in the same namespace")
+    .describe("Secrets with registry credentials, in the same namespace")
     .meta(mapByName),
 });
 
@@ -76,7 +77,7 @@ const AllocationSchema = z.object({
     .max(24)
     .optional()
     .describe(
-      "In how many coins, each half as large as the one before. The fee of a payment is a share of the coins that it spends, so small payments want small coins. Without it: one",
+      "Number of coins to split the amount into, each half the size of the previous one. A payment's fee is a share of the coins it spends, so small payments need small coins. Defaults to 1",
     ),
 });
 
@@ -85,22 +86,22 @@ const GenesisCreateSchema = z
     blockInterval: duration("1ms", "1h")
       .optional()
       .describe(
-        "Least time between two blocks while transactions wait. Without it: 50ms up to 31 validators, 1s above",
+        "Minimum time between two blocks while transactions are pending. Defaults to 50ms for up to 31 validators, and 1s for more",
       ),
     emptyBlockInterval: duration("100ms", "1h")
       .default("1s")
-      .describe("Time between two blocks while no transaction waits"),
+      .describe("Time between two blocks while no transaction is pending"),
     faultInjection: z
       .boolean()
       .optional()
       .describe(
-        "Members can be given faults, so that experiments can run. The genesis then has coins for their loads",
+        "Allow injecting faults into members, which experiments require. The genesis then also funds their load",
       ),
     allocations: z
       .array(AllocationSchema)
       .max(256)
       .default([])
-      .describe("The coins that exist from the first block on")
+      .describe("The initial coins of the chain")
       .meta({ "x-kubernetes-list-type": "atomic" }),
     externalValidators: ExternalValidatorsSchema,
     ...ADMISSION_FIELDS,
@@ -136,7 +137,7 @@ const ChainSchema = z
     ),
     profile: z
       .enum(["Mainnet", "Testnet", "Devnet"])
-      .describe("Kind of network: it decides the address prefix and the ports"),
+      .describe("Kind of network. It determines the address prefix and the ports"),
     genesis: z
       .object({
         create: GenesisCreateSchema.prefault({}).describe("The parameters of a new genesis"),
@@ -145,7 +146,7 @@ const ChainSchema = z
       .prefault({})
       .describe("Where the genesis comes from"),
   })
-  .describe("What all members must agree on. It cannot be changed once the genesis is made")
+  .describe("Settings that all members must agree on. Immutable once the genesis is created")
   .meta(CHAIN_RULES);
 
 const ValidatorsSchema = z
@@ -155,9 +156,9 @@ const ValidatorsSchema = z
       .min(1)
       .max(100)
       .describe(
-        "Number of validators. A change lets validators join or leave the running chain, one at a time; `kubectl scale` sets it, too",
+        "Number of validators. After a change, validators join or leave the running chain one at a time. `kubectl scale` also sets it",
       )
-      // The rule refuses 0, because a violated minimum cannot name the way to stop a network.
+      // A rule rejects 0 instead of `minimum`, whose error message could not point to spec.suspend.
       .meta({
         minimum: 0,
         ...rules({
@@ -168,7 +169,7 @@ const ValidatorsSchema = z
     allowNoFaultTolerance: z
       .boolean()
       .default(false)
-      .describe("Accept fewer than 4 validators. Any one of them that stops then stops the chain"),
+      .describe("Allow fewer than 4 validators. The chain then halts if any one of them stops"),
     groups: ValidatorGroupsSchema,
     members: MemberStatesSchema,
     membership: z
@@ -179,7 +180,7 @@ const ValidatorsSchema = z
           .object({ name: z.string().min(1).max(253).describe("Name of the Secret") })
           .optional()
           .describe(
-            "Secret whose treasury.json is the key that pays for joins and leaves. A new genesis waits for it. Without it the operator makes NETWORK-treasury, and gives it coins in a new genesis of a Testnet or Devnet",
+            "Secret whose treasury.json is the key that pays for joins and exits. A new genesis waits for it. If unset, the operator creates NETWORK-treasury, and funds it in a new Testnet or Devnet genesis",
           ),
       })
       .prefault({})
@@ -190,17 +191,17 @@ const ValidatorsSchema = z
           .enum(["Generate", "Import"])
           .default("Generate")
           .describe(
-            "Who makes the keys of validators. With Import the operator makes none, and waits for each Secret NETWORK-MEMBER-keys",
+            "Where validator keys come from. With Import, the operator generates none and waits for each Secret NETWORK-MEMBER-keys",
           ),
         deletionPolicy: z
           .enum(["Retain", "Delete"])
           .default("Retain")
           .describe(
-            "What happens to the key Secrets when the network is deleted. Keys that it has taken over from an earlier network always stay. So does the treasury of a chain with external validators",
+            "What happens to the key Secrets when the network is deleted. Keys adopted from an earlier network are always kept, and so is the treasury of a chain with external validators",
           ),
       })
       .prefault({})
-      .describe("The keys of the members. Each is made once and never again")
+      .describe("The members' keys. Each is created once and never regenerated")
       .meta(
         rules({
           rule: "self.deletionPolicy == oldSelf.deletionPolicy",
@@ -218,12 +219,12 @@ export const NetworkSpecSchema = z
       .min(1)
       .max(63)
       .default("default")
-      .describe("Which operator serves this network: the one started with this class")
-      .meta(rules({ rule: "self == oldSelf", message: "operatorClass must stay as it is" })),
+      .describe("The operator started with this class manages the network")
+      .meta(rules({ rule: "self == oldSelf", message: "operatorClass is immutable" })),
     ...LIFECYCLE_FIELDS,
     image: ImageSchema.describe("The image that all members run"),
-    upgrade: UpgradeSchema.prefault({}).describe("How the members get a new image"),
-    disruption: DisruptionPolicySchema.prefault({}).describe("What a planned stop must leave"),
+    upgrade: UpgradeSchema.prefault({}).describe("How a new image is rolled out"),
+    disruption: DisruptionPolicySchema.prefault({}).describe("Limits on planned disruptions"),
     chain: ChainSchema,
     validators: ValidatorsSchema,
     fullNodes: z
@@ -233,9 +234,9 @@ export const NetworkSpecSchema = z
       .describe("Groups of full nodes")
       .meta(mapByName),
     template: TemplateSchema.prefault({}).describe(
-      "What the pods and claims of all members look like",
+      "Template for the pods and claims of all members",
     ),
-    expose: ExposeSchema.prefault({}).describe("Who reaches the members from outside"),
+    expose: ExposeSchema.prefault({}).describe("External access to the members"),
     platform: PlatformSchema,
     externalPeers: ExternalPeersSchema,
     latency: LatencySchema,
@@ -243,13 +244,13 @@ export const NetworkSpecSchema = z
     logLevel: z
       .enum(["debug", "info", "warn", "error"])
       .optional()
-      .describe("Least level that the members log. Without it: info. A change restarts them"),
+      .describe("Log level of the members. Defaults to info. A change restarts them"),
     restartedAt: z
       .string()
       .max(40)
       .optional()
       .describe(
-        "A new time restarts all members, one after the other and never at the cost of the quorum. Taking it away restarts nobody",
+        "Setting a new time restarts all members one at a time, without losing the quorum. Removing the field restarts no member",
       )
       .meta({ format: "date-time" }),
   })
@@ -258,7 +259,7 @@ export const NetworkSpecSchema = z
       {
         rule: "self.validators.keys.deletionPolicy == 'Retain' || self.template.storage.deletionPolicy == 'Delete'",
         message:
-          "claims cannot be kept without the keys that they belong to: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
+          "claims cannot be kept without their keys: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
       },
       ...ELSEWHERE_RULES,
     ),

@@ -1,6 +1,6 @@
 /**
- * The status of a TimeCoinNetwork: only what the operator observes itself. Also the one durable record
- * of permits: a disruption is written here before the act, and a new leader resumes from it.
+ * The status of a TimeCoinNetwork: only what the operator observes itself. It is also the durable record of permits: a
+ * disruption is written here before it starts, and a new leader resumes from it.
  */
 
 import { z } from "zod";
@@ -18,10 +18,10 @@ const count = (what: string) => z.int().min(0).describe(what);
 export const DisruptionSchema = z.object({
   id: z.string().max(64).describe("Name of this permit"),
   kind: z.enum(["Rollout"]).describe("Why the member is stopped"),
-  member: z.string().max(32).describe("The one member that may stop"),
-  podUID: z.string().max(64).describe("UID of the one pod that may be evicted"),
-  since: dateTime.describe("When the permit was given"),
-  deadline: dateTime.describe("From when on the permit is reported as overdue"),
+  member: z.string().max(32).describe("The only member that may be stopped"),
+  podUID: z.string().max(64).describe("UID of the only pod that may be evicted"),
+  since: dateTime.describe("When the permit was granted"),
+  deadline: dateTime.describe("After this time the permit is reported as overdue"),
 });
 
 export type Disruption = z.output<typeof DisruptionSchema>;
@@ -31,28 +31,32 @@ export const NetworkStatusSchema = z.object({
     .int()
     .min(0)
     .optional()
-    .describe("Generation of the spec that this status is about"),
+    .describe("Generation of the spec that this status reflects"),
   observedAt: dateTime
     .optional()
     .describe(
-      "When the operator looked last. It moves at least once a minute; where it does not, the status is stale",
+      "When the operator last observed the network. Updated at least once a minute; an older value means that the status is stale",
     ),
   doing: z
     .string()
     .max(128)
     .optional()
-    .describe("For people: what the operator does, or what is wrong. Complete if all is well"),
+    .describe(
+      "Human-readable summary of what the operator is doing, or what is wrong. Complete when healthy",
+    ),
   chain: z
     .object({
       genesisHash: z
         .string()
         .max(64)
         .optional()
-        .describe("Hash of the genesis: the identity of the chain. Absent while it is made"),
-      height: count("Height that more than a third of the validators here have reached").optional(),
+        .describe(
+          "Hash of the genesis, which identifies the chain. Absent while the genesis is being created",
+        ),
+      height: count("Height reached by more than a third of this network's validators").optional(),
       observedAt: dateTime.optional().describe("When height was read"),
       decidedHeight: count(
-        "Highest height that more than a third of the validators have reported at any time. It never falls",
+        "Highest height that more than a third of the validators have ever reported. It never decreases",
       ).optional(),
       trustedBlock: z
         .string()
@@ -63,53 +67,49 @@ export const NetworkStatusSchema = z.object({
         ),
     })
     .optional()
-    .describe(
-      "The chain, as its members report it. Once this is there, spec.chain cannot be changed",
-    ),
+    .describe("The chain, as its members report it. Once this is set, spec.chain is immutable"),
   endpoints: z
     .object({
       rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),
       ingress: z.string().max(300).optional().describe("URL of JSON-RPC through the Ingress"),
     })
     .optional()
-    .describe("Where clients call. Ready says whether somebody answers"),
-  expiresAt: dateTime.optional().describe("When spec.ttl is over, and the network is deleted"),
+    .describe("Addresses for clients. The Ready condition says whether they are served"),
+  expiresAt: dateTime.optional().describe("When spec.ttl expires and the network is deleted"),
   quorum: z
     .object({
       total: count("Voting power of all validators of the chain"),
-      needed: count("Voting power that decides a block"),
+      needed: count("Voting power needed to decide a block"),
       signing: count("Voting power that signed within the last 3 heights"),
       margin: z.int().describe("signing minus needed. Below 0 no block is decided"),
-      reserve: count("Further validators that may fail during a planned disruption"),
+      reserve: count("Additional validators that may fail during a planned disruption"),
       allowedDisruptions: count("Members that may be stopped now"),
     })
     .optional()
     .describe("Whether blocks can be decided, and how many validators may still fail"),
   validators: z
     .object({
-      active: count("Members that vote, as the chain says"),
+      active: count("Members that vote, according to the chain"),
       replicas: count("Deprecated: use active, which is the same number").optional(),
       ready: count("Of these, pods that are ready"),
       updated: count("Of these, pods that run the current spec, are ready and sign"),
-      summary: z.string().max(16).optional().describe("For people: ready/active, e.g. 3/4"),
+      summary: z.string().max(16).optional().describe("Human-readable ready/active, e.g. 3/4"),
     })
     .optional()
-    .describe("The validators, counted"),
+    .describe("Validator counts"),
   groups: z
     .array(
       z.object({
         name: z.string().max(12).describe("Name of the group"),
-        role: z.enum(["Validator", "FullNode"]).describe("What its members do"),
-        desired: count("Members that the spec asks for"),
+        role: z.enum(["Validator", "FullNode"]).describe("Role of its members"),
+        desired: count("Number of members that the spec requests"),
         ready: count("Pods that are ready"),
-        updated: count(
-          "Pods that run the current spec, are ready, and sign where they have a vote",
-        ),
+        updated: count("Pods that run the current spec, are ready, and sign if they have a vote"),
       }),
     )
     .max(48)
     .optional()
-    .describe("Each group of members, counted")
+    .describe("Member counts by group")
     .meta({ "x-kubernetes-list-type": "map", "x-kubernetes-list-map-keys": ["name"] }),
   version: z
     .object({
@@ -117,14 +117,14 @@ export const NetworkStatusSchema = z.object({
         .string()
         .max(128)
         .describe(
-          "Image tag that all members run. It stays while a member restarts, and is empty while they have different ones",
+          "Image tag that all members run. Unchanged while a member restarts, and empty while they run different tags",
         ),
       target: z.string().max(128).describe("Image tag of the spec"),
     })
     .optional()
-    .describe("The version that runs and the one that is wanted"),
+    .describe("The running and the desired version"),
   upgrade: UpgradeStatusSchema.optional().describe(
-    "Which member is to run which image. Absent until all have decided blocks with one image",
+    "Which member should run which image. Absent until all members have decided blocks with one image",
   ),
   pinnedImages: z
     .array(z.string().max(512))
@@ -137,7 +137,7 @@ export const NetworkStatusSchema = z.object({
     .max(MAX_DISRUPTIONS)
     .optional()
     .describe(
-      "Open permits to stop a member. The operator alone writes them, and all of them at once",
+      "Open permits to stop a member. Only the operator writes them, always as a whole list",
     )
     .meta({ "x-kubernetes-list-type": "atomic" }),
   experiment: ExperimentPermitSchema.optional(),

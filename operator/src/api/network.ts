@@ -1,7 +1,7 @@
 /**
- * A TimeCoinNetwork as the rest of the operator sees it: metadata narrowed, spec with defaults, status
- * as last written. The CRD has refused nearly everything that fails here; what still does (an object
- * stored under another version of the CRD) is an operating error, not a crash. Called by reconcile/.
+ * A parsed TimeCoinNetwork: narrowed metadata, the spec with defaults, and the status as last written. The CRD rejects
+ * nearly everything that would fail to parse here. The rest (an object stored under another CRD version) is an
+ * operating error, not a crash.
  */
 import { z } from "zod";
 import { NETWORK_CONDITIONS } from "./conditions.ts";
@@ -24,13 +24,13 @@ export interface TimeCoinNetwork {
   readonly deleting: boolean;
   readonly spec: NetworkSpec;
   readonly status: NetworkStatus;
-  /** Not stored. By member: the image that it keeps, because its own one in the spec has not passed the check. */
+  /** Not stored. By member: the image it keeps running because its override in the spec has not passed the check. */
   readonly heldImages?: Readonly<Record<string, string>>;
   /** Not stored. */
   readonly namespaceFacts?: NamespaceFacts;
 }
 
-/** What can be read of every network that the API server stores. */
+/** The fields that are readable in every stored network, even one whose spec does not parse. */
 export interface NetworkHead extends Omit<TimeCoinNetwork, "spec"> {
   readonly spec: Pick<NetworkSpec, "operatorClass" | "suspend">;
 }
@@ -65,10 +65,9 @@ const ObjectSchema = HeadSchema.extend({
 
 export type ParsedNetwork =
   | { readonly ok: true; readonly network: TimeCoinNetwork }
-  /** `network` is undefined for what no API server sends. */
+  /** `network` is undefined only for input that no API server would send. */
   | { readonly ok: false; readonly reason: string; readonly network: NetworkHead | undefined };
 
-/** The network of an object as the API server sent it, or where and why it does not parse. */
 export function parseNetwork(object: unknown): ParsedNetwork {
   const parsed = ObjectSchema.safeParse(object);
   if (parsed.success)
@@ -89,7 +88,7 @@ function headOf({ metadata, spec, status }: z.output<typeof HeadSchema>): Networ
   };
 }
 
-/** The reference by which a child is deleted with its network. */
+/** The owner reference that makes a child object be deleted with its network. */
 export function ownerOf(network: Pick<TimeCoinNetwork, "name" | "uid">): OwnerReference {
   return {
     apiVersion: API_VERSION,

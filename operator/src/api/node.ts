@@ -1,6 +1,6 @@
 /**
- * TimeCoinNode: one member of a network, written by the operator alone, so that the network's own
- * status stays small at 100 members. Deleting one means nothing: the operator makes it again.
+ * TimeCoinNode: the status of one member, kept separately so that the network's status stays small with 100 members.
+ * Only the operator writes it, and recreates it if it is deleted.
  */
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
@@ -14,7 +14,7 @@ export const NodeSpecSchema = z.object({
     .object({ name: z.string().max(24).describe("Name of the network") })
     .describe("The network, in the same namespace"),
   member: z.string().max(32).describe("Name of the member within the network, e.g. val-0"),
-  role: z.enum(["Validator", "FullNode"]).describe("What the member does"),
+  role: z.enum(["Validator", "FullNode"]).describe("Role of the member"),
 });
 
 export const NodeStatusSchema = z.object({
@@ -22,14 +22,14 @@ export const NodeStatusSchema = z.object({
     .int()
     .min(0)
     .optional()
-    .describe("Generation of the spec that this status is about"),
-  publicKey: z
+    .describe("Generation of the spec that this status reflects"),
+  publicKey: z.string().max(64).optional().describe("Public validator key. Full nodes have none"),
+  keySecret: z.string().max(253).optional().describe("The Secret with the member's keys"),
+  nodeID: z
     .string()
-    .max(64)
+    .max(40)
     .optional()
-    .describe("Public key of the votes. Full nodes have none"),
-  keySecret: z.string().max(253).optional().describe("The Secret with the keys that it uses"),
-  nodeID: z.string().max(40).optional().describe("Id in the network of peers"),
+    .describe("Node id, which identifies the member to its peers"),
   claimUID: z
     .string()
     .max(64)
@@ -48,7 +48,7 @@ const NodeObjectSchema = z.object({
   status: z.unknown().optional(),
 });
 
-/** Status and generation of a stored TimeCoinNode; what is unreadable counts as absent. */
+/** Unreadable parts count as absent. */
 export function parseNode(object: unknown): {
   readonly generation: number;
   readonly status: NodeStatus;

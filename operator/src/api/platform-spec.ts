@@ -8,7 +8,7 @@ import type { LabelSelector } from "./affinity.ts";
 import { atomic, text } from "./schema-parts.ts";
 import { MetadataSchema } from "./template-spec.ts";
 
-const RANGE = "must be a range of addresses, e.g. 198.18.0.0/15";
+const RANGE = "must be a CIDR range, e.g. 198.18.0.0/15";
 
 export const PlatformSchema = z
   .object({
@@ -18,13 +18,13 @@ export const PlatformSchema = z
       .max(2 ** 31 - 1)
       .optional()
       .describe(
-        "UID of all pods. Without it: the first that OpenShift assigns to the namespace, or else 1000. A change restarts the members",
+        "UID of all pods. Defaults to the first UID that OpenShift assigns to the namespace, or else 1000. A change restarts the members",
       ),
     egress: z
       .enum(["Auto", "Always", "Never"])
       .optional()
       .describe(
-        "When the operator's NetworkPolicies have egress rules. Always also denies all other egress. Without it, or with Auto: if other NetworkPolicies restrict the egress of the pods",
+        "When the operator's NetworkPolicies have egress rules. Auto, the default: if other NetworkPolicies restrict the pods' egress. Always also denies all other egress",
       ),
     clusterRanges: z
       .array(
@@ -36,7 +36,7 @@ export const PlatformSchema = z
       .max(16)
       .optional()
       .describe(
-        "Pod addresses outside the private ranges. Members apply no limits or bans by address there. A change restarts the members",
+        "Pod CIDR ranges outside the private ranges. Members apply no per-address limits or bans to them. A change restarts the members",
       )
       .meta(atomic),
     jobMetadata: MetadataSchema.optional().describe(
@@ -53,8 +53,8 @@ export interface PodUser {
 
 /** What the operator has detected in the namespace of a network. */
 export interface NamespaceFacts {
-  /** The user that the platform assigns; undefined if it assigns none. */
+  /** Undefined if the platform assigns no user. */
   readonly assignedUser?: PodUser | undefined;
-  /** The pod selectors of other people's NetworkPolicies that restrict egress. */
+  /** The pod selectors of the NetworkPolicies, other than the operator's, that restrict egress. */
   readonly egressSelectors?: readonly z.output<typeof LabelSelector>[];
 }

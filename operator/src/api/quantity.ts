@@ -1,7 +1,4 @@
-/**
- * Kubernetes quantities, in every form that is not negative, and the durations of this API. Used by the schemas
- * and by desired/.
- */
+/** Parses non-negative Kubernetes quantities, and the durations of this API. */
 import { parseDuration } from "@timecoin/runtime/pure/duration";
 
 /** resource.Quantity: a decimal with a decimal unit, a binary unit or an exponent, e.g. 2, 0.5Gi, 1e9. */
@@ -26,10 +23,10 @@ const FACTORS: Readonly<Record<string, number>> = {
   Ei: 2 ** 60,
 };
 
-/** Bytes of a quantity, rounded up as Kubernetes does; throws RangeError for any other text. */
+/** Rounds up, as Kubernetes does. Throws RangeError if `text` is not a quantity. */
 export const quantityBytes = (text: string): number => Math.ceil(quantityValue(text));
 
-/** The number that a quantity stands for, e.g. 0.1 for 100m; throws RangeError for any other text. */
+/** For example 0.1 for "100m". Throws RangeError if `text` is not a quantity. */
 export function quantityValue(text: string): number {
   const match = QUANTITY_PATTERN.exec(text);
   if (match === null) throw new RangeError("not a quantity");
@@ -38,7 +35,7 @@ export function quantityValue(text: string): number {
   return Number(digits) * factor;
 }
 
-/** Milliseconds of a duration that a schema has admitted; throws RangeError for any other text. */
+/** For a duration that a schema has validated. Throws RangeError for any other text. */
 export function durationMs(text: string): number {
   const milliseconds = parseDuration(text);
   if (milliseconds === undefined) throw new RangeError("not a duration");

@@ -1,6 +1,6 @@
 /**
- * Reads a stored status, to which others may have written: another version of the operator, a restore, a person. A field
- * that cannot be read costs only that field. Conditions of other controllers are not looked at.
+ * Reads a stored status, which another operator version, a restore or a person may have written. An unreadable field is
+ * dropped and the rest is kept. Conditions of other controllers are ignored.
  */
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
@@ -8,7 +8,7 @@ import { z } from "zod";
 const Fields = z.record(z.string(), z.unknown()).catch({});
 const Conditions = z.array(z.looseObject({ type: z.string() }));
 
-/** `faults` names the fields that were left out; "" for none. Every field of `schema` must be optional. */
+/** `faults` names the dropped fields, or is "". Every field of `schema` must be optional. */
 export function readStatus<Status>(
   schema: z.ZodType<Status>,
   ownConditions: object,

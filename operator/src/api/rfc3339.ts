@@ -1,4 +1,4 @@
-/** Times as metav1.Time has them. Used for permits, conditions and the time of a height. */
+/** Timestamps in the format of metav1.Time. */
 
 /** `epochMs` as RFC 3339 in UTC, whole seconds, e.g. 2026-11-22T10:00:00Z. */
 export const rfc3339 = (epochMs: number): string =>

@@ -1,6 +1,6 @@
 /**
- * What the schemas of the custom resources are put together from. Rules are CEL, run by the API server, and
- * each says in words what it wants: a bare pattern would be shown to the user as it stands.
+ * Building blocks of the custom resource schemas. Rules are CEL, evaluated by the API server. Each has a message,
+ * because a bare pattern would be shown to the user as a regular expression.
  */
 import {
   DURATION_EXAMPLES,
@@ -18,7 +18,7 @@ export interface Rule {
 
 export const rules = (...list: readonly Rule[]) => ({ "x-kubernetes-validations": list });
 
-/** The rule that a field of an object stays as it was made, there or absent. */
+/** A rule that makes a field immutable, including whether it is set. */
 export const unchanged =
   (message: string) =>
   (field: string): Rule => ({
@@ -37,7 +37,7 @@ export const atomic = { "x-kubernetes-list-type": "atomic" };
 
 export const dateTime = z.string().max(40).meta({ format: "date-time" });
 
-/** A text of a given form. `message` says which, with an example; `more` are further rules. */
+/** A string that matches `pattern`. `message` describes the format with an example; `more` are further rules. */
 export function text(
   maxLength: number,
   pattern: RegExp,
@@ -52,7 +52,7 @@ export function text(
     .meta(rules({ rule, message }, ...more));
 }
 
-/** CEL: the duration in a field. CEL's own parser takes no spaces. */
+/** CEL: parses the duration in a field. CEL's parser accepts no spaces. */
 export const celDuration = (field: string) => `duration(${field}.replace(' ', ''))`;
 
 export const duration = (minimum: string, maximum: string) =>
@@ -71,8 +71,8 @@ const quantityWith = (keywords: object) =>
     .meta({ "x-kubernetes-int-or-string": true, maxLength: MAX_QUANTITY, ...keywords });
 
 /**
- * A quantity in any form that Kubernetes takes, quoted or not; the operator sees it as text. `least` is held by
- * the API server alone, so that an object stored before it rose can still be read.
+ * A quantity in any form that Kubernetes accepts, quoted or not; it is parsed to a string. Only the API server enforces
+ * `least`, so that an object stored before the minimum was raised is still readable.
  */
 export function quantity(example: string, least = "0") {
   const rule = `isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('${least}')) >= 0`;
@@ -87,7 +87,7 @@ export function quantity(example: string, least = "0") {
  */
 export const listedQuantity = () => quantityWith({ pattern: QUANTITY_PATTERN.source, minimum: 0 });
 
-/** CEL: quantity `a` is not above quantity `b`. True where one of them is none, which another rule tells. */
+/** CEL: quantity `a` <= quantity `b`. Also true if one of them is not a quantity, which another rule reports. */
 export const notAbove = (a: string, b: string) =>
   `!isQuantity(string(${a})) || !isQuantity(string(${b})) || quantity(string(${a})).compareTo(quantity(string(${b}))) <= 0`;
 

@@ -1,8 +1,7 @@
 /**
- * From zod's JSON schema to a structural schema as Kubernetes asks for it (KEP-2335): no
- * additionalProperties beside properties, no `$ref`, no junctors with types, every string, array and
- * map bounded so that the cost of CEL rules can be estimated. `structuralFaults` checks the result
- * again, independently of how it was made. Used by crd.ts.
+ * Converts zod's JSON Schema to a Kubernetes structural schema (KEP-2335): no additionalProperties next to properties,
+ * no `$ref`, no typed junctors, and a bound on every string, array and map so that the cost of CEL rules can be
+ * estimated. `structuralFaults` checks the result independently.
  */
 import { z } from "zod";
 
@@ -11,7 +10,7 @@ export type Schema = { readonly [keyword: string]: unknown };
 const isSchema = (value: unknown): value is Schema =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** The structural schema of a zod type, as users may write it (defaults are optional). */
+/** The schema of the type's input, in which fields with defaults are optional. */
 export function structuralSchemaOf(type: z.ZodType): Schema {
   return normalised(z.toJSONSchema(type, { target: "openapi-3.0", io: "input" }));
 }
@@ -20,9 +19,9 @@ function normalised(schema: Schema): Schema {
   const result: Record<string, unknown> = {};
   for (const [keyword, value] of Object.entries(schema)) {
     if (keyword === "$schema") continue;
-    // Pruning is the API server's; beside `properties` the keyword is forbidden.
+    // The API server prunes unknown fields itself, and forbids this keyword next to `properties`.
     if (keyword === "additionalProperties" && value === false) continue;
-    // The one union that Kubernetes knows says so by its own keyword.
+    // Int-or-string, the only union in Kubernetes, has its own keyword.
     if (keyword === "anyOf" && schema[INT_OR_STRING] === true) continue;
     if ((keyword === "minimum" || keyword === "maximum") && !isUseful(value)) continue;
     result[keyword] = normalisedKeyword(keyword, value);
@@ -31,8 +30,8 @@ function normalised(schema: Schema): Schema {
 }
 
 /**
- * The default of an object with the defaults of its fields spelled out: the API server runs CEL rules
- * over the default as it stands, before any nested default is filled in.
+ * An object's default with its fields' defaults filled in. The API server runs CEL rules on the default as written,
+ * before it applies nested defaults.
  */
 function completed(schema: Schema): unknown {
   const { default: value, properties } = schema;
@@ -45,7 +44,7 @@ function completed(schema: Schema): unknown {
   return { ...Object.fromEntries(filled), ...value };
 }
 
-/** zod bounds every integer by what a double holds; Kubernetes has int64. */
+/** zod bounds every integer by the safe range of a double, which means nothing to Kubernetes' int64. */
 const isUseful = (bound: unknown) =>
   typeof bound === "number" && Math.abs(bound) < Number.MAX_SAFE_INTEGER;
 
@@ -86,7 +85,7 @@ const KEYWORDS = new Set([
   "x-kubernetes-list-map-keys",
 ]);
 
-/** Every reason why `schema` is not structural or not bounded, with its path; empty means sound. */
+/** Every reason why `schema` is not structural or not bounded, with its path. Empty if it is valid. */
 export function structuralFaults(schema: Schema, path = "schema"): string[] {
   const unknown = Object.keys(schema).filter((keyword) => !KEYWORDS.has(keyword));
   const faults = unknown.map((keyword) => `${path}: ${keyword} is not allowed`);

@@ -1,6 +1,6 @@
 /**
- * What the pods and claims of members look like: labels, placement, resources, storage. Everything is optional,
- * and what is not given leaves no trace in a pod: a field added here restarts nobody who does not use it.
+ * The template of the members' pods and claims: labels, scheduling, resources, storage. Every field is optional, and an
+ * unset field leaves no trace in a pod, so adding a field here restarts only the members that use it.
  */
 import { z } from "zod";
 import { AffinitySchema } from "./affinity.ts";
@@ -19,60 +19,60 @@ const STORAGE_EXAMPLE = "10Gi or 0.5Ti";
 const MEMORY_EXAMPLE = "512Mi, 0.5Gi or 1G";
 const CPU_EXAMPLE = '500m, "0.5" or 2';
 /**
- * The daemon takes 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/node.md#memory). This is
- * also the default request, which can be no higher: it must fit below every valid limit.
+ * The daemon uses 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/node.md#memory). This is
+ * also the default request, which cannot be higher because it must fit under every valid limit.
  */
 export const LEAST_MEMORY = "256Mi";
-/** The log of one height alone may grow to 192 MiB. */
+/** The write-ahead log of a single height may grow to 192 MiB. */
 export const LEAST_STORAGE = "512Mi";
 
-/** The API server takes any text there, and then no node has that label. */
+/** Kubernetes accepts any string as a topology key, even one that no node label can match. */
 const LABEL_NAME: Rule = {
   rule: "self.matches(r'^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')",
-  message: "must be the name of a label, e.g. kubernetes.io/hostname",
+  message: "must be a label key, e.g. kubernetes.io/hostname",
 };
 
 export const MetadataSchema = z.object({
   labels: z
     .record(z.string(), z.string().max(63))
     .default({})
-    .describe("Labels of each pod, besides the operator's own")
+    .describe("Additional labels of each pod")
     .meta({
       maxProperties: 32,
       ...rules({
         rule: "self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))",
-        message: "labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own",
+        message: "labels under timecoin.dev/ and app.kubernetes.io/ are reserved for the operator",
       }),
     }),
   annotations: z
     .record(z.string(), z.string().max(8192))
     .default({})
-    .describe("Annotations of each pod, besides the operator's own")
+    .describe("Additional annotations of each pod")
     .meta({
       maxProperties: 32,
       ...rules({
         rule: "self.all(key, !key.startsWith('timecoin.dev/'))",
-        message: "annotations of timecoin.dev/ are the operator's own",
+        message: "annotations under timecoin.dev/ are reserved for the operator",
       }),
     }),
 });
 
 const TolerationSchema = z.object({
-  key: z.string().max(317).optional().describe("Taint that is tolerated. Without it: every taint"),
+  key: z.string().max(317).optional().describe("Taint key to tolerate. If unset, every taint"),
   operator: z
     .enum(["Exists", "Equal"])
     .optional()
-    .describe("Whether the taint's value matters. Without it: Equal"),
+    .describe("Whether the taint's value must match. Defaults to Equal"),
   value: z.string().max(63).optional().describe("Value of the taint, for Equal"),
   effect: z
     .enum(["NoSchedule", "PreferNoSchedule", "NoExecute"])
     .optional()
-    .describe("Effect that is tolerated. Without it: all"),
+    .describe("Taint effect to tolerate. If unset, all effects"),
   tolerationSeconds: z
     .int()
     .min(0)
     .optional()
-    .describe("How long NoExecute is tolerated. Without it: for ever"),
+    .describe("How long NoExecute is tolerated. If unset, indefinitely"),
 });
 
 const TopologySpreadSchema = z.object({
@@ -81,17 +81,19 @@ const TopologySpreadSchema = z.object({
     .min(1)
     .max(100)
     .default(1)
-    .describe("By how many members the fullest place may be ahead of the emptiest"),
+    .describe("Largest allowed difference in the number of members between two topology domains"),
   topologyKey: z
     .string()
     .min(1)
     .max(317)
-    .describe("Label of nodes that says what may fail at once, e.g. topology.kubernetes.io/zone")
+    .describe("Node label that defines a failure domain, e.g. topology.kubernetes.io/zone")
     .meta(rules(LABEL_NAME)),
   whenUnsatisfiable: z
     .enum(["ScheduleAnyway", "DoNotSchedule"])
     .default("ScheduleAnyway")
-    .describe("Whether a pod that would break it is placed anyway, or waits"),
+    .describe(
+      "Whether a pod that would violate the constraint is scheduled anyway, or stays Pending",
+    ),
 });
 
 const SchedulingSchema = z.object({
@@ -100,36 +102,36 @@ const SchedulingSchema = z.object({
     .default({})
     .describe("Labels that a node must have")
     .meta({ maxProperties: 32 }),
-  affinity: AffinitySchema.optional().describe(
-    "Nodes and pods to be near to or away from, as in the spec of a pod",
-  ),
+  affinity: AffinitySchema.optional().describe("Affinity rules, as in a pod spec"),
   tolerations: z
     .array(TolerationSchema)
     .max(32)
     .default([])
-    .describe("Taints of nodes that the pods put up with")
+    .describe("Node taints that the pods tolerate")
     .meta(atomic),
   topologySpread: z
     .array(TopologySpreadSchema)
     .max(8)
     .prefault([{ topologyKey: "kubernetes.io/hostname" }])
-    .describe("Over what the members of one role are spread evenly: nodes, zones, regions")
+    .describe(
+      "Topology domains over which the members of one role are spread evenly: nodes, zones, regions",
+    )
     .meta(mapByTopologyKey),
   priorityClassName: z
     .string()
     .max(253)
     .default("")
-    .describe("PriorityClass of the pods. Empty means the default of the cluster"),
+    .describe("PriorityClass of the pods. Empty means the cluster's default"),
 });
 
 const resourcesOf = (amount: typeof quantity) =>
   z.object({
     requests: z
       .object({
-        cpu: amount(CPU_EXAMPLE).prefault("100m").describe("CPU that a pod is promised"),
+        cpu: amount(CPU_EXAMPLE).prefault("100m").describe("CPU request of each pod"),
         memory: amount(MEMORY_EXAMPLE)
           .prefault(LEAST_MEMORY)
-          .describe("Memory that a pod is promised"),
+          .describe("Memory request of each pod"),
       })
       .prefault({})
       .describe("What the scheduler reserves for each pod"),
@@ -137,12 +139,10 @@ const resourcesOf = (amount: typeof quantity) =>
       .object({
         cpu: amount(CPU_EXAMPLE)
           .optional()
-          .describe("CPU that a pod may use at most. Without it there is no limit"),
+          .describe("CPU limit of each pod. If unset, there is no limit"),
         memory: amount(MEMORY_EXAMPLE, LEAST_MEMORY)
           .prefault("512Mi")
-          .describe(
-            "Memory that a pod may use at most. The heap of the node is held to 70 % of it",
-          ),
+          .describe("Memory limit of each pod. The node's heap is limited to 70 % of it"),
       })
       .prefault({})
       .describe("What each pod may use at most"),
@@ -173,22 +173,22 @@ const className = (...more: readonly Rule[]) =>
   );
 
 export const FIXED_CLASS =
-  "template.storage.className must stay as it is: a claim cannot change its class";
+  "template.storage.className is immutable: a claim cannot change its class";
 
 const StorageSchema = z.object({
   size: quantity(STORAGE_EXAMPLE, LEAST_STORAGE)
     .prefault("10Gi")
     .describe(
-      "Size of each member's claim. It can grow where the StorageClass allows it, and never shrink",
+      "Size of each member's claim. It can grow if the StorageClass allows expansion, but never shrink",
     ),
   className: className()
     .default("")
-    .describe("StorageClass of the claims. Empty means the default of the cluster"),
+    .describe("StorageClass of the claims. Empty means the cluster's default"),
   deletionPolicy: z
     .enum(["Retain", "Delete"])
     .default("Retain")
     .describe(
-      "What happens to claims and genesis when the network is deleted, and to the claim of a full node that is removed",
+      "What happens to the claims and the genesis when the network is deleted, and to the claim of a removed full node",
     ),
 });
 
@@ -199,7 +199,7 @@ export const TemplateSchema = z.object({
   storage: StorageSchema.prefault({}).describe("The claim of each member"),
 });
 
-/** What one group has for itself. Each part that is given takes the place of the whole part in spec.template. */
+/** A group's overrides. Each section that is set replaces that whole section of spec.template. */
 export const GroupTemplateSchema = z.object({
   metadata: MetadataSchema.optional().describe("Labels and annotations of the group's pods"),
   scheduling: SchedulingSchema.optional().describe("Which nodes the group's pods run on"),
@@ -212,5 +212,5 @@ export const GroupTemplateSchema = z.object({
         .describe("StorageClass of the claims"),
     })
     .optional()
-    .describe("The claims of the group. What is not given is as in spec.template"),
+    .describe("The claims of the group. Unset fields come from spec.template"),
 });

@@ -1,4 +1,6 @@
-/** How members get a new image, and what a planned stop must leave: two parts of a network's spec (docs/adr/0043). */
+/**
+ * `spec.upgrade` and `spec.disruption`: how a new image is rolled out, and the limits on planned stops (docs/adr/0043).
+ */
 import { z } from "zod";
 import { duration, type Rule } from "./schema-parts.ts";
 
@@ -14,39 +16,38 @@ export const UpgradeSchema = z.object({
     .min(0)
     .max(100)
     .default(1)
-    .describe("Validators that get the image first. Finality is measured after each of them"),
+    .describe(
+      "Number of validators that get the image first. Finality is measured after each of them",
+    ),
   observe: duration("1s", "1h")
     .default("30s")
     .describe("How long finality is measured, before the first canary and after each"),
-  hold: z
-    .boolean()
-    .default(false)
-    .describe("Give the image to no further member beyond the canaries"),
+  hold: z.boolean().default(false).describe("Stop the rollout after the canaries"),
   onDegraded: z
     .enum(["Hold", "Rollback"])
     .default("Rollback")
     .describe(
-      "What happens when an updated member fails or finality degrades: all stay as they are, or all return to the image of before",
+      "What happens when an updated member fails or finality degrades. Hold leaves all members as they are. Rollback returns them to the previous image",
     ),
   promoted: z
     .string()
     .max(512)
     .optional()
     .describe(
-      "An image, as status.upgrade.target names it. It goes on to all members in spite of hold and of an earlier failure. A member that fails afterwards stops it again",
+      "An image, as shown in status.upgrade.target, to roll out to all members despite hold or an earlier failure. A later failure of a member stops the rollout again",
     ),
   atHeight: z
     .int()
     .min(1)
     .optional()
     .describe(
-      "Last height of the old image. All members stop after it, and go on with the new image at once. There is no canary and no rollback then",
+      "Last height of the old image. All members stop after it, and continue together with the new image. There is no canary and no rollback",
     ),
 });
 
 export const HEIGHT_LIES_AHEAD: Required<Rule> = {
   rule: "!has(self.spec.upgrade.atHeight) || (has(oldSelf.spec.upgrade.atHeight) && oldSelf.spec.upgrade.atHeight == self.spec.upgrade.atHeight) || !has(oldSelf.status) || !has(oldSelf.status.chain) || !has(oldSelf.status.chain.height) || self.spec.upgrade.atHeight > oldSelf.status.chain.height",
-  message: "the chain has passed this height; name one well above status.chain.height",
+  message: "the chain has passed this height; choose one well above status.chain.height",
   fieldPath: ".spec.upgrade.atHeight",
 };
 
@@ -57,12 +58,12 @@ export const DisruptionPolicySchema = z.object({
     .max(32)
     .optional()
     .describe(
-      "Further validators that may fail while one is stopped on purpose, as far as the size of the set allows. A scale-down that would lower it is refused. Without it: 0 below 7 validators, else 1",
+      "Additional validators that may fail while one is stopped on purpose, as far as the size of the set allows. A scale-down that would lower it is refused. Defaults to 0 for fewer than 7 validators, otherwise 1",
     ),
   onDrain: z
     .enum(["Wait", "Replace"])
     .optional()
     .describe(
-      "Wait: a drain evicts a validator when the others can spare it. Replace: the operator itself takes the validators off a cordoned worker, and a new validator joins for each whose volume cannot move. Without it: Wait",
+      "Wait, the default: a drain evicts a validator when the others can spare it. Replace: the operator itself moves the validators off a cordoned worker, and a new validator joins for each one whose volume cannot move",
     ),
 });

@@ -1,4 +1,4 @@
-/** Numbers in messages, with the singular or plural that goes with them. */
+/** Helpers for messages: counts with the matching singular or plural. */
 
 /** "1 member", "2 members". A verb may follow the noun: `counted(n, "pod is", "pods are")`. */
 export const counted = (count: number, one: string, many = `${one}s`): string =>
@@ -22,7 +22,9 @@ export function named(names: readonly string[], one: string, many: string): stri
 
 const MAX_NAMED = 5;
 
-/** For a name that no member has. `kubectl get` shows names with the network's in front, which a spec does not take. */
+/**
+ * The message for an unknown member. `kubectl get` prefixes names with the network's, but a spec takes them without.
+ */
 export function noSuchMember(network: string, name: string, members: readonly string[]): string {
   const meant = members.find((each) =>
     [`${network}-${each}`, `${network}-${each}-0`].includes(name),

@@ -1,19 +1,19 @@
-/** The groups of a network's spec: of validators (docs/adr/0054), and of full nodes. */
+/** The groups in a network's spec: validator groups (docs/adr/0054) and full node groups. */
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
 import { mapByName, type Rule, rules, text } from "../schema-parts.ts";
 import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";
 
-/** The first part of every validator's name, and the group of the validators where the spec names no groups. */
+/** The prefix of every validator's name, and the only validator group if the spec defines none. */
 export const VALIDATOR_GROUP = "val";
 
 export const MAX_FULL_NODES = 50;
 
-/** Names of groups have no dash, so that "<network>-<group>-<number>" reads back in one way only. */
+/** Group names have no dash, so that "<network>-<group>-<number>" is unambiguous. */
 const groupName = (...more: readonly Rule[]) =>
   text(12, /^[a-z][a-z0-9]{0,11}$/, "must be lowercase letters and digits, e.g. rpc", ...more);
 
-/** CEL: whether a group names a class of its own. */
+/** CEL: whether a group sets its own storage class. */
 const hasClass = (group: string) =>
   `(has(${group}.template) && has(${group}.template.storage) && has(${group}.template.storage.className))`;
 
@@ -26,28 +26,28 @@ const SHARED_FIELDS = {
   region: text(
     32,
     /^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$/,
-    "must be the value of a label, e.g. eu-central-1",
+    "must be a label value, e.g. eu-central-1",
   )
     .optional()
     .describe(
-      "Its pods run on no node whose label topology.kubernetes.io/region names another region",
+      "Keeps the group's pods off nodes whose label topology.kubernetes.io/region names another region",
     ),
   template: GroupTemplateSchema.optional().describe(
-    "Where this group differs. Each part that is given takes the place of the whole part in spec.template",
+    "Overrides for this group. Each section that is set replaces that whole section of spec.template",
   ),
 };
 
 const ValidatorGroupSchema = z
   .object({
     name: groupName().describe(
-      `Name of the group. The validators that a network had before it got groups are in "${VALIDATOR_GROUP}"`,
+      `Name of the group. Validators that existed before the network had groups are in "${VALIDATOR_GROUP}"`,
     ),
     weight: z
       .int()
       .min(0)
       .max(1_000)
       .default(1)
-      .describe("Its share of validators.replicas. With 0 all its validators leave"),
+      .describe("The group's share of validators.replicas. With 0, all its validators leave"),
     tier: z
       .enum(TIERS)
       .default("Bronze")
@@ -55,8 +55,7 @@ const ValidatorGroupSchema = z
       .meta(
         rules({
           rule: "self == oldSelf",
-          message:
-            "tier must stay as it is; add a group with the other tier, and give this one weight 0",
+          message: "tier is immutable; add a group with the other tier, and give this one weight 0",
         }),
       ),
     ...SHARED_FIELDS,
@@ -64,7 +63,7 @@ const ValidatorGroupSchema = z
   .meta(
     rules(KEEPS_CLASS, {
       rule: `self.name != '${VALIDATOR_GROUP}' || (self.tier == 'Bronze' && !${hasClass("self")})`,
-      message: `group ${VALIDATOR_GROUP} is Bronze and has the class of spec.template; make another group for another tier or class`,
+      message: `group ${VALIDATOR_GROUP} is Bronze and has the class of spec.template; add another group for another tier or class`,
     }),
   );
 
@@ -73,7 +72,7 @@ export const ValidatorGroupsSchema = z
   .max(16)
   .optional()
   .describe(
-    "Groups among which the validators are split by weight. A validator never changes its group: after a change here some join and others leave",
+    "Groups among which the validators are divided by weight. A validator never moves between groups: after a change, some join and others leave",
   )
   .meta({
     ...mapByName,
@@ -95,14 +94,14 @@ export const FullNodeGroupSchema = z
       .max(MAX_FULL_NODES)
       .optional()
       .describe(
-        "Number of full nodes. They follow the chain and serve RPC, and do not vote. Without it the TimeCoinGroup NETWORK-NAME has the number, for `kubectl scale` or an autoscaler",
+        "Number of full nodes. They follow the chain and serve RPC, but do not vote. If unset, the TimeCoinGroup NETWORK-NAME holds the number, for `kubectl scale` or an autoscaler",
       ),
     ...SHARED_FIELDS,
     startFrom: z
       .enum(["Genesis", "Snapshot"])
       .optional()
       .describe(
-        "Where a new member of the group begins. Snapshot: with the newest state of its peers, and without old blocks. Without it: Genesis",
+        "Where a new member of the group starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Genesis",
       ),
   })
   .meta(rules(KEEPS_CLASS));
@@ -118,7 +117,6 @@ type WithGroups = { readonly groups?: z.output<typeof ValidatorGroupsSchema> };
 export const tierOfGroup = ({ groups }: WithGroups, group: string): Tier =>
   groups?.find(({ name }) => name === group)?.tier ?? "Bronze";
 
-/** The region of the validators of a group; undefined where it has none. */
 export const regionOfGroup = (
   { groups }: WithGroups,
   group: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * TimeCoinGroup: one group of full nodes, so that `kubectl scale` and an autoscaler have an object with a scale
- * subresource. The number has one owner: the network's spec where that names one, else this object (docs/adr/0054).
+ * TimeCoinGroup: a group of full nodes, as an object with a scale subresource for `kubectl scale` and autoscalers. The
+ * replica count has one owner: the network's spec if it sets one, otherwise this object (docs/adr/0054).
  */
 import { z } from "zod";
 import type { Rule } from "../schema-parts.ts";
@@ -14,20 +14,22 @@ export const GroupSpecSchema = z.object({
   replicas: replicas.describe("Number of full nodes. `kubectl scale` sets it"),
   fixedReplicas: replicas
     .optional()
-    .describe("The number in the network's spec, where that has one. The operator writes it"),
+    .describe(
+      "The replica count in the network's spec, if it sets one. The operator writes this field",
+    ),
 });
 
 export const GroupStatusSchema = z.object({
   replicas: z.int().min(0).describe("Members that have a pod"),
   readyReplicas: z.int().min(0).describe("Pods that are ready"),
-  selector: z.string().max(1_024).describe("Selects the pods, for an autoscaler"),
+  selector: z.string().max(1_024).describe("Label selector of the pods, for an autoscaler"),
 });
 
 export const GROUP_RULES: readonly Required<Rule>[] = [
   {
     rule: "!has(self.spec.fixedReplicas) || self.spec.replicas == self.spec.fixedReplicas",
     message:
-      "the network's spec sets this number. Change it there, or take replicas out of this group in spec.fullNodes",
+      "the network's spec sets this number. Change it there, or remove replicas from this group in spec.fullNodes",
     fieldPath: ".spec.replicas",
   },
   {

@@ -1,20 +1,20 @@
-/** The fields of a network's spec that say who may become a validator, and who stays one (docs/adr/0064). */
+/** The fields of a network's spec that control who may become and remain a validator (docs/adr/0064). */
 import { z } from "zod";
 import { mapByName, type Rule } from "../schema-parts.ts";
 import { hex } from "./elsewhere-spec.ts";
 
-/** Of a new genesis. None has a default: the API server would add it to the networks that exist. */
+/** Fields of a new genesis. None has a default, because the API server would add it to existing networks. */
 export const ADMISSION_FIELDS = {
   admissionKey: hex(64)
     .optional()
     .describe(
-      "Public key that must sign the keys of each new validator. Without it: the key of the treasury",
+      "Public key that must sign the keys of each new validator. Defaults to the treasury's key",
     ),
   openToAll: z
     .boolean()
     .optional()
     .describe(
-      "Whoever locks a bond may join, without an admission. Two who join and stay silent stop a chain of four",
+      "Anyone who locks a bond may join, without an admission. Two validators that join and stay silent halt a chain of four",
     ),
   maxSilentBlocks: z
     .int()
@@ -22,7 +22,7 @@ export const ADMISSION_FIELDS = {
     .max(100_000_000)
     .optional()
     .describe(
-      "A validator that has signed none of so many blocks leaves for good, also a fenced one. The operator replaces its own. Without it nobody has to leave",
+      "A validator that signs none of this many blocks is removed permanently, even if it is fenced. The operator replaces its own validators. If unset, none is removed",
     ),
 };
 
@@ -35,12 +35,12 @@ export const AdmissionsSchema = z
   .array(
     z.object({
       name: z.string().min(1).max(32).describe("Name of the validator, e.g. val-4"),
-      signature: hex(128).describe("What `time-cli validator admit` printed for its keys"),
+      signature: hex(128).describe("The output of `time-cli validator admit` for its keys"),
     }),
   )
   .max(100)
   .optional()
   .describe(
-    "Admissions of new validators, where the treasury's key is not the admission key of the chain. ScaleRefused says which is due",
+    "Admissions of new validators, if the chain's admission key is not the treasury's key. The ScaleRefused condition says which one is needed",
   )
   .meta(mapByName);

@@ -1,4 +1,4 @@
-/** The fields of a network's spec for a chain that has validators outside of the network (docs/adr/0053). */
+/** The fields of a network's spec for a chain with external validators (docs/adr/0053). */
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
 import { atomic, mapByName, type Rule, text } from "../schema-parts.ts";
@@ -11,36 +11,43 @@ export const GenesisFromSchema = z
     configMapRef: z
       .object({
         name: z.string().min(1).max(253).describe("Name of the ConfigMap"),
-        key: z.string().min(1).max(253).default("genesis.json").describe("The file in it"),
+        key: z
+          .string()
+          .min(1)
+          .max(253)
+          .default("genesis.json")
+          .describe("Key of the genesis file in the ConfigMap"),
       })
-      .describe("Where the file is, in the same namespace. The operator copies it once"),
+      .describe(
+        "The ConfigMap with the genesis file, in the same namespace. The operator copies it once",
+      ),
     sha256: hex(64).describe("SHA-256 of the file, as sha256sum prints it"),
   })
   .optional()
-  .describe("The genesis of a chain that exists already. With it, create is not used");
+  .describe("The genesis of an existing chain. If set, create is not used");
 
 export const ExternalValidatorsSchema = z
   .array(
     z.object({
-      name: z.string().min(1).max(63).describe("Its name in the genesis"),
-      publicKey: hex(64).describe("Public key of its votes"),
-      nodeKey: hex(64).describe("Public key of its peer links"),
-      possession: hex(128).describe("Proof that it has the validator key"),
-      nodePossession: hex(128).describe("Proof that it has the node key"),
+      name: z.string().min(1).max(63).describe("Name of the validator in the genesis"),
+      publicKey: hex(64).describe("Public validator key, which signs votes"),
+      nodeKey: hex(64).describe("Public node key, which authenticates peer connections"),
+      possession: hex(128).describe("Proof of possession of the validator key"),
+      nodePossession: hex(128).describe("Proof of possession of the node key"),
       owner: z
         .string()
         .max(38)
         .optional()
         .describe(
-          "Address that gets its bond and its rewards. Without it: that of its first validator key, also after a rotation; a Bronze one of a Devnet then has no bond",
+          "Address that receives its bond and rewards. Defaults to the address of its first validator key, even after a rotation; a Bronze validator on a Devnet then has no bond",
         ),
-      tier: z.enum(TIERS).optional().describe("Size of its bond and of its rewards"),
+      tier: z.enum(TIERS).optional().describe("Determines the size of its bond and rewards"),
     }),
   )
   .max(100)
   .optional()
   .describe(
-    "Validators of the genesis that others run. Each entry is what `time-cli genesis member` writes",
+    "Genesis validators that others run. Each entry is the output of `time-cli genesis member`",
   )
   .meta(mapByName);
 
@@ -55,7 +62,7 @@ export const ExternalPeersSchema = z
   .max(16)
   .optional()
   .describe(
-    "Nodes outside of this network that every member dials, NODEID@HOST:PORT each. A change restarts the members",
+    "External nodes that every member dials, each as NODEID@HOST:PORT. A change restarts the members",
   )
   .meta(atomic);
 
@@ -63,7 +70,7 @@ export const MembershipModeSchema = z
   .enum(["Treasury", "Manual"])
   .default("Treasury")
   .describe(
-    "Who sends register, ready and exit. Treasury: the operator. Manual: you, and ScaleRefused says which is due",
+    "Who sends the register, ready and exit requests. Treasury: the operator. Manual: you, and the ScaleRefused condition says which one is needed",
   );
 
 const FROM = "has(self.chain.genesis.from)";
@@ -72,7 +79,7 @@ const EXTERNALS = `(has(${CREATE}.externalValidators) ? ${CREATE}.externalValida
 const HAS_ADMISSION = `(has(${CREATE}.admissionKey) || has(${CREATE}.openToAll) || has(${CREATE}.maxSilentBlocks))`;
 const HAS_FAULTS = `(has(${CREATE}.faultInjection) && ${CREATE}.faultInjection)`;
 
-/** Rules over the whole spec. The API server always fills in `create`, so its presence says nothing. */
+/** Rules over the whole spec. The API server always defaults `create`, so its presence means nothing. */
 export const ELSEWHERE_RULES: readonly Rule[] = [
   {
     rule: `self.validators.replicas < 1 || self.validators.replicas + ${EXTERNALS} >= 4 || self.validators.allowNoFaultTolerance || ${FROM}`,

@@ -1,6 +1,6 @@
 /**
- * TimeCoinKeyReservation: which member may sign with a validator key on one chain. It is in no namespace, and its
- * name is made of chain and key. So the API server lets only one of them exist (docs/adr/0052).
+ * TimeCoinKeyReservation: which member may sign with a validator key on one chain. It is cluster-scoped and named after
+ * the chain and the key, so the API server guarantees that only one exists (docs/adr/0052).
  */
 import { z } from "zod";
 import { type Rule, rules } from "../schema-parts.ts";
@@ -9,7 +9,7 @@ export const RESERVATION_KIND = "TimeCoinKeyReservation";
 
 export const ReservationSpecSchema = z
   .object({
-    genesisHash: z.string().max(64).describe("Hash of the genesis: the identity of the chain"),
+    genesisHash: z.string().max(64).describe("Hash of the genesis, which identifies the chain"),
     fingerprint: z
       .string()
       .max(40)
@@ -20,7 +20,7 @@ export const ReservationSpecSchema = z
         network: z.string().min(1).max(24).describe("Name of the network"),
         member: z.string().min(1).max(32).describe("Name of the validator"),
       })
-      .describe("The one member whose pod may have this key"),
+      .describe("The only member whose pod may have this key"),
   })
   .meta(rules({ rule: "self == oldSelf", message: "a reservation cannot change" }));
 
@@ -39,7 +39,7 @@ export const NAMED_BY_ITS_KEY: Required<Rule> = {
   fieldPath: ".metadata.name",
 };
 
-/** The holder of a stored reservation; undefined where it cannot be read. */
+/** Undefined if the stored reservation is unreadable. */
 export const holderOf = (object: { readonly spec?: unknown }): Holder | undefined =>
   ReservationSpecSchema.safeParse(object.spec).data?.holder;
 

@@ -1,33 +1,33 @@
-/** The conditions of a TimeCoinTask and their reasons: a part of the list in conditions.ts. */
+/** The conditions of a TimeCoinTask and their reasons. conditions.ts explains the format. */
 
 export const TASK_CONDITIONS = {
   Complete: {
-    question: "Is the task over?",
+    question: "Has the task finished?",
     good: "True",
     reasons: {
-      Waiting: "It has not begun. The message says what it waits for.",
-      Unsafe: "It makes no plan, because the plan could lose a block. It keeps looking.",
+      Waiting: "The task has not started. The message says what it is waiting for.",
+      Unsafe: "The task makes no plan, because the plan could lose a block. It keeps checking.",
       AwaitingApproval: "Read status.plan. Then set spec.approvedPlan to status.planHash.",
-      Running: "It runs. The message says what it does or waits for.",
-      Failed: "A step has failed. Its member stays as it is, and the message says the way out.",
-      Refused: "It cannot be done, and is not tried again. The message says why.",
-      Done: "It is done.",
+      Running: "The task is running. The message says what it is doing or waiting for.",
+      Failed: "A step failed. The member is left as it is, and the message says how to recover.",
+      Refused: "The task cannot be done, and is not retried. The message says why.",
+      Done: "The task succeeded.",
     },
   },
   Succeeded: {
-    question: "Has the task done its work?",
+    question: "Did the task succeed?",
     good: "True",
     reasons: {
-      Done: "It has.",
-      Refused: "It never will.",
-      NotOver: "The task is not over.",
+      Done: "The task succeeded.",
+      Refused: "The task was refused, and is not retried.",
+      NotOver: "The task has not finished.",
     },
   },
   Reconciling: {
     question: "Is the task waiting or in progress?",
     good: "False",
     reasons: {
-      None: "It is over, or it is Stalled.",
+      None: "The task has finished, or is Stalled.",
       Waiting: "As in Complete.",
       Unsafe: "As in Complete.",
       AwaitingApproval: "As in Complete.",
@@ -38,7 +38,7 @@ export const TASK_CONDITIONS = {
     question: "Has the task failed?",
     good: "False",
     reasons: {
-      None: "It has not.",
+      None: "The task has not failed.",
       Failed: "As in Complete.",
       Refused: "As in Complete.",
     },

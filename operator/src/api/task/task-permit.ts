@@ -1,4 +1,4 @@
-/** What a TimeCoinNetwork says of tasks: which one holds its permit, and which members have no pod for it. */
+/** The task permit in a network's status: which task holds it, and which members are stopped for it. */
 import { z } from "zod";
 import { dateTime } from "../schema-parts.ts";
 
@@ -10,25 +10,25 @@ export const TaskPermitSchema = z
   .object({
     name: z.string().max(253).describe("Name of the TimeCoinTask"),
     uid: z.string().max(64).describe("Its UID"),
-    action: TaskAction.describe("What it does"),
-    members: memberNames("The members that it works on"),
-    held: memberNames("Of these, the ones that have no pod now"),
-    bySnapshot: z.boolean().optional().describe("Its member starts from a snapshot of its peers"),
+    action: TaskAction.describe("The task's action"),
+    members: memberNames("The members that the task works on"),
+    held: memberNames("Of these, the ones that currently have no pod"),
+    bySnapshot: z.boolean().optional().describe("The member starts from a snapshot of its peers"),
     nextKeyNumber: z
       .int()
       .min(2)
       .optional()
-      .describe("Its member starts with the key of this number beside its own"),
+      .describe("The member starts with the key of this number in addition to its current key"),
     isRotating: z
       .boolean()
       .optional()
-      .describe("The change of a key may be on its way to the chain"),
+      .describe("A key rotation may have been submitted to the chain"),
     endsAt: dateTime
       .optional()
-      .describe("When the permit ends, where its task was deleted in that time"),
+      .describe("When the permit expires, if the task was deleted during a rotation"),
   })
   .describe(
-    "The permit of the task that runs. Rollouts, scaling, experiments and drains wait for it",
+    "The permit of the running task. Rollouts, scaling, experiments and drains wait for it",
   );
 
 export type TaskPermit = z.output<typeof TaskPermitSchema>;
@@ -37,11 +37,15 @@ interface WithPermit {
   readonly status: { readonly task?: TaskPermit | undefined };
 }
 
-/** Whether the member must have no pod now, by the permit as it is written. */
+/** The message of a rollout or scaling step that waits for a task. Undefined if no task holds the permit. */
+export const taskInTheWay = ({ status: { task } }: WithPermit): string | undefined =>
+  task && `it waits for the end of task ${task.name}`;
+
+/** Whether the stored permit requires the member to have no pod. */
 export const isHeldByTask = ({ status }: WithPermit, member: string): boolean =>
   status.task?.held.includes(member) === true;
 
-/** The number of the key that a validator's pod holds beside its own; undefined outside of a rotation. */
+/** The number of the next key, which a validator's pod also mounts during a rotation. Otherwise undefined. */
 export function nextKeyNumberOf(
   { status: { task } }: WithPermit,
   { name, keyNumber = 1 }: { readonly name: string; readonly keyNumber?: number | undefined },
@@ -50,6 +54,6 @@ export function nextKeyNumberOf(
   return isNext ? keyNumber + 1 : undefined;
 }
 
-/** Whether a task has emptied the member's chain, and lets it start from a snapshot of its peers. */
+/** Whether a task has erased the member's chain so that it starts from a snapshot of its peers. */
 export const isRestoredBySnapshot = ({ status: { task } }: WithPermit, member: string): boolean =>
   task?.bySnapshot === true && task.members.includes(member);

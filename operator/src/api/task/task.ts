@@ -1,4 +1,4 @@
-/** TimeCoinTask: one guarded operation on a network, done once (docs/adr/0050). */
+/** TimeCoinTask: a one-time operation on a network, with safety checks (docs/adr/0050). */
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 import { ConditionsSchema } from "../condition.ts";
@@ -9,7 +9,7 @@ import { TASK_CONDITIONS } from "./task-conditions.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
 
 export const TASK_KIND = "TimeCoinTask";
-/** The name is a part of the names of its pods. */
+/** The task's name is part of its pods' names. */
 export const MAX_TASK_NAME = 63;
 
 const objectName = (example: string) =>
@@ -20,17 +20,19 @@ const FIXED = {
     .object({ name: z.string().min(1).max(24).describe("Name of the network") })
     .describe("The network, in the same namespace"),
   action: TaskAction.describe(
-    "RotateKey gives a validator a new key. Snapshot copies a member's chain into a backup. Restore replaces a member's chain. RecoverQuorum lets validators sign again that have lost their sign states, where the chain stands",
+    "RotateKey gives a validator a new key. Snapshot copies a member's chain to a backup. Restore replaces a member's chain. RecoverQuorum lets validators that have lost their sign state sign again, if the chain is halted",
   ),
   member: z.string().min(1).max(32).optional().describe("The member, e.g. val-2"),
   backup: z
     .object({
       claimName: objectName("demo-backup-1").describe(
-        "The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing deletes it. One that is there needs the label timecoin.dev/backup-of with the network's name",
+        "The claim that holds the backup, one backup per claim. A Snapshot creates it if it is missing, and nothing deletes it. An existing claim needs the label timecoin.dev/backup-of with the network's name",
       ),
       storageClassName: objectName("standard")
         .optional()
-        .describe("Class of a claim that a Snapshot makes. Without it: that of the member's claim"),
+        .describe(
+          "StorageClass of a claim that a Snapshot creates. Defaults to that of the member's claim",
+        ),
     })
     .optional()
     .describe("Where a Snapshot writes, and where a Restore from Backup reads"),
@@ -44,7 +46,7 @@ const FIXED = {
     .boolean()
     .optional()
     .describe(
-      "A Restore deletes the member's claim and makes a new one, which may lie on another worker. A validator loses its sign state with it",
+      "A Restore deletes the member's claim and creates a new one, which may be on another worker. A validator loses its sign state with the claim",
     ),
 };
 
@@ -92,14 +94,14 @@ const sentences = (what: string) => z.array(z.string().max(2048)).max(8).describ
 const PlanSchema = z.object({
   genesisHash: z.string().max(64).describe("The chain that the plan is for"),
   members: memberNames("The members that are stopped"),
-  steps: sentences("What is done, in this order"),
+  steps: sentences("The steps, in order"),
   risks: sentences("What is lost or may go wrong"),
   keyNumber: z.int().min(2).optional().describe("Number of the new key, and of its Secret"),
   deletesClaim: z.string().max(64).optional().describe("UID of the one claim that is deleted"),
   isEmpty: z
     .boolean()
     .optional()
-    .describe("The member has no block, so a Restore replaces nothing"),
+    .describe("The member has no blocks, so a Restore replaces nothing"),
   keepsOldChain: z
     .boolean()
     .optional()
@@ -111,16 +113,19 @@ export type TaskPlan = z.output<typeof PlanSchema>;
 
 export const TaskStatusSchema = z
   .object({
-    observedGeneration: z.int().min(0).describe("Generation of the spec that this status is about"),
-    plan: PlanSchema.describe("What the task will do. From startTime on it does not change"),
+    observedGeneration: z.int().min(0).describe("Generation of the spec that this status reflects"),
+    plan: PlanSchema.describe("What the task will do. It does not change after startTime"),
     planHash: z.string().max(64).describe("Hash of this task's UID and its plan"),
-    startTime: dateTime.describe("When it began. Nothing was changed before"),
+    startTime: dateTime.describe("When the task started. Nothing was changed before"),
     step: z
       .enum(["Rotating", "Preparing", "Stopping", "Working", "Starting"])
-      .describe("How far it is. A new operator goes on from here"),
-    result: z.string().max(2048).describe("What its work has come to"),
-    failure: z.string().max(2048).describe("Why it gives up. It is refused once its pods are gone"),
-    completionTime: dateTime.describe("When it ended"),
+      .describe("The current step. A restarted operator resumes from here"),
+    result: z.string().max(2048).describe("The result of the task"),
+    failure: z
+      .string()
+      .max(2048)
+      .describe("Why the task is giving up. It is refused once its pods are gone"),
+    completionTime: dateTime.describe("When the task finished"),
     conditions: ConditionsSchema.describe(conditionsHelp(TASK_CONDITIONS)),
   })
   .partial();
@@ -140,12 +145,12 @@ export interface TimeCoinTask extends TaskHead {
   readonly spec: TaskSpec;
 }
 
-/** With a part that cannot be read it is refused: it must never begin a second time. */
+/** A task with an unreadable part is refused, because it must never start a second time. */
 interface UnreadableTask extends TaskHead {
   readonly faults: string;
 }
 
-/** Undefined where there is none, it is being deleted, or it is over. */
+/** Returns undefined if the object is absent, is being deleted, or has finished. */
 export function parseTask(object: unknown): TimeCoinTask | UnreadableTask | undefined {
   const { data } = StoredObjectSchema.safeParse(object);
   if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
@@ -161,7 +166,7 @@ export function parseTask(object: unknown): TimeCoinTask | UnreadableTask | unde
   return faults === "" ? { ...head, spec: spec.data } : { ...head, faults };
 }
 
-/** The status of a task that is over. Undefined for any other, and if a part of it cannot be read. */
+/** The status of a finished task. Undefined if the task has not finished or its status is partly unreadable. */
 export function finalStatusOf(object: unknown): TaskStatus | undefined {
   const { data } = StoredObjectSchema.safeParse(object);
   if (data === undefined || data.metadata.deletionTimestamp !== undefined) return undefined;
