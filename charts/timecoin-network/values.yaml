@@ -1,7 +1,7 @@
-# Name of the network; empty: the release's name. At most 24 characters.
+# Name of the network. Empty means the release name. At most 24 characters.
 name: ""
 
-# The whole spec of the TimeCoinNetwork: docs/reference/crd.md has every field. The API server checks it.
+# The whole spec of the TimeCoinNetwork: docs/reference/crd.md lists every field. The API server validates it.
 spec:
   image: {repository: timecoin/timed, tag: 0.1.0}
   chain:

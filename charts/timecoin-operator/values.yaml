@@ -1,20 +1,20 @@
-# Two replicas: one acts, the other reads along and takes over. One is enough for a developer's cluster.
+# With 2, one is the leader and the other a standby with warm caches. 1 is enough for a development cluster.
 replicas: 1
 
 image:
   repository: timecoin/operator
-  # Empty: the chart's appVersion. TAG@sha256:... pins the image, as digest does.
+  # Empty means the chart's appVersion. TAG@sha256:... pins the image, as digest does.
   tag: ""
-  # sha256:... If set, the pods run this image whatever the tag says.
+  # sha256:... If set, it pins the image and overrides the tag.
   digest: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The one namespace whose networks the operator serves; it has no rights in any other. Empty: the namespace of
-# the release. "*": all namespaces, and then the operator may read and change every Secret of the cluster by its name.
+# The namespace whose networks the operator manages; it has no permissions in any other. Empty means the release's
+# namespace. "*" means all namespaces, which lets the operator read and change any Secret in the cluster by name.
 watchNamespace: ""
 
-# The operator serves the networks that have this spec.operatorClass.
+# The operator manages the networks with this spec.operatorClass.
 operatorClass: default
 
 # The cluster's DNS domain.
@@ -22,37 +22,37 @@ clusterDomain: cluster.local
 
 logLevel: info
 
-# Networks worked on at once.
+# Number of networks reconciled concurrently.
 workers: 2
 
-# Refuse to delete treasuries, keys and claims in use, unless an annotation confirms it. It needs
-# the right to make admission policies at the installation.
+# Deny the deletion of treasuries, keys and claims in use, unless an annotation confirms it. Whoever installs the
+# chart needs permission to create admission policies.
 deletionGuard: true
 
-# Experiments may say `via: ChaosMesh` (docs/chaos/faults.md). It gives the operator the right to create NetworkChaos
-# objects where it serves networks. It does not install Chaos Mesh.
+# Allow `via: ChaosMesh` in experiments (docs/chaos/faults.md). This lets the operator create NetworkChaos objects
+# in the watched namespaces. It does not install Chaos Mesh.
 chaosMesh: false
 
-# The operator takes 107 MB with 50 members, and 174 MB with 1,000.
+# The operator uses 107 MB with 50 members, and 174 MB with 1,000.
 resources:
   requests: {cpu: 50m, memory: 192Mi}
   limits: {memory: 384Mi}
 
-# Of the operator's pods, e.g. for a service mesh.
+# Extra metadata for the operator's pods, e.g. for a service mesh.
 podLabels: {}
 podAnnotations: {}
 
-# UID and GID of the operator's pods. Without it OpenShift assigns a UID, and elsewhere the image runs as 1000.
+# UID and GID of the operator's pods. If unset, OpenShift assigns a UID, and elsewhere the image runs as 1000.
 # runAsUser: 1000
 
-# Where the operator's pods run, as in the spec of a pod.
+# Scheduling of the operator's pods, as in a pod spec.
 nodeSelector: {}
 tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# Who may call the operator's port: metrics only. Probes always pass. The default is how Prometheus is labelled
-# by its own operator and charts.
+# Who may read the operator's metrics. Kubelet probes are always allowed. The default matches the labels that
+# Prometheus gets from its own operator and charts.
 networkPolicy:
   enabled: true
   metricsFrom:
@@ -62,9 +62,9 @@ networkPolicy:
   # the chart cannot know the address of the API server, or what a sidecar needs. [] leaves egress to other policies.
   egress: [{}]
 
-# A PodMonitor for the operator and one for the members of all networks, where the cluster has that kind.
+# A PodMonitor for the operator and one for the members of all networks, if the cluster has that kind.
 podMonitor:
   enabled: true
-  # What your Prometheus selects monitors by, e.g. {release: kube-prometheus-stack}.
+  # The labels by which your Prometheus selects monitors, e.g. {release: kube-prometheus-stack}.
   labels: {}
   interval: 30s

@@ -1,7 +1,7 @@
 {{- /*
-Who wins between the values and a change by hand, such as `kubectl scale`: a field that the values have not changed
-since the last release keeps what it has in the cluster. Helm's client-side patch of a custom resource works so by
-itself. Its server-side apply sends every field, so there the template has to fill in the cluster's value.
+Merges the values with manual changes, such as `kubectl scale`: a field whose value is unchanged since the last release
+keeps its live value. Helm's client-side patch of a custom resource does this by itself. Its server-side apply sends
+every field, so in that mode the template has to fill in the live value.
 */ -}}
 
 {{- define "timecoin-network.name" -}}
@@ -25,7 +25,7 @@ itself. Its server-side apply sends every field, so there the template has to fi
 {{- end }}
 {{- end }}
 
-{{- /* The spec to send. Without a cluster, as in `helm template`, it is that of the values. */ -}}
+{{- /* The spec to send. Without a cluster, as in `helm template`, it comes from the values alone. */ -}}
 {{- define "timecoin-network.spec" -}}
 {{- $spec := deepCopy .Values.spec }}
 {{- $name := include "timecoin-network.name" . }}
@@ -46,8 +46,8 @@ itself. Its server-side apply sends every field, so there the template has to fi
   {{- $wanted := int $spec.validators.replicas }}
   {{- $live := int $network.spec.validators.replicas }}
   {{- $last := dig "annotations" "timecoin.dev/chart-values" "{}" $network.metadata | fromJson }}
-  {{- /* Without a record of the last values, a lower number is not taken for a change. A client-side patch
-  would send it if it is one, so there it is refused. */ -}}
+  {{- /* Without a record of the last values, a lower number is assumed to be unchanged. A client-side patch
+  would send it if it did change, so in that mode it is refused. */ -}}
   {{- $isUnsafe := false }}
   {{- if and (not $last) $isScaledByHand (lt $wanted $live) }}
     {{- $last = dict "validators" (dict "replicas" $wanted) }}

@@ -23,12 +23,12 @@ app.kubernetes.io/name: timecoin-operator
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
-{{- /* The one namespace that is served; empty where all are. */ -}}
+{{- /* The watched namespace; empty if all are watched. */ -}}
 {{- define "timecoin-operator.watched" -}}
 {{- if ne .Values.watchNamespace "*" }}{{ .Values.watchNamespace | default .Release.Namespace }}{{ end }}
 {{- end }}
 
-{{- /* What the operator may do where it serves networks. Secrets: by name only, never a list. */ -}}
+{{- /* The operator's permissions in the watched namespaces. It gets Secrets by name, and cannot list them. */ -}}
 {{- define "timecoin-operator.rules" -}}
 - apiGroups: [timecoin.dev]
   resources: [timecoinnetworks]
@@ -39,10 +39,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [timecoin.dev]
   resources: [timecoinnodes, timecoingroups]
   verbs: [get, list, watch, create, patch, delete]
-# The runs of a schedule are created, and old ones deleted.
 - apiGroups: [timecoin.dev]
   resources: [timecoingroups/status]
   verbs: [patch]
+# A schedule creates runs and deletes old ones.
 - apiGroups: [timecoin.dev]
   resources: [timecoinchaos]
   verbs: [get, list, watch, create, patch, delete]
@@ -63,12 +63,12 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [""]
   resources: [configmaps, persistentvolumeclaims]
   verbs: [get, list, watch, create, patch, delete]
-# The operator deletes no Service, account or NetworkPolicy. But OpenShift lets only those change the owner of an
-# object who may delete it, and the adoption of a restored one does that.
+# The operator deletes no Service, ServiceAccount or NetworkPolicy. But OpenShift requires delete to change an
+# object's owner, which the adoption of a restored object does.
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch, delete]
-# Pods are created to check a new image, to work on a claim for a task, and in dry runs. They are patched to put their labels back.
+# Pods are created to check a new image, to work on a claim for a task, and in dry runs. They are patched to restore their labels.
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, patch]
@@ -87,28 +87,28 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
-# One validator key in one place. A reservation is free once the namespace of its holder is gone.
+# Reservations keep a validator key from running twice. One is released once its holder's namespace is gone.
 - apiGroups: [timecoin.dev]
   resources: [timecoinkeyreservations]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [""]
   resources: [namespaces]
   verbs: [get]
-# Which workers are cordoned, and whether the volume of a validator can leave one.
+# To find cordoned workers, and check whether a validator's volume can move off one.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Whether a new network has room. Without this right a quota shows when it refuses an object.
+# To check that a new network fits its quota. Without this, a quota shows only when it rejects an object.
 - apiGroups: [""]
   resources: [resourcequotas]
   verbs: [list]
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
-# Owner references that block deletion ask for this where the API server checks them.
+# Needed to set blockOwnerDeletion, if the API server enforces owner reference permissions.
 - apiGroups: [timecoin.dev]
   resources: [timecoinnetworks/finalizers]
   verbs: [update]

@@ -1,8 +1,8 @@
 {{- if .Values.deletionGuard }}
 {{- $name := printf "%s-%s-deletion-guard" .Release.Namespace .Release.Name }}
-# A validator's key and claim and the treasury cannot be made again. While their network is there, they are deleted
-# only where an annotation says that it is meant. What goes with an earlier network of the name is let go.
-# They are known by their names, as the pods know them: a label can be taken away.
+# Validator keys and claims and the treasury are irreplaceable. While their network exists, they can be deleted only
+# if an annotation confirms it. Objects owned by an earlier network with the same name are exempt.
+# The policy matches names, as the pods do, because a label can be removed.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -38,7 +38,7 @@ spec:
       reason: Forbidden
       messageExpression: >-
         oldObject.metadata.name + ' is in use by TimeCoinNetwork ' + params.metadata.name +
-        ' and cannot be made again. If you mean it, annotate it with timecoin.dev/confirm-deletion=true first'
+        ' and cannot be recreated. To delete it anyway, annotate it with timecoin.dev/confirm-deletion=true first'
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

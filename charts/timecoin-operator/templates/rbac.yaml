@@ -40,8 +40,7 @@ subjects:
     namespace: {{ .Release.Namespace | quote }}
 {{- if $scoped }}
 ---
-# What is in no namespace: StorageClasses, reservations of validator keys, whether a namespace exists, cordoned
-# workers, and where a volume can go.
+# Cluster-scoped resources, which the Role above cannot grant.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

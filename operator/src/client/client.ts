@@ -1,6 +1,6 @@
 /**
- * What a program asks of a network: is it serving, caught up, ready? It only reads what the operator has reported.
- * The package has the types of this file alone, so no export may name a type of another file.
+ * Reports whether a network is serving, caught up and ready. It only reads the status that the operator wrote. The
+ * package ships the types of this file only, so no export may refer to a type of another file.
  */
 import { setTimeout } from "node:timers/promises";
 import { isFresh, judgedGeneration } from "../api/heartbeat.ts";
@@ -21,7 +21,7 @@ export const CLIENT_ERRORS = {
   },
   CLIENT_TIMEOUT: {
     meaning: "The network did not reach the state in time. The message has the last reason.",
-    action: "`kubectl timecoin status NETWORK` shows what it waits for.",
+    action: "`kubectl timecoin status NETWORK` shows what it is waiting for.",
   },
 };
 
@@ -40,7 +40,7 @@ export class ClientError extends Error {
 
 type Collection = Record<"group" | "version" | "plural" | "namespace", string>;
 
-/** The CustomObjectsApi of `@kubernetes/client-node` is one. */
+/** The CustomObjectsApi of `@kubernetes/client-node` implements this. */
 export interface ObjectReader {
   getNamespacedCustomObject(request: Collection & { name: string }): Promise<unknown>;
   listNamespacedCustomObject(request: Collection & { labelSelector: string }): Promise<unknown>;
@@ -52,15 +52,15 @@ export interface NetworkRef {
 }
 
 export interface NetworkState {
-  /** A member behind the RPC Service answers. The chain may stand still. */
+  /** A member behind the RPC Service responds. The chain may be halted. */
   readonly serving: boolean;
-  /** As many members as the spec asks for answer, and are level with their peers. */
+  /** As many members as the spec requests are responding and caught up with their peers. */
   readonly caughtUp: boolean;
-  /** The condition Ready: blocks are decided, and no member has been failing for long. */
+  /** The Ready condition: blocks are being decided, and no member has been failing for long. */
   readonly ready: boolean;
-  /** The status cannot be believed. The three above are false then. */
+  /** The status is out of date. The three fields above are then false. */
   readonly stale: boolean;
-  /** Why, for people. */
+  /** A human-readable explanation. */
   readonly message: string;
   /** URLs of JSON-RPC. Undefined before the genesis, and while the status is stale. */
   readonly endpoints: { readonly rpc: string; readonly ingress?: string | undefined } | undefined;
@@ -77,7 +77,7 @@ interface Member extends Pick<KubeObject, "metadata"> {
   readonly status?: NodeStatus;
 }
 
-/** The state now. Errors: CLIENT_READ, also where there is no such network. */
+/** Reads the current state. Errors: CLIENT_READ, also if the network does not exist. */
 export async function readNetwork(
   api: ObjectReader,
   { namespace, name }: NetworkRef,
@@ -85,7 +85,7 @@ export async function readNetwork(
   const labelSelector = `${NETWORK_LABEL}=${name}`;
   const [network, members] = await Promise.all([
     api.getNamespacedCustomObject({ ...KINDS.TimeCoinNetwork, namespace, name }),
-    // The counts in the network's status may be a minute old. A member's status is written when it turns.
+    // The counts in the network's status may be a minute old, but a member's status is written on every change.
     api.listNamespacedCustomObject({ ...KINDS.TimeCoinNode, namespace, labelSelector }),
   ]).catch((cause: unknown) => {
     throw new ClientError("CLIENT_READ", `network ${namespace}/${name}: ${String(cause)}`, cause);
@@ -93,7 +93,7 @@ export async function readNetwork(
   return stateOf(network as Network, (members as { items: Member[] }).items);
 }
 
-/** Reads once a second, also after a read has failed. Errors: CLIENT_TIMEOUT. */
+/** Polls once a second, and retries failed reads. Errors: CLIENT_TIMEOUT. */
 export async function waitForNetwork(
   api: ObjectReader,
   network: NetworkRef,
@@ -106,7 +106,7 @@ export async function waitForNetwork(
   const timeUp = new Promise<undefined>((resolve) =>
     signal.addEventListener("abort", () => resolve(undefined)),
   );
-  let reason = "the API server does not answer";
+  let reason = "the API server does not respond";
   while (!signal.aborted) {
     try {
       const state = await Promise.race([readNetwork(api, network), timeUp]);
@@ -124,11 +124,11 @@ export async function waitForNetwork(
 
 function whyStale({ metadata, status }: Network): string | undefined {
   if (metadata.deletionTimestamp !== undefined) return "it is being deleted";
-  if (status?.observedAt === undefined) return "no operator has judged it yet";
-  if (!isFresh(status.observedAt, Date.now())) return `its status is of ${status.observedAt}`;
+  if (status?.observedAt === undefined) return "no operator has observed it yet";
+  if (!isFresh(status.observedAt, Date.now())) return `its status dates from ${status.observedAt}`;
   return judgedGeneration(status) === metadata.generation
     ? undefined
-    : "its status is of an earlier spec";
+    : "its status reflects an earlier spec";
 }
 
 const readyOf = ({ status }: Network | Member) =>
@@ -138,7 +138,7 @@ const readyOf = ({ status }: Network | Member) =>
 const groupOf = ({ metadata, spec }: Member): string =>
   metadata.labels?.[GROUP_LABEL] ?? spec.member.replace(/-\d+$/, "");
 
-/** A member that starts has no status until it signs, and may serve before that. Then only its group's count tells of it. */
+/** A starting member has no status until it signs, but may serve before that. Only its group's count shows this. */
 function readyIn(
   group: { readonly name: string; readonly ready: number },
   members: readonly Member[],
@@ -167,7 +167,7 @@ function stateOf(network: Network, members: readonly Member[]): NetworkState {
       ({ name, ready, desired }) =>
         `${ready} of ${desired} in group ${name} ${ready === 1 || desired === 1 ? "is" : "are"} caught up`,
     );
-  // A member without peers is not level with them, but it answers.
+  // A member without peers is not caught up, but it responds.
   const alone = own.filter((each) => readyOf(each)?.reason === "NoPeers").map(groupOf);
   const answering = counted.filter(({ name, ready }) => ready > 0 || alone.includes(name));
   const allServe = network.spec.expose?.rpc?.servedBy !== "FullNodes";

@@ -1,9 +1,10 @@
 /**
- * Disruption budgets, disjoint (two over one pod make every eviction fail). The validators' one is an absolute
- * number: a drain may take a validator only while the others keep the quorum. A member that is Ready and is not
- * known to sign yet counts as one that may not be missed, so it raises the number. A validator that has not signed for
- * long, or has no vote, is in no budget. Members whose data would go with their pod have a budget of their own, which
- * lets none of them go; the others can still be replaced.
+ * PodDisruptionBudgets. They are disjoint, because two budgets over one pod make every eviction fail.
+ *
+ * The validators' budget is an absolute number: a drain may evict a validator only while the others keep the quorum. A
+ * member that is Ready but not yet known to sign raises the number. A validator that has no vote, or has not signed for
+ * a long time, is in no budget. Members whose data would be lost with their pod are in the "kept" budget, which allows
+ * no eviction; the others can still be replaced.
  */
 
 import type { JsonMap, Manifest } from "../api/manifest.ts";
@@ -16,16 +17,19 @@ export interface ValidatorBudgetInput {
   readonly active: number;
   /** How many validators must sign while one is stopped on purpose. */
   readonly needed: number;
-  /** Pods that are Ready while their member is not known to sign, or not to be idle. */
+  /** Pods that are Ready, but whose member is not known to be signing or idle. */
   readonly readyNotSigning: number;
-  /** Members that must not stop, and how many of them sign. */
+  /** Members that must not be stopped, and how many of them are signing. */
   readonly kept: readonly string[];
   readonly keptSigning: number;
-  /** Members that are fenced, have stopped at a height or run a retired key, or that serve and have signed nothing for long, while the others decide blocks. */
+  /**
+   * Members that are fenced, have stopped at a height, run a retired key, or are serving but have not signed for a long
+   * time while the others decide blocks.
+   */
   readonly idle: readonly string[];
   /** Members that are new, or have left. */
   readonly withoutVote: readonly string[];
-  /** Full nodes that have stopped at a height. Their budget spares them. */
+  /** Full nodes that have stopped at a height. Their budget excludes them. */
   readonly stoppedFullNodes?: readonly string[];
 }
 
@@ -36,7 +40,7 @@ export function minAvailableOf(input: ValidatorBudgetInput): number {
   return Math.min(active - kept.length - idle.length, Math.max(0, wanted));
 }
 
-/** The validators that their budget does not count. */
+/** The validators that the validators' budget excludes. */
 export const outsideOfBudget = ({ kept, idle, withoutVote }: ValidatorBudgetInput) => [
   ...kept,
   ...idle,
@@ -54,7 +58,7 @@ export function validatorBudget(context: BuildContext, input: ValidatorBudgetInp
   });
 }
 
-/** For validators that must not stop; nothing where there are none. */
+/** The budget of the validators that must not be stopped, if there are any. */
 export function keptBudget(
   context: BuildContext,
   { kept }: ValidatorBudgetInput,
@@ -77,7 +81,7 @@ const membersIn = (operator: "In" | "NotIn", names: readonly string[]): JsonMap 
   values: [...names],
 });
 
-/** One full node at a time, beside those that an experiment holds down and the `stopped`; nothing where the network has none. */
+/** Allows evicting one full node at a time, not counting `stopped` ones and those that an experiment keeps down. */
 export function fullNodeBudget(
   context: BuildContext,
   fullNodes: number,

@@ -1,6 +1,6 @@
 /**
- * The Secret of a network that allows faults: the token of its members' admin API, and the key that pays for the loads
- * of experiments. The genesis funds that key, so the Secret stays where the members' keys do.
+ * The Secret of a network with fault injection: the token of its members' admin API, and the key that pays for the load
+ * of experiments. The genesis funds that key, so the Secret has the deletion policy of the members' keys.
  */
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import type { Manifest } from "../api/manifest.ts";

@@ -1,6 +1,6 @@
 /**
- * The pod that pulls the spec's image on one worker and lets it read a member's configuration. It has no key, no
- * data and no port. It has no role either, so no disruption budget counts it.
+ * The pod that pulls the spec's image on one worker and has it parse a member's configuration. It has no key, data or
+ * port. It has no role label either, so no disruption budget counts it.
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
@@ -14,17 +14,17 @@ import { CONFIG_FILE, CONFIG_FOLDER } from "./paths.ts";
 import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "./pod-template.ts";
 
 export interface Check {
-  /** It stands for the members of its group on that worker. */
+  /** Represents all members of its group on that worker. */
   readonly member: Member;
   /** "" leaves the choice to the scheduler. */
   readonly worker: string;
-  /** The member's own image, in the place of the spec's. */
+  /** The member's image override, checked instead of the spec's image. */
   readonly image?: string;
-  /** It asks the old image instead, whether that can stop at this height (docs/adr/0055). */
+  /** Checks instead whether the old image can stop at this height (docs/adr/0055). */
   readonly stop?: { readonly image: string; readonly height: number };
 }
 
-/** Another image, or other credentials, make another check. */
+/** A different image or different pull secrets give a different check. */
 export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
   const { member, worker, stop, image } = check;
   const pulled = image === undefined ? spec.image : [image, spec.image.pullSecrets];
@@ -32,7 +32,7 @@ export function checkName({ name, spec }: BuildContext["network"], check: Check)
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
-/** A pod that checks something must fit on a worker that the members have filled. */
+/** Small, so that the pod fits on a worker that the members have filled. */
 export const CHECK_REQUESTS = { cpu: "10m", memory: "16Mi" };
 
 export function checkPod(context: BuildContext, check: Check, config: string): Manifest {

@@ -1,6 +1,6 @@
 /**
- * A member's claim, made by the operator and named by the pod: a StatefulSet's own template would
- * recreate a lost claim empty beside a live key. Retained ones carry no owner.
+ * A member's claim. The operator creates it, because a StatefulSet's volumeClaimTemplates would replace a lost claim
+ * with an empty one next to a live key. A retained claim has no owner.
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
@@ -9,7 +9,7 @@ import { templateOf } from "./member-template.ts";
 import { claimName, type Member } from "./names.ts";
 import { pruneProtected } from "./prune-protection.ts";
 
-/** @param signsFor hash of the genesis of the data on it; "" before its node has run. */
+/** @param signsFor the genesis hash of its data; "" before the node has run. */
 export function claim(context: BuildContext, member: Member, signsFor: string): Manifest {
   const { network } = context;
   const { size, className, deletionPolicy } = templateOf(network.spec, member).storage;

@@ -1,6 +1,6 @@
 /**
- * What the builders of this folder build from: the network, the members it has now, their public
- * identities, the genesis once there is one, and the operator's own settings. No secret is in it.
+ * The input of the builders: the network, its current members and their public identities, the genesis if there is one,
+ * and the operator's settings. It contains no secret.
  */
 import type { Manifest, OwnerReference } from "../api/manifest.ts";
 import { ownerOf, type TimeCoinNetwork } from "../api/network.ts";
@@ -19,17 +19,17 @@ export interface GenesisValidatorFacts {
   readonly name: string;
   readonly publicKey: string;
   readonly nodeID: string;
-  /** In the roster, after a rotation: the number of the Secret that holds this key. */
+  /** In the roster only, after a rotation: the number of the Secret that holds this key. */
   readonly keyNumber?: number | undefined;
-  /** On the roster only, and only for another group than `val`. */
+  /** In the roster only, if the group is not `val`. */
   readonly group?: string | undefined;
-  /** On the roster only: an experiment has let it join, and it leaves afterwards. */
+  /** In the roster only: an experiment added this validator, and it leaves afterwards. */
   readonly isGuest?: true | undefined;
 }
 
-/** The validators that are members now: those of the genesis, plus those that joined, minus those that left. */
+/** The network's current validators: those of the genesis, plus those that joined, minus those that left. */
 export interface Roster {
-  /** No number from this one on was ever used. */
+  /** The lowest number above all that were ever used. */
   readonly nextNumber: number;
   readonly validators: readonly GenesisValidatorFacts[];
 }
@@ -39,22 +39,22 @@ export interface GenesisFacts {
   readonly uid: string;
   readonly hash: string;
   readonly chainId: string;
-  /** Those of the chain's beginning. */
+  /** The chain's first validators. */
   readonly validators: readonly GenesisValidatorFacts[];
-  /** The members at the network's beginning, where those are not all of `validators` (docs/adr/0053). */
+  /** The network's first members, if they are not all of `validators` (docs/adr/0053). */
   readonly firstMembers?: readonly GenesisValidatorFacts[] | undefined;
-  /** Given with `firstMembers`: the spec does not say it of a genesis from elsewhere. */
+  /** Set with `firstMembers`, because the spec does not have this value for an external genesis. */
   readonly emptyBlockIntervalMs?: number;
   readonly roster: Roster;
-  /** UID of the claim that each validator had when the genesis was made, by member name. */
+  /** By member name, the UID of each validator's claim when the genesis was created. */
   readonly firstClaims: Readonly<Record<string, string>>;
 }
 
 export interface OperatorSettings {
-  /** Namespace that the operator's own pods run in; undefined where it runs outside a cluster. */
+  /** The namespace of the operator's pods; undefined if it runs outside a cluster. */
   readonly namespace: string | undefined;
   readonly clusterDomain: string;
-  /** The addresses of any pod, the primary one first: they show the cluster's IP families. Without them: IPv4. */
+  /** The addresses of any one pod, primary first, which show the cluster's IP families. Defaults to IPv4. */
   readonly podIps?: readonly string[];
 }
 
@@ -66,7 +66,7 @@ export interface BuildContext {
   readonly operator: OperatorSettings;
 }
 
-/** The network as owner, so that the child goes with it; nothing for what is to be retained. */
+/** Makes the network the owner, so that the object is deleted with it, unless the object is retained. */
 export function ownedUnless(
   retained: boolean,
   { network }: BuildContext,
@@ -74,7 +74,7 @@ export function ownedUnless(
   return retained ? {} : { ownerReferences: [ownerOf(network)] };
 }
 
-/** The manifest with the annotations that the user gave; without any it stays as it is. */
+/** Adds the user's annotations, if there are any. */
 export function annotated(
   manifest: Manifest,
   annotations: { readonly [name: string]: string },

@@ -1,7 +1,7 @@
 /**
- * All manifests of a network, in the order in which they are applied. Pure: the same input gives the
- * same list, and every object carries the hash of its own intent. A new object is one builder and one
- * line here. Keys and genesis are missing on purpose: they are created once (reconcile/), never applied.
+ * All manifests of a network, in the order in which they are applied. Pure: the same input gives the same list, and
+ * every object carries its intent hash. A new object needs one builder and one line here. Keys and genesis are
+ * deliberately absent: they are created once and never applied.
  */
 import type { Manifest } from "../api/manifest.ts";
 import { rpcIngress } from "./access/ingress.ts";
@@ -22,7 +22,7 @@ import { nodeObject } from "./node-object.ts";
 import { type PodInput, type PodTemplate, podTemplate } from "./pod-template.ts";
 import { statefulSet } from "./stateful-set.ts";
 
-/** What a network has once, whatever its members do. */
+/** The objects that exist once per network. */
 export function networkManifests(
   context: BuildContext,
   members: readonly Member[],
@@ -36,7 +36,7 @@ export function networkManifests(
     runnerService(context),
     rpcIngress(context),
     networkPolicy(context, members),
-    // First, so that nobody is without a budget in between.
+    // First, so that no member is without a budget in between.
     keptBudget(context, budget),
     validatorBudget(context, budget),
     fullNodeBudget(context, fullNodes, budget.stoppedFullNodes),
@@ -44,7 +44,7 @@ export function networkManifests(
   return manifests.filter((manifest) => manifest !== undefined).map(sealed);
 }
 
-/** What a member has from the start; `signsFor` as in claim.ts. */
+/** The objects that a member has from the start. For `signsFor`, see claim.ts. */
 export function memberManifests(context: BuildContext, member: Member, signsFor: string) {
   return {
     node: sealed(nodeObject(context, member)),
@@ -52,7 +52,7 @@ export function memberManifests(context: BuildContext, member: Member, signsFor:
   };
 }
 
-/** What a member runs from. */
+/** A member's StatefulSet, with its template hash and configuration. */
 export interface Workload extends Omit<PodTemplate, "template"> {
   readonly statefulSet: Manifest;
 }
@@ -62,7 +62,7 @@ export function workloadOf(context: BuildContext, input: PodInput): Workload {
   return { ...rest, statefulSet: sealed(statefulSet(context, input.member, template)) };
 }
 
-/** The workload of a member that an experiment or a task holds down. */
+/** The workload of a member that an experiment or a task keeps down. */
 export function withoutPod(workload: Workload): Workload {
   const { statefulSet: set } = workload;
   return { ...workload, statefulSet: sealed({ ...set, spec: { ...set.spec, replicas: 0 } }) };

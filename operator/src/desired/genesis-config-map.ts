@@ -1,9 +1,8 @@
 /**
- * The genesis as an immutable ConfigMap, and the genesis file that goes into it. It is kept with the
- * claims: where the data is retained, so is the genesis that the data belongs to. It names those claims by
- * UID, so that one made later under the same name is never taken for a validator's first (docs/adr/0015).
- * A Testnet or Devnet has coins for its treasury, which pays when validators join and leave (docs/adr/0038).
- * The treasury's key admits new validators, unless the spec says otherwise (docs/adr/0064).
+ * The genesis file and its immutable ConfigMap. The ConfigMap has the claims' deletion policy, so retained data keeps
+ * its genesis. It records the first claims by UID, so that a later claim with the same name is never mistaken for one
+ * (docs/adr/0015). A Testnet or Devnet genesis funds the treasury, which pays for joins and exits (docs/adr/0038). By
+ * default the treasury's key also admits new validators (docs/adr/0064).
  */
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
@@ -22,10 +21,10 @@ import { firstRoster, formatRoster } from "./roster.ts";
 
 export const GENESIS_KEY = "genesis.json";
 export const FIRST_CLAIMS_KEY = "first-claims.json";
-/** In the form of a roster. Only where the chain has validators outside of the network. */
+/** Has the format of a roster. Present only if the chain has external validators. */
 export const FIRST_MEMBERS_KEY = "first-members.json";
 
-/** Stands for the treasury before it has a key. */
+/** A placeholder for the treasury before it has a key. */
 const NOBODY = encodeAddress(new Uint8Array(20), "testnet");
 
 export interface GenesisTreasury {
@@ -34,7 +33,7 @@ export interface GenesisTreasury {
   readonly publicKey?: string;
 }
 
-/** A new genesis of this network. The nonce makes it another chain than any before. */
+/** A new genesis. The nonce makes the chain differ from every earlier one. */
 export function genesisFileOf(
   { network }: BuildContext,
   fresh: {
@@ -43,7 +42,7 @@ export function genesisFileOf(
     readonly timeMs: number;
     readonly validators: GenesisFile["validators"];
     readonly treasury: GenesisTreasury;
-    /** Address that pays for the loads of experiments, where the genesis allows faults. */
+    /** The address that pays for the load of experiments, with fault injection. */
     readonly load?: string | undefined;
   },
 ): GenesisFile {
@@ -51,11 +50,11 @@ export function genesisFileOf(
   return { ...genesisPlanOf(network, treasury, load), ...parts };
 }
 
-/** Whether a new genesis has coins for the treasury: nowhere that money is worth something. */
+/** Whether a new genesis funds the treasury. Never on Mainnet, where coins have value. */
 const isTreasuryFunded = ({ spec }: BuildContext["network"]): boolean =>
   spec.chain.profile !== "Mainnet" && spec.validators.membership.treasurySecretRef === undefined;
 
-/** A bond with its fee for each validator that there may be, in each tier; and small coins for `ready` and `exit`. */
+/** A bond plus fee for each possible validator in each tier, and small coins for `ready` and `exit`. */
 function treasuryCoins({ spec: { validators } }: BuildContext["network"]): readonly string[] {
   const tiers = new Set(["Bronze" as const, ...(validators.groups ?? []).map(({ tier }) => tier)]);
   const coins = (length: number, amount: number) => Array.from({ length }, () => String(amount));
@@ -65,13 +64,13 @@ function treasuryCoins({ spec: { validators } }: BuildContext["network"]): reado
   ];
 }
 
-/** A load takes 10 TIME for each of its coins, and pays a fee on the whole fund: enough for hundreds of runs. */
+/** A load needs 10 TIME for each of its coins, and pays a fee on the whole fund. This lasts for hundreds of runs. */
 const LOAD_FUND = "100000000";
-/** Joins and exits in 60 blocks: without it one, which is meant for chains whose validators know each other little. */
+/** Joins and exits per 60 blocks. The default of 1 is meant for chains whose validators trust each other less. */
 const SET_CHANGES_PER_EPOCH = 20;
 const LEAST_VALIDATORS = 4;
 
-/** What of a genesis follows from the spec alone. Nonce and time are those of no chain. */
+/** The part of a genesis that follows from the spec alone. Nonce and time are placeholders. */
 export function genesisPlanOf(
   network: BuildContext["network"],
   treasury: GenesisTreasury = { address: NOBODY },
@@ -112,12 +111,11 @@ type Allocation =
 
 function coinsOf({ address, amount, coins = 1 }: Allocation): GenesisPlan["allocations"] {
   const total = parseTime(amount);
-  // What is no amount is refused as it stands.
+  // Pass an invalid amount through, so that genesis validation reports it.
   if (!total.ok) return [{ address, amount }];
   return coinLadder(total.value, coins).map((coin) => ({ address, amount: formatTime(coin) }));
 }
 
-/** The ConfigMap that holds `text`, the genesis whose hash is `hash`, and the UIDs of the first claims. */
 export function genesisConfigMap(
   context: BuildContext,
   genesis: {
@@ -125,7 +123,7 @@ export function genesisConfigMap(
     readonly hash: string;
     readonly firstClaims: GenesisFacts["firstClaims"];
     readonly firstMembers?: GenesisFacts["firstMembers"];
-    /** Text of the roster; absent while the members are those of the genesis. */
+    /** The serialized roster; absent while the members are those of the genesis. */
     readonly rosterText?: string | undefined;
   },
 ): Manifest {

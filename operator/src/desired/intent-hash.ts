@@ -1,15 +1,15 @@
 /**
- * The hash of what the operator means to apply: SHA-256 over its canonical JSON, so that two intents
- * with one hash are one intent (a collision would skip an apply). Live objects are never compared with
- * the intent, because defaults and injected sidecars would look like drift for ever.
- * Empty and absent differ here, as they do for a selector. The builders leave out what is empty and means nothing.
+ * The intent hash: SHA-256 over the canonical JSON of a manifest. It must be collision-free, because a collision would
+ * skip an apply. Live objects are never compared with the intent, because defaults and injected sidecars would always
+ * look like drift. Empty and absent hash differently, as they differ in a selector, so the builders omit empty values
+ * that mean nothing.
  */
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
 import type { Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "./labels.ts";
 
-/** 64 hex digits, the same for values that differ in the order of their keys only. */
+/** 64 hex digits, independent of key order. */
 export const intentHash = (value: unknown): string =>
   toHex(sha256(new TextEncoder().encode(canonicalJson(value))));
 
@@ -23,14 +23,14 @@ function canonicalJson(value: unknown): string {
   return `{${fields.join(",")}}`;
 }
 
-/** The manifest with its own hash as an annotation. */
+/** Adds the manifest's intent hash as an annotation. */
 export function sealed<M extends Manifest>(manifest: M): M {
   const { metadata } = manifest;
   const annotations = { ...metadata.annotations, [INTENT_ANNOTATION]: intentHash(manifest) };
   return { ...manifest, metadata: { ...metadata, annotations } };
 }
 
-/** The hash that an object was applied with; undefined where it carries none. */
+/** The intent hash that an object was applied with, if any. */
 export const intentOf = (object: {
   readonly metadata: { readonly annotations?: { readonly [name: string]: string } };
 }): string | undefined => object.metadata.annotations?.[INTENT_ANNOTATION];

@@ -1,6 +1,6 @@
 /**
- * A member's keys as an immutable Secret. Posted once and never applied over: a key that signed must
- * not be replaced by another. Retained ones carry no owner, so no garbage collection reaches them.
+ * A member's keys as an immutable Secret. It is created once and never applied, because a key that has signed must not
+ * be replaced. A retained Secret has no owner, so garbage collection leaves it alone.
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, type Identity, ownedUnless } from "./context.ts";
@@ -11,7 +11,7 @@ import { pruneProtected } from "./prune-protection.ts";
 export const VALIDATOR_KEY_FILE = "validator.json";
 export const NODE_KEY_FILE = "node.json";
 
-/** The texts of the key files (ASCII), as the node reads them. Secret: never logged. */
+/** The contents of the key files (ASCII). Secret: never log them. */
 export interface KeyFiles {
   /** Absent on full nodes. */
   readonly validator?: string;

@@ -1,9 +1,8 @@
 /**
- * A member's configuration file. Its peers are up to eight genesis validators, a function of the
- * genesis and the member alone: members that join or leave later change nothing in it, and fifty names
- * in fifty pods at once would drown the cluster's DNS. The node learns all others from its peers.
- * A validator that joins later begins with the lowest numbers, because those leave last. All members also dial
- * the external peers of the spec.
+ * A member's configuration file. Its peers are up to eight genesis validators, plus the spec's external peers; the node
+ * discovers all others from them. The choice depends only on the genesis and the member, so later joins and exits do
+ * not change the file. The limit is there because fifty names in fifty pods would overload the cluster's DNS. A
+ * validator that joins later gets the lowest numbers, because those leave last.
  */
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
@@ -28,9 +27,9 @@ const TOKEN_FILE = `${CONFIG_FOLDER}/${RUNNER_FILES.token}`;
 const NEXT_KEY = { nextValidatorKeyFile: `${CONFIG_FOLDER}/${NEXT_KEY_PATH}` };
 const MAX_PEERS = 8;
 /**
- * Where pods are, and where a cluster translates the addresses of whoever comes from outside to. Limits and bans by
- * address would strike the members of a node's own network together there. Those by node id hold.
- * The node adds the ranges that depend on the platform. A change of this list would restart every network.
+ * The ranges of pod addresses, and of the addresses to which a cluster translates external clients. Per-address limits
+ * and bans there would hit many members at once, so only those by node id apply. The node adds platform-dependent
+ * ranges. Changing this list would restart every network.
  */
 const CLUSTER_RANGES = [
   "10.0.0.0/8",
@@ -40,7 +39,7 @@ const CLUSTER_RANGES = [
   "fc00::/7",
 ];
 
-/** The validators that a member dials first: those after it in genesis order, round the ring. */
+/** The validators that a member dials first: those after it in genesis order, wrapping around. */
 export function firstPeersOf(genesis: GenesisFacts, member: Member): GenesisFacts["validators"] {
   const validators = genesis.firstMembers ?? genesis.validators;
   const own = validators.findIndex(({ name }) => name === member.name);
@@ -63,7 +62,7 @@ function listenHostOf({ network, operator: { podIps = [] } }: BuildContext): str
   return called.some((address) => address.includes(":")) ? "::" : "0.0.0.0";
 }
 
-/** What the member's daemon reads; defaults are left to the daemon. */
+/** Omits every setting that has the daemon's default. */
 function nodeConfigOf(
   context: BuildContext,
   member: Member,
@@ -91,7 +90,7 @@ function nodeConfigOf(
       advertise: `${host(member.name)}:${p2p}`,
       peers: [
         ...firstPeersOf(genesis, member).map((peer) => `${peer.nodeID}@${host(peer.name)}:${p2p}`),
-        // The old address of a validator that has moved in is of no use.
+        // Skip the old address of a validator that has moved into this network.
         ...externalPeers.filter(
           (peer) => !genesis.firstMembers?.some(({ nodeID }) => peer.startsWith(nodeID)),
         ),
@@ -108,7 +107,6 @@ function nodeConfigOf(
   };
 }
 
-/** The file that the member's daemon reads. */
 export const configTextOf = (
   context: BuildContext,
   member: Member,

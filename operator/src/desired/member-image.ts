@@ -1,21 +1,23 @@
-/** The image that a member is to run: its own, or the spec's, unless an upgrade has not reached the member (docs/adr/0043). */
+/**
+ * The image that a member should run: its override, or else the spec's once the upgrade has reached it (docs/adr/0043).
+ */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { UpgradeStatus } from "../api/upgrade-status.ts";
 
-/** With a digest the runtime takes that image and ignores the tag, which then is for readers. */
+/** With a digest, the container runtime ignores the tag, which is then only informative. */
 export const imageName = ({ repository, tag, digest }: NetworkSpec["image"]): string =>
   digest === undefined ? `${repository}:${tag}` : `${repository}:${tag}@${digest}`;
 
-/** Who has been given which image in an upgrade at a height; undefined before the first. */
+/** The image and members of the switch in an upgrade at a height; undefined before the switch. */
 export const switchedIn = (upgrade: UpgradeStatus | undefined) =>
   upgrade?.stopHeight === undefined ? undefined : upgrade.assigned?.[0];
 
-/** A tag that is set back ends an upgrade at once. After a switch at a height, only the plan may end it. */
+/** Reverting the tag ends an upgrade immediately. After a switch at a height, only the plan may end it. */
 const isOver = (upgrade: UpgradeStatus, wanted: string) =>
   upgrade.stable === wanted && switchedIn(upgrade) === undefined;
 
-/** The image that `validators.members` gives this member; undefined for none. */
+/** The member's image override in `validators.members`, if any. */
 export const ownImageOf = ({ validators }: NetworkSpec, member: string): string | undefined =>
   validators.members.find(({ name }) => name === member)?.image;
 
@@ -32,11 +34,11 @@ export function imageOf(
 
 type WithStatus = Pick<TimeCoinNetwork, "status">;
 
-/** An image with the digest that its check pods resolved; the image itself where none is known (docs/adr/0064). */
+/** The image with the digest that its check pods resolved, or unchanged if none is known (docs/adr/0064). */
 export const pinned = ({ status: { pinnedImages = [] } }: WithStatus, image: string): string =>
   pinnedImages.find((each) => each.startsWith(`${image}@`)) ?? image;
 
-/** What stands in the member's pod. An image of its own is never pinned, and stands there only once it is checked. */
+/** The image in the member's pod. An override is never pinned, and is used only once it has passed its check. */
 export const pinnedImageOf = (
   network: Pick<TimeCoinNetwork, "spec" | "status" | "heldImages">,
   member: string,
@@ -51,10 +53,10 @@ export function unpinned(network: TimeCoinNetwork, member: string, image: string
   return isPin && image !== imageOf(network, member) ? image.replace(/@.*/, "") : image;
 }
 
-/** The node's flag for `consensus.stopHeight`. It is an argument, because nobody can edit those of a pod. */
+/** The node's flag for `consensus.stopHeight`. It is passed as an argument, because a pod's arguments are immutable. */
 export const STOP_FLAG = "--consensus-stop-height=";
 
-/** The height after which the member is to stop; undefined unless it waits for an upgrade at one (docs/adr/0055). */
+/** The height after which the member should stop, during an upgrade at a height (docs/adr/0055). */
 export function stopHeightOf(
   network: Pick<TimeCoinNetwork, "spec" | "status">,
   member: string,
@@ -64,6 +66,6 @@ export function stopHeightOf(
   return upgrade.stable === imageOf(network, member) ? upgrade.stopHeight : undefined;
 }
 
-/** A promotion names the whole image: another repository or digest under the same tag is another image. */
+/** A promotion names the full image, because the same tag with another repository or digest is a different image. */
 export const isPromoted = ({ upgrade, image }: NetworkSpec): boolean =>
   upgrade.promoted === imageName(image) && upgrade.atHeight === undefined;

@@ -1,4 +1,4 @@
-/** The template of one member: that of the network, with the parts that its group and it have for themselves. */
+/** A member's effective template: the network's, with the overrides of its group and of the member itself. */
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { Member } from "./names.ts";
 
@@ -28,7 +28,10 @@ type Scheduling = MemberTemplate["scheduling"];
 
 const REGION_LABEL = "topology.kubernetes.io/region";
 
-/** A node without a region will do, so that the same spec runs on kind. One term must hold, so each gets the region. */
+/**
+ * Nodes without a region label also match, so that the same spec runs on kind. Node selector terms are ORed, so each
+ * gets the region requirement.
+ */
 function inRegion(scheduling: Scheduling, region: string | undefined): Scheduling {
   if (region === undefined) return scheduling;
   const { affinity } = scheduling;

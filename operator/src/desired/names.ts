@@ -1,7 +1,7 @@
 /**
- * Every name the operator gives: the only place that knows how. A network's name has at most 24
- * characters, a group's at most 12 and no dash, so a StatefulSet's name stays below the 52 that leave
- * room for the controller's hash, and reads back in one way only.
+ * The names of all objects that the operator creates. A network's name has at most 24 characters, and a group's at most
+ * 12 and no dash. So a StatefulSet's name is unambiguous, and stays within the 52 characters that its controller's hash
+ * suffix allows.
  */
 import type { NodeRole } from "../api/node.ts";
 
@@ -15,18 +15,17 @@ export interface Member {
   readonly keyNumber?: number | undefined;
 }
 
-/** The member `index` of a group. */
 export function memberOf(group: string, index: number, role: NodeRole): Member {
   return { name: `${group}-${index}`, group, index, role };
 }
 
-/** The validator of this name. Without `group` it is in the one that its name begins with. */
+/** Without `group`, the validator is in the group that its name begins with. */
 export function validatorNamed(name: string, group?: string): Member {
   const [prefix = "", number] = name.split("-");
   return { ...memberOf(prefix, Number(number), "Validator"), group: group ?? prefix };
 }
 
-/** Its group, where its name does not tell it. Only then is the group written down (docs/adr/0054). */
+/** The member's group, if its name does not imply it. Only then is the group recorded (docs/adr/0054). */
 export const namedGroupOf = ({ name, group }: Member): string | undefined =>
   name.startsWith(`${group}-`) ? undefined : group;
 
@@ -34,10 +33,10 @@ export const genesisName = (network: string) => `${network}-genesis`;
 export const accountName = (network: string) => `${network}-node`;
 export const p2pServiceName = (network: string) => `${network}-p2p`;
 export const runnerServiceName = (network: string) => `${network}-runner`;
-/** The Service for clients, and the Ingress before it. */
+/** The Service for clients, and its Ingress. */
 export const rpcServiceName = (network: string) => `${network}-rpc`;
 export const validatorBudgetName = (network: string) => `${network}-validators`;
-/** Of validators that must not stop. */
+/** The budget of the validators that must not be stopped. */
 export const keptBudgetName = (network: string) => `${network}-kept`;
 export const fullNodeBudgetName = (network: string) => `${network}-full-nodes`;
 export const policyName = (network: string) => `${network}-node`;
@@ -47,13 +46,13 @@ export const workloadName = (network: string, member: string) => `${network}-${m
 /** The TimeCoinGroup of a group of full nodes. */
 export const groupName = (network: string, group: string) => `${network}-${group}`;
 export const podName = (network: string, member: string) => `${network}-${member}-0`;
-/** Each rotation has a Secret of its own: demo-val-2-keys, then demo-val-2-keys-2. */
+/** Each rotation creates a new Secret: demo-val-2-keys, then demo-val-2-keys-2. */
 export const keysName = (
   network: string,
   { name, keyNumber }: Pick<Member, "name" | "keyNumber">,
 ) => `${network}-${name}-keys${keyNumber === undefined ? "" : `-${keyNumber}`}`;
 
-/** The member with the key that its next rotation gives it. */
+/** The member as it will be after its next rotation. */
 export const withNextKey = (member: Member) => ({
   ...member,
   keyNumber: (member.keyNumber ?? 1) + 1,
@@ -63,7 +62,7 @@ export const claimName = (network: string, member: string) => `${network}-${memb
 export const treasuryName = (network: string) => `${network}-treasury`;
 export const chaosSecretName = (network: string) => `${network}-chaos`;
 
-/** A member's stable host name. The trailing dot spares the search domains: one query, not five. */
+/** A member's stable host name. The trailing dot skips the search domains: one DNS query instead of five. */
 export function hostName(place: {
   readonly network: string;
   readonly namespace: string;

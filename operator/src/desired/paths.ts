@@ -1,4 +1,4 @@
-/** Where a member finds its files: the pod mounts them here, the configuration names them. */
+/** The paths of a member's files, shared by the pod's mounts and the configuration. */
 
 export const CONFIG_FOLDER = "/etc/timecoin";
 export const CONFIG_NAME = "config.yaml";

@@ -1,8 +1,8 @@
 /**
- * The pod of a member, fit for the restricted Pod Security Standard. Genesis, configuration and keys
- * come as one projected volume: a volume mounted inside another read-only one cannot be. The
- * configuration is an annotation of the pod, so that none starts with another one than its template says
- * (docs/adr/0033). Probes ask the node about itself only; none of them fails because the chain lacks a quorum.
+ * A member's pod, which meets the restricted Pod Security Standard. Genesis, configuration and keys share one projected
+ * volume, because a volume cannot be mounted inside a read-only one. The configuration is an annotation of the pod, so
+ * a pod always starts with the configuration of its template (docs/adr/0033). Probes check only the node itself: none
+ * fails because the chain lacks a quorum.
  */
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
@@ -42,7 +42,7 @@ import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
 import { schedulingOf } from "./scheduling.ts";
 
-/** The scheduler gives such a pod no node (docs/adr/0044). */
+/** The scheduling gate that keeps a fenced member's pod Pending (docs/adr/0044). */
 export const FENCE_GATE = "timecoin.dev/fenced";
 const FENCE = { schedulingGates: [{ name: FENCE_GATE }] };
 
@@ -51,16 +51,16 @@ export const DEFAULT_USER = 1000;
 const HEAP_SHARE = 0.7;
 const MIB = 1024 * 1024;
 
-/** What the operator tells a node without blocks to trust (docs/adr/0062). */
+/** The trusted block that the operator gives a node without blocks (docs/adr/0062). */
 export interface Trust {
-  /** HEIGHT:HASH; undefined where the operator knows no block of this chain. */
+  /** HEIGHT:HASH; undefined if the operator knows no block of this chain. */
   readonly block: string | undefined;
   readonly bySnapshot: boolean;
-  /** The node has refused its start. Only then is it known to have the flags that follow. */
+  /** The node has refused to start. Only that proves that it supports VOUCH_FLAG and `--sync-start-from`. */
   readonly isVouched: boolean;
 }
 
-/** The operator knows no newer block, however old this one is: the chain may have stood still. */
+/** Accept the trusted block however old it is: the operator knows no newer one, and the chain may have been halted. */
 export const VOUCH_FLAG = "--old-trust";
 
 function trustFlags(trust: Trust | undefined): readonly string[] {
@@ -77,7 +77,7 @@ const isTrustFlag = (arg: unknown): boolean => arg === "--trust" || arg === VOUC
 export const hasTrust = (args: unknown): args is unknown[] =>
   Array.isArray(args) && args.some(isTrustFlag);
 
-/** These flags come last. A first start may have `--init` before them, which goes with them. */
+/** Removes the trust flags, which come last, and the `--init` that a first start has before them. */
 export const withoutTrust = (args: unknown): unknown =>
   hasTrust(args)
     ? args.slice(0, args.findIndex(isTrustFlag)).filter((arg) => arg !== "--init")
@@ -86,28 +86,28 @@ export const withoutTrust = (args: unknown): unknown =>
 export interface PodInput {
   readonly member: Member;
   readonly identity: Identity;
-  /** Of the key that it holds beside its own during a rotation; undefined where that is not known. */
+  /** The hash of the next key during a rotation, if it is known. */
   readonly nextKeyHash?: string | undefined;
   readonly genesis: GenesisFacts;
-  /** Its key has signed nothing, and its claim is the first: the node begins its sign state. */
+  /** The key has signed nothing and the claim is its first, so the node creates a new sign state. */
   readonly isFirstStart: boolean;
-  /** Where it is to start from a snapshot, or has asked what to trust. */
+  /** Set if the node starts from a snapshot, or has asked for a trusted block. */
   readonly trust?: Trust | undefined;
-  /** The restarts that the member's StatefulSet asks for already (restarts.ts). */
+  /** The restart requests that the member's StatefulSet already carries (restarts.ts). */
   readonly restarts: Restarts;
 }
 
 export interface PodTemplate {
   readonly template: JsonMap;
-  /** Of all that a new pod would take from the template; also an annotation on it. */
+  /** The hash of everything that a new pod takes from the template; also an annotation on it. */
   readonly templateHash: string;
   /** The member's configuration file. */
   readonly config: string;
 }
 
 /**
- * The template, with its own hash as an annotation. The hash leaves `--init` and `--trust` out: what they do is done
- * when they are taken away, and no pod has to be replaced for that.
+ * The template, with its hash as an annotation. The hash excludes `--init` and `--trust`: they have done their job by
+ * the time they are removed, so removing them need not replace the pod.
  */
 export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
   const { network } = context;
@@ -141,7 +141,7 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   return { template: { metadata: { labels, annotations: sealed }, spec }, templateHash, config };
 }
 
-/** What the spec of every pod of a network has. */
+/** The spec fields that all pods of a network share. */
 export function podBasics({ network }: BuildContext): JsonMap {
   const { pullSecrets } = network.spec.image;
   const assigned = network.namespaceFacts?.assignedUser;
@@ -201,7 +201,7 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
     name: "timed",
     image: pinnedImageOf(network, member.name),
     imagePullPolicy: image.pullPolicy,
-    // The flags of one start come last: there the check for drift looks for them.
+    // The flags for a single start come last, which is where the drift check expects them.
     args: ["run", "--config", CONFIG_FILE, ...stop, ...flags],
     env: [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${heapMib}` }],
     ports: Object.entries(ports).map(([name, containerPort]) => ({ name, containerPort })),
@@ -218,8 +218,8 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
 }
 
 /**
- * A member is ended after a minute without any answer. A late answer counts: a starved member that is started
- * again takes still more CPU from the others.
+ * A member is killed after a minute without any response. A late response counts, because restarting a starved member
+ * takes even more CPU from the others.
  */
 const LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
 
@@ -229,8 +229,8 @@ const QUICK = {
 };
 
 /**
- * For a chain that began with a large set. Each probe that fails is a write to the API server, and so is each
- * change of readiness. With 50 members on one machine that took the CPU which they needed to start.
+ * For a chain that started with a large validator set. Every failed probe and every readiness change is a write to the
+ * API server. With 50 members on one machine, those writes take the CPU that the members need to start.
  */
 const PATIENT = {
   startup: { periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 360 },

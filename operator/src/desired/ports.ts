@@ -1,6 +1,6 @@
 /**
- * The ports of a network's members: the daemon's defaults for its profile, so that configuration,
- * pods, Services, policies and the operator's own probes agree by construction.
+ * The members' ports: the daemon's defaults for its profile, so that configuration, pods, Services, policies and the
+ * operator's probes always agree.
  */
 import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import type { Profile } from "../api/network-spec.ts";
@@ -11,7 +11,7 @@ export interface Ports {
   readonly ops: number;
 }
 
-/** Without that of the admin API, which members open only where the genesis allows faults. */
+/** Excludes the admin port, which members open only with fault injection. */
 export function portsOf(profile: Profile): Ports {
   const { p2p, rpc, ops } = DEFAULT_PORTS[profile];
   return { p2p, rpc, ops };

@@ -1,8 +1,8 @@
 /**
- * The metadata of what cannot be made again: keys, treasury, claims and genesis. A GitOps tool takes an object without
- * an owner for a leftover of the application that its instance label names, and `kubectl apply --prune` reads no
- * annotation. So these objects lack that label. The annotations cover a tool that tracks them by other means.
- * Neither depends on the deletion policy: a restore removes owners, and garbage collection ignores both.
+ * Protects irreplaceable objects (keys, treasury, claims, genesis) from pruning. A GitOps tool treats an ownerless
+ * object as a leftover of the application in its instance label, and `kubectl apply --prune` ignores annotations. So
+ * these objects lack that label. The annotations cover tools that track objects in other ways. Neither depends on the
+ * deletion policy: a restore removes owners, and garbage collection ignores both.
  */
 import type { JsonMap, Manifest, ManifestMeta } from "../api/manifest.ts";
 import { INSTANCE_LABEL, MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "./labels.ts";
@@ -11,7 +11,7 @@ const SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 const KEEP_OPTIONS = ["Prune=false", "Delete=false"];
 
 const ANNOTATIONS: Readonly<Record<string, string>> = {
-  // Prune holds for a sync, and Delete for the deletion of the Application.
+  // Prune applies to a sync, and Delete to the deletion of the Application.
   [SYNC_OPTIONS]: KEEP_OPTIONS.join(),
   // Without it the Application stays OutOfSync.
   "argocd.argoproj.io/compare-options": "IgnoreExtraneous",
@@ -44,8 +44,8 @@ function withKeepOptions(written: string): string {
 }
 
 /**
- * What an existing object lacks, as the metadata of a merge patch; undefined if it lacks nothing. An annotation or
- * option that has a value keeps it, and so does an instance label that is not the operator's.
+ * The protection that an existing object lacks, as the metadata of a merge patch; undefined if it lacks none. Existing
+ * annotation values and options are kept, and so is an instance label that is not the operator's.
  */
 export function missingProtection({
   labels = {},

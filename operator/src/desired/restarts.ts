@@ -1,7 +1,7 @@
 /**
- * Restarts on request. Each is an annotation of the pod, so a new value is a new template, and the arbiter
- * replaces the pods in their turn. What a StatefulSet carries already is kept: then `kubectl rollout restart`
- * of one member does what it says, and a spec.restartedAt that is taken away restarts nobody.
+ * Restart requests. Each is an annotation of the pod, so a new value changes the template, and the arbiter replaces the
+ * pods in turn. Requests that a StatefulSet already carries are kept. That makes `kubectl rollout restart` of one
+ * member work, and keeps the removal of spec.restartedAt from restarting anything.
  */
 import type { BuildContext } from "./context.ts";
 import {
@@ -12,7 +12,7 @@ import {
 
 type Annotations = { readonly [name: string]: unknown };
 
-/** Requests by annotation; empty where nobody ever asked. */
+/** Requests by annotation name. */
 export type Restarts = { readonly [annotation: string]: string };
 
 /** The requests among the annotations of a StatefulSet's pod template. */
@@ -24,7 +24,7 @@ export function restartsIn(templateAnnotations: Annotations): Restarts {
   );
 }
 
-/** What the pod is annotated with: the wishes of the spec and of an experiment, and else what its StatefulSet has. */
+/** The pod's restart annotations: those that the spec and an experiment request, on top of the StatefulSet's. */
 export function restartAnnotations(
   { spec, status }: BuildContext["network"],
   live: Restarts,

@@ -1,6 +1,6 @@
 /**
- * The roster: which validators are members of the network now, as an annotation of its genesis. There it lives as
- * long as the data of the chain, whatever happens to the network's object and its pods (docs/adr/0038).
+ * The roster: the network's current validators, stored as an annotation of the genesis. There it lasts as long as the
+ * chain's data, whatever happens to the TimeCoinNetwork and its pods (docs/adr/0038).
  */
 import { z } from "zod";
 import type { GenesisValidatorFacts, Roster } from "./context.ts";
@@ -22,27 +22,27 @@ const RosterSchema = z.object({
     .min(1),
 });
 
-/** The members of a chain that nobody has joined or left. */
+/** The roster before any validator has joined or left. */
 export function firstRoster(validators: readonly GenesisValidatorFacts[]): Roster {
-  // A genesis that somebody else made may have other names.
+  // An external genesis may use other names.
   const numbers = validators.map(({ name }) => validatorNamed(name).index).filter(Number.isInteger);
   return { nextNumber: Math.max(-1, ...numbers) + 1, validators };
 }
 
-/** The annotation's roster; undefined where it holds none. */
+/** Undefined if the annotation is absent or invalid. */
 export function parseRoster(text: string | undefined): Roster | undefined {
   if (text === undefined) return undefined;
   try {
     const parsed = RosterSchema.safeParse(JSON.parse(text));
     return parsed.success ? parsed.data : undefined;
   } catch {
-    return undefined; // somebody has edited it
+    return undefined; // edited by hand
   }
 }
 
 export const formatRoster = (roster: Roster): string => JSON.stringify(roster);
 
-/** With the groups of these members; undefined where none has a group to note. */
+/** Records the groups of `members`; undefined if none has a group to record. */
 export function withGroups(roster: Roster, members: readonly Member[]): Roster | undefined {
   const groups = new Map(members.map((member) => [member.name, namedGroupOf(member)]));
   const validators = roster.validators.map((each) => ({ ...each, group: groups.get(each.name) }));
@@ -51,13 +51,13 @@ export function withGroups(roster: Roster, members: readonly Member[]): Roster |
     : undefined;
 }
 
-/** With one more validator, whose number is taken from now on. */
+/** Adds a validator, and reserves its number permanently. */
 export const withJoined = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({
   nextNumber: Math.max(roster.nextNumber, validatorNamed(validator.name).index + 1),
   validators: [...roster.validators, validator],
 });
 
-/** With another key for the validator of this name. */
+/** Replaces the entry of the validator with this name. */
 export const withKey = (roster: Roster, validator: GenesisValidatorFacts): Roster => ({
   ...roster,
   validators: roster.validators.map((each) => (each.name === validator.name ? validator : each)),

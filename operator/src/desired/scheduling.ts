@@ -1,6 +1,6 @@
 /**
- * Where a member's pod may run, as fields of its spec. What the network does not ask for is left out, so that
- * absent and empty are one and the same pod.
+ * The scheduling fields of a member's pod spec. Fields that the network does not set are omitted, so that absent and
+ * empty give the same pod.
  */
 import type { JsonMap } from "../api/manifest.ts";
 import { roleSelector } from "./labels.ts";
@@ -22,7 +22,7 @@ export function schedulingOf(
     priorityClassName,
     topologySpreadConstraints: topologySpread.map((spread) => ({
       ...spread,
-      // A drained node and a control plane are empty places where nobody may go: they would hold up all others.
+      // Otherwise drained and control plane nodes count as empty domains, and block scheduling on all others.
       ...(spread.whenUnsatisfiable === "DoNotSchedule" ? { nodeTaintsPolicy: "Honor" } : {}),
       labelSelector,
     })),

@@ -1,7 +1,6 @@
 /**
- * The objects of a network as they would be, before it has keys or a genesis: what the API server is asked
- * about in a dry run. The first member of each group stands for the others. Nothing of it is ever stored.
- * What is refused most comes first.
+ * Sample objects of a network that has no keys or genesis yet, for a server-side dry run. The first member of each
+ * group represents the others. The objects most likely to be rejected come first.
  */
 import type { Manifest } from "../api/manifest.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
@@ -9,7 +8,7 @@ import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
 import { sealed } from "./intent-hash.ts";
 import type { Member } from "./names.ts";
 
-/** A well-formed identity that belongs to nobody. */
+/** A well-formed placeholder. */
 const IDENTITY: Identity = {
   publicKey: "0".repeat(64),
   keyHash: "0".repeat(40),
@@ -17,9 +16,8 @@ const IDENTITY: Identity = {
 };
 
 /**
- * The pod that a StatefulSet would make. Quotas, limits and priorities are rules about pods: the API server takes
- * the StatefulSet all the same, and its controller fails later. Without the network's account, which may not be
- * there yet.
+ * The pod that a StatefulSet would create. Quotas, limits and priorities apply to pods: the API server accepts the
+ * StatefulSet, and its controller fails later. Omits the network's ServiceAccount, which may not exist yet.
  */
 export function podOf({ metadata, spec = {} }: Manifest): Manifest {
   const template = spec["template"] as Required<Pick<Manifest, "metadata" | "spec">>;

@@ -1,6 +1,6 @@
 /**
- * One StatefulSet of one replica per member, so that each is upgraded, stopped or moved on its own, and
- * pods come back while the operator is down. OnDelete: only the operator's arbiter replaces a pod.
+ * One StatefulSet with one replica per member, so that each is upgraded, stopped or moved separately, and pods come
+ * back while the operator is down. With OnDelete, only the operator's arbiter replaces a pod.
  */
 import type { JsonMap, Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";

@@ -1,6 +1,6 @@
 /**
- * The key of the treasury as a Secret. It holds money and admits validators, so it is posted once and never applied
- * over. It goes with the network only where the keys do, and the chain ends with them (docs/adr/0064).
+ * The treasury's key as a Secret. It holds funds and admits validators, so it is created once and never applied. It is
+ * deleted with the network only if the keys are too, and the chain ends with them (docs/adr/0064).
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
@@ -11,8 +11,9 @@ import { pruneProtected } from "./prune-protection.ts";
 export const TREASURY_KEY_FILE = "treasury.json";
 
 /**
- * @param file text of the key file (ASCII), as time-cli reads it.
- * @param isShared whether others run validators of this chain.
+ *
+ * @param file the contents of the key file (ASCII), in time-cli's format.
+ * @param isShared whether the chain has external validators.
  */
 export function treasurySecret(context: BuildContext, file: string, isShared: boolean): Manifest {
   const { network } = context;

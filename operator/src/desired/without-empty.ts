@@ -1,6 +1,6 @@
 /**
- * Leaves out the empty fields of what a spec passes through to Kubernetes, at any depth. So empty and absent give one
- * hash. What is empty and means something stays: a selector, the value of a label, and an item of a list.
+ * Removes empty fields, at any depth, from values that a spec passes through to Kubernetes, so that empty and absent
+ * give the same hash. Empty values with a meaning stay: selectors, label values and list items.
  */
 import type { JsonMap } from "../api/manifest.ts";
 

@@ -1,7 +1,4 @@
-/**
- * The arithmetic of waiting: exponential growth with a cap, and jitter, so that a fleet of callers
- * that failed together does not come back together. Pure. Used by http, reflector, queue, controller.
- */
+/** Exponential backoff with a cap, and jitter, so that callers that failed together do not retry together. */
 import type { Random } from "./clock.ts";
 
 export interface BackoffRange {

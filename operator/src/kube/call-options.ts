@@ -1,32 +1,30 @@
-/**
- * What a caller may say with each verb of KubeHttp. Types only.
- */
+/** The options of KubeHttp's methods. */
 
 export interface CallOptions {
   readonly signal?: AbortSignal;
-  /** Of each attempt, answer included; of a watch until its headers. */
+  /** Per attempt, including the response. For a watch, until its headers arrive. */
   readonly timeoutMs?: number;
-  /** At most so many attempts of an idempotent call. */
+  /** The maximum number of attempts of an idempotent call. */
   readonly attempts?: number;
 }
 
 export interface ListOptions extends CallOptions {
-  /** Objects a page, 500 where absent. */
+  /** Objects per page. Defaults to 500. */
   readonly pageSize?: number;
 }
 
 export interface ApplyOptions extends CallOptions {
   readonly fieldManager: string;
-  /** Take fields from other managers: on objects of one's own only. */
+  /** Take over fields from other managers. Use it only on the operator's own objects. */
   readonly force?: boolean;
 }
 
-/** Destructive, so it names the very object that was looked at. */
+/** Deletion is destructive, so it requires the UID of the object that the caller observed. */
 export interface DeleteOptions extends CallOptions {
   readonly uid: string;
   readonly resourceVersion?: string;
   readonly propagation?: "Background" | "Foreground" | "Orphan";
-  /** Of a pod, in the place of its own. */
+  /** Overrides a pod's own grace period. */
   readonly gracePeriodSeconds?: number;
 }
 

@@ -1,11 +1,9 @@
 /**
- * Time and randomness as the operator's runtime takes them: always injected, so that every wait,
- * expiry and jitter can be driven by a test. Intervals and expiry use the monotonic reading only;
- * the epoch reading is for timestamps that others will read. Used by every module of this room.
+ * Time and randomness. They are always injected, so that a test can drive every wait, expiry and jitter. Intervals and
+ * expiry use only the monotonic clock; the epoch clock is for timestamps that others read.
  */
 
 export interface Clock {
-  /** Milliseconds that never go back. */
   monotonicMs(): number;
   /** Milliseconds since the epoch; may jump. */
   epochMs(): number;
@@ -25,7 +23,7 @@ export const systemClock: Clock = {
   },
 };
 
-/** Resolves after `delayMs`, or as soon as `signal` aborts: the caller looks at the signal, nothing throws. */
+/** Resolves after `delayMs`, or as soon as `signal` aborts. It never throws, so the caller must check the signal. */
 export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted === true) return Promise.resolve();
   return new Promise((resolve) => {

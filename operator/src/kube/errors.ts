@@ -1,13 +1,13 @@
 /**
- * The one place where a failed call becomes a coded error. Callers branch on predicates, never on
- * message text. A message holds the call, the status and the server's words, bounded; for Secrets the
- * server's words are left out, because a validation error may quote the value it refuses.
+ * Turns a failed API call into a coded error. Callers branch on predicates, never on message text. A message has the
+ * call, the status and the server's truncated message. For Secrets the server's message is omitted, because a
+ * validation error may quote the rejected value.
  */
 import { type ErrorEntry, entry } from "@timecoin/protocol/types/errors/error-entry";
 import type { JsonObject } from "./types.ts";
 
 interface KubeErrorEntry extends ErrorEntry {
-  /** Worth sending again as it is, where the call is idempotent. */
+  /** An idempotent call may be retried unchanged. */
   readonly retryable: boolean;
 }
 
@@ -21,73 +21,76 @@ const passing = (meaning: string, action: string): KubeErrorEntry => ({
   retryable: true,
 });
 
-/** Every code, what it means and what to do next; docs/reference/errors.md is generated from it. */
+/** The error catalogue. docs/reference/errors.md is generated from it. */
 export const KUBE_ERRORS = {
-  BadRequest: final("The API server cannot read the request.", "This is a defect: report it."),
+  BadRequest: final("The API server cannot parse the request.", "This is a defect: report it."),
   Unauthorized: final(
-    "The API server does not know the operator.",
+    "The API server cannot authenticate the operator.",
     "Check the service account's token, or the kubeconfig.",
   ),
   Forbidden: final(
-    "The operator may not do this.",
-    "Raise the quota, where the message names one. Where a volume cannot be resized, set storage.size back. Else compare the operator's Role with the one in the chart of its own version.",
+    "The operator is not permitted to do this.",
+    "If the message names a quota, raise it. If a volume cannot be resized, revert storage.size. Otherwise compare the operator's Role with the one in the chart of the same version.",
   ),
   NotFound: final(
     "The object does not exist, or its CRD does not.",
-    "Install the CRDs, if they are missing; else nothing: the next pass sees what there is.",
+    "Install the CRDs if they are missing. Otherwise nothing to do: the next reconcile sees the current state.",
   ),
   Conflict: final(
-    "Another writer was first, or another field manager owns the field.",
-    "Nothing to do: the next pass decides again on what there is now.",
+    "The object was modified concurrently, or another field manager owns the field.",
+    "Nothing to do: the next reconcile uses the current state.",
   ),
   AlreadyExists: final(
-    "An object of this name exists.",
-    "Remove it or rename it if it is not ours.",
+    "An object with this name already exists.",
+    "If the operator does not own it, remove or rename it.",
   ),
-  Gone: final("The list is too old to go on from.", "Nothing to do: it is read again."),
+  Gone: final(
+    "The resource version of a list or watch has expired.",
+    "Nothing to do: it is read again.",
+  ),
   TooLarge: final(
-    "An answer, a list or a request is above its bound.",
+    "A response, list or request exceeds its size limit.",
     "Let the operator watch one namespace, or run several operators by operatorClass.",
   ),
   Invalid: final(
-    "The API server refuses the object.",
+    "The API server rejects the object as invalid.",
     "Correct the field that the message names, in the network's spec.",
   ),
   Rejected: final(
-    "The API server refuses the request.",
-    "Read the status and the message: an admission webhook may have said no.",
+    "The API server rejects the request.",
+    "Read the status and the message: an admission webhook may have denied it.",
   ),
   TooManyRequests: passing(
-    "The API server asks for a pause, or a disruption budget refuses an eviction.",
-    "Nothing to do: it is tried again.",
+    "The API server is throttling requests, or a disruption budget blocks an eviction.",
+    "Nothing to do: the request is retried.",
   ),
-  ServerError: passing("The API server failed.", "Look at the API server's health and log."),
+  ServerError: passing("The API server failed.", "Check the API server's health and log."),
   Timeout: passing(
-    "The API server did not answer in time.",
-    "Look at the network and at the API server's load.",
+    "The API server did not respond in time.",
+    "Check the network and the API server's load.",
   ),
   KeepsFailing: final(
-    "The same call has failed for half a minute.",
-    "Look at the API server's health, and at the admission webhooks for this kind.",
+    "The same request has been failing for 30 seconds.",
+    "Check the API server's health, and the admission webhooks for this kind.",
   ),
   Network: passing(
     "There is no connection to the API server.",
-    "Look at the network and at the API server's address.",
+    "Check the network and the API server's address.",
   ),
   Protocol: final(
-    "Something other than a Kubernetes API answered.",
-    "Check the API server's address and what stands before it.",
+    "The response did not come from a Kubernetes API server.",
+    "Check the API server's address and any proxy in front of it.",
   ),
   Credentials: passing(
     "The kubeconfig's authentication failed.",
-    "Run the kubeconfig's login command by hand and read what it says.",
+    "Run the kubeconfig's login command manually and read its output.",
   ),
-  Aborted: final("The operator stopped the call itself.", "Nothing to do."),
+  Aborted: final("The operator cancelled the request.", "Nothing to do."),
   Throttled: final(
-    "The operator's own rate limit is used up.",
-    "Nothing to do: it is tried later. If it repeats, run several operators by operatorClass.",
+    "The operator's own rate limit is exhausted.",
+    "Nothing to do: the request is retried later. If this repeats, run several operators by operatorClass.",
   ),
-  InvalidRequest: final("The operator made an impossible call.", "This is a defect: report it."),
+  InvalidRequest: final("The operator built an invalid request.", "This is a defect: report it."),
 } as const satisfies Readonly<Record<string, KubeErrorEntry>>;
 
 export type KubeErrorCode = keyof typeof KUBE_ERRORS;
@@ -95,7 +98,7 @@ export type KubeErrorCode = keyof typeof KUBE_ERRORS;
 export interface KubeErrorFields {
   readonly code: KubeErrorCode;
   readonly message: string;
-  /** HTTP status; 0 where no answer arrived. */
+  /** HTTP status; 0 if no response arrived. */
   readonly status?: number;
   /** The `reason` of the server's Status object. */
   readonly reason?: string;
@@ -107,12 +110,12 @@ export interface KubeErrorFields {
 export class KubeError extends Error {
   override readonly name = "KubeError";
   readonly code: KubeErrorCode;
-  /** The operator's next step; a field, so that the log has it, too. */
+  /** The next step for the user. It is a field so that it appears in the log. */
   readonly action: string;
   readonly status: number;
   readonly reason: string;
   readonly details: JsonObject;
-  /** The least pause before the next try: the server's, or that of a caller who knows the failures before. */
+  /** The minimum delay before a retry, set by the server or by a caller that tracks earlier failures. */
   retryAfterMs: number | undefined;
 
   constructor(fields: KubeErrorFields) {
@@ -134,17 +137,17 @@ export interface FailedResponse {
   readonly body: string;
   /** What was called, e.g. "get pods/demo-0". */
   readonly call: string;
-  /** Leave the server's words out (Secrets). */
+  /** Omit the server's message (for Secrets). */
   readonly confidential: boolean;
 }
 
-/** The error of an answer outside 2xx. */
+/** The error for a non-2xx response. */
 export function errorOfResponse(failed: FailedResponse): KubeError {
   const server = parseObject(failed.body) ?? {};
   return errorOfStatus({ ...server, code: failed.status }, failed);
 }
 
-/** The error of a Status object, as a failed answer or an ERROR line of a watch carries it. */
+/** The error for a Status object, from a failed response or from a watch's ERROR event. */
 export function errorOfStatus(
   server: JsonObject,
   context: Pick<FailedResponse, "call" | "confidential" | "retryAfter">,
@@ -193,7 +196,7 @@ function parseObject(text: string): JsonObject | undefined {
     const value: unknown = JSON.parse(text);
     return isJsonObject(value) ? value : undefined;
   } catch {
-    return undefined; // a proxy's HTML page: the status alone has to do
+    return undefined; // e.g. a proxy's HTML page, which leaves only the status
   }
 }
 
@@ -205,7 +208,7 @@ export function isJsonObject(value: unknown): value is JsonObject {
 const hasCode = (error: unknown, code: KubeErrorCode): boolean =>
   error instanceof KubeError && error.code === code;
 
-/** Someone else wrote in between, a precondition failed, or another manager owns a field (409). */
+/** A concurrent write, a failed precondition, or a field that another manager owns (409). */
 export const isConflict = (error: unknown): boolean => hasCode(error, "Conflict");
 export const isAlreadyExists = (error: unknown): boolean => hasCode(error, "AlreadyExists");
 export const isNotFound = (error: unknown): boolean => hasCode(error, "NotFound");
@@ -213,7 +216,7 @@ export const keepsFailing = (error: unknown): boolean => hasCode(error, "KeepsFa
 /** The resource version or the continue token is too old (410). */
 export const isGone = (error: unknown): boolean => hasCode(error, "Gone");
 
-/** An eviction that a PodDisruptionBudget refused: a 429 that says no, not "slower". */
+/** An eviction that a PodDisruptionBudget denied. It is a 429, but not throttling. */
 export function isBudgetRefusal(error: unknown): boolean {
   if (!(error instanceof KubeError) || error.code !== "TooManyRequests") return false;
   const causes = error.details["causes"];

@@ -1,9 +1,8 @@
 /**
- * Records events.k8s.io/v1 Events: what happened to which object and why, for `kubectl describe`.
- * Recording never waits and never fails: a bounded backlog is sent one at a time at a limited rate, and
- * what does not fit is dropped and counted. The same (uid, reason, note) within ten minutes becomes one
- * Event with a series. Notes pass through scrub(), and callers put no key material in them. Called by
- * reconcilers on transitions only.
+ * Records events.k8s.io/v1 Events, for `kubectl describe`. Recording never blocks or fails: a bounded backlog is sent
+ * one at a time at a limited rate, and the overflow is dropped and counted. Repeats of (uid, reason, note) within ten
+ * minutes become one Event with a series. Callers record transitions only, and must put no key material in a note,
+ * although scrub() filters it.
  */
 import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
@@ -72,7 +71,7 @@ export class EventRecorder {
     return this.#dropped;
   }
 
-  /** Notes the event; it is sent when run() comes to it. */
+  /** Queues the event for run() to send. */
   record(input: EventInput): void {
     const nowMs = this.#options.clock.epochMs();
     const key = JSON.stringify([input.regarding.metadata.uid, input.reason, input.note]);
@@ -92,7 +91,7 @@ export class EventRecorder {
     this.#wake.resolve();
   }
 
-  /** Sends until `signal` aborts; then what is pending gets one last second. Never rejects. */
+  /** Sends until `signal` aborts, then flushes for at most one second. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const wake = () => this.#wake.resolve();
     signal.addEventListener("abort", wake, { once: true });
@@ -129,7 +128,7 @@ export class EventRecorder {
     if (entry.count > 1) this.#pending.add(entry); // an Event begins without a series
   }
 
-  /** False where the Event has expired on the server. */
+  /** Returns false if the Event has expired on the server. */
   async #extend(entry: Entry, name: string, signal: AbortSignal): Promise<boolean> {
     const ref = { kind: KINDS.Event, namespace: namespaceOf(entry.input.regarding), name };
     const series = { count: Math.max(2, entry.count), lastObservedTime: microTime(entry.lastMs) };
@@ -169,7 +168,7 @@ export class EventRecorder {
   }
 }
 
-/** `note` without PEM blocks and bearer tokens: the last guard, not the first. */
+/** Removes PEM blocks and bearer tokens, as a last line of defence. */
 export function scrub(note: string): string {
   return note
     .replaceAll(/-----BEGIN [A-Z ]+-----[\s\S]*?(?:-----END [A-Z ]+-----|$)/g, "[removed]")
@@ -177,7 +176,7 @@ export function scrub(note: string): string {
     .replaceAll(/\beyJ[\w-]+\.[\w-]+\.[\w-]+/g, "[removed]");
 }
 
-/** The server's limit is 1,024 bytes; cut at a character's end. */
+/** Truncates to the server's limit of 1,024 bytes, at a character boundary. */
 function clipped(note: string): string {
   if (Buffer.byteLength(note) <= 1024) return note;
   const cut = Buffer.from(note).subarray(0, 1020).toString("utf8");

@@ -1,9 +1,7 @@
 /**
- * The Kubernetes API by verb, on raw JSON: what the server sends is what callers get, and what they
- * give is what is sent. Retried are only calls that may safely arrive twice: reads, applies without a
- * resourceVersion, deletes by UID. An apply that got a 5xx is not. Everything in this room and in reconcile/ speaks
- * through it.
- * Errors: KubeError, see errors.ts.
+ * The Kubernetes API client, on raw JSON: objects pass through unchanged in both directions. Only calls that are safe
+ * to repeat are retried: reads, deletes by UID, and applies without a resourceVersion (except after a 5xx). Errors:
+ * KubeError.
  */
 
 import type {
@@ -36,7 +34,7 @@ import {
 } from "./types.ts";
 
 const PAGE_SIZE = 500;
-/** A list beyond this is refused rather than held. */
+/** A longer list is rejected, to bound memory. */
 const MAX_LIST_ITEMS = 50_000;
 
 export class KubeHttp {
@@ -51,7 +49,7 @@ export class KubeHttp {
     return this.#object({ ...call, path: objectPath(ref), idempotent: true }, options);
   }
 
-  /** The pages of a list, all of one resourceVersion. Gone where the server compacted it. */
+  /** The pages of a list, all at one resourceVersion. Throws Gone if the server has compacted it. */
   async *#pages(scope: Scope, options?: ListOptions): AsyncGenerator<KubeList> {
     let token: string | undefined;
     do {
@@ -65,7 +63,7 @@ export class KubeHttp {
     } while (token !== undefined);
   }
 
-  /** The whole list. Where a continue token expires on the way, it is read again in one piece. */
+  /** The whole list. If a continue token expires, the list is read again without paging. */
   async list(scope: Scope, options?: ListOptions): Promise<KubeList> {
     try {
       const items: KubeObject[] = [];
@@ -90,7 +88,7 @@ export class KubeHttp {
     return this.#object({ ...call, path, ...json(object), idempotent: false }, options);
   }
 
-  /** What the server says to the creation of an object. Nothing is stored. */
+  /** A dry run of `create`. */
   async tryCreate(kind: ResourceKind, object: KubeObject): Promise<KubeObject> {
     const path = withQuery(creationPath(kind, object.metadata.namespace), { dryRun: "All" });
     const call = { verb: "create", resource: kind.plural, method: "POST" } as const;
@@ -113,7 +111,7 @@ export class KubeHttp {
     return this.#apply(kind, intent, options);
   }
 
-  /** What the server would make of an apply, or its refusal. Nothing is stored. */
+  /** A dry run of `apply`. */
   async tryApply(
     kind: ResourceKind,
     intent: KubeObject,
@@ -122,7 +120,7 @@ export class KubeHttp {
     return this.#apply(kind, intent, { ...options, isDryRun: true });
   }
 
-  /** The same for the status subresource; `intent` carries the status only. */
+  /** Server-side apply of the status subresource. `intent` carries only the status. */
   async applyStatus(
     kind: ResourceKind,
     intent: KubeObject,
@@ -131,7 +129,7 @@ export class KubeHttp {
     return this.#apply(kind, intent, { ...options, subresource: "status" });
   }
 
-  /** What the server would make of that status, or its refusal. Nothing is stored. */
+  /** A dry run of `applyStatus`. */
   async tryApplyStatus(
     kind: ResourceKind,
     intent: KubeObject,
@@ -147,7 +145,7 @@ export class KubeHttp {
     return this.#object({ ...call, path: objectPath(ref), ...sent, idempotent: false }, options);
   }
 
-  /** The same for the status subresource. */
+  /** A merge patch of the status subresource. */
   async mergePatchStatus(ref: ObjectRef, patch: JsonObject): Promise<KubeObject> {
     const call = { verb: "patch", resource: `${ref.kind.plural}/status`, method: "PATCH" } as const;
     const sent = { body: patch, contentType: "application/merge-patch+json" };
@@ -155,7 +153,7 @@ export class KubeHttp {
     return this.#object({ ...call, path, ...sent, idempotent: false }, undefined);
   }
 
-  /** Deletes the object of this UID; NotFound where it is gone, Conflict where another has its name. */
+  /** Deletes the object with this UID. Throws NotFound if it is gone, and Conflict if another object has its name. */
   async delete(ref: ObjectRef, options: DeleteOptions): Promise<void> {
     const call = { verb: "delete", resource: ref.kind.plural, method: "DELETE" } as const;
     const body = { apiVersion: "v1", kind: "DeleteOptions", ...deleteOptions(options) };
@@ -164,8 +162,8 @@ export class KubeHttp {
   }
 
   /**
-   * Evicts the pod of this UID; isBudgetRefusal where a disruption budget says no. Sent once. Give the
-   * resourceVersion too: by UID alone the server tries a mismatch for 10 s before it says Conflict.
+   * Evicts the pod with this UID, without retries. isBudgetRefusal detects a denial by a disruption budget. Pass the
+   * resourceVersion too: with only a UID, the server retries a mismatch for 10 s before it returns Conflict.
    */
   async evict(pod: Omit<ObjectRef, "kind">, options: DeleteOptions): Promise<void> {
     const metadata = { name: pod.name, namespace: pod.namespace };
@@ -276,7 +274,7 @@ function refOf(kind: ResourceKind, object: KubeObject): ObjectRef {
   return { kind, name: name ?? "", ...(namespace === undefined ? {} : { namespace }) };
 }
 
-/** Lists of built-in kinds leave apiVersion and kind out of their items; here every object has them. */
+/** Lists of built-in kinds omit apiVersion and kind from their items, so they are added here. */
 function itemsOf(kind: ResourceKind, items: unknown, path: string): KubeObject[] {
   if (items === null) return [];
   if (!Array.isArray(items)) throw notAList(path);

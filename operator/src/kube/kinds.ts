@@ -1,6 +1,6 @@
 /**
- * The kinds the operator reads and writes: one row each, and the only place that knows a plural or a
- * group version. The chart's RBAC rules name the same ones (kinds.test.ts).
+ * The kinds that the operator reads and writes, with their plurals and group versions. The chart's RBAC rules name the
+ * same kinds (kinds.test.ts).
  */
 import type { ResourceKind } from "./types.ts";
 
@@ -42,10 +42,10 @@ export const KINDS = Object.freeze({
   TimeCoinTask: kindOf("timecoin.dev", "v1alpha1", "timecointasks", "TimeCoinTask"),
 });
 
-/** Of Chaos Mesh. The kind may be missing, and the chart gives rights to it only with `chaosMesh: true`. */
+/** Chaos Mesh's kind. It may not be installed, and the chart grants access to it only with `chaosMesh: true`. */
 export const NETWORK_CHAOS = kindOf("chaos-mesh.org", "v1alpha1", "networkchaos", "NetworkChaos");
 
-/** A question to the API server, which every account may ask. It is answered and not stored. */
+/** A permission check, which every account may create. It is not stored. */
 export const ACCESS_REVIEW = clusterKindOf(
   "authorization.k8s.io",
   "v1",
@@ -53,5 +53,5 @@ export const ACCESS_REVIEW = clusterKindOf(
   "SelfSubjectAccessReview",
 );
 
-/** The body of the `pods/<name>/eviction` subresource; never a collection of its own. */
+/** The body of the `pods/<name>/eviction` subresource. */
 export const EVICTION = Object.freeze({ apiVersion: "policy/v1", kind: "Eviction" });

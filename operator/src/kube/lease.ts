@@ -1,13 +1,14 @@
 /**
- * Leader election by a Lease: 15 s lease, 10 s renew deadline, a renewal every 2 s. Candidates look every half
- * second, because a leader that stops in order frees the Lease. Whether another's lease has expired is judged
- * by local monotonic time since its record last changed here, never by the timestamps in it; every write
- * carries the resourceVersion it was decided on. A leader stops counting itself as one 10 s after it *sent*
- * its last successful renewal, and others wait 15 s from when they saw it, so two are never leaders at once
- * while clocks run within a third of each other's speed. That holds where someone deletes the Lease, too, for
- * every candidate that had seen it.
- * Losing is final: the owner exits the process. Give it a KubeHttp of its own, so that renewals never
- * queue behind reconciles. Built by the composition root.
+ * Leader election with a Lease: 15 s duration, 10 s renew deadline, a renewal every 2 s. Candidates poll every half
+ * second, because a leader that shuts down cleanly releases the Lease.
+ *
+ * Expiry is measured on the local monotonic clock since the record was last seen to change, never by its timestamps,
+ * and every write carries the resourceVersion that it is based on. A leader steps down 10 s after it *sent* its last
+ * successful renewal, and others wait 15 s after they saw it. So there are never two leaders while clock speeds differ
+ * by less than a third. This also holds if the Lease is deleted, for every candidate that had seen it.
+ *
+ * Losing the lease is final: the process must exit. Give the elector its own KubeHttp, so that renewals never queue
+ * behind reconciles.
  */
 import type { Logger } from "pino";
 import { jitteredMs } from "./backoff.ts";
@@ -23,7 +24,7 @@ export interface LeaseTimings {
   readonly leaseMs: number;
   readonly renewDeadlineMs: number;
   readonly retryMs: number;
-  /** Between two looks of a candidate. */
+  /** A candidate's polling interval. */
   readonly lookMs: number;
 }
 
@@ -31,13 +32,13 @@ export interface LeaderElectorOptions {
   readonly http: Pick<KubeHttp, "get" | "create" | "replace">;
   readonly namespace: string;
   readonly name: string;
-  /** Unique per process: pod name and a random part. A process that starts anew keeps it (restart.ts). */
+  /** Unique per process: the pod name and a random suffix. It survives an in-place restart of the process. */
   readonly identity: string;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Pick<Logger, "warn">;
   readonly onStarted: () => void;
-  /** The lease is lost: leave the process, at once. */
+  /** The lease is lost. The process must exit immediately. */
   readonly onLost: () => void;
   readonly timings?: LeaseTimings;
 }
@@ -57,7 +58,7 @@ export class LeaderElector {
   #observedAtMs = 0;
   /** The lease that was observed is gone from the server. */
   #deleted = false;
-  /** The last attempt ended in an error. The first of a row is told. */
+  /** The last attempt failed. Only the first of consecutive failures is logged. */
   #isFailing = false;
   /** When the last successful write was sent; undefined while not leading. */
   #renewedAtMs: number | undefined;
@@ -67,7 +68,7 @@ export class LeaderElector {
     this.#timings = options.timings ?? DEFAULT_TIMINGS;
   }
 
-  /** Whether this process may act now. Ask before every write that only a leader may do. */
+  /** Check this before every write that only the leader may make. */
   isLeader(): boolean {
     return (
       this.#renewedAtMs !== undefined &&
@@ -75,14 +76,14 @@ export class LeaderElector {
     );
   }
 
-  /** The holder of the lease as last seen; "" where nobody holds it. */
+  /** The holder of the lease as last seen, or "". */
   holder(): string {
     return holderOf(this.#observed);
   }
 
   /**
-   * Campaigns, leads, and renews until `signal` aborts, which releases the lease ("released"; stop the
-   * work before), or until leadership is lost ("lost", after onLost). Never rejects.
+   * Acquires and renews the lease. Returns "released" after `signal` aborts (stop all work first), or "lost" after
+   * onLost. Never rejects.
    */
   async run(signal: AbortSignal): Promise<"released" | "lost"> {
     const { clock, random, onStarted, onLost } = this.#options;
@@ -104,13 +105,13 @@ export class LeaderElector {
     return "released";
   }
 
-  /** The usual period, cut short where the deadline is nearer, so that a loss is noticed at it. */
+  /** The renewal period, shortened if the deadline is nearer, so that a loss is detected on time. */
   #untilNextRenewalMs(): number {
     const leftMs = this.#timings.renewDeadlineMs - this.#sinceMs(this.#renewedAtMs ?? 0);
     return Math.max(0, Math.min(this.#timings.retryMs, leftMs));
   }
 
-  /** One try to take or renew the lease. */
+  /** One attempt to acquire or renew the lease. */
   async #attempt(signal: AbortSignal): Promise<boolean> {
     try {
       if (!this.#mine()) await this.#read(signal);
@@ -119,13 +120,14 @@ export class LeaderElector {
       return isOurs;
     } catch (error) {
       const fields = { error, lease: this.#options.name };
-      if (!this.#isFailing) this.#options.logger.warn(fields, "the lease cannot be had or renewed");
+      if (!this.#isFailing)
+        this.#options.logger.warn(fields, "the lease cannot be acquired or renewed");
       this.#isFailing = true;
       return false;
     }
   }
 
-  /** Writes our record over `base`, or as a new lease; on a lost race reads what won. */
+  /** Writes our record over `base`, or as a new lease. After a lost race, reads the winner's record. */
   async #write(base: KubeObject | undefined, signal: AbortSignal): Promise<boolean> {
     const { clock, http } = this.#options;
     const sentMs = clock.monotonicMs();
@@ -148,7 +150,7 @@ export class LeaderElector {
     }
   }
 
-  /** Another holds what we held: over, whatever the deadline says. */
+  /** If another process holds the lease, leadership ends regardless of the deadline. */
   #yieldTo(holder: string): void {
     if (holder !== "" && holder !== this.#options.identity) this.#renewedAtMs = undefined;
   }
@@ -165,8 +167,8 @@ export class LeaderElector {
   }
 
   /**
-   * There is no lease. Where one was seen before, someone deleted it, and its holder may still lead: the
-   * wait is that of a record just changed. Its leader itself makes it anew at once.
+   * Handles a missing lease. If one was seen before, it was deleted and its holder may still be leading, so a candidate
+   * waits as if the record had just changed. The leader itself recreates it immediately.
    */
   #missing(): void {
     if (!this.#deleted) this.#observedAtMs = this.#options.clock.monotonicMs();
@@ -220,8 +222,8 @@ export class LeaderElector {
   }
 
   /**
-   * Names no holder and a lease of one second, so that the next one need not wait. A renewal that the stop
-   * cut short may still arrive: the record is read afresh, and once more where it changed after that.
+   * Clears the holder and sets a duration of one second, so that the next leader need not wait. A renewal that the
+   * shutdown aborted may still arrive, so the record is reread first, and again after a conflict.
    */
   async #release(): Promise<void> {
     if (this.#renewedAtMs === undefined) return;
@@ -248,7 +250,7 @@ export class LeaderElector {
     await this.#options.http.replace(KINDS.Lease, released, { timeoutMs });
   }
 
-  /** Short and single: a try that hangs must leave time for the next one before the deadline. */
+  /** One attempt with a short timeout, so that a hung call leaves time for another before the deadline. */
   #callOptions(signal: AbortSignal | undefined): CallOptions {
     const timeoutMs = this.#timings.renewDeadlineMs / 2;
     return { attempts: 1, timeoutMs, ...(signal === undefined ? {} : { signal }) };

@@ -1,6 +1,6 @@
 /**
- * URLs of the Kubernetes API. A path segment is never empty, "." or "..": an empty name would turn a
- * DELETE of one object into a DELETE of its whole collection. Used by KubeHttp alone.
+ * URLs of the Kubernetes API. A path segment is never empty, "." or "..": an empty name would turn a DELETE of one
+ * object into a DELETE of its whole collection.
  */
 import { KubeError } from "./errors.ts";
 import type { ObjectRef, ResourceKind, Scope } from "./types.ts";

@@ -1,6 +1,6 @@
 /**
- * The rights that the operator needs, and whether its account has them: asked at the start, so that a missing
- * one is named then and not by the first act that needs it. The chart's rules are the same (rights.test.ts).
+ * The RBAC permissions that the operator needs. They are checked at startup, so that a missing one is reported then and
+ * not by the first action that needs it. The chart's rules are the same (rights.test.ts).
  */
 import pLimit from "p-limit";
 import type { KubeHttp } from "./http.ts";
@@ -11,13 +11,13 @@ interface Right {
   readonly kind: ResourceKind;
   readonly subresource?: string;
   readonly verbs: readonly string[];
-  /** Where it is not needed in the namespace of the networks, or for one object only. */
+  /** Set if the permission is needed in another namespace than the networks', or for one object only. */
   readonly place?: { readonly namespace: string; readonly name?: string };
 }
 
 const WATCH = ["get", "list", "watch"] as const;
 const KEEP = [...WATCH, "create", "patch"] as const;
-/** OpenShift lets only those change the owner of an object who may delete it. An adoption does that. */
+/** OpenShift requires `delete` to change an object's owner, which an adoption does. */
 const OWN = [...KEEP, "delete"] as const;
 
 export const RIGHTS: readonly Right[] = [
@@ -53,7 +53,7 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.Event, verbs: ["create", "patch"] },
 ];
 
-/** What the election needs. No rule can limit a create to a name. */
+/** The permissions for leader election. RBAC cannot restrict `create` to a name. */
 export const leaseRights = (lease: Required<NonNullable<Right["place"]>>): readonly Right[] => [
   { kind: KINDS.Lease, verbs: ["create"], place: { namespace: lease.namespace } },
   { kind: KINDS.Lease, verbs: ["get", "update"], place: lease },
@@ -61,7 +61,7 @@ export const leaseRights = (lease: Required<NonNullable<Right["place"]>>): reado
 
 const PARALLEL = 8;
 
-/** The rights that this account lacks, as "verb resource", in `namespace` or, where undefined, in all. */
+/** The permissions that this account lacks, as "verb resource", in `namespace`, or in all if it is undefined. */
 export async function missingRights(
   http: Pick<KubeHttp, "create">,
   namespace: string | undefined,

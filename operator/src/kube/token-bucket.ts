@@ -1,8 +1,7 @@
 /**
- * The node's token bucket over an injected clock. A caller reserves its token at once and is told how long it
- * has to wait for it, so callers are served in order and the bucket holds no queue of its own: the
- * debt is bounded by the longest wait a caller accepts. Used by the client (50/s, burst 1,000), the
- * work queue (10/s, burst 100) and the event recorder.
+ * The runtime package's token bucket with an injected clock. A caller reserves its token immediately and gets the time
+ * to wait for it, so callers are served in order without a queue. The backlog is bounded by the longest wait that a
+ * caller accepts.
  */
 import { TokenBucket as Budget } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock } from "./clock.ts";
@@ -23,8 +22,8 @@ export class TokenBucket {
   }
 
   /**
-   * Takes one token and returns the wait in milliseconds until it is due, 0 for now. Where the wait
-   * would exceed `maxWaitMs` nothing is taken and the answer is undefined.
+   * Takes one token and returns the milliseconds until it is due. If that exceeds `maxWaitMs`, takes nothing and
+   * returns undefined.
    */
   reserveMs(maxWaitMs = Number.POSITIVE_INFINITY): number | undefined {
     const nowMs = this.#clock.monotonicMs();

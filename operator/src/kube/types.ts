@@ -49,18 +49,16 @@ export interface ResourceKind {
   readonly version: string;
   readonly plural: string;
   readonly kind: string;
-  /** Its objects are in no namespace. */
   readonly clusterScoped?: true;
 }
 
-/** One object, existing or to be. */
 export interface ObjectRef {
   readonly kind: ResourceKind;
   readonly namespace?: string;
   readonly name: string;
 }
 
-/** A collection: all namespaces where `namespace` is absent. */
+/** A collection, in all namespaces if `namespace` is absent. */
 export interface Scope {
   readonly kind: ResourceKind;
   readonly namespace?: string;

@@ -1,4 +1,4 @@
-/** The commands that ask the operator for something. Each is one patch; the arbiter decides when a pod stops. */
+/** The commands that request a change. Each is one patch; the operator's arbiter decides when a pod stops. */
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { imageName, isPromoted } from "../desired/member-image.ts";
@@ -30,12 +30,13 @@ export const hold = (view: View) =>
   change(
     view,
     { spec: { upgrade: { hold: true, promoted: null } } },
-    "a new image goes no further than its canaries",
+    "a new image is rolled out to its canaries only",
   );
 
 export function resume(view: View): Promise<Output> {
   const failure = view.network.status.upgrade?.failure;
-  const more = failure === undefined ? "" : `; this image stays stopped, because ${failure}`;
+  const more =
+    failure === undefined ? "" : `; the rollout of this image stays stopped, because ${failure}`;
   return change(view, { spec: { upgrade: { hold: false } } }, `upgrades are not held${more}`);
 }
 
@@ -50,13 +51,13 @@ export function promote(view: View): Promise<Output> {
     throw new PluginError("PLUGIN_USAGE", message);
   }
   if (isPromoted(spec) && status.upgrade.failure !== undefined) {
-    const message = `${tag} has failed in network ${name} after its promotion. To try once more, hold it and promote it again`;
+    const message = `${tag} has failed in network ${name} after its promotion. To retry, hold it and promote it again`;
     throw new PluginError("PLUGIN_USAGE", message);
   }
   return change(
     view,
     { spec: { upgrade: { promoted: imageName(spec.image) } } },
-    `${tag} goes to all members once it has passed its check`,
+    `${tag} is rolled out to all members once it has passed its check`,
   );
 }
 
@@ -70,7 +71,7 @@ export async function restart(view: View, member: string | undefined): Promise<O
   return asked(view, `${member} restarts once the chain can spare it`);
 }
 
-/** As the API server has them: a parsed spec has a text where that has a number. */
+/** Reads the raw list, because parsing the spec turns numeric quantities into strings. */
 async function storedMembers({ kubectl, network }: View) {
   const text = await kubectl.run(["get", NETWORKS, network.name, "--output=json"]);
   return (JSON.parse(text) as { spec: NetworkSpecInput }).spec.validators.members ?? [];
@@ -83,17 +84,17 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
   if (own?.state === "Leave") {
     throw new PluginError(
       "PLUGIN_USAGE",
-      `${name} is to leave; change its state in the spec first`,
+      `${name} is set to leave; change its state in the spec first`,
     );
   }
   // The fence of a validator that has left can still be lifted.
   if (own === undefined && memberNamed(view, name).role !== "Validator") {
-    throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators are fenced`);
+    throw new PluginError("PLUGIN_USAGE", `${name} is a full node; only validators can be fenced`);
   }
   const entry = { ...own, name, state: isLifted ? "Run" : "Stop" };
   const isPlain = own?.resources === undefined && own?.image === undefined;
   const members = isLifted && isPlain ? others : [...others, entry];
-  // The patch replaces the whole list, so it must not go over somebody else's fence.
+  // The patch replaces the whole list, so `test` keeps it from overwriting a concurrent fence.
   const path = "/spec/validators/members";
   const patch = JSON.stringify([
     { op: "test", path, value: listed },

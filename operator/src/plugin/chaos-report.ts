@@ -1,4 +1,4 @@
-/** The end of `chaos run`: files, words and exit codes, as `time-cli chaos run` has them. */
+/** The result of `chaos run`: the same report files, output and exit codes as `time-cli chaos run`. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -20,15 +20,15 @@ function onDisk(work: () => void): void {
   }
 }
 
-/** A file that was too large for the ConfigMap has left a note. */
+/** A file that was too large for the ConfigMap is replaced by a note. */
 const FILES = REPORT_FILES.flatMap((file) => [file, `${file}.omitted`]);
 
-/** The report of an earlier run must not stand for this one, should it have none. */
+/** Removes an earlier run's report, which would be mistaken for this run's if it produces none. */
 export function clearReport(directory: string): void {
   for (const file of FILES) onDisk(() => rmSync(join(directory, file), { force: true }));
 }
 
-/** The folder of the report; null where the run has none. */
+/** Returns the report's directory, or null if the run has no report. */
 export async function saveReport(
   kubectl: Kubectl,
   { name, namespace, uid, status }: TimeCoinChaos,
@@ -38,7 +38,7 @@ export async function saveReport(
   const args = ["get", "configmaps", status.reportRef.configMap, `--namespace=${namespace}`];
   const report = JSON.parse(await kubectl.run([...args, "--output=json"])) as KubeObject;
   if (report.metadata.ownerReferences?.[0]?.uid !== uid)
-    throw new PluginError("PLUGIN_NO_VERDICT", `the report of ${name} is of another run`);
+    throw new PluginError("PLUGIN_NO_VERDICT", `the report of ${name} belongs to another run`);
   const stored: Record<string, string> = Object.assign({}, report.data, report["binaryData"]);
   onDisk(() => mkdirSync(out, { recursive: true }));
   for (const file of FILES) {
@@ -66,7 +66,7 @@ export function showVerdict({ name, spec, status }: TimeCoinChaos, directory: st
   };
 }
 
-/** Never 1: that says of the network that it has failed. */
+/** Never 1, which means that the network failed the experiment. */
 export function exitCodeWithoutVerdict(error: unknown): number {
   if (error instanceof CodedError) return exitCodeOf(error.code);
   const code = error instanceof PluginError ? error.code : undefined;

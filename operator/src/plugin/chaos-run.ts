@@ -1,6 +1,6 @@
 /**
- * `chaos run`: from the file of an experiment to its verdict. It always creates a new object, and follows that one by
- * its UID. So the verdict of another run under the same name is never taken for its own.
+ * `chaos run`: from an experiment file to its verdict. It always creates a new object and follows it by UID, so it
+ * never reports the verdict of another run with the same name.
  */
 import { setTimeout } from "node:timers/promises";
 import { type Experiment, readExperiment } from "@timecoin/chaos/experiment-file";
@@ -28,7 +28,7 @@ export interface ChaosRun {
   readonly replace?: true;
 }
 
-/** A verdict is never an error. */
+/** Returns every verdict, including Failed. Throws only if there is none. */
 export async function runChaos(file: string, run: ChaosRun) {
   if (run.out !== undefined) clearReport(run.out);
   const experiment = await readExperiment(file, run.seed);
@@ -81,10 +81,10 @@ async function find(run: ChaosRun, named: Named): Promise<TimeCoinChaos | undefi
 async function deleteEarlier(run: ChaosRun, named: Named): Promise<void> {
   const earlier = await find(run, named);
   if (earlier?.status.verdict === undefined)
-    throw new PluginError("PLUGIN_EXISTS", `experiment ${named.name} exists, and is not over`);
+    throw new PluginError("PLUGIN_EXISTS", `experiment ${named.name} exists and has not finished`);
   const { name, namespace, uid } = earlier;
   if (!run.replace) throw new PluginError("PLUGIN_EXISTS", `experiment ${name} has run before`);
-  // Only a raw call takes a precondition. Somebody else may have begun a run meanwhile.
+  // Only a raw request accepts a precondition. Someone else may have started a run in the meantime.
   const path = `/apis/${API_VERSION}/namespaces/${namespace}/${EXPERIMENTS}/${name}`;
   const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid } });
   await run.kubectl.run(["delete", `--raw=${path}`, "--filename=-"], { input });
@@ -110,16 +110,18 @@ async function follow(
       if (chaos.status.verdict !== undefined) return chaos;
       if (stop.aborted && chaos.spec?.abort !== true) {
         await call(run, "patch", chaos, ["--type=merge", `--patch=${abort}`]);
-        run.say("aborting: the faults end, and the report follows; Ctrl-C again stops waiting");
+        run.say(
+          "aborting: clearing the faults, then the report follows; press Ctrl-C again to stop waiting",
+        );
       }
       failures = 0;
     } catch (error) {
-      // The API server may be away for a moment, and Ctrl-C also ends the kubectl that runs just then.
+      // The API server may be briefly unavailable, and Ctrl-C also kills the running kubectl.
       if (!(error instanceof PluginError) || error.code !== "PLUGIN_KUBECTL") throw error;
-      if (++failures === MAX_FAILURES) throw lost(`is out of reach: ${error.message}`);
+      if (++failures === MAX_FAILURES) throw lost(`is unreachable: ${error.message}`);
       if (failures === 1) run.say(`${error.message}; trying again`);
     }
-    if (now.aborted) throw lost("was left before its verdict");
+    if (now.aborted) throw lost("has no verdict yet; stopped waiting");
     await setTimeout(ASK_EVERY_MS);
   }
   throw lost("has no verdict long after its deadline");

@@ -1,9 +1,9 @@
-/** What may follow on a command line, for kubectl's completion of plugins: commands, options, networks, members. */
+/** Shell completion for kubectl plugins: commands, options, networks and members. */
 import type { Command } from "commander";
 import type { Kubectl, Target } from "./kubectl.ts";
 import { listBy, NETWORKS, viewOf } from "./view.ts";
 
-/** The last of `words` is the one that is being typed. Undefined where that is the name of a file. */
+/** The last of `words` is being typed. Returns undefined if it is a file name. */
 export async function completionsOf(
   program: Command,
   words: readonly string[],

@@ -1,6 +1,6 @@
 /**
- * `diagnose`: objects, events, logs and each node's status in one file. No Secret is read. What cannot be read has
- * its error in its place, because the bundle is made when something is broken.
+ * `diagnose`: objects, events, logs and each node's status in one file. It reads no Secret. A part that cannot be read
+ * is replaced by its error, because the bundle is needed when something is broken.
  */
 import pLimit from "p-limit";
 import { podFactsOf } from "../observe/object-facts.ts";

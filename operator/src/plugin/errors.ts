@@ -1,38 +1,38 @@
-/** What `kubectl timecoin` fails with; docs/reference/errors.md is generated from it. */
+/** The error catalogue of `kubectl timecoin`. docs/reference/errors.md is generated from it. */
 import { entry } from "@timecoin/protocol/types/errors/error-entry";
 
 export const PLUGIN_ERRORS = {
   PLUGIN_KUBECTL: entry(
-    "kubectl did not start, or failed. The message has its words.",
-    "Check the name, --namespace, --context and your rights. KUBECTL names a kubectl that is not on PATH.",
+    "kubectl failed or could not be started. The message quotes its output.",
+    "Check the name, --namespace, --context and your permissions. If kubectl is not on PATH, set KUBECTL.",
   ),
   PLUGIN_UNREADABLE: entry(
-    "The object is no TimeCoinNetwork that this plugin can read.",
-    "Name one network, and use the plugin of the operator's version.",
+    "The object is not a TimeCoinNetwork that this plugin can read.",
+    "Name a single network, and use the plugin version that matches the operator.",
   ),
   PLUGIN_USAGE: entry(
-    "The command does not fit this network.",
-    "`kubectl timecoin status NETWORK` shows its members and what it does; --help shows the options.",
+    "The command does not apply to this network.",
+    "`kubectl timecoin status NETWORK` shows its members and state; --help shows the options.",
   ),
   PLUGIN_FILE: entry(
-    "The output file cannot be made. An existing one is never overwritten.",
-    "Name a new file in a directory that you may write to.",
+    "The output file cannot be created. An existing file is never overwritten.",
+    "Name a new file in a writable directory.",
   ),
   PLUGIN_KEY_FILE: entry(
-    "A key file cannot be read, or is not the key that is needed. Nothing was made.",
-    "Name the files that the node's configuration has as validatorKeyFile and nodeKeyFile. `time-cli keys inspect FILE` checks one.",
+    "A key file is unreadable, or is not the required key. Nothing was created.",
+    "Pass the files that the node's configuration names as validatorKeyFile and nodeKeyFile. `time-cli keys inspect FILE` checks a file.",
   ),
   PLUGIN_EXISTS: entry(
-    "An experiment of this name is there already. Nothing was started.",
-    "If it is over, --replace deletes it with its report. Otherwise wait for it, abort it, or take another name.",
+    "An experiment with this name already exists. Nothing was started.",
+    "If it has finished, --replace deletes it and its report. Otherwise wait for it, abort it, or choose another name.",
   ),
   PLUGIN_NO_VERDICT: entry(
-    "The experiment was created, and the plugin could not follow it to its end. It may still run.",
-    "`kubectl get tcx` shows whether it is still there. Deleting it ends it. Check that the operator runs.",
+    "The experiment was created, but the plugin could not follow it to its end. It may still be running.",
+    "`kubectl get tcx` shows whether it still exists. Deleting it ends it. Check that the operator is running.",
   ),
 } as const;
 
-/** How kubectl tells that a rule of a CRD or an admission policy has refused a change. */
+/** Matches kubectl's output if a CRD rule or an admission policy rejected a change. */
 const BY_RULE = /" is invalid:|denied request/;
 
 export class PluginError extends Error {
@@ -46,7 +46,7 @@ export class PluginError extends Error {
 
   get action(): string {
     return this.code === "PLUGIN_KUBECTL" && BY_RULE.test(this.message)
-      ? "A rule of the API server refuses this change. The message names the rule."
+      ? "A rule of the API server rejects this change. The message names the rule."
       : PLUGIN_ERRORS[this.code].action;
   }
 }

@@ -1,4 +1,4 @@
-/** `import`: makes the Secret of a validator from two key files. The keys reach kubectl on its standard input only. */
+/** `import`: creates a validator's Secret from two key files. The keys reach kubectl only on its standard input. */
 import { readFileSync } from "node:fs";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { decodeText } from "@timecoin/protocol/types/user-text";
@@ -16,11 +16,11 @@ export async function importKeys(
   paths: { readonly validator: string; readonly node: string },
 ): Promise<Output> {
   if (network.spec.validators.keys.source !== "Import") {
-    const words = `network ${network.name} makes its own keys: set spec.validators.keys.source to Import first`;
+    const words = `network ${network.name} generates its own keys: set spec.validators.keys.source to Import first`;
     throw new PluginError("PLUGIN_USAGE", words);
   }
   if (!new RegExp(`^${VALIDATOR_GROUP}-(0|[1-9]\\d*)$`).test(name))
-    throw new PluginError("PLUGIN_USAGE", `${name} is no name of a validator, such as val-0`);
+    throw new PluginError("PLUGIN_USAGE", `${name} is not the name of a validator, such as val-0`);
   const seeds = { validatorSeed: seedIn(paths.validator), nodeSeed: seedIn(paths.node) };
   if (Buffer.compare(seeds.validatorSeed, seeds.nodeSeed) === 0)
     throw new PluginError("PLUGIN_KEY_FILE", "the validator key and the node key are the same");
@@ -32,7 +32,7 @@ export async function importKeys(
   return {
     value: { secret: secret.metadata.name, fingerprint, nodeID },
     lines: [
-      `made Secret ${secret.metadata.name}: validator key ${fingerprint}, node id ${nodeID}`,
+      `created Secret ${secret.metadata.name}: validator key ${fingerprint}, node id ${nodeID}`,
       "Never start another node with these keys.",
     ],
   };

@@ -1,4 +1,6 @@
-/** `keys`: the public halves from the members' status. A Secret is read for an export only, and never printed. */
+/**
+ * `keys`: shows the public keys from the members' status. A Secret is read only for an export, and is never printed.
+ */
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
@@ -19,7 +21,7 @@ export function showKeys(view: View, member: string | undefined): Output {
   const rows = value.map(({ name, fingerprint, nodeID }) => [name, fingerprint, nodeID]);
   const lines = columns([["MEMBER", "VALIDATOR KEY", "NODE ID"], ...rows]);
   if (members.some(({ conditions }) => conditions === undefined))
-    lines.push("A member that starts has no status yet. Its keys are shown once it has one.");
+    lines.push("A starting member has no status yet. Its keys are shown once it has one.");
   return { value, lines };
 }
 

@@ -1,4 +1,4 @@
-/** The cluster as the plugin reaches it: by running kubectl. Errors: PLUGIN_KUBECTL. */
+/** The plugin's access to the cluster: it runs kubectl. Errors: PLUGIN_KUBECTL. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
@@ -6,17 +6,17 @@ import { text } from "node:stream/consumers";
 import { PluginError } from "./errors.ts";
 
 interface Call {
-  /** For its standard input. */
+  /** Sent to kubectl's standard input. */
   readonly input?: string;
   readonly timeoutMs?: number;
 }
 
 export interface Kubectl {
-  /** What it prints. */
+  /** Returns its standard output. */
   run(args: readonly string[], call?: Call): Promise<string>;
-  /** Lets it print to the terminal until it ends. */
+  /** Streams its output to the terminal until it exits. */
   show(args: readonly string[]): Promise<void>;
-  /** Lends `work` a local URL of a pod's port. No NetworkPolicy stands in the way of a forwarded port. */
+  /** Calls `work` with a local URL for a pod's port. NetworkPolicies do not apply to a forwarded port. */
   forward<T>(pod: string, port: number, work: (url: string) => Promise<T>): Promise<T>;
 }
 
@@ -37,7 +37,7 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
       stdio: [input === undefined ? "inherit" : "pipe", "pipe", "pipe"],
       timeout: timeoutMs,
     }) as ChildProcessByStdio<Writable | null, Readable, Readable>;
-    // A kubectl that ends before it has read says why itself.
+    // If kubectl exits before reading its input, its own output says why.
     child.stdin?.on("error", () => undefined).end(input);
     const words = text(child.stderr);
     const failure = new Promise<string | undefined>((resolve) => {
@@ -49,7 +49,7 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
       if (reason === undefined) return;
       throw new PluginError(
         "PLUGIN_KUBECTL",
-        `kubectl ${args[0]}: ${reason.trim() || "no answer"}`,
+        `kubectl ${args[0]}: ${reason.trim() || "no output"}`,
       );
     };
     return { child, ended };

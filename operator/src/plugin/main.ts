@@ -1,8 +1,8 @@
-/** The entry of `kubectl timecoin`; operator/bin/kubectl-timecoin starts it. */
+/** The entry point of `kubectl timecoin`, started by operator/bin/kubectl-timecoin. */
 import { kubectlOf } from "./kubectl.ts";
 import { runPlugin } from "./program.ts";
 
-// A reader such as `head` may end first. That must not change the exit code of a verdict.
+// A reader such as `head` may exit first. That must not change the exit code of a verdict.
 process.stdout.on("error", ({ code }: NodeJS.ErrnoException) =>
   process.exit(code === "EPIPE" ? process.exitCode : 1),
 );

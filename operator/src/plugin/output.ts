@@ -1,4 +1,4 @@
-/** What a command gives: a value for --json, lines for people, and files that only their owner reads. */
+/** A command's output: a value for --json, lines of text, and files that only their owner can read. */
 import { writeFileSync } from "node:fs";
 import { PluginError } from "./errors.ts";
 
@@ -7,7 +7,7 @@ export interface Output {
   readonly lines: readonly string[];
 }
 
-/** Rows with their cells below each other. */
+/** Aligns the cells in columns. */
 export function columns(rows: readonly (readonly (string | number | undefined)[])[]): string[] {
   const cells = rows.map((row) => row.map((cell) => String(cell ?? "-")));
   const widthOf = (i: number) => Math.max(...cells.map((row) => row[i]?.length ?? 0));

@@ -1,6 +1,6 @@
 /**
- * `plan`: which members a spec would stop, in which order, and whether the first may stop now. A change is given to
- * the API server as a dry run. Order and ruling come from the functions of plan/ that the operator decides with.
+ * `plan`: which members a spec would stop, in which order, and whether the first may stop now. A change is sent to the
+ * API server as a dry run. The order and the decision come from the operator's own functions in plan/.
  */
 
 import type { ConditionState } from "../api/condition.ts";
@@ -43,7 +43,7 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
   const network = await proposed(view, proposal);
   const objects = await childrenBy(view, FACT_KINDS);
   const now = reportedFacts(network, view.members, objects);
-  // Without the record of an upgrade, every member is wanted with the image of the spec.
+  // Without the upgrade's status, every member's desired image is the spec's.
   const done = { ...network, status: { ...network.status, upgrade: undefined } };
   const steps = stepsOf(now, reportedFacts(done, view.members, objects));
   const notes = [...warningsOf(view.network), ...obstaclesOf(now, steps)];
@@ -55,7 +55,7 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
 async function proposed({ kubectl, network }: View, proposal: Proposal): Promise<TimeCoinNetwork> {
   const { tag, filename, patch = tag && JSON.stringify({ spec: { image: { tag } } }) } = proposal;
   if (patch === undefined && filename === undefined) return network;
-  // An apply refuses an unknown field. A patch only warns of it.
+  // An apply rejects an unknown field, but a patch only warns about it.
   const args =
     patch === undefined
       ? ["apply", `--filename=${filename}`]
@@ -71,7 +71,7 @@ async function proposed({ kubectl, network }: View, proposal: Proposal): Promise
 function stepsOf(now: Facts, end: Facts): readonly Step[] {
   const { name, spec, status } = now.network;
   if (now.nowMs >= (expiryMsOf(now.network) ?? Number.POSITIVE_INFINITY)) {
-    return [{ action: "delete", subject: name, why: "its ttl is over" }];
+    return [{ action: "delete", subject: name, why: "its ttl has expired" }];
   }
   const hasPods = now.members.some(({ pod }) => pod !== undefined);
   if (spec.suspend) return hasPods ? [{ action: "stop", subject: "all", why: "spec.suspend" }] : [];
@@ -118,9 +118,9 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
   ];
 }
 
-/** What the operator would say of an upgrade at a height; undefined where there is none. */
-function heightProgress(facts: Facts): ConditionState | undefined {
-  const quorate = conditionIn(facts.network.status, "Quorate") as ConditionState | undefined;
+/** The progress that the operator would report for an upgrade at a height, if there is one. */
+function heightProgress(facts: Facts): Verdict | undefined {
+  const quorate = conditionIn(facts.network.status, "Quorate") as Verdict | undefined;
   return (
     lostUpgrade(facts) ??
     (quorate && planAtHeight(facts, { health: healthOf(facts), quorate }))
@@ -165,7 +165,7 @@ function scaleSteps({ network: { spec, status }, members }: Facts): readonly Ste
   }));
   const leaving = voters.filter((member) => isToLeave(spec.validators, member));
   return [
-    ...leaving.map(({ name }) => ({ action: "remove", subject: name, why: "it is to leave" })),
+    ...leaving.map(({ name }) => ({ action: "remove", subject: name, why: "it is set to leave" })),
     ...[...ofValidators, ...ofFullNodes].flatMap(({ subject, from, to }) =>
       from === to
         ? []
@@ -192,7 +192,7 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   if (quorate === undefined || first === undefined) return [];
   const { progress } = planUpgrade(facts, healthOf(facts), quorate);
   if (progress?.status === "False" || progress?.reason === "RollingBack") return [progress.message];
-  // Which of the validators outside of the cluster sign is known to the operator alone.
+  // Only the operator knows which external validators are signing.
   if (status.quorum?.total !== status.validators?.active)
     return [`margin ${status.quorum?.margin}`];
   const ruling = mayStop(facts, first, quorate);

@@ -26,13 +26,13 @@ export interface PluginIo {
   readonly err: (text: string) => void;
 }
 
-/** The options of all commands, and the member where one is named. */
+/** The options of all commands, and the member argument. */
 interface Given extends Proposal, Target {
   readonly member: string | undefined;
   readonly json?: true;
   readonly lift?: true;
   readonly export?: string;
-  /** A switch of `keys`, and a file of `import`. */
+  /** A boolean flag for `keys`, and a file for `import`. */
   readonly nodeKey?: true | string;
   readonly validatorKey?: string;
   readonly out?: string;
@@ -51,23 +51,23 @@ interface Row {
 const COMMANDS: readonly Row[] = [
   {
     usage: "status <network>",
-    what: "show the members as a tree, the margin, and what the network waits for",
+    what: "show the members as a tree, the margin, and what the network is waiting for",
     run: showStatus,
   },
   {
     usage: "plan <network>",
-    what: "show which members the spec or a change of it would stop, and in which order; changes nothing",
+    what: "show which members the spec, or a change to it, would stop, and in which order; changes nothing",
     options: [
       new Option("--tag <tag>", "with this image tag").conflicts(["patch", "filename"]),
       new Option("-p, --patch <json>", "with this merge patch").conflicts("filename"),
-      new Option("-f, --filename <file>", "with the network of this file"),
+      new Option("-f, --filename <file>", "with the network in this file"),
     ],
     run: showPlan,
   },
-  { usage: "hold <network>", what: "let a new image go no further than its canaries", run: hold },
+  { usage: "hold <network>", what: "roll a new image out to its canaries only", run: hold },
   {
     usage: "promote <network>",
-    what: "give the image of the spec to all members, in spite of a hold or a failure",
+    what: "roll the spec's image out to all members, despite a hold or a failure",
     run: promote,
   },
   { usage: "resume <network>", what: "end the hold, for this image and later ones", run: resume },
@@ -99,10 +99,13 @@ const COMMANDS: readonly Row[] = [
   },
   {
     usage: "import <network> <member>",
-    what: "make the Secret of a validator from its key files; stop every other node with these keys first",
+    what: "create a validator's Secret from its key files; stop every other node with these keys first",
     options: [
       new Option("--validator-key <file>", "the key that signs votes").makeOptionMandatory(),
-      new Option("--node-key <file>", "the key of the peer links").makeOptionMandatory(),
+      new Option(
+        "--node-key <file>",
+        "the key that authenticates peer connections",
+      ).makeOptionMandatory(),
     ],
     run: (view, { member = "", validatorKey = "", nodeKey }) =>
       importKeys(view, member, { validator: validatorKey, node: String(nodeKey) }),
@@ -111,16 +114,16 @@ const COMMANDS: readonly Row[] = [
     usage: "logs <network> [member]",
     what: "print the log of one member or of all",
     options: [
-      new Option("--tail <lines>", "so many last lines of each").default("20"),
-      new Option("-f, --follow", "go on printing"),
-      new Option("--previous", "of the container before the last restart"),
+      new Option("--tail <lines>", "number of recent lines per member").default("20"),
+      new Option("-f, --follow", "stream new lines"),
+      new Option("--previous", "show the log of the previous container"),
     ],
     run: showLogs,
   },
   {
     usage: "diagnose <network>",
     what: "write objects, events, logs and each node's status to one file; reads no Secret",
-    options: [new Option("--out <file>", "a new file; without it NETWORK-diagnosis.json")],
+    options: [new Option("--out <file>", "a new file; defaults to NETWORK-diagnosis.json")],
     run: (view, { out = `${view.network.name}-diagnosis.json` }) => diagnose(view, out),
   },
   {
@@ -130,7 +133,7 @@ const COMMANDS: readonly Row[] = [
   },
 ];
 
-/** The lines of a node are JSON already: --json only leaves out the name of the pod before each. */
+/** A node's log lines are already JSON, so --json only omits the pod name before each. */
 async function showLogs(
   view: View,
   { member, tail, json, follow, previous }: Given,
@@ -149,7 +152,7 @@ async function showLogs(
   await view.kubectl.show(["logs", ...pods, "--container=timed", ...how]);
 }
 
-/** Messages may quote what an image printed, and that must not steer the terminal. */
+/** Messages may quote a container's output, which must not be able to control the terminal. */
 const textOf = (lines: readonly string[]) =>
   lines.map((line) => `${line.replaceAll(/\p{Cc}/gu, " ")}\n`).join("");
 
@@ -164,17 +167,20 @@ function errorText(error: unknown, given: Given): string {
   return outputText({ value: { error: { code, message, action } }, lines }, given);
 }
 
-/** No row of the table: it starts from a file, and has exit codes of its own. */
+/** Not in COMMANDS, because it takes a file instead of a network and has its own exit codes. */
 function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }): void {
   const command = program
     .command("chaos")
-    .description("experiments with faults, and a verdict")
+    .description("run fault injection experiments")
     .command("run <file>")
     .description(
-      "run an experiment; Ctrl-C aborts it; the exit code is 0 where it is Passed, 1 where Failed, 2 where Inconclusive",
+      "run an experiment; Ctrl-C aborts it; the exit code is 0 for Passed, 1 for Failed, 2 for Inconclusive",
     )
-    .option("--seed <number>", "instead of the experiment's own", wholeNumber(0, 2 ** 32))
-    .option("--out <directory>", "for the report; a new one below chaos-reports if absent")
+    .option("--seed <number>", "override the experiment's seed", wholeNumber(0, 2 ** 32))
+    .option(
+      "--out <directory>",
+      "directory for the report; defaults to a new one under chaos-reports",
+    )
     .option("--replace", "delete a finished experiment of the same name, with its report");
   command.action(async (file: string) => {
     const given = command.optsWithGlobals<Given>();
@@ -192,7 +198,7 @@ function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }):
 
 export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   const program = new Command("kubectl timecoin")
-    .description("look at TimeCoin networks, and ask their operator for changes")
+    .description("inspect TimeCoin networks, and request changes from their operator")
     .option("-n, --namespace <name>", "as for kubectl")
     .option("--context <name>", "as for kubectl")
     .option("--kubeconfig <file>", "as for kubectl")
@@ -215,14 +221,14 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
   return program;
 }
 
-/** Runs a command line; its exit code. */
+/** Runs a command line and returns its exit code. */
 export async function runPlugin(io: PluginIo, args: readonly string[]): Promise<number> {
   const end = { exitCode: 0 };
   const program = createPlugin(io, end);
   try {
     if (args[0] === "__complete") {
       const offered = await completionsOf(program, args.slice(1), io.connect);
-      // The last line tells the shell whether to offer file names.
+      // The last line controls whether the shell offers file names.
       io.out(textOf(offered === undefined ? [":0"] : [...offered, ":4"]));
     } else await program.parseAsync(args, { from: "user" });
     return end.exitCode;

@@ -1,6 +1,6 @@
 /**
- * The facts of the operator's plan, gathered by the operator's own code from the objects that kubectl lists. What the
- * operator reads from Secrets and asks the nodes comes from the statuses that it has written.
+ * Builds the operator's Facts, with the operator's own code, from the objects that kubectl lists. What the operator
+ * would read from Secrets or from the nodes is taken from the statuses that it wrote.
  */
 
 import type { TimeCoinNetwork } from "../api/network.ts";
@@ -48,11 +48,11 @@ export function reportedFacts(
     nodes: named("TimeCoinNode"),
     groups: named("TimeCoinGroup"),
   };
-  // The operator's setting shows in the host names that it has given.
+  // The operator's cluster domain shows in the host names that it generated.
   const [first] = live.statefulSets.values();
   const [, clusterDomain = ""] =
     /\.svc\.([\w.-]+)\.:/.exec(JSON.stringify(first?.spec ?? {})) ?? [];
-  // So do the user and the IP families that it has detected.
+  // So do the user and the IP families that it detected.
   const namespaceFacts = { assignedUser: userOf(first) };
   const podIps = [...live.pods.values()]
     .flatMap(({ status }) => listIn(status, "podIPs"))
@@ -83,7 +83,7 @@ function identityOf(
   const keyHash = template?.metadata.labels?.[KEY_LABEL];
   if (keyHash === undefined) return { state: "Unknown" };
   if (conditions === undefined) {
-    // It starts, and has no status yet. The loss of its key would have been written at once.
+    // The member is starting and has no status yet. A lost key would have been reported immediately.
     const roster = genesis.state === "Present" ? genesis.genesis.roster.validators : [];
     // The node id of a full node is the hash of its key.
     const known = roster.find((each) => each.name === name) ?? {

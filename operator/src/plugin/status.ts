@@ -1,4 +1,4 @@
-/** `status`: the network as a tree, with its margin and every condition that is worth a look. */
+/** `status`: the network as a tree, with its margin and the conditions that need attention. */
 
 import { NETWORK_CONDITIONS } from "../api/conditions.ts";
 import { withoutKstatus } from "../api/kstatus.ts";
@@ -17,7 +17,7 @@ export function showStatus({ network, members }: View): Output {
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const told = conditionIn(judged, type);
     const isShown = type === "Ready" || type === "Progressing" || told?.status !== good;
-    // The line "state" takes the place of good news.
+    // If there is a problem, the "state" line replaces the healthy conditions.
     if (trouble !== undefined && told?.status === good) return [];
     return told && isShown ? [[`${type}=${told.status}`, `${told.reason}: ${told.message}`]] : [];
   });
@@ -59,7 +59,7 @@ export function showStatus({ network, members }: View): Output {
   };
 }
 
-/** What DOING and DETAIL say in place of Complete. */
+/** The problem that DOING and DETAIL show instead of Complete. */
 function troubleIn(status: NetworkStatus): string | undefined {
   const { doing = "Complete" } = status;
   const progressing = conditionIn(status, "Progressing");
@@ -67,7 +67,7 @@ function troubleIn(status: NetworkStatus): string | undefined {
   return isTroubled ? `${doing}: ${progressing.message}` : undefined;
 }
 
-/** The reasons of Ready and Signing. If the chain does not work, its trouble takes the place of good ones. */
+/** The reasons of Ready and Signing. If the chain has a problem, that replaces the healthy reasons. */
 function stateOf(member: MemberView, status: NetworkStatus): (string | undefined)[] {
   const [ready, signing] = [conditionIn(member, "Ready"), conditionIn(member, "Signing")];
   const quorate = conditionIn(status, "Quorate");

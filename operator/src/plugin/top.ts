@@ -1,4 +1,4 @@
-/** `top`: what each member uses and does, from its own metrics. It needs no metrics server. */
+/** `top`: each member's resource usage and activity, from its own metrics. It needs no metrics server. */
 import { setTimeout as delay } from "node:timers/promises";
 import { boundedText } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
@@ -14,7 +14,7 @@ const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
 
 type Get = (path: string) => Promise<string>;
 
-/** Asks each member's operations port. A member that does not answer has an error in its place. */
+/** Queries each member's operations port. A member that does not respond yields an error instead. */
 export function askMembers<T>({ kubectl, network, members }: View, ask: (get: Get) => Promise<T>) {
   const { ops } = portsOf(network.spec.chain.profile);
   return pLimit(PARALLEL).map(members, async ({ name }) => {

@@ -1,4 +1,4 @@
-/** A network and its members as the operator has reported them: what every command starts from. */
+/** A network and its members as the operator reported them: the input of every command. */
 
 import type { Condition } from "../api/condition.ts";
 import { isFresh, judgedGeneration } from "../api/heartbeat.ts";
@@ -37,7 +37,7 @@ export async function viewOf(kubectl: Kubectl, name: string): Promise<View> {
   return { kubectl, network, members };
 }
 
-/** The network that a command of kubectl answers with. */
+/** Runs kubectl and parses the network that it prints. */
 export async function networkBy(
   kubectl: Kubectl,
   args: readonly string[],
@@ -73,16 +73,16 @@ export const conditionIn = (
   type: string,
 ): Condition | undefined => status?.conditions?.find((each) => each.type === type);
 
-/** Why the status may not be believed. */
+/** Warnings that the status may be out of date. */
 export function warningsOf({ status, generation }: TimeCoinNetwork): readonly string[] {
   const { observedAt } = status;
-  if (observedAt === undefined) return ["warning: no operator has looked at this network yet"];
+  if (observedAt === undefined) return ["warning: no operator has observed this network yet"];
   if (!isFresh(observedAt, Date.now())) {
     return [
-      `warning: the status is stale: no operator has judged this network since ${observedAt}`,
+      `warning: the status is stale: no operator has observed this network since ${observedAt}`,
     ];
   }
   return judgedGeneration(status) === generation
     ? []
-    : ["warning: the status is of an earlier spec"];
+    : ["warning: the status reflects an earlier spec"];
 }

@@ -1,7 +1,7 @@
 /**
- * Whether a NetworkPolicy gets egress rules. A policy with such rules denies all other egress of its pods, including
- * that of their sidecars. So the rules are added only if other policies have isolated all of these pods already: then
- * they can only allow more.
+ * Whether a NetworkPolicy gets egress rules. A policy with egress rules denies all other egress of its pods, including
+ * their sidecars'. So the rules are added only if other policies already isolate all of these pods, in which case they
+ * can only allow more.
  */
 import type { NamespaceFacts } from "../../api/platform-spec.ts";
 import type { BuildContext } from "../context.ts";
@@ -9,7 +9,7 @@ import type { BuildContext } from "../context.ts";
 type Labels = Readonly<Record<string, string>>;
 type Selector = NonNullable<NamespaceFacts["egressSelectors"]>[number];
 
-/** `pods` has the labels of each pod that the policy selects. */
+/** `pods` holds the labels of each pod that the policy selects. */
 export function needsEgressRules({ network }: BuildContext, pods: readonly Labels[]): boolean {
   const mode = network.spec.platform?.egress ?? "Auto";
   if (mode !== "Auto") return mode === "Always";

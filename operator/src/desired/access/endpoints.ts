@@ -1,4 +1,4 @@
-/** Where clients call a network: the addresses of its Service and its Ingress. */
+/** The URLs of a network's RPC Service and Ingress, for its status. */
 import type { NetworkStatus } from "../../api/network-status.ts";
 import type { BuildContext } from "../context.ts";
 import { rpcServiceName } from "../names.ts";

@@ -1,4 +1,4 @@
-/** The way to RPC from outside of the cluster; nothing where the spec asks for none. */
+/** The Ingress for RPC, if the spec asks for one. */
 import type { Manifest } from "../../api/manifest.ts";
 import { annotated, type BuildContext, ownedUnless } from "../context.ts";
 import { networkLabels } from "../labels.ts";

@@ -1,9 +1,9 @@
 /**
- * What may reach the members: each other by P2P, the namespace and the operator by RPC, the operator and Prometheus
- * by the operations port, and the clients that the spec names besides. Kubelet probes come from the pod's own node and
- * are always let through. Where the genesis allows faults, the runners of experiments and the operator reach the
- * operations and admin ports. If egress is restricted (egress.ts), the members may reach each other, DNS and their
- * external peers. Task and check pods open no connection.
+ * The members' NetworkPolicy. P2P is open to the members, RPC to the namespace and the operator, and the operations
+ * port to the operator and Prometheus; the spec can add clients to each. Kubelet probes come from the pod's own node
+ * and are always allowed. With fault injection, experiment runners and the operator also reach the operations and admin
+ * ports. If egress is restricted (egress.ts), the members may reach each other, DNS and their external peers. Task and
+ * check pods open no connections.
  */
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
@@ -23,9 +23,9 @@ export const tcp = (port: number): JsonMap[] => [{ protocol: "TCP", port }];
 const udpAndTcp = (port: number): JsonMap[] => [{ protocol: "UDP", port }, ...tcp(port)];
 
 const DNS_RULES = [
-  // To any address: a cache on the node is no pod that a selector could name.
+  // To any address, because a node-local DNS cache is not a pod that a selector could match.
   { ports: udpAndTcp(53) },
-  // A policy applies to the port behind the Service.
+  // A policy applies to the target port, not the Service's port.
   {
     to: [
       { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "openshift-dns" } } },
@@ -80,7 +80,7 @@ export function networkPolicy(context: BuildContext, members: readonly Member[])
   };
 }
 
-/** Of each member's pod, and of a task or check pod for it. */
+/** The labels of each member's pod, and of its task and check pods. */
 function podLabelsOf({ name, spec }: BuildContext["network"], members: readonly Member[]) {
   return members.flatMap((member) => {
     const { metadata } = templateOf(spec, member);
@@ -91,7 +91,7 @@ function podLabelsOf({ name, spec }: BuildContext["network"], members: readonly 
   });
 }
 
-/** External peers are allowed by port alone: a policy cannot name a host, and does not see the address of a Service. */
+/** External peers are allowed by port only: a policy cannot name a host, and does not see a Service's address. */
 function egressRules({ name, spec }: BuildContext["network"]): readonly JsonMap[] {
   const members = { podSelector: { matchLabels: networkSelector(name) } };
   const external = (spec.externalPeers ?? [])
@@ -105,9 +105,8 @@ function egressRules({ name, spec }: BuildContext["network"]): readonly JsonMap[
 }
 
 /**
- * The namespace, the operator (it sends the requests of validators) and the clients that the spec names. Without a
- * name, RPC that is shown to the outside is open to everybody: where a load balancer or an ingress controller calls
- * from cannot be known here.
+ * The namespace, the operator (which submits validator requests) and the clients in `rpc.from`. Exposed RPC without
+ * `rpc.from` is open to all, because the source address of a load balancer or ingress controller is unknown.
  */
 function rpcClients(
   { type, ingress, from }: NetworkSpec["expose"]["rpc"],

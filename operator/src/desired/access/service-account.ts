@@ -1,4 +1,4 @@
-/** The members' ServiceAccount: an identity without any right and without a token in the pod. */
+/** The members' ServiceAccount. It has no permissions, and its token is not mounted. */
 import type { Manifest } from "../../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "../context.ts";
 import { networkLabels } from "../labels.ts";

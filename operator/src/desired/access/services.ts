@@ -1,7 +1,7 @@
 /**
- * The Services of a network. The headless ones name every pod from its first second (peers must find each other
- * before anyone is ready), and declare every port that is called by pod address: a mesh uses mTLS only for those.
- * The other one leads clients to ready pods.
+ * The Services of a network. The headless ones publish every pod immediately, because peers must find each other before
+ * any is ready. They declare every port that is called by pod address, because a service mesh uses mTLS only for
+ * declared ports. The RPC Service routes clients to ready pods.
  */
 import { RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
@@ -13,7 +13,7 @@ import { adminPortOf, portsOf } from "../ports.ts";
 
 const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
 
-/** `tcp` also for HTTP: Istio routes an HTTP port by the Host header, and a pod's address there matches no Service. */
+/** `tcp` even for HTTP: Istio routes an HTTP port by the Host header, and a pod address there matches no Service. */
 const podPort = (name: string, port: number, targetPort: string | number = name): JsonMap => ({
   name,
   port,

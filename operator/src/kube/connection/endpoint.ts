@@ -1,8 +1,7 @@
 /**
- * Where the API server is and how to speak to it: a base URL and, before each call, the TLS and
- * authentication options of that moment. client-node knows kubeconfigs, exec plugins, OIDC and rotated
- * token files; only that is taken from it. Its agent has no keep-alive, so an own one replaces it,
- * except behind a proxy. A pod needs none of it. Used by Transport; tests give a plain-HTTP endpoint.
+ * The API server's base URL and, for each call, the current TLS and authentication options. client-node is used only
+ * for kubeconfigs, exec plugins, OIDC and rotated token files, none of which a pod needs. Its agent has no keep-alive,
+ * so it is replaced, except behind a proxy.
  */
 import { readFileSync } from "node:fs";
 import type { OutgoingHttpHeaders } from "node:http";
@@ -24,7 +23,7 @@ export interface Endpoint {
 const MAX_SOCKETS = 128;
 const TCP_KEEP_ALIVE_MS = 30_000;
 
-/** The endpoint of the current context of `config`. Throws Credentials where there is no cluster. */
+/** The endpoint of the current context of `config`. Throws Credentials if it has no cluster. */
 export function kubeEndpoint(config: KubeConfig): Endpoint {
   const cluster = config.getCurrentCluster();
   if (cluster === null) {
@@ -53,7 +52,10 @@ export function kubeEndpoint(config: KubeConfig): Endpoint {
 
 const ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-/** The endpoint of the pod's service account; undefined outside of a pod. The kubelet rotates its files, so each call reads them. */
+/**
+ * The endpoint of the pod's service account; undefined outside a pod. The kubelet rotates the files, so each call
+ * rereads them.
+ */
 export function podEndpoint(
   environment: Readonly<Record<string, string | undefined>>,
   folder = ACCOUNT_FOLDER,

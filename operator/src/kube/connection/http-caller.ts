@@ -1,7 +1,7 @@
 /**
- * A call as the operator makes it: rate limit, deadline, coded errors, and retries of idempotent calls
- * only. A retry waits with jitter, or as long as Retry-After says; a longer wait than a worker may be
- * held for goes back to the caller as the error it is, with retryAfterMs. Used by KubeHttp.
+ * Adds the rate limit, deadlines, coded errors and retries to Transport. Only idempotent calls are retried, after a
+ * jittered backoff or after Retry-After. If that wait would block a worker too long, the caller gets the error with
+ * retryAfterMs instead.
  */
 import type { Readable } from "node:stream";
 import { backoffMs } from "../backoff.ts";
@@ -53,13 +53,13 @@ export interface Call {
 
 const RETRY_BACKOFF = { baseMs: 100, maxMs: 5_000 };
 /**
- * The burst is what a network of fifty takes to be made, about 13 requests per member (controllers/network/requests.test.ts); the
- * rate bounds what goes on for long. The API server guards itself besides.
+ * The burst covers the creation of a network of fifty, at about 13 requests per member (reconcile/requests.test.ts).
+ * The rate bounds sustained load. The API server also has its own limits.
  */
 const RATE = { ratePerSecond: 50, burst: 1_000 };
-/** No retry begins later after the first attempt did: a worker is not a place to sleep in. */
+/** No retry starts later than this after the first attempt, so that a worker does not sleep for long. */
 const MAX_RETRY_WAIT_MS = 10_000;
-/** Bounds the debt of the rate limit: at 50/s about 500 calls wait at most. */
+/** Bounds the rate limiter's backlog: at 50/s, at most about 500 calls wait. */
 const MAX_LIMITER_WAIT_MS = 10_000;
 
 export class HttpCaller {
@@ -74,7 +74,7 @@ export class HttpCaller {
     this.#limiter = new TokenBucket({ ratePerSecond, burst, clock });
   }
 
-  /** The JSON object that the call answers with. Throws KubeError. */
+  /** Returns the response's JSON object. Throws KubeError. */
   async call(call: Call, options: CallOptions = {}): Promise<JsonObject> {
     const response = await this.#retried(call, options, (request) =>
       this.#transport.exchange(request),
@@ -82,7 +82,7 @@ export class HttpCaller {
     return jsonOf(response, call);
   }
 
-  /** The open body of a watch. One attempt: its caller reconnects by its own backoff. */
+  /** Opens a watch and returns its body. One attempt only: the caller reconnects with its own backoff. */
   async open(call: Call, options: CallOptions = {}): Promise<Readable> {
     const response = await this.#attempt(call, options, (request) => this.#transport.open(request));
     if ("body" in response) throw failure(response, call);
@@ -101,7 +101,7 @@ export class HttpCaller {
         return await this.#attempt(call, options, send);
       } catch (error) {
         if (!(error instanceof KubeError) || !KUBE_ERRORS[error.code].retryable) throw error;
-        // A webhook that is away fails every apply at once, and the next one as well.
+        // An unavailable webhook fails every apply immediately, so a retry would fail too.
         if (call.verb === "apply" && error.code === "ServerError") throw error;
         const waitMs = error.retryAfterMs ?? this.#retryWaitMs(attempt);
         const heldMs = this.#options.clock.monotonicMs() - startedMs;
@@ -111,7 +111,7 @@ export class HttpCaller {
     }
   }
 
-  /** Between half and all of the backoff, so that the retries of many callers spread. */
+  /** Between half and all of the backoff, to spread the retries of many callers. */
   #retryWaitMs(attempt: number): number {
     return backoffMs(attempt, RETRY_BACKOFF) * (0.5 + this.#options.random() / 2);
   }
@@ -144,7 +144,10 @@ export class HttpCaller {
   async #admit(signal: AbortSignal | undefined): Promise<void> {
     const waitMs = this.#limiter.reserveMs(MAX_LIMITER_WAIT_MS);
     if (waitMs === undefined) {
-      throw new KubeError({ code: "Throttled", message: "too many calls wait for the rate limit" });
+      throw new KubeError({
+        code: "Throttled",
+        message: "too many calls are waiting for the rate limit",
+      });
     }
     if (waitMs > 0) await sleep(this.#options.clock, waitMs, signal);
     if (signal?.aborted === true) throw abortedError();
@@ -162,7 +165,7 @@ export class HttpCaller {
   }
 }
 
-/** What a message may say of a call: never its body, and no words of the server about a Secret. */
+/** What an error message may include about a call: never its body, nor the server's message about a Secret. */
 export function describeCall(call: Pick<Call, "verb" | "path" | "resource">): {
   readonly call: string;
   readonly confidential: boolean;
@@ -183,7 +186,7 @@ function named(error: unknown, call: Call): KubeError {
 }
 
 function jsonOf(response: TransportResponse, call: Call): JsonObject {
-  const message = `${describeCall(call).call}: the answer is not a JSON object`;
+  const message = `${describeCall(call).call}: the response is not a JSON object`;
   try {
     const value: unknown = JSON.parse(response.body);
     if (isJsonObject(value)) return value;

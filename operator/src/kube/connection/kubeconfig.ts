@@ -1,19 +1,18 @@
 /**
- * Finds the kubeconfig. Apart from the types in endpoint.ts this is the only import of client-node:
- * it costs 0.6 s and about 90 MB, so main.ts loads it only where there is need. One
- * kubeconfig a process: client-node caches credentials by user name across configs.
+ * Loads the kubeconfig. This is the only runtime import of client-node, which costs 0.6 s and about 90 MB, so main.ts
+ * loads it only if needed. Use one kubeconfig per process: client-node caches credentials by user name across configs.
  */
 import { KubeConfig } from "@kubernetes/client-node";
 import { KubeError } from "../errors.ts";
 
 export interface KubeConfigSource {
-  /** A kubeconfig file; else the usual files and variables. */
+  /** A kubeconfig file. Defaults to the usual files and environment variables. */
   readonly path?: string | undefined;
   /** A context other than the file's current one. */
   readonly context?: string | undefined;
 }
 
-/** Loads the configuration. Throws Credentials where a file cannot be read or lacks the context. */
+/** Throws Credentials if a file is unreadable or lacks the context. */
 export function loadKubeConfig(source: KubeConfigSource): KubeConfig {
   const config = new KubeConfig();
   try {

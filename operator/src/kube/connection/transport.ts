@@ -1,7 +1,7 @@
 /**
- * One request over node:https and its answer. Every wait has an end: a deadline covers connection,
- * headers and, for calls, the body; bodies are bounded. No retries and no meaning here: HttpCaller adds
- * them. Failures leave as KubeError with code Timeout, Network, Aborted, TooLarge or Credentials.
+ * One HTTP request and its response. A deadline covers the connection, the headers and, except for a watch, the body.
+ * Bodies are bounded. HttpCaller adds retries and interprets the status. Failures are KubeErrors with code Timeout,
+ * Network, Aborted, TooLarge or Credentials.
  */
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { request as httpsRequest, type RequestOptions } from "node:https";
@@ -38,7 +38,7 @@ export class Transport {
     this.#clock = clock;
   }
 
-  /** Sends the request and reads the whole answer within `timeoutMs`. */
+  /** Sends the request and reads the whole response within `timeoutMs`. */
   async exchange(request: TransportRequest): Promise<TransportResponse> {
     const flight = new Flight(request, this.#clock);
     try {
@@ -52,8 +52,8 @@ export class Transport {
   }
 
   /**
-   * Sends the request and hands over the answer's stream once its headers are there within `timeoutMs`;
-   * from then on only `signal` or the reader ends it. An answer outside 2xx is read and returned whole.
+   * Sends the request and returns the response stream if its headers arrive within `timeoutMs`. After that, only
+   * `signal` or the reader ends it. An error response is read and returned whole.
    */
   async open(request: TransportRequest): Promise<Readable | TransportResponse> {
     const flight = new Flight(request, this.#clock);
@@ -69,7 +69,7 @@ export class Transport {
   }
 }
 
-/** The state of one request: why it was cut, so that the error can say so. */
+/** One request in flight. It records why it was aborted, for the error message. */
 class Flight {
   readonly #request: TransportRequest;
   readonly #deadline = new AbortController();
@@ -90,8 +90,8 @@ class Flight {
       const outgoing = (endpoint.server.protocol === "http:" ? httpRequest : httpsRequest)(full);
       outgoing.once("response", resolve);
       outgoing.once("error", reject);
-      // After `101 Switching Protocols` Node emits nothing else, and heeds no signal any more.
-      outgoing.once("close", () => reject(new Error("closed without an answer")));
+      // After `101 Switching Protocols`, Node emits no other event and ignores the signal.
+      outgoing.once("close", () => reject(new Error("closed without a response")));
       outgoing.once("socket", (socket) => socket.setKeepAlive(true, 30_000));
       outgoing.end(this.#request.body);
     });
@@ -121,7 +121,10 @@ class Flight {
     for await (const chunk of response as AsyncIterable<Buffer>) {
       sizeBytes += chunk.length;
       if (sizeBytes > MAX_BODY_BYTES) {
-        throw new KubeError({ code: "TooLarge", message: `answer beyond ${MAX_BODY_BYTES} bytes` });
+        throw new KubeError({
+          code: "TooLarge",
+          message: `response exceeds ${MAX_BODY_BYTES} bytes`,
+        });
       }
       chunks.push(chunk);
     }
@@ -136,7 +139,7 @@ class Flight {
     if (error instanceof KubeError) return error;
     if (this.#request.signal?.aborted === true) return abortedError();
     if (this.#deadline.signal.aborted) {
-      const message = `no complete answer within ${this.#request.timeoutMs} ms`;
+      const message = `no complete response within ${this.#request.timeoutMs} ms`;
       return new KubeError({ code: "Timeout", message });
     }
     return networkError(error);
@@ -155,7 +158,7 @@ async function optionsOf(endpoint: Endpoint): Promise<EndpointOptions> {
   }
 }
 
-/** A socket's failure, by its system code alone. */
+/** A socket error. The message has only its system code. */
 export function networkError(cause: unknown): KubeError {
   const code = cause instanceof Error && "code" in cause ? String(cause.code) : "unknown";
   return new KubeError({ code: "Network", message: `connection failed: ${code}`, cause });

@@ -1,6 +1,6 @@
 /**
- * Turns the body of a watch into events: one JSON object on each line. A line is bounded; an ERROR line or
- * anything that is not an event ends the stream with a KubeError. Used by KubeHttp.watch.
+ * Parses the body of a watch: one JSON event per line, of bounded length. An ERROR event or a malformed line ends the
+ * stream with a KubeError.
  */
 import { StringDecoder } from "node:string_decoder";
 import { errorOfStatus, isJsonObject, KubeError } from "../errors.ts";
@@ -41,7 +41,7 @@ async function* lines(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
       if (line !== "") yield line;
     }
   }
-  // What follows the last newline is an event cut short; the next watch delivers it again.
+  // Text after the last newline is a truncated event. The next watch delivers it again.
 }
 
 function eventOf(line: string, context: WatchContext): WatchEvent {
@@ -76,7 +76,7 @@ function malformed(context: WatchContext, cause?: unknown): KubeError {
   });
 }
 
-/** True where `value` has what every object of the API has. */
+/** Whether `value` has the fields that every API object has. */
 export function isKubeObject(value: unknown): value is KubeObject {
   if (!isJsonObject(value) || !isJsonObject(value["metadata"])) return false;
   return typeof value["apiVersion"] === "string" && typeof value["kind"] === "string";

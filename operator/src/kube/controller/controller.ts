@@ -1,8 +1,8 @@
 /**
- * Level-triggered control: sources say that something changed, mappers say which keys that concerns,
- * workers reconcile one key at a time from the stores as they are now. A request is only a key. Errors
- * come back with backoff, which no change goes past, and no throw anywhere ends a worker. A reconcile that overruns its time is told so by its signal; its key stays taken until
- * it really returns, so two never work on one key. Built by the composition root.
+ * A level-triggered controller. Sources report changes, mappers turn them into keys, and workers reconcile one key at a
+ * time from the current state of the stores. A failed key is retried with a backoff that no change can bypass, and no
+ * exception ends a worker. A reconcile that times out is aborted through its signal, but its key stays taken until it
+ * returns, so two workers never process one key.
  */
 import { randomUUID } from "node:crypto";
 import type { Logger } from "pino";
@@ -14,21 +14,21 @@ import { WorkQueue } from "./queue.ts";
 import type { Reflector } from "./reflector.ts";
 import type { Change } from "./store.ts";
 
-/** A failure that waits for a person: the same input will meet it again. Its message says what to do. */
+/** A failure that needs manual intervention, because the same input will fail again. Its message says what to do. */
 export class TerminalError extends Error {
   override readonly name = "TerminalError";
 }
 
 export interface Source {
   readonly reflector: Pick<Reflector, "onChange" | "store" | "whenSynced">;
-  /** The keys that this object concerns; both sides of an update are asked. */
+  /** The keys to reconcile for this object. For an update it is called with the old and the new object. */
   readonly keysOf: (object: KubeObject) => readonly string[];
-  /** The workers start without its first list. */
+  /** The workers do not wait for this source's first list. */
   readonly isOptional?: boolean;
 }
 
 export interface ReconcileContext {
-  /** Aborts when the reconcile has run out of its time, or the process of its. */
+  /** Aborts when the reconcile times out, or the shutdown grace period ends. */
   readonly signal: AbortSignal;
   /** Bound to the controller, the key and a reconcile id. */
   readonly logger: Logger;
@@ -49,7 +49,7 @@ export interface ReconcileSample {
 export interface ControllerMetrics {
   reconciled(sample: ReconcileSample): void;
   queueDepth(controller: string, depth: number): void;
-  /** Reconciles that overran their time and have not returned: above 0 for long, the process is ill. */
+  /** Reconciles that timed out and have not returned. If this stays above 0, the process is unhealthy. */
   overdue(controller: string, count: number): void;
 }
 
@@ -64,12 +64,12 @@ export interface ControllerOptions {
   readonly workers?: number;
   readonly timeoutMs?: number;
   readonly resyncMs?: number;
-  /** After a stop, how long running reconciles may go on before their signal aborts. */
+  /** After a stop, how long running reconciles may continue before their signal aborts. */
   readonly drainMs?: number;
   readonly maxKeys?: number;
   /**
-   * After a reconcile its key rests for as long as that took, and at most so long. Meanwhile the stores learn what it
-   * has written, and many changes become one reconcile.
+   * After a reconcile, its key rests for as long as the reconcile took, up to this limit. Meanwhile the stores catch up
+   * with its writes, and many changes are coalesced into one reconcile.
    */
   readonly maxRestMs?: number;
 }
@@ -95,13 +95,15 @@ export class Controller {
     }
   }
 
-  /** Asks for a reconcile of `key`, for sources that are not collections (a poller, a timer). */
+  /** Requests a reconcile of `key`, for sources other than collections (a poller, a timer). */
   enqueue(key: string): void {
     if (this.#end?.aborted === true) return;
     if (!this.#queue.add(key)) this.#options.logger.debug({ key }, "key refused by the queue");
   }
 
-  /** Works from the first sync of all sources that are not optional until `signal` aborts and the workers have finished. */
+  /**
+   * Starts the workers once all required sources have synced. Resolves after `signal` aborts and they have finished.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { clock, drainMs = 10_000, sources, workers = 2 } = this.#options;
     this.#end = signal;
@@ -113,7 +115,7 @@ export class Controller {
     const synced = Promise.all(needed.map((source) => source.reflector.whenSynced()));
     await Promise.race([synced, aborted.promise]);
     if (signal.aborted) return;
-    // First what is there, then the workers: what the initial list announced is not done twice.
+    // Enqueue the existing objects before starting the workers, so that the initial list is not processed twice.
     const resync = this.#resync(signal);
     const running = Array.from({ length: workers }, () => this.#work());
     await aborted.promise;
@@ -192,18 +194,18 @@ export class Controller {
     const pauseMs = error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0;
     this.#queue.addRateLimited(key, jitteredMs(pauseMs, 0.1, this.#options.random));
     if (error instanceof TerminalError) {
-      logger.error({ error }, "reconcile waits for a person");
+      logger.error({ error }, "reconcile needs manual intervention");
       return "terminal";
     }
     if (isConflict(error)) {
-      logger.debug({ error }, "another writer was first");
+      logger.debug({ error }, "write conflict");
       return "conflict";
     }
     logger.warn({ error }, "reconcile failed");
     return "error";
   }
 
-  /** A signal for one reconcile's time, and the count of those that ignore it. */
+  /** The timeout signal of one reconcile. Also counts the reconciles that outlive it. */
   #deadline(logger: Logger): { readonly signal: AbortSignal; end(): void } {
     const { clock, metrics, name, timeoutMs = 120_000 } = this.#options;
     const controller = new AbortController();
@@ -211,7 +213,7 @@ export class Controller {
       controller.abort();
       this.#overdue++;
       this.#measure(() => metrics?.overdue(name, this.#overdue));
-      logger.error({ timeoutMs }, "reconcile overran its time");
+      logger.error({ timeoutMs }, "reconcile timed out");
     });
     return {
       signal: controller.signal,

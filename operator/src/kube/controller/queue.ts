@@ -1,9 +1,8 @@
 /**
- * The work queue: keys, never objects. A key waits at most once, is worked on by at most one worker,
- * and an add during the work makes it wait again afterwards, so no add is lost. Failures come back
- * after a per-key exponential delay (5 ms to 60 s) and an overall limit (10/s, burst 100). No add goes
- * past that delay: what a key that fails is told of, it sees at its next turn. Time only through the injected clock. Bound: `maxKeys` distinct keys in all states together;
- * an add beyond it is refused, and the controller's resync brings the key back. Used by Controller.
+ * A work queue of keys. A key is queued at most once and processed by at most one worker. Adding it during processing
+ * queues it again afterwards, so no add is lost. A failed key returns after a per-key exponential backoff (5 ms to 60
+ * s) and an overall rate limit (10/s, burst 100); an add does not shorten that delay. The queue holds at most `maxKeys`
+ * distinct keys. It rejects further ones, which the controller's resync adds again.
  */
 import { LRUCache } from "lru-cache";
 import { backoffMs } from "../backoff.ts";
@@ -21,7 +20,7 @@ const RETRY_BACKOFF = { baseMs: 5, maxMs: 60_000 };
 interface Delay {
   readonly dueMs: number;
   readonly cancel: () => void;
-  /** The key failed: it waits whatever happens. */
+  /** The key failed, so no add can shorten this delay. */
   readonly isBackoff: boolean;
 }
 
@@ -32,7 +31,7 @@ export class WorkQueue {
   readonly #limiter: TokenBucket;
   /** In order of arrival, disjoint from #processing. */
   readonly #ready = new Set<string>();
-  /** Added again while being worked on: a subset of #processing. */
+  /** Keys added again during processing: a subset of #processing. */
   readonly #dirty = new Set<string>();
   readonly #processing = new Set<string>();
   readonly #delayed = new Map<string, Delay>();
@@ -49,12 +48,12 @@ export class WorkQueue {
     this.#limiter = new TokenBucket({ ratePerSecond: 10, burst: 100, clock: options.clock });
   }
 
-  /** Keys that wait for a worker now; delayed ones not counted. */
+  /** The number of keys waiting for a worker, excluding delayed ones. */
   get depth(): number {
     return this.#ready.size + this.#dirty.size;
   }
 
-  /** Makes `key` wait for a worker. False where the queue is full or shutting down. */
+  /** Queues `key`. Returns false if the queue is full or shutting down. */
   add(key: string): boolean {
     if (!this.#admits(key)) return false;
     if (this.#backsOff(key)) return true;
@@ -66,7 +65,7 @@ export class WorkQueue {
     return true;
   }
 
-  /** The same after `delayMs`; of several delays of one key the earliest counts. */
+  /** Queues `key` after `delayMs`. Of several delays for one key, the earliest wins. */
   addAfter(key: string, delayMs: number): boolean {
     if (delayMs <= 0) return this.add(key);
     if (!this.#admits(key)) return false;
@@ -76,7 +75,7 @@ export class WorkQueue {
     return true;
   }
 
-  /** After a failure: once the key's next backoff and `atLeastMs` are over, or later where many fail at once. */
+  /** Queues a failed key after the longest of its backoff, the overall rate limit and `atLeastMs`. */
   addRateLimited(key: string, atLeastMs = 0): boolean {
     if (!this.#admits(key)) return false;
     const failures = this.#failures.get(key) ?? 0;
@@ -86,12 +85,12 @@ export class WorkQueue {
     return true;
   }
 
-  /** Starts the key's backoff anew: it succeeded. */
+  /** Resets the key's backoff after a success. */
   forget(key: string): void {
     this.#failures.delete(key);
   }
 
-  /** The next key, once there is one; undefined once the queue is shut down and empty. Ends with done(). */
+  /** Waits for the next key; call done() with it afterwards. Undefined once the queue is shut down and empty. */
   take(): Promise<string | undefined> {
     return new Promise((resolve) => {
       this.#takers.push(resolve);
@@ -107,7 +106,7 @@ export class WorkQueue {
     this.#onDepth(this.depth);
   }
 
-  /** Takes nothing more, forgets the delayed keys, lets the waiting ones be worked on; resolves when all are done. */
+  /** Rejects new keys and drops delayed ones. Resolves when the queued keys have been processed. */
   shutDown(): Promise<void> {
     this.#closing = true;
     for (const { cancel } of this.#delayed.values()) cancel();
@@ -123,7 +122,7 @@ export class WorkQueue {
     return atMost < this.#maxKeys || this.#distinct() < this.#maxKeys;
   }
 
-  /** A delayed key may wait or be worked on as well. */
+  /** A delayed key may also be queued or in processing. */
   #distinct(): number {
     let both = 0;
     for (const key of this.#delayed.keys()) {
@@ -160,7 +159,7 @@ export class WorkQueue {
       taker(key);
     }
     if (!this.#closing) return;
-    // A dirty key still waits for its worker's done(); nobody may leave before.
+    // A dirty key is queued by its worker's done(), so no worker may exit before that.
     if (this.#processing.size > 0 && this.#dirty.size > 0) return;
     for (const taker of this.#takers.splice(0)) taker(undefined);
     if (this.#processing.size === 0) this.#drained.resolve();

@@ -1,9 +1,8 @@
 /**
- * Keeps an ObjectStore equal to a collection: paged list, then a watch from its resourceVersion with
- * bookmarks, for ever. It never gives up and never throws: a reset, a stall, a 410 or a 500 costs a
- * jittered wait and another try, and what happened meanwhile arrives as changes all the same.
- * Listeners hear of every change once the store holds it; one that throws is logged, the rest goes on.
- * Built by the operator's composition root; a Controller listens.
+ * Keeps an ObjectStore in sync with a collection: a paged list, then a watch with bookmarks from its resourceVersion.
+ * It never gives up and never throws. After a reset, a stall, a 410 or a 500 it retries with jittered backoff, and
+ * still delivers the changes that it missed. Listeners are called once the store has the change. A listener that throws
+ * is logged, and does not affect the others.
  */
 import type { Logger } from "pino";
 import { backoffMs } from "../backoff.ts";
@@ -24,17 +23,17 @@ export interface ReflectorOptions {
 }
 
 export interface ReflectorTimings {
-  /** First wait after a failure or a close, doubled up to the cap, spread over ×1 to ×2. */
+  /** The first delay after a failure or a close. It doubles up to the cap, with a jitter of ×1 to ×2. */
   readonly backoffBaseMs: number;
   readonly backoffMaxMs: number;
-  /** A watch that lived as long as this starts the backoff anew. */
+  /** A watch that lasts this long resets the backoff. */
   readonly healthyMs: number;
-  /** The server closes a watch after a random time between these, so that a fleet's do not end together. */
+  /** The server closes a watch after a random time between these, so that watches do not all end together. */
   readonly minWatchSeconds: number;
   readonly maxWatchSeconds: number;
-  /** Silence beyond that time after which the watch counts as stalled. */
+  /** A watch that is silent this long beyond that time counts as stalled. */
   readonly idleGraceMs: number;
-  /** After so long a full list follows the next close, whatever the watch says. */
+  /** If the last list is this old when a watch closes, the collection is listed again. */
   readonly relistMs: number;
 }
 
@@ -69,12 +68,12 @@ export class Reflector {
     this.#timings = { ...DEFAULT_TIMINGS, ...options.timings };
   }
 
-  /** True from the first complete list on. */
+  /** True once the first list is complete. */
   get synced(): boolean {
     return this.#isSynced;
   }
 
-  /** True from a list that failed until one succeeds: the store shows the past. */
+  /** True while the latest list has failed, so the store is stale. */
   get listFails(): boolean {
     return this.#listFails;
   }
@@ -94,7 +93,7 @@ export class Reflector {
     this.#listeners.push(listener);
   }
 
-  /** Reflects until `signal` aborts; never rejects. */
+  /** Runs until `signal` aborts; never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       let retryAfterMs = 0;
@@ -164,12 +163,12 @@ export class Reflector {
     const { type, object } = event;
     if (type === "DELETED") this.#tell(this.store.delete(object));
     else if (type !== "BOOKMARK") this.#tell(this.store.set(object));
-    // Opaque: kept as it came, never compared for order.
+    // Opaque: never compared for order.
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion;
     this.#alive();
   }
 
-  /** Notes a failure, decides whether the next try lists anew, and says how long the server asked to wait. */
+  /** Logs a failure, decides whether to relist, and returns the server's Retry-After in milliseconds. */
   #failed(error: unknown): number {
     const code = error instanceof KubeError ? error.code : "Internal";
     const resumable = RESUMABLE.has(code) && this.#failures < MAX_RESUMES;
@@ -209,10 +208,10 @@ export class Reflector {
 const missingCrd = ({ kind: { plural, group } }: Scope) =>
   `the CRD ${plural}.${group} is missing: install the chart timecoin-crds of this version`;
 
-/** So many failures in a row end the trust in a resourceVersion: after a restore etcd may be behind it. */
+/** After this many consecutive failures the resourceVersion is dropped, because a restored etcd may be behind it. */
 const MAX_RESUMES = 5;
 
-/** After these the watch goes on where it was; after all others the collection is listed anew. */
+/** After these errors the watch resumes. After all others the collection is listed again. */
 const RESUMABLE: ReadonlySet<string> = new Set([
   "Network",
   "Timeout",

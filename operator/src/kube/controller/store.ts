@@ -1,8 +1,7 @@
 /**
- * The objects of one collection as last seen, frozen, without managedFields unless asked for. Keyed by namespace/name,
- * indexed by the labels named at construction. A list replaces all of it at once; the
- * answer says what changed, and an object whose UID differs is a deletion and a creation, never an
- * update. Written by its Reflector alone, read by everyone.
+ * The cache of one collection: frozen objects, keyed by namespace/name and indexed by the configured labels. Every
+ * write returns its changes, in which a different UID is a deletion and a creation, never an update. Only its Reflector
+ * writes to it.
  */
 import { isJsonObject, KubeError } from "../errors.ts";
 import type { KubeObject } from "../types.ts";
@@ -18,14 +17,14 @@ export type Change =
   | { readonly type: "deleted"; readonly key: string; readonly object: KubeObject };
 
 export interface StoreOptions {
-  /** Labels that byLabel can answer for. */
+  /** The labels to index for byLabel. */
   readonly labels?: readonly string[];
-  /** Keep managedFields, which are often half of an object: for collections whose owners matter. */
+  /** Keep managedFields, which are often half of an object. Needed only if field ownership matters. */
   readonly keepsOwners?: boolean;
   readonly maxObjects?: number;
 }
 
-/** `namespace/name`, or `name` where the kind is cluster-scoped. */
+/** `namespace/name`, or `name` for a cluster-scoped kind. */
 export function keyOf(object: KubeObject): string {
   const { name = "", namespace } = object.metadata;
   return namespace === undefined ? name : `${namespace}/${name}`;
@@ -58,7 +57,7 @@ export class ObjectStore {
     return [...this.#objects.values()];
   }
 
-  /** The objects with this label; `name` is one of the labels named at construction. */
+  /** The objects with this label. `name` must be an indexed label. */
   byLabel(name: string, value: string): KubeObject[] {
     if (!this.#labels.includes(name)) {
       throw new KubeError({ code: "InvalidRequest", message: `label ${name} is not indexed` });
@@ -71,7 +70,7 @@ export class ObjectStore {
     return found;
   }
 
-  /** Takes an object as the server sent it. Throws TooLarge beyond the store's bound. */
+  /** Stores an object. Throws TooLarge if the store is full. */
   set(incoming: KubeObject): Change[] {
     const object = this.#settled(incoming);
     const key = keyOf(object);
@@ -83,7 +82,7 @@ export class ObjectStore {
     return changes(key, previous, object);
   }
 
-  /** Forgets the object, unless the one stored is another of the same name. */
+  /** Removes the object, unless the stored one has a different UID. */
   delete(incoming: KubeObject): Change[] {
     const key = keyOf(incoming);
     const previous = this.#objects.get(key);
@@ -93,7 +92,7 @@ export class ObjectStore {
     return [{ type: "deleted", key, object: this.#settled(incoming) }];
   }
 
-  /** Exchanges the whole content in one step. Throws TooLarge, changing nothing, beyond the bound. */
+  /** Replaces all contents atomically. Throws TooLarge, and changes nothing, if the list is too long. */
   replace(list: readonly KubeObject[]): Change[] {
     if (list.length > this.#maxObjects) throw this.#full();
     const before = this.#objects;
@@ -117,7 +116,7 @@ export class ObjectStore {
     return result;
   }
 
-  /** The object as it is kept: frozen through and through. */
+  /** The object in its stored form: deeply frozen. */
   #settled(object: KubeObject): KubeObject {
     const { managedFields: _, ...metadata } = object.metadata;
     const kept = this.#keepsOwners ? object : { ...object, metadata };
