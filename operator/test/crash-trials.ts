@@ -1,8 +1,7 @@
 /**
- * Changes of a network during which the operator dies. A change is played once without a death. Then it is played again
- * for each write, and the operator dies just before that write: what it has sent to the chain by then is sent. The next
- * operator must reach the same end. `node crash-trials.ts STRIDE` tries all changes and prints JSON, for the benchmark
- * operator.crash.
+ * Crashes the operator during changes to a network. Each change runs once without a crash, then once for each write,
+ * with a crash just before that write; requests already sent to the chain stay sent. The next operator must reach the
+ * same final state. `node crash-trials.ts STRIDE` runs all changes and prints JSON, for the benchmark operator.crash.
  */
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { KINDS } from "../src/kube/kinds.ts";
@@ -13,13 +12,13 @@ import { TaskBench } from "./task-bench.ts";
 type Spec = Partial<NetworkSpecInput>;
 
 export interface Change {
-  /** The network that is there before; undefined for none. */
+  /** The existing network, if any. */
   readonly from?: Spec;
-  /** All members start or stop, so the chain may stand still. */
+  /** All members start or stop, so the chain may halt. */
   readonly isWhole?: true;
   /** What the user does. */
   readonly ask: (bench: OperatorBench) => void | Promise<void>;
-  /** Passes until all is done; it may be called again after a death. `uid` is that of the network before. */
+  /** Reconciles to completion; may be called again after a crash. `uid` is that of the original network. */
   readonly finish?: (bench: OperatorBench, uid: string) => Promise<void>;
 }
 
@@ -32,7 +31,7 @@ export async function settled(bench: OperatorBench): Promise<void> {
 }
 
 export const CHANGES = {
-  // Two members: every kind of write, and what one member waits for of the other.
+  // Two members cover every kind of write, and one member waiting for another.
   create: {
     isWhole: true,
     ask: apply({ validators: { replicas: 2, allowNoFaultTolerance: true } }),
@@ -54,7 +53,7 @@ export const CHANGES = {
       await settled(bench);
     },
   },
-  // The operator writes nothing when a user deletes a network. It does when the ttl is over.
+  // The operator writes nothing when a user deletes a network, but does when the ttl expires.
   deletion: {
     isWhole: true,
     from: {},
@@ -79,7 +78,7 @@ export const CHANGES = {
   },
 } as const satisfies Record<string, Change>;
 
-/** Whether `work` ended before the operator died. */
+/** Whether `work` finished before the operator crashed. */
 export const endsWithoutCrash = (work: Promise<void>): Promise<boolean> =>
   work.then(
     () => true,
@@ -89,7 +88,7 @@ export const endsWithoutCrash = (work: Promise<void>): Promise<boolean> =>
     },
   );
 
-/** What differs from run to run by chance: hashes and keys, UIDs, times. */
+/** What differs randomly between runs: hashes, keys, UIDs and times. */
 const BY_CHANCE = /[0-9a-f-]{36}[0-9a-f]*|[0-9a-f]{10,}|\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 function lineOf({ kind, metadata, spec }: KubeObject): string {
@@ -99,14 +98,14 @@ function lineOf({ kind, metadata, spec }: KubeObject): string {
   return `${kind} ${name} ${text.replace(BY_CHANCE, "#")}`;
 }
 
-/** What cannot be made again, by UID. */
+/** The irreplaceable objects, with their UIDs. */
 const treasuresOf = (bench: OperatorBench): readonly string[] =>
   (["Secret", "PersistentVolumeClaim", "ConfigMap"] as const)
     .flatMap((kind) => bench.fake.table.all(KINDS[kind]))
     .filter(({ kind, metadata }) => kind !== "ConfigMap" || metadata.name?.endsWith("-genesis"))
     .map(({ metadata }) => `${metadata.name} ${metadata.uid}`);
 
-/** All objects, the conditions, what the chain was asked, and who was stopped: one fact a line. */
+/** The final state, one fact per line: all objects, the conditions, the chain's requests, and the evicted pods. */
 function endOf(bench: OperatorBench, isWhole: boolean): string[] {
   const kinds = ["TimeCoinNetwork", "Pod", ...OWNED] as const;
   const { evicted, stalls } = bench.cluster;
@@ -120,11 +119,11 @@ function endOf(bench: OperatorBench, isWhole: boolean): string[] {
       ? "no chain"
       : `${chain.voters.length} validators after ${chain.requests.length} requests`,
     `stopped: ${evicted.toSorted().join()}`,
-    ...(isWhole || stalls.length === 0 ? [] : ["the chain stood still"]),
+    ...(isWhole || stalls.length === 0 ? [] : ["the chain halted"]),
   ];
 }
 
-/** The end, where the first operator may make so many writes; `writes`: those of all operators. */
+/** Runs a change in which the first operator may make `allowed` writes. `writes` counts those of all operators. */
 async function play({ from, ask, finish = settled, isWhole }: Change, allowed: number) {
   const bench = await OperatorBench.start();
   try {
@@ -145,7 +144,7 @@ async function play({ from, ask, finish = settled, isWhole }: Change, allowed: n
     const now = treasuresOf(bench);
     const isRemade = (one: string): boolean =>
       !now.includes(one) && now.some((other) => other.split(" ")[0] === one.split(" ")[0]);
-    const remade = treasures.filter(isRemade).map((one) => `made again: ${one}`);
+    const remade = treasures.filter(isRemade).map((one) => `recreated: ${one}`);
     return {
       end: [...endOf(bench, isWhole === true), ...remade],
       writes: bench.writes - before,
@@ -157,14 +156,14 @@ async function play({ from, ask, finish = settled, isWhole }: Change, allowed: n
 }
 
 export interface CrashTrial {
-  /** Without a death. */
+  /** The final state without a crash. */
   readonly end: readonly string[];
   readonly deaths: number;
-  /** One for each death that led to another end, with the lines that differ. */
+  /** One for each crash that led to a different final state, with the lines that differ. */
   readonly failures: readonly string[];
 }
 
-/** Lets the operator die before every `stride`-th write of the change. */
+/** Crashes the operator before every `stride`-th write of the change. */
 export async function crashTrial(change: Change, stride = 1): Promise<CrashTrial> {
   const { end, writes } = await play(change, Infinity);
   const failures: string[] = [];
@@ -185,7 +184,7 @@ if (import.meta.main) {
   const trials = [];
   for (const [name, change] of Object.entries(CHANGES)) {
     const { deaths, failures } = await crashTrial(change, Number(process.argv[2] ?? 1));
-    console.error(`${name}: ${deaths} deaths, ${failures.length} with another end`);
+    console.error(`${name}: ${deaths} crashes, ${failures.length} with a different final state`);
     trials.push({ change: name, deaths, failures: failures.map((text) => `${name}, ${text}`) });
   }
   console.log(JSON.stringify(trials));

@@ -13,9 +13,9 @@ import type { OperatorBench } from "./operator-bench.ts";
 export const RUNNING: RunnerAnswer = { progress: { resolved: [], injection: [] }, down: [] };
 
 export class ExperimentBench {
-  /** What the runner says. */
+  /** The runner's response. */
   answer: RunnerAnswer = RUNNING;
-  /** The time of the experiments' controller; undefined for the real one. */
+  /** The experiment controller's time; undefined for real time. */
   nowMs: number | undefined;
   readonly #bench: OperatorBench;
 
@@ -39,7 +39,7 @@ export class ExperimentBench {
     return this.statusOf(name).conditions?.find((each) => each.type === type);
   }
 
-  /** One pass of the experiments' controller over one object. */
+  /** Reconciles one experiment once. */
   async pass(name: string): Promise<void> {
     const askRunner = () => Promise.resolve(this.answer);
     await this.#bench.passOf((parts) => {
@@ -48,7 +48,7 @@ export class ExperimentBench {
     }, name);
   }
 
-  /** Both controllers and the cluster move so often. */
+  /** Runs both controllers and the cluster `count` times. */
   async beats(name: string, count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       await this.pass(name);
@@ -57,7 +57,7 @@ export class ExperimentBench {
     }
   }
 
-  /** Applies an experiment, and goes on until its runner answers. */
+  /** Applies an experiment, and runs until its runner responds. */
   async start(name: string, spec: KubeObject["spec"] & object): Promise<void> {
     this.put("TimeCoinChaos", name, { spec });
     await this.beats(name, 5);

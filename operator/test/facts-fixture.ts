@@ -1,6 +1,6 @@
 /**
- * Facts for the tests of the pure rooms: a healthy network of a given size in which every member runs
- * the wanted template, signs and answers at once. Tests change what they are about.
+ * Facts for the tests of the pure modules: a healthy network in which every member runs the desired template, signs and
+ * responds promptly. Each test changes what it is about.
  */
 
 import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
@@ -56,7 +56,7 @@ export function networkOf(fields: NetworkFields = {}): TimeCoinNetwork {
   return parsed.network;
 }
 
-/** Distinct, fixed, and no keys of anybody. */
+/** Distinct and fixed, but not real keys. */
 const hexOf = (index: number, characters: number) =>
   (index + 1)
     .toString(16)
@@ -134,7 +134,7 @@ function healthyMember(network: TimeCoinNetwork, member: Member, index: number):
   };
 }
 
-/** What a chain says of which all validators are members. */
+/** The facts of a chain without external validators. */
 export const CHAIN: ChainFacts = {
   height: HEIGHT,
   others: 0,
@@ -146,7 +146,7 @@ export const CHAIN: ChainFacts = {
   nextEpoch: HEIGHT + 60,
 };
 
-/** A network in which all is well. */
+/** A healthy network. */
 export function healthyFacts(fields: NetworkFields = {}): Facts {
   const network = networkOf(fields);
   const first = genesisOf(network.spec.validators.replicas);
@@ -181,7 +181,7 @@ export function withStatus(facts: Facts, status: NetworkStatus): Facts {
   return { ...facts, network: { ...facts.network, status } };
 }
 
-/** A member whose spec changed: it still runs what it ran before. */
+/** A member that still runs the template of an earlier spec. */
 export function outdated(member: MemberFacts): MemberFacts {
   const pod = member.pod === undefined ? undefined : { ...member.pod, templateHash: "old" };
   return { ...member, workload: { intent: "old", observed: true }, pod };

@@ -1,4 +1,4 @@
-/** A person who has keys of validators in files, and imports them with the plugin into the fake API server. */
+/** A user who has validator keys in files, and imports them into the fake API server with the plugin. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -41,7 +41,7 @@ export async function importAs(
   return printed;
 }
 
-/** Whether a member's pod begins a new sign state. */
+/** Whether a member's pod creates a new sign state. */
 export const isNewborn = (bench: OperatorBench, member: string): boolean => {
   const pod = bench.object("Pod", `demo-${member}-0`);
   if (pod === undefined) throw new Error(`${member} has no pod`);

@@ -1,4 +1,6 @@
-/** What kstatus (fluxcd/cli-utils) makes of a custom resource. The benchmark cluster.gitops runs the library itself. */
+/**
+ * How kstatus (fluxcd/cli-utils) classifies a custom resource. The benchmark cluster.gitops runs the library itself.
+ */
 import { ConditionsSchema } from "../src/api/condition.ts";
 import { UNOBSERVED } from "../src/api/kstatus.ts";
 import type { KubeObject } from "../src/kube/types.ts";

@@ -1,4 +1,4 @@
-/** The conformance suite on the fake: what the fault tests stand on behaves as the real server does. */
+/** The conformance suite on the fake, which shows that the fault tests rest on realistic behaviour. */
 import { FakeApiServer } from "./fake-apiserver/server.ts";
 import { describeKubeConformance } from "./kube-conformance.ts";
 import { clientOf, NAMESPACE } from "./kube-harness.ts";

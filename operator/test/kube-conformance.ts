@@ -1,7 +1,7 @@
 /**
- * What the operator relies on from an API server, as one suite that runs on the fake in unit tests and
- * on a real cluster in e2e. Only what both have belongs here. Every test makes its own objects, by
- * names of its own, in the namespace it is given.
+ * What the operator relies on from an API server, as one suite that runs on the fake in unit tests and on a real
+ * cluster in e2e. Only behaviour that both have belongs here. Every test creates its own uniquely named objects in the
+ * given namespace.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { KINDS } from "../src/kube/kinds.ts";
@@ -54,7 +54,7 @@ const refOf = (server: ConformanceTarget, name: string) => ({
 });
 
 function declareCreation(server: Server): void {
-  it("creates once, reads back, and refuses a second of the name", async () => {
+  it("creates once, reads back, and rejects a duplicate name", async () => {
     const { http } = server();
     const created = await http.create(KINDS.ConfigMap, configMap(server(), "once"));
     expect(await http.get(refOf(server(), "once"))).toEqual(created);
@@ -67,7 +67,7 @@ function declareCreation(server: Server): void {
 }
 
 function declareUpdates(server: Server): void {
-  it("refuses a write that was decided on an older version", async () => {
+  it("rejects a write based on an older version", async () => {
     const { http } = server();
     const first = await http.create(KINDS.ConfigMap, configMap(server(), "guarded"));
     await http.replace(KINDS.ConfigMap, { ...first, data: { a: "2" } });
@@ -93,7 +93,7 @@ function declareUpdates(server: Server): void {
 }
 
 function declareDeletion(server: Server): void {
-  it("deletes only the object of the UID and version that was looked at", async () => {
+  it("deletes only the object with the given UID and version", async () => {
     const { http } = server();
     const ref = refOf(server(), "doomed");
     const first = await http.create(KINDS.ConfigMap, configMap(server(), "doomed"));
@@ -125,7 +125,7 @@ function declareDeletion(server: Server): void {
 }
 
 function declareEviction(server: Server): void {
-  it("evicts only the pod of the UID that was looked at", async () => {
+  it("evicts only the pod with the given UID", async () => {
     const { http, namespace } = server();
     const ref = { namespace, name: "evicted" };
     const pod: KubeObject = {
@@ -137,7 +137,7 @@ function declareEviction(server: Server): void {
         containers: [{ name: "none", image: "none" }],
       },
     };
-    // A new namespace has its service account only after a moment, and refuses pods until then.
+    // A new namespace gets its service account after a moment, and rejects pods until then.
     const created = await vi.waitFor(() => http.create(KINDS.Pod, pod), PATIENCE);
     const { resourceVersion = "" } = created.metadata;
     const other = { uid: "00000000-0000-0000-0000-000000000000", resourceVersion };
@@ -164,7 +164,7 @@ function declareApply(server: Server): void {
     expect(same.metadata.resourceVersion).toBe(changed.metadata.resourceVersion);
   });
 
-  it("refuses another manager's field without force, and takes it with", async () => {
+  it("takes another manager's field only with force", async () => {
     const { http } = server();
     const intent = (a: string) => ({ ...configMap(server(), "disputed"), data: { a } });
     await http.apply(KINDS.ConfigMap, intent("1"), { fieldManager: "first" });

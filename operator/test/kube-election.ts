@@ -1,13 +1,11 @@
-/**
- * Elections on virtual time: one Lease, a network that delays, refuses and loses answers, candidates.
- */
+/** Leader election on virtual time: one Lease, an unreliable network, and candidates. */
 import { type Clock, sleep } from "../src/kube/clock.ts";
 import { KubeError, type KubeErrorCode } from "../src/kube/errors.ts";
 import { LeaderElector } from "../src/kube/lease.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import type { VirtualClock } from "./kube-virtual-clock.ts";
 
-/** One Lease on virtual time, behind a network that delays, refuses, and loses answers. */
+/** One Lease behind a network that delays calls, refuses them, or loses their responses. */
 export class LeaseServer {
   lease: KubeObject | undefined;
   readonly #clock: VirtualClock;
@@ -35,7 +33,7 @@ export class LeaseServer {
     };
   }
 
-  /** A renewal arrives that its sender has given up. */
+  /** A renewal arrives after its sender has given up on it. */
   lateRenewal(): void {
     this.#stored(this.#found());
   }
@@ -71,7 +69,7 @@ export interface Passage {
 }
 
 export class Weather {
-  /** What the calls meet, over and over; a cut refuses everything. */
+  /** The outcomes of successive calls, repeated in a cycle. While `cut`, every call is refused. */
   readonly #passages: readonly Passage[];
   #at = 0;
   cut = false;

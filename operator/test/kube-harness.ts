@@ -12,13 +12,13 @@ import type { FakeApiServer } from "./fake-apiserver/server.ts";
 export const silent = pino({ level: "silent" });
 export const NAMESPACE = "chain";
 
-/** A client with the production defaults but for what is given. */
+/** A client with the production defaults, overridden by `options`. */
 export function clientOf(fake: FakeApiServer, options: Partial<CallerOptions> = {}): KubeHttp {
   const base = { endpoint: fake.endpoint, clock: systemClock, random: Math.random };
   return new KubeHttp({ ...base, ...options });
 }
 
-/** A clock whose waits up to ten seconds take a hundredth: retries over real sockets, deadlines untouched. */
+/** Shortens waits of up to ten seconds a hundredfold, which speeds up retries but not deadlines. */
 export const hurried: Clock = {
   ...systemClock,
   after: (delayMs, callback) =>

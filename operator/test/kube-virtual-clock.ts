@@ -1,6 +1,6 @@
 /**
- * A clock that moves only when a test says so. advance() fires what falls due in order and lets every
- * promise settle in between, so that hours of renewals and backoffs run in milliseconds.
+ * A clock that moves only when a test advances it. advance() fires due timers in order and lets all promises settle in
+ * between, so hours of renewals and backoffs run in milliseconds.
  */
 import { setImmediate as settle } from "node:timers/promises";
 import type { Clock } from "../src/kube/clock.ts";
@@ -40,7 +40,7 @@ export class VirtualClock implements Clock {
     return () => this.#timers.delete(timer);
   }
 
-  /** Moves on by `deltaMs`; after each timer `observe` sees the world once everything has settled. */
+  /** Advances by `deltaMs`, and calls `observe` after each timer, once everything has settled. */
   async advance(deltaMs: number, observe: () => void = () => undefined): Promise<void> {
     const endMs = this.#nowMs + deltaMs;
     await settle();

@@ -1,4 +1,4 @@
-// The examples of a network on the pages for operators are specs that the resource takes, field by field.
+// Every network example in docs/operations is a valid spec, with no unknown field.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
@@ -16,12 +16,12 @@ const specs = blocks
 
 it("finds examples", () => expect(specs.length).toBeGreaterThan(2));
 
-it.each(specs.map(({ spec }) => [JSON.stringify(spec), spec]))("takes %s", (_, spec) => {
-  // The schemas drop what they do not know: what comes out must hold all that went in.
+it.each(specs.map(({ spec }) => [JSON.stringify(spec), spec]))("accepts %s", (_, spec) => {
+  // The schemas drop unknown fields, so the output must contain all of the input.
   expect(asTexts(networkOf({ spec: spec ?? {} }).spec)).toMatchObject(asTexts(spec));
 });
 
-/** Quantities may be numbers, and come out as texts. */
+/** Quantities may be numbers, and are parsed to strings. */
 const asTexts = (value: unknown): object =>
   JSON.parse(JSON.stringify(value), (_, inner: unknown) =>
     typeof inner === "number" ? String(inner) : inner,

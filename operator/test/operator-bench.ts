@@ -1,7 +1,6 @@
 /**
- * The operator's reconcile on the fake API server and the pretended cluster, one pass at a time: no
- * timers, no controller, so that a test decides when a pass runs, when the world moves, and when the
- * operator is replaced by a new one.
+ * The operator's reconcilers on the fake API server and the fake cluster, without timers or a controller. A test
+ * decides when a reconcile runs, when the cluster advances, and when the operator restarts.
  */
 import { randomBytes, randomUUID } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
@@ -52,7 +51,7 @@ export const OWNED = [
   "PersistentVolumeClaim",
   "Secret",
 ] as const satisfies readonly (keyof typeof KINDS)[];
-/** Tells a hang; a busy machine takes a fraction of it. */
+/** Detects a hang; even a busy machine needs a fraction of it. */
 const CATCH_UP_MS = 60_000;
 const PASS_MS = 10;
 
@@ -64,7 +63,7 @@ const versionsOf = (objects: readonly KubeObject[]): string =>
 
 export class Crash extends Error {}
 
-/** For objects that a real cluster made, instead of the pretended one. */
+/** Overrides for objects recorded from a real cluster. */
 export interface BenchOptions {
   readonly namespace?: string;
   readonly probe?: NodeProbe;
@@ -80,23 +79,23 @@ export class OperatorBench {
   readonly logger = pino(logFormat("info"), {
     write: (line: string) => this.lines.push(JSON.parse(line) as Record<string, unknown>),
   });
-  /** The time by which refused acts are tried again: it stands until a test moves it. */
+  /** The clock of the backoff after refused actions. It moves only when a test advances it. */
   readonly pauses = new VirtualClock();
-  /** Writes of all passes so far. */
+  /** The total number of writes so far. */
   writes = 0;
-  /** The pass is cut off at this write: undefined for never. */
+  /** The operator crashes right after the write with this number. */
   crashAt: number | undefined;
-  /** This operator dies before the write after so many. Below 0 it is dead, until `restart`. */
+  /** The operator crashes instead of making more writes than this. Below 0 it stays down until `restart`. */
   writesLeft = Number.POSITIVE_INFINITY;
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
-  /** Moves with the passes. By the real clock a busy machine would make the answers of members too old. */
+  /** Advances with each reconcile. With the real clock, a busy machine would make the members' responses stale. */
   #passedMs = 0;
   #aheadMs = 0;
   #stop = new AbortController();
   #reflectors: Reflectors;
   #options: ReconcileOptions;
-  /** By their builders. As in production, a controller lives as long as its operator. */
+  /** By factory. As in production, a controller lives as long as its operator. */
   #controllers = new WeakMap<object, Reconcile>();
   readonly #namespace: string;
   readonly #probe: NodeProbe;
@@ -120,7 +119,7 @@ export class OperatorBench {
     await this.fake.close();
   }
 
-  /** Ends this operator and starts another, which knows nothing but what the API server holds. */
+  /** Replaces the operator with a new one, which knows only what the API server holds. */
   restart(): void {
     this.writesLeft = Number.POSITIVE_INFINITY;
     this.#stop.abort();
@@ -129,7 +128,7 @@ export class OperatorBench {
     [this.#reflectors, this.#options] = this.#operator();
   }
 
-  /** Puts a network in, or changes its spec. */
+  /** Creates a network, or changes its spec. */
   applyNetwork(fields: NetworkFields = {}): void {
     const wanted = networkObject(fields);
     const { name } = wanted.metadata;
@@ -157,12 +156,12 @@ export class OperatorBench {
     }));
   }
 
-  /** Removes an object, whatever holds it. */
+  /** Removes an object, ignoring finalizers. */
   remove(kind: keyof typeof KINDS, name: string): void {
     this.fake.table.remove(this.#row(kind, name));
   }
 
-  /** An object that is being deleted while something holds it, as a pod holds its claim. */
+  /** Marks an object as deleted while a finalizer holds it, as a pod holds its claim. */
   markDeleted(kind: keyof typeof KINDS, name: string): void {
     const deletionTimestamp = rfc3339(Date.now());
     this.change(kind, name, (object) => ({
@@ -171,7 +170,7 @@ export class OperatorBench {
     }));
   }
 
-  /** What garbage collection does with what a deleted network owned, one object after the other. */
+  /** Garbage-collects a deleted network's objects, reconciling after each one. */
   async collect(networkUid: string): Promise<void> {
     for (const kind of OWNED) {
       for (const name of this.names(kind)) {
@@ -184,7 +183,7 @@ export class OperatorBench {
     }
   }
 
-  /** Passes and beats until the operator has done what the spec asks for. */
+  /** Reconciles and advances the cluster until the operator has applied the spec. */
   async settle(name = "demo", limit = 400): Promise<void> {
     for (let i = 0; i < limit; i++) {
       this.cluster.turn();
@@ -196,19 +195,19 @@ export class OperatorBench {
     throw new Error(`still busy: ${this.condition("Progressing", name).message}`);
   }
 
-  /** Puts another state of an object there, past all rules and owners. */
+  /** Overwrites an object, bypassing validation and field ownership. */
   change(kind: keyof typeof KINDS, name: string, to: (object: KubeObject) => KubeObject): void {
     const row = this.#row(kind, name);
     this.fake.table.put({ ...row, object: to(row.object) });
   }
 
-  /** The API server answers these calls with 403 from now on. */
+  /** The API server rejects these calls with 403 from now on. */
   forbid(verb: Verb, path: RegExp): void {
     const fault = { type: "status", status: 403, reason: "Forbidden" } as const;
     this.fake.faults.inject({ verb, path, times: Number.POSITIVE_INFINITY }, fault);
   }
 
-  /** The network was created long ago: every ttl is over. */
+  /** Backdates the network, so that any ttl has expired. */
   makeOld(): void {
     this.change("TimeCoinNetwork", "demo", (network) => ({
       ...network,
@@ -216,28 +215,28 @@ export class OperatorBench {
     }));
   }
 
-  /** Time passes for the whole operator: the answers of members age, too. */
+  /** Advances the time of the whole operator, so the members' responses age too. */
   elapse(ms: number): void {
     this.#passedMs += ms;
   }
 
-  /** Time passes for what the operator remembers. */
+  /** Advances only the clock of the operator's own timers and debouncers. */
   later(ms: number): void {
     this.#aheadMs += ms;
   }
 
-  /** An object as somebody else makes it. */
+  /** Creates an object as another client. */
   async createForeign(kind: keyof typeof KINDS, object: KubeObject): Promise<void> {
     await clientOf(this.fake).create(KINDS[kind], object);
   }
 
-  /** A change as somebody else makes it, as a merge patch. */
+  /** Merge-patches an object as another client. */
   async patchForeign(kind: keyof typeof KINDS, name: string, patch: JsonObject): Promise<void> {
     const ref = { kind: KINDS[kind], namespace: this.#namespace, name };
     await clientOf(this.fake).mergePatch(ref, patch);
   }
 
-  /** One pass over the network on caches that have caught up; the number of writes that it made. */
+  /** Reconciles the network once the caches have caught up. Returns the number of writes. */
   async pass(name = "demo"): Promise<number> {
     await this.#caughtUp();
     this.#passedMs += PASS_MS;
@@ -249,7 +248,7 @@ export class OperatorBench {
     return this.writes - before;
   }
 
-  /** One pass of another controller of this operator. */
+  /** Runs one reconcile of another controller of this operator. */
   async passOf(build: (options: ReconcileOptions) => Reconcile, name: string): Promise<void> {
     await this.#caughtUp();
     const reconcile = this.#controllers.get(build) ?? build(this.#options);
@@ -260,7 +259,7 @@ export class OperatorBench {
     });
   }
 
-  /** Passes and beats until two passes in a row wrote nothing; throws after `limit`. */
+  /** Reconciles and advances the cluster until two reconciles in a row write nothing. Throws after `limit`. */
   async converge(name = "demo", limit = 80): Promise<void> {
     let quiet = 0;
     for (let i = 0; i < limit; i++) {
@@ -268,7 +267,7 @@ export class OperatorBench {
       quiet = (await this.pass(name)) === 0 ? quiet + 1 : 0;
       if (quiet === 2) return;
     }
-    throw new Error(`still writing after ${limit} passes`);
+    throw new Error(`still writing after ${limit} reconciles`);
   }
 
   object(kind: keyof typeof KINDS, name: string): KubeObject | undefined {
@@ -294,7 +293,7 @@ export class OperatorBench {
     return row;
   }
 
-  /** Waits until the caches hold what the API server has of this operator's. */
+  /** Waits until the caches match the API server. */
   async #caughtUp(): Promise<void> {
     for (const kind of WATCHED) {
       const isWatched = ({ metadata, spec }: KubeObject): boolean =>
@@ -305,7 +304,7 @@ export class OperatorBench {
       const deadlineMs = performance.now() + CATCH_UP_MS;
       const cache = this.#reflectors[kind];
       const isThere = () => versionsOf(cache.store.all()) === wanted;
-      // The operator goes on while the list of nodes fails.
+      // The operator continues while listing nodes fails.
       while (kind === "Node" ? !(cache.listFails || (cache.synced && isThere())) : !isThere()) {
         if (performance.now() > deadlineMs) throw new Error(`the cache of ${kind} never caught up`);
         await setImmediate();
@@ -350,7 +349,7 @@ export class OperatorBench {
     return [reflectors, options];
   }
 
-  /** Counts writes, and ends the operator right after the one that `crashAt` names. */
+  /** Counts writes, and crashes the operator as `crashAt` and `writesLeft` say. */
   #counted(http: KubeHttp): KubeHttp {
     const note = async (result: Promise<unknown>): Promise<unknown> => {
       const value = await result;

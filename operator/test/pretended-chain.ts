@@ -1,6 +1,6 @@
 /**
- * The chain behind the pretended nodes: the real ledger, mempool and RPC methods, and blocks that nobody has to agree
- * on. So a request of a validator meets the very rules that it will meet on a network.
+ * The chain behind the fake nodes: the real ledger, mempool and RPC methods, without consensus. So a validator request
+ * meets the same rules as on a real network.
  */
 
 import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
@@ -37,12 +37,12 @@ export class PretendedChain {
   readonly #waiting: WaitingRequests;
   readonly #facts: NodeFacts;
   #membersHash: { readonly state: string; readonly hash: Promise<string> } | undefined;
-  /** Requests of validators that were taken in so far, by kind and key. */
+  /** The validator requests admitted so far. */
   readonly requests: Transaction[] = [];
-  /** Keys that the nodes show as ejected. The ledger knows nothing of it. */
+  /** Keys that the nodes report as ejected, without the ledger knowing. */
   readonly ejected = new Set<string>();
 
-  /** @param coins besides those of the genesis, as a long life would have left them. */
+  /** @param coins in addition to those of the genesis, as an old chain would have them. */
   constructor(genesisText: string, coins: readonly Utxo[] = []) {
     const parsed = parseGenesis(genesisText, verifyPossessionNative);
     if (!parsed.ok) throw new Error(parsed.reason);
@@ -77,7 +77,7 @@ export class PretendedChain {
     return this.head.validatorState.validators.map(({ publicKey }) => toHex(publicKey));
   }
 
-  /** One more block, with all that waits. */
+  /** Commits a block with all pending transactions. */
   grow(): void {
     const { head } = this;
     const { params } = this.#rules;
@@ -116,9 +116,9 @@ export class PretendedChain {
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 
-  /** The client of a node, as far as answers and errors go. */
+  /** An RPC client with the results and errors of a real node. */
   client(): RpcClient {
-    return { url: "pretended", call: (method, params) => this.#call(method, params) };
+    return { url: "fake", call: (method, params) => this.#call(method, params) };
   }
 
   /** Every node reports it, so it is computed once for each height and set of ejected keys. */

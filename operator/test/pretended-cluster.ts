@@ -1,8 +1,7 @@
 /**
- * What the fake API server lacks for a whole reconcile: StatefulSets become pods, pods run and are
- * Ready, claims stay, and the nodes in the pods answer for a chain with the real ledger (pretended-chain.ts), which has
- * a block each beat while a quorum of them runs. One call of `turn` is
- * one beat of that world; nothing here knows the operator.
+ * What a full reconcile needs beyond the fake API server: StatefulSets get pods, pods become Ready, and their nodes
+ * respond for a fake chain, which grows by a block per step while a quorum runs. `turn` is one step. Nothing here
+ * depends on the operator's state.
  */
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
@@ -35,27 +34,27 @@ export class PretendedCluster implements NodeProbe {
   readonly brokenTags = new Set<string>();
   /** Images that pass their check and crash as members. */
   readonly crashingTags = new Set<string>();
-  /** Pods that answer nothing. */
+  /** Pods that do not respond. */
   readonly mute = new Set<string>();
-  /** Pods whose sign state is lost: they answer and sign nothing. */
+  /** Pods whose sign state is lost: they respond, but do not sign. */
   readonly lostStates = new Set<string>();
-  /** Pods that reach no peer: they answer, and sign nothing. */
+  /** Pods without peers: they respond, but do not sign. */
   readonly alone = new Set<string>();
   /** Pods that get no block above a height. */
   readonly behind = new Map<string, number>();
-  /** Images that are older than the flag for a stop at a height. */
+  /** Images that predate the stop height flag. */
   readonly tagsWithoutStop = new Set<string>();
   /** The nodes are too old to hold two keys. */
   holdsOneKey = false;
-  /** What the runtime of a worker says of the image of a check pod. */
+  /** The image ID that a worker's runtime reports for a check pod. */
   imageIdOn: (worker: unknown) => string = () => "";
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
-  /** Beats in which too few voting members ran for a block, by network. */
+  /** The network's name, for each step in which too few voters ran for a block. */
   readonly stalls: string[] = [];
-  /** Validators that run outside of the cluster, by public key: whether each signs. */
+  /** External validators by public key, and whether each signs. */
   readonly outsiders = new Map<string, boolean>();
-  /** The worker of a new pod, by the pod's name; "" where it finds none. Without it: one of seven. */
+  /** Picks a new pod's worker by the pod's name; "" for unschedulable. Defaults to one of seven. */
   schedule: ((pod: string) => string) | undefined;
   #addresses = 0;
 
@@ -67,7 +66,7 @@ export class PretendedCluster implements NodeProbe {
     });
   }
 
-  /** One beat: every StatefulSet is observed and has its pod, and the chain grows. */
+  /** One step: every StatefulSet is observed and gets its pod, and the chain grows. */
   turn(): void {
     for (const set of this.#fake.table.all(KINDS.StatefulSet)) {
       const observedGeneration = set.metadata.generation ?? 1;
@@ -90,7 +89,7 @@ export class PretendedCluster implements NodeProbe {
       const set = (pod.metadata.name ?? "").replace(/-0$/, "");
       const row = this.#fake.table.row(KINDS.Pod, NAMESPACE, pod.metadata.name ?? "");
       const isOwned = this.#fake.table.row(KINDS.StatefulSet, NAMESPACE, set) !== undefined;
-      // As the garbage collector does, a beat later.
+      // Like the garbage collector, one step later.
       if (!isOwned && row !== undefined && this.#orphans.has(set)) this.#fake.table.remove(row);
       if (isOwned) this.#orphans.delete(set);
       else this.#orphans.add(set);
@@ -119,7 +118,7 @@ export class PretendedCluster implements NodeProbe {
 
   readonly #orphans = new Set<string>();
 
-  /** A block, where a quorum of those that vote runs. */
+  /** Adds a block if a quorum of the voters is running. */
   #grow(network: string): void {
     const chain = this.chainOf(network);
     if (chain === undefined) return;
@@ -149,7 +148,7 @@ export class PretendedCluster implements NodeProbe {
     return next === undefined ? [own] : [own, toHex(keyHashOf(fromHex(next)))];
   }
 
-  /** By pod UID: the next key that it has read at its start. */
+  /** By pod UID: the next key that it read at startup. */
   readonly #nextKeys = new Map<string, string>();
 
   #loadNextKey({ spec, metadata }: KubeObject): void {
@@ -203,7 +202,7 @@ export class PretendedCluster implements NodeProbe {
     return chain?.client() ?? { url: target.address, call: () => Promise.reject(gone) };
   }
 
-  /** The daemon of a pod ends for good, as on a fork, and its container is not started again for now. */
+  /** A pod's daemon halts, as on a fork, and its container is not restarted yet. */
   halt(name: string, exitCode = 71): void {
     const row = this.#fake.table.row(KINDS.Pod, NAMESPACE, name);
     if (row === undefined) throw new Error(`no pod ${name}`);
@@ -251,7 +250,7 @@ export class PretendedCluster implements NodeProbe {
       status: nodeName === "" ? UNSCHEDULABLE : status,
     };
     this.#loadNextKey(pod);
-    // Where a quota or a limit refuses it, the StatefulSet is there and its pod is not.
+    // If a quota or limit rejects the pod, the StatefulSet exists without it.
     if (this.#fake.admission(pod) === undefined) this.#put("Pod", pod);
   }
 
@@ -266,7 +265,7 @@ export class PretendedCluster implements NodeProbe {
     return this.#fake.table.all(KINDS.Pod).find((pod) => pod.status?.["podIP"] === address);
   }
 
-  /** The chain of the genesis that the network has: what its daemons would read at start. */
+  /** The chain of the network's genesis. */
   chainOf(network: string): PretendedChain | undefined {
     const row = this.#fake.table.row(KINDS.ConfigMap, NAMESPACE, `${network}-genesis`);
     const text = row?.object.data?.["genesis.json"];
@@ -280,7 +279,7 @@ export class PretendedCluster implements NodeProbe {
   readonly #chains = new Map<string, PretendedChain>();
 }
 
-/** It runs one command and ends: the check of an image, or the worker of a task. */
+/** Whether the pod runs to completion: an image check, or a task's pod. */
 const isCheck = ({ metadata: { labels = {} } }: KubeObject) =>
   CHECK_LABEL in labels || TASK_LABEL in labels;
 
@@ -292,7 +291,7 @@ const UNSCHEDULABLE: JsonObject = {
 
 const REVISION_LABEL = "controller-revision-hash";
 
-/** The same for the same template, as the revisions of a real StatefulSet are. */
+/** Stable for the same template, like a real StatefulSet's revision. */
 const revisionOf = ({ metadata, spec }: KubeObject): string =>
   `${metadata.name}-${intentHash(spec?.["template"]).slice(0, 10)}`;
 

@@ -1,6 +1,6 @@
 /**
- * A recording of a real cluster (fixtures/README.md) on the operator's bench: the objects with their field ownership,
- * members that answer over HTTP what they answered then, and a clock that shows the time of the recording.
+ * Replays a recording of a real cluster (fixtures/README.md): the objects with their field ownership, members that
+ * serve their recorded responses over HTTP, and a clock set to the time of the recording.
  */
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** What a backup tool does to an object: it comes back without status, UID and owners, from another writer. */
+/** Restores an object as a backup tool would: without status, UID and owners, and from another field manager. */
 import type { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import type { OperatorBench } from "./operator-bench.ts";

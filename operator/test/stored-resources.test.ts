@@ -96,7 +96,7 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
       expectKept("Pod", ({ metadata }) => metadata.uid);
     });
 
-    it("each network is accepted, ready and at rest, on the same chain", async () => {
+    it("each network is accepted, ready and idle, on the same chain", async () => {
       const { bench } = cluster;
       for (const name of bench.names("TimeCoinNetwork")) {
         for (const type of ["Accepted", "Ready", "Quorate"])

@@ -1,4 +1,4 @@
-/** Tasks on the operator's bench: both controllers take turns with the pretended cluster. */
+/** Runs the task and network controllers in turn with the fake cluster. */
 import { randomUUID } from "node:crypto";
 import { API_VERSION } from "../src/api/network.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
@@ -21,7 +21,7 @@ function commandOf({ spec }: KubeObject): string {
 
 export class TaskBench {
   readonly #bench: OperatorBench;
-  /** The arguments of each pod that was made for a task, by its UID. */
+  /** The arguments of each task pod, by its UID. */
   readonly #commands = new Map<string, string>();
 
   constructor(bench: OperatorBench) {
@@ -32,7 +32,7 @@ export class TaskBench {
     });
   }
 
-  /** What the pods of tasks were made to run, in order. */
+  /** The commands of the task pods, in order. */
   commands(): string[] {
     return [...this.#commands.values()];
   }
@@ -71,7 +71,7 @@ export class TaskBench {
     return this.#bench.names("Pod").filter((name) => !name.startsWith("demo-"));
   }
 
-  /** A claim as a person makes it. */
+  /** Creates a claim as a user would. */
   async makeClaim(name: string, labels: Record<string, string>): Promise<void> {
     await this.#bench.createForeign("PersistentVolumeClaim", {
       apiVersion: "v1",
@@ -81,7 +81,7 @@ export class TaskBench {
     });
   }
 
-  /** Gives the next pod of a task this state of its container, before it can pass. Returns its name. */
+  /** Sets the container state of the next task pod before it can succeed. Returns its name. */
   async stopWorker(state: JsonObject): Promise<string> {
     await this.until(() => this.workers().length > 0);
     const [name = ""] = this.workers();
@@ -96,11 +96,11 @@ export class TaskBench {
     });
   }
 
-  /** Beats of the world, each with a pass of the network and of each task. */
+  /** Advances the cluster `count` times, reconciling the network and each task every time. */
   async turns(count: number): Promise<void> {
     const bench = this.#bench;
     for (let i = 0; i < count; i++) {
-      // The word of `timed init` ends a member's wait, where it has passed and names the newest block.
+      // A successful `timed init` that names the latest block restores the member's sign state.
       const word = `--signed-up-to ${bench.cluster.chainOf("demo")?.head.height}`;
       for (const pod of bench.fake.table
         .all(KINDS.Pod)
@@ -115,7 +115,7 @@ export class TaskBench {
 
   async until(holds: () => boolean): Promise<void> {
     for (let i = 0; !holds(); i++) {
-      if (i === 80) throw new Error(`the task stays at ${this.state()}`);
+      if (i === 80) throw new Error(`the task is stuck at ${this.state()}`);
       await this.turns(1);
     }
   }
@@ -124,7 +124,7 @@ export class TaskBench {
     await this.until(() => this.state(name).startsWith(`${reason}:`));
   }
 
-  /** To the end of the task and of its permit, with each plan approved. */
+  /** Runs until the task is done and its permit released, approving each plan. */
   async finish(): Promise<void> {
     await this.until(() => {
       if (this.state().startsWith("AwaitingApproval")) this.approve();
@@ -132,13 +132,13 @@ export class TaskBench {
     });
   }
 
-  /** The same, while the operator dies after each write. Returns how often it died. */
+  /** Like `finish`, but the operator crashes after each write. Returns the number of crashes. */
   async finishDying(): Promise<number> {
     const bench = this.#bench;
     for (let deaths = 0; deaths < 60; deaths++) {
       bench.crashAt = bench.writes + 1;
       try {
-        // A new operator needs two rounds of questions before the arbiter allows anything.
+        // A new operator must poll the members twice before the arbiter allows anything.
         for (let i = 0; i < 2; i++) await bench.pass();
         await this.finish();
         bench.crashAt = undefined;

@@ -1,7 +1,4 @@
-/**
- * A refusal of the fake API server, shaped as the real one's Status object. Thrown by the object table
- * and the write rules, turned into an answer by the server.
- */
+/** An error response of the fake API server, shaped like the real one's Status object. */
 
 export interface FailureFields {
   readonly status: number;
@@ -19,7 +16,7 @@ export class ApiFailure extends Error {
     this.fields = fields;
   }
 
-  /** The body of the answer, and the object of an ERROR line of a watch. */
+  /** The response body, or the object of a watch's ERROR event. */
   toStatus(): { readonly [field: string]: unknown } {
     const { status, reason, message, details } = this.fields;
     return {

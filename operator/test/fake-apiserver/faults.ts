@@ -1,7 +1,4 @@
-/**
- * Faults that a real API server will not produce on demand. A test injects one for the next calls that
- * match, so many times; the server asks here before and after it serves.
- */
+/** Faults that a real API server will not produce on demand. A test injects one for a number of matching calls. */
 
 export type Verb =
   | "get"
@@ -15,7 +12,7 @@ export type Verb =
   | "evict";
 
 export type Fault =
-  /** Answer with this status and do nothing. */
+  /** Respond with this status and do nothing. */
   | {
       readonly type: "status";
       readonly status: number;
@@ -26,21 +23,21 @@ export type Fault =
     }
   /** TCP reset before anything is done; a watch: after so many events. */
   | { readonly type: "reset"; readonly afterEvents?: number }
-  /** The write is done, its answer lost in a TCP reset. */
+  /** The write succeeds, but its response is lost in a TCP reset. */
   | { readonly type: "resetAfterWrite" }
-  /** No answer at all, not even headers. */
+  /** No response, not even headers. */
   | { readonly type: "hang" }
   /** A watch whose headers arrive and nothing after them. */
   | { readonly type: "stall" }
-  /** A watch that answers with an ERROR line of 410. */
+  /** A watch that responds with a 410 ERROR event. */
   | { readonly type: "gone" }
-  /** A watch that the server closes properly after so many events. */
+  /** A watch that the server closes cleanly after this many events. */
   | { readonly type: "close"; readonly afterEvents: number }
-  /** The body in pieces of so many bytes, each as soon as the socket has taken the last. */
+  /** The body in chunks of this size. */
   | { readonly type: "pieces"; readonly sizeBytes: number }
   /** The first half of the body, then silence with the connection open. */
   | { readonly type: "halfBody" }
-  /** `101 Switching Protocols`, which nobody has asked for. */
+  /** An unsolicited `101 Switching Protocols`. */
   | { readonly type: "upgrade" }
   /** A proxy's page instead of JSON. */
   | { readonly type: "page"; readonly body: string };
@@ -63,7 +60,7 @@ export class FaultPlan {
     this.#entries = [];
   }
 
-  /** The fault of this call, used up by it. */
+  /** Consumes and returns the fault for this call, if any. */
   take(verb: Verb, path: string): Fault | undefined {
     const entry = this.#entries.find(
       ({ match, left }) =>

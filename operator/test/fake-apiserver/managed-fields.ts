@@ -1,13 +1,13 @@
 /**
- * Server-side apply, simplified: a field is a path to a scalar, a whole list or a whole selector.
- * What a manager leaves out since its last apply goes, unless another manager has it; a field of another
- * manager with another value is a conflict, or taken with force; a plain update takes what it changes.
+ * Simplified server-side apply, in which a field is a path to a scalar, a whole list or a whole selector. A field that
+ * a manager omits since its last apply is removed, unless another manager owns it. Changing another manager's field is
+ * a conflict, unless forced. A plain update takes ownership of what it changes.
  */
 import { isJsonObject } from "../../src/kube/errors.ts";
 import type { JsonObject } from "../../src/kube/types.ts";
 import { conflict } from "./failure.ts";
 
-/** By manager and operation, e.g. "operator Apply" or "kubectl Update status": the paths it has. */
+/** The owned paths by manager and operation, e.g. "operator Apply" or "kubectl Update status". */
 export type Ownership = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface Applied {
@@ -115,7 +115,7 @@ export function managedFieldsOf(ownership: Ownership, apiVersion: string): unkno
     });
 }
 
-/** What a write says in metadata.managedFields; undefined where it says nothing. */
+/** Parses metadata.managedFields; undefined if it is empty. */
 export function ownershipIn(managedFields: readonly unknown[] = []): Ownership | undefined {
   const entries = managedFields.filter(isJsonObject).map((entry) => {
     const name = [entry["manager"], entry["operation"], entry["subresource"]].filter(Boolean);
@@ -162,7 +162,7 @@ function erase(object: JsonObject, path: string): void {
   );
   if (!isJsonObject(parent)) return;
   Reflect.deleteProperty(parent, last);
-  // An object goes with its last field.
+  // An object is removed with its last field.
   if (segments.length > 1 && Object.keys(parent).length === 0)
     erase(object, segments.join(SEPARATOR));
 }

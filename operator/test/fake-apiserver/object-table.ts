@@ -1,7 +1,6 @@
 /**
- * The fake's etcd: current objects, one revision counter, and a bounded history that watches replay.
- * Objects are stored frozen in spirit: every write puts a new one. compact() forgets the history, so
- * that older resource versions are Gone.
+ * The fake's etcd: current objects, one revision counter, and a bounded history that watches replay. Objects are never
+ * mutated: every write stores a new one.
  */
 import type { KubeObject, ResourceKind } from "../../src/kube/types.ts";
 import type { Ownership } from "./managed-fields.ts";

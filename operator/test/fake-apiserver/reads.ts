@@ -13,7 +13,7 @@ import { type Predicate, selectorOf } from "./selector.ts";
 
 const MAX_SNAPSHOTS = 100;
 
-/** The pages of lists under way. */
+/** The remaining pages of lists in progress. */
 export class Lists {
   readonly #table: ObjectTable;
   readonly #snapshots = new Map<
@@ -99,7 +99,7 @@ export class WatchConnection {
     this.#stalled = fault?.type === "stall";
   }
 
-  /** Sends the headers and everything since the asked revision, then follows the table. */
+  /** Sends the headers and all events since the requested revision, then follows the table. */
   open(table: ObjectTable): void {
     const asked = Number(this.#route.query.get("resourceVersion") ?? 0);
     if (asked > table.revision) throw tooLarge(asked, table.revision);
@@ -125,7 +125,7 @@ export class WatchConnection {
     this.#write({ type: "BOOKMARK", object: { ...kind, metadata } });
   }
 
-  /** The server's own clean end. */
+  /** Closes the watch cleanly from the server's side. */
   close(): void {
     this.#end();
     this.#sink.stream.end();
@@ -136,7 +136,7 @@ export class WatchConnection {
     this.#sink.reset();
   }
 
-  /** From now on no byte, the connection stays. */
+  /** Stops sending, but keeps the connection open. */
   stall(): void {
     this.#stalled = true;
   }

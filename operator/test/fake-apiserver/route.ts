@@ -1,6 +1,6 @@
 /**
- * From method and URL to what is asked: kind, namespace, name, subresource and verb. Unknown paths and
- * methods are refused as the real server refuses them.
+ * Parses a method and URL into kind, namespace, name, subresource and verb. Rejects unknown paths and methods as the
+ * real server does.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import type { ResourceKind } from "../../src/kube/types.ts";
@@ -28,7 +28,6 @@ export interface Route {
 const PATH =
   /^\/(?:api\/(?<core>v1)|apis\/(?<group>[^/]+)\/(?<version>[^/]+))(?:\/namespaces\/(?<namespace>[^/]+))?\/(?<plural>[a-z]+)(?:\/(?<name>[^/]+))?(?:\/(?<subresource>[a-z]+))?$/;
 
-/** What `request` asks for, among `kinds`. */
 export function routeOf(request: ApiRequest, kinds: readonly ResourceKind[]): Route {
   const url = new URL(request.url, "http://fake");
   const parts = PATH.exec(url.pathname)?.groups;

@@ -1,7 +1,6 @@
 /**
- * A small, strict API server in memory, on loopback over plain HTTP, for what a real one will not do on
- * demand: resets, stalls, 410, 429, half bodies. What it does serve it serves by the real rules, which
- * operator/test/kube-conformance.ts holds it to. Real behaviour is tested on kind; this one is for faults.
+ * A small, strict in-memory API server on loopback HTTP, for faults that a real one will not produce on demand: resets,
+ * stalls, 410, 429, truncated bodies. Otherwise it behaves like the real one, which the conformance suite checks.
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { PassThrough } from "node:stream";
@@ -38,7 +37,7 @@ export class FakeApiServer {
   readonly watches = new Set<WatchConnection>();
   /** Rights that an access review denies, e.g. "create secrets". */
   readonly denied = new Set<string>();
-  /** Why an object that is created or applied is refused; undefined where it is taken. */
+  /** Returns why a created or applied object is rejected, or undefined to admit it. */
   admission: (object: KubeObject) => string | undefined = () => undefined;
   readonly #kinds: readonly ResourceKind[];
   readonly #lists = new Lists(this.table);
@@ -51,7 +50,7 @@ export class FakeApiServer {
     this.#server = createServer((request, response) => {
       this.#serve(request, response).catch((error: unknown) => answerFailure(response, error));
     });
-    // Node's own 5 s are less than a starved client may be silent; the real server waits for minutes.
+    // A starved client can be idle for longer than Node's default of 5 s. The real server waits for minutes.
     this.#server.keepAliveTimeout = 120_000;
   }
 
@@ -65,7 +64,6 @@ export class FakeApiServer {
     return fake;
   }
 
-  /** Where it listens, as KubeHttp takes it. */
   get endpoint(): Endpoint {
     const address = this.#server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
@@ -216,7 +214,7 @@ export class FakeApiServer {
   }
 }
 
-/** Faults that a watch meets before it opens. */
+/** Faults that hit a watch before it opens. */
 const isRefusal = (fault: Fault | undefined) =>
   fault?.type === "status" ||
   fault?.type === "hang" ||
@@ -224,7 +222,7 @@ const isRefusal = (fault: Fault | undefined) =>
   fault?.type === "upgrade" ||
   (fault?.type === "reset" && fault.afterEvents === undefined);
 
-/** Acts out a fault that comes before any work; true where the call ends with it. */
+/** Applies a fault that precedes the handling of a request. Returns true if that ends the request. */
 function before(fault: Fault | undefined, response: ServerResponse): boolean {
   if (fault?.type === "hang") return true;
   if (fault?.type === "reset") {

@@ -33,7 +33,7 @@ const NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
 type Storage = Pick<ObjectTable, "row" | "put" | "remove">;
 
-/** A table that keeps nothing: what a dry run writes to. */
+/** A table that stores nothing, for dry runs. */
 export const dryTable = (table: ObjectTable): Storage => ({
   row: (kind, namespace, name) => table.row(kind, namespace, name),
   put: ({ object }) => object,
@@ -102,7 +102,7 @@ export class Writes {
     return this.#settle(route, row, asObject(result.object), result.ownership);
   }
 
-  /** Of `delete` and `evict`: removes the object, or marks it where finalizers hold it. */
+  /** For `delete` and `evict`: removes the object, or marks it as deleted if it has finalizers. */
   remove(route: Route, options: unknown): void {
     const row = this.#row(route);
     const preconditions = isJsonObject(options) ? options["preconditions"] : undefined;
@@ -142,7 +142,7 @@ export class Writes {
     return this.#settle(route, row, next, ownership);
   }
 
-  /** Stores `next` with what only the server decides; a write that changes nothing stores nothing. */
+  /** Stores `next` with the server-managed fields. A write that changes nothing stores nothing. */
   #settle(route: Route, row: Row, next: KubeObject, ownership: Ownership): KubeObject {
     const { uid, creationTimestamp, generation, resourceVersion, deletionTimestamp } =
       row.object.metadata;

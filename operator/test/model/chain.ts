@@ -1,6 +1,9 @@
-/** The model's chain: who votes, blocks, joins and exits, and what the nodes answer. It has its own arithmetic. */
-import type { RequestKind } from "../../src/plan/decision.ts";
-import type { ChainFacts, ChainState } from "../../src/plan/facts.ts";
+/**
+ * The model's chain: voters, blocks, joins and exits, and the nodes' responses. Its quorum arithmetic is independent of
+ * the operator's.
+ */
+import type { ChainFacts, Standing } from "../../src/plan/facts.ts";
+import type { RequestKind } from "../../src/plan/scaling.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";
 
@@ -15,9 +18,9 @@ export class Chain {
   blockAtMs = NOW_MS;
   /** Joins and exits in this epoch. */
   changes = 0;
-  /** The next block takes it, unless it is lost before. */
+  /** The pending request. The next block includes it, unless it is lost first. */
   request: { readonly kind: RequestKind; readonly seat: Seat } | undefined;
-  /** What the operator has read last. */
+  /** What the operator last read. */
   told: ChainFacts = CHAIN;
   #waitedMs = 0;
   readonly #cluster: Cluster;
@@ -32,7 +35,7 @@ export class Chain {
     return this.#cluster.seats.filter(({ from, until }) => from <= next && next < until);
   }
 
-  /** Those that vote once all that was asked for has taken effect. */
+  /** The voters once all requests have taken effect. */
   get comingVoters(): readonly Seat[] {
     return this.#cluster.seats.filter((seat) => {
       const asked = this.request?.seat === seat ? this.request.kind : undefined;
@@ -52,7 +55,7 @@ export class Chain {
     const { voters } = this;
     const signing = voters.filter((seat) => this.#cluster.canSign(seat));
     if (signing.length < quorumIn(voters.length)) {
-      // No running member of a chain that stands is ever stopped, so here sickness ends by itself.
+      // The operator never stops a running member of a halted chain, so sick pods recover by themselves here.
       for (const { pod } of voters) if (pod !== undefined) pod.isSick = false;
       return;
     }
@@ -76,8 +79,8 @@ export class Chain {
     this.changes += Number(hasVote);
   }
 
-  /** The operator asks. A node tells the last signature of its key, also of an earlier pod. */
-  response(): void {
+  /** The operator polls the nodes. Each reports its key's last signature, even one from an earlier pod. */
+  answer(): void {
     const { seats, nowMs } = this.#cluster;
     const { height } = this;
     const answering = seats.filter((seat) => this.#cluster.answers(seat));

@@ -1,6 +1,6 @@
 /**
- * The model's Kubernetes: StatefulSets, pods, and the eviction API with its budget. What an image does is in its tag:
- * good, missing, crash, mute or slow.
+ * The model's Kubernetes: StatefulSets, pods, and the eviction API with its budget. An image's tag determines its
+ * behaviour: good, missing, crash, mute or slow.
  */
 import type { ChainState, MemberFacts, ResponseFacts } from "../../src/plan/facts.ts";
 import { NOW_MS } from "../facts-fixture.ts";
@@ -14,16 +14,16 @@ export interface Pod {
   restarts: number;
   /** It is ready but does not sign. */
   isSick: boolean;
-  /** Until then it is ready, and neither signs nor answers. */
+  /** Until then it is ready, but neither signs nor responds. */
   thawsAtMs: number;
   /** Its worker is cordoned. */
   isCordoned?: true;
-  /** What the operator has of it: its last answer, and when one showed a signature. */
-  response: (ResponseFacts & { readonly atMs: number }) | undefined;
+  /** What the operator knows: its last response, and when a response last showed a signature. */
+  answer: (AnswerFacts & { readonly atMs: number }) | undefined;
   signedAtMs: number | undefined;
 }
 
-/** One validator, with all that Kubernetes, the chain and the operator have of it. */
+/** One validator, as Kubernetes, the chain and the operator see it. */
 export interface Seat {
   readonly name: string;
   readonly base: MemberFacts;
@@ -35,13 +35,13 @@ export interface Seat {
   /** Its volume cannot leave a cordoned worker. Its pod can still start there. */
   isBound?: true;
   isRegistered: boolean;
-  /** It votes from this height on, and below that one. Infinity for what has not happened. */
+  /** It votes at heights in [from, until). Infinity if that has not happened. */
   from: number;
   until: number;
   signedHeight: number;
-  /** Where it stood when the operator asked last. */
-  told: ChainState;
-  /** What the plan has stopped it for while it signed. It has not signed since. */
+  /** Its state on the chain when the operator last polled. */
+  told: Standing;
+  /** Why the plan stopped it while it was signing. It has not signed since. */
   awayFor: "Rollout" | "Task" | "Experiment" | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface Budget {
   readonly selector: { readonly matchExpressions?: readonly { readonly values: string[] }[] };
 }
 
-/** Ends the template of a StatefulSet without a replica. */
+/** The suffix of the template of a StatefulSet with zero replicas. */
 export const NO_REPLICAS = " suspended";
 
 export class Cluster {
@@ -69,14 +69,14 @@ export class Cluster {
     }
   }
 
-  /** A second passes, and missing pods are made. */
+  /** A second passes, and missing pods are created. */
   tick(): void {
     this.nowMs += 1_000;
     for (const seat of this.seats)
       if (seat.seen !== "" && !seat.seen.endsWith(NO_REPLICAS)) seat.pod ??= this.#podOf(seat.seen);
   }
 
-  /** Whether the eviction API lets this pod go. */
+  /** Whether the eviction API allows evicting this pod. */
   mayEvict(seat: Seat): boolean {
     const outside = this.budget.selector.matchExpressions?.[0]?.values ?? [];
     const healthy = this.seats.filter((each) => !outside.includes(each.name) && this.isUp(each));

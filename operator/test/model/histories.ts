@@ -1,4 +1,4 @@
-/** Random histories of the model in world.ts. Each must be safe, and all that it has asked for must end. */
+/** Random histories of the model in world.ts. Each must be safe, and every change in it must complete. */
 import * as fc from "fast-check";
 import { MIN_VALIDATORS } from "./chain.ts";
 import type { Seat } from "./cluster.ts";
@@ -11,14 +11,14 @@ const KINDS = ["good", "good", "missing", "crash", "mute", "slow"];
 /** `dice` and `member` are any whole numbers. */
 type Event = (world: World, dice: number, member: number) => void;
 
-/** How time passes, and who is late. Every history has these. */
+/** Events that advance time or delay a component. Every history has these. */
 const PACE = {
   pass: (world) => world.pass(),
   ask: (world) => world.chain.response(),
   tick: (world) => world.tick(),
   run: (world, dice) => world.run(dice % 30),
   step: (world, dice) => world.run(dice % 4),
-  /** Passes between two blocks. */
+  /** Several reconciles between two blocks. */
   rush: (world, dice) => {
     world.chain.response();
     for (let i = 0; i <= dice % 4; i++) {
@@ -32,7 +32,7 @@ function runUntil(world: World, isThere: () => boolean): void {
   for (let i = 0; i < 15 && !isThere(); i++) world.run(1);
 }
 
-/** A history has only some of these. With all at once, a network would hardly ever be at rest. */
+/** Each history has only some of these. With all of them, a network would hardly ever be idle. */
 const EVENTS = {
   die: (world, dice) => world.die(dice % WRITES),
   silence: (world, dice) => {
@@ -64,11 +64,11 @@ const EVENTS = {
   loseRequest: (world) => {
     world.chain.request = undefined;
   },
-  // These three fall into the moment between a ruling and its effect, which chance alone seldom hits.
+  // These three hit the moment between a decision and its effect, which random events rarely do.
   crashInRestart: (world, dice, member) => {
     world.change({ restartedAt: `${world.cluster.nowMs}-${dice}` });
     world.pass();
-    // Only a new pod mends it.
+    // Only a new pod fixes it.
     world.crash(member, 1e9);
   },
   crashInTask: (world, dice, member) => {
@@ -105,7 +105,7 @@ const history = fc.record({
   }),
 });
 
-/** What is not done yet, in words; "" for nothing. A scale-down that is rightly refused is taken back. */
+/** Describes what is unfinished, or returns "". Reverts a scale-down that is correctly refused. */
 function openIn(world: World): string {
   const { replicas } = world.operator.network.spec.validators;
   const { reserve = 0 } = world.operator.network.spec.disruption;
@@ -127,7 +127,7 @@ function openIn(world: World): string {
 const isBroken = ({ pod }: Seat) =>
   pod !== undefined && (pod.isSick || /:(missing|crash|mute|fenced)/.test(pod.template));
 
-/** What the owner does where a request is not safe, because a validator is broken. */
+/** What the owner does if a broken validator makes a change unsafe. */
 function stepIn(world: World): void {
   const { spec, status } = world.operator.network;
   const broken = world.cluster.seats.filter(isBroken);
@@ -136,12 +136,12 @@ function stepIn(world: World): void {
   // Its successor cannot join without its vote, and on a cordoned worker it gets no new pod.
   if (world.condition("ScaleRefused")?.reason === "QuorumReserve")
     for (const seat of broken) delete seat.isBound;
-  // No running member of a chain that stands is stopped, except by a suspension.
+  // Only a suspension stops the running members of a halted chain.
   const suspend = broken.length > 0 && world.cluster.nowMs - world.chain.blockAtMs > 200_000;
   if (suspend !== spec.suspend) world.change({ suspend });
 }
 
-/** Nothing fails any more, and the owner names a good image. With `grows` a slow join runs beside that upgrade. */
+/** Failures stop, and the owner sets a good image. With `grows`, a slow join runs during that upgrade. */
 function settle(world: World, grows: boolean): void {
   world.change({ upgrade: { observe: "3s" }, suspend: false });
   world.fence();
@@ -160,7 +160,7 @@ function settle(world: World, grows: boolean): void {
   throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${said.join("; ")}`);
 }
 
-/** How often the plan has decided, and how often each kind of act was judged. */
+/** The number of decisions, and of checked actions of each kind. */
 export type Counts = World["operator"]["counts"] & { drains: number };
 
 /** Throws with the seed and the history that fails. */

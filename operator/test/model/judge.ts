@@ -1,6 +1,6 @@
 /**
- * The promises of the operator. Each method throws where an act breaks one. It judges by what is true in the model,
- * and excuses only what nobody can know yet: a ready pod that has just ceased to sign, or has just begun.
+ * The operator's safety guarantees. Each method throws if an action violates one. It checks against the model's true
+ * state, and excuses only what nobody can know yet: a ready pod that has just stopped or started signing.
  */
 
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
@@ -8,12 +8,12 @@ import type { Decision, RequestKind } from "../../src/plan/decision.ts";
 import { type Chain, MAX_CHANGES, MIN_VALIDATORS, quorumIn } from "./chain.ts";
 import { type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 
-/** Answers of two seconds ago about the last three blocks. */
+/** Responses up to two seconds old, about the last three blocks. */
 const BLIND_BLOCKS = 5;
-/** A budget is written from answers of 15 seconds ago. */
+/** A budget is based on responses up to 15 seconds old. */
 const BUDGET_BLIND_BLOCKS = 18;
 
-/** As much of a reserve as a set has room for beside the one that is stopped. */
+/** The part of the reserve that a set of this size can keep while one validator is stopped. */
 export const keptIn = (size: number, reserve: number) =>
   Math.min(reserve, size - 1 - quorumIn(size));
 
@@ -21,12 +21,12 @@ function must(holds: boolean, otherwise: string): void {
   if (!holds) throw new Error(otherwise);
 }
 
-/** Its last answer showed no signature. */
+/** Its last response showed no signature. */
 const isSeenSilent = ({ pod, told }: Seat) =>
   told !== "Registered" && pod?.response !== undefined && pod.signedAtMs !== pod.response.atMs;
 
 export class Judge {
-  /** When the operator wrote the budget last, and who could go then without a look at the others. */
+  /** When the operator last wrote the budget, and who could then be evicted regardless of the others. */
   #budget = { atMs: 0, height: 0, spare: [] as readonly Seat[], isReserved: false };
   readonly #cluster: Cluster;
   readonly #chain: Chain;
@@ -36,7 +36,7 @@ export class Judge {
     this.#chain = chain;
   }
 
-  /** Whether its stop takes a vote away, now or in the set that comes. */
+  /** Whether stopping it removes a vote from the current or the next set. */
   hasVoteToLose(seat: Seat): boolean {
     const { voters, comingVoters, height } = this.#chain;
     if (!this.#cluster.canSign(seat) || seat.awayFor !== undefined) return false;
@@ -44,7 +44,7 @@ export class Judge {
     return seat.signedHeight === height || seat.from > height;
   }
 
-  /** Spare are the silent ones, those whose stop an experiment has asked for, and with Replace the one that is evicted. */
+  /** Spare are silent validators, those that an experiment stops, and with Replace the one being evicted. */
   budgetWritten(
     { spec }: TimeCoinNetwork,
     { experiment, task, disruptions, evict }: Decision,
@@ -58,7 +58,7 @@ export class Judge {
     this.#budget = { atMs: nowMs, height: this.#chain.height, spare, isReserved };
   }
 
-  /** A stop for a rollout or a task. It is judged before the budget has its say: the plan must be safe without it. */
+  /** A stop for a rollout or a task. It is checked before the budget applies: the plan must be safe without it. */
   stop(network: TimeCoinNetwork, seat: Seat, cause: "Rollout" | "Task"): void {
     const { task, experiment, upgrade } = network.status;
     const { seats } = this.#cluster;
@@ -75,8 +75,8 @@ export class Judge {
   }
 
   /**
-   * An eviction by somebody else that the budget allows. Kubernetes knows only who is ready. So a pod counts that has
-   * become ready since the operator looked last.
+   * An eviction by someone else that the budget allows. Kubernetes knows only readiness, so a pod that became ready
+   * since the operator last looked counts as signing.
    */
   drain(network: TimeCoinNetwork, seat: Seat): void {
     const { atMs, height, spare, isReserved } = this.#budget;
@@ -88,7 +88,7 @@ export class Judge {
     this.#enoughBeside(seat, { reserve: reserveOf(network), act: "a drain", counts });
   }
 
-  /** A request that the chain has got just now. */
+  /** A request that the chain has just received. */
   request(network: TimeCoinNetwork, seat: Seat, kind: RequestKind): void {
     const { task, experiment, disruptions = [] } = network.status;
     const open = experiment?.changes?.open;
@@ -127,7 +127,7 @@ export class Judge {
   }
 
   #blocksAreDecided(act: string): void {
-    must(this.#cluster.nowMs - this.#chain.blockAtMs <= 5_000, `${act} while the chain stands`);
+    must(this.#cluster.nowMs - this.#chain.blockAtMs <= 5_000, `${act} while the chain is halted`);
   }
 
   /** It is ready, the plan has not stopped it, and it has signed above that height or had no vote up to it. */
@@ -138,7 +138,7 @@ export class Judge {
     return this.#cluster.isUp(seat) && !isStopped && lastHeight > aboveHeight;
   }
 
-  /** Quorum and reserve sign without `seat`. Without `sets`: in the set of now, and in the one that comes. */
+  /** Quorum plus reserve must sign without `seat`. `sets` defaults to the current and the next set. */
   #enoughBeside(seat: Seat, { sets, reserve, act, counts }: Count): void {
     const { voters, comingVoters, height } = this.#chain;
     const signs = counts ?? ((each: Seat) => this.#counts(each, height - BLIND_BLOCKS));
@@ -153,7 +153,7 @@ export class Judge {
 interface Count {
   readonly sets?: readonly (readonly Seat[])[];
   readonly reserve: number;
-  /** In words. */
+  /** For the failure message. */
   readonly act: string;
   readonly counts?: (seat: Seat) => boolean;
 }

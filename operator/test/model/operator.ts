@@ -1,6 +1,7 @@
 /**
- * The model's operator: it gives the real plan the facts that reconcile/ would gather, and does what the plan decides,
- * in the order of controllers/network/reconcile.ts. The plan sees only answers, which may be old. Each act goes to the judge.
+ * The model's operator: it gives the real plan the facts that a reconcile would observe, and performs the decided
+ * actions in the order of the network controller. The plan sees only responses, which may be stale. The judge checks
+ * each action.
  */
 
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
@@ -21,7 +22,7 @@ import type { PermitHolders } from "./permit-holders.ts";
 const POOL = healthyFacts({ spec: { validators: { replicas: 100 } } });
 const GENESIS = genesisOf(100);
 const OPERATOR = { namespace: undefined, clusterDomain: "" };
-/** Of one pass, with that of the status. */
+/** The writes of one reconcile, including the status. */
 export const WRITES = 6;
 
 interface OperatorOptions {
@@ -39,7 +40,7 @@ export class Operator {
   readonly stops: string[] = [];
   readonly counts = { states: 0, stops: 0, joins: 0, exits: 0, tasks: 0, experiments: 0 };
   #checks: readonly CheckFacts[] = [];
-  /** The experiment that has asked for a rollout last. */
+  /** The experiment that last requested a rollout. */
   #restartedBy = "";
   #numbers = 0;
   readonly #options: OperatorOptions;
@@ -53,7 +54,7 @@ export class Operator {
     }
   }
 
-  /** One pass. With fewer `writes` than all, the operator dies after so many. */
+  /** One reconcile. If `writes` is below WRITES, the operator crashes after that many. */
   pass(writes = WRITES): void {
     this.counts.states += 1;
     const facts = this.#facts();
@@ -84,7 +85,7 @@ export class Operator {
     this.#options.judge.budgetWritten(this.network, decision);
   }
 
-  /** The faults of an experiment. False where the budget refuses one. */
+  /** Applies the faults of an experiment. Returns false if the budget denies one. */
   #takeDown({ experiment }: Decision): boolean {
     for (const { member } of experiment?.down ?? []) {
       const seat = this.#seat(member);
@@ -141,8 +142,8 @@ export class Operator {
     if (scale?.kind === "Add") this.#add(scale.isGuest === true);
     if (scale === undefined || scale.kind === "Add") return;
     const seat = this.#seat(scale.member);
-    // As reconcile/scaling does: it asks the chain anew, and the treasury pays for one request at a time.
-    if (seat === undefined || chain.chainStateOf(seat) !== seat.told) return;
+    // Like the controller, it rereads the chain, and the treasury pays for one request at a time.
+    if (seat === undefined || chain.standingOf(seat) !== seat.told) return;
     if (chain.request !== undefined || chain.changes !== chain.told.setChanges) return;
     if (scale.kind === "Remove") {
       judge.removal(seat);
@@ -251,12 +252,8 @@ export class Operator {
           createdAtMs: pod.createdAtMs,
           restarts: pod.restarts,
         }),
-      response: pod?.response && {
-        ...pod.response,
-        ageMs: cluster.nowMs - pod.response.atMs,
-        signedAgeMs,
-      },
-      // The node always agrees, so that it covers no mistake of the plan.
+      answer: pod?.answer && { ...pod.answer, ageMs: cluster.nowMs - pod.answer.atMs, signedAgeMs },
+      // The node always agrees, so that it cannot mask a mistake of the plan.
       safety: { ageMs: 0, safe: true, reason: "" },
     };
   }

@@ -54,7 +54,7 @@ export class PermitHolders {
     this.#downAtMs = undefined;
   }
 
-  /** Both go on by the status as it is written. */
+  /** Advances both according to the stored status. */
   tick(status: NetworkStatus): void {
     const { nowMs } = this.#cluster;
     if (nowMs >= (this.worker?.createdAtMs ?? 0) + WORK_MS) this.worker = undefined;

@@ -1,6 +1,6 @@
 /**
- * A network as a model, against which the real plan runs: cluster, chain, operator, a task and an experiment. Its
- * methods are what an owner, a drain, a failure or time can do. They throw where the operator breaks a promise
+ * A model of a network, against which the real plan runs: cluster, chain, operator, a task and an experiment. Its
+ * methods are what an owner, a drain, a failure or time can do. They throw if the operator violates a guarantee
  * (judge.ts). It has validators only, each with its key and claim.
  */
 import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
@@ -15,7 +15,7 @@ const ALLOWS_FAULTS = {
   chain: { id: "demo-1", profile: "Testnet", genesis: { create: { faultInjection: true } } },
   chaos: { policy: "AllowQuorumLoss" },
 } as const;
-/** How often the members of a large network are asked, unless the plan wants fresh answers. */
+/** How often the members of a large network are polled, unless the plan needs fresh responses. */
 const ASKED_MS = 3_000;
 
 export class World {
@@ -63,7 +63,7 @@ export class World {
     this.operator.network = { ...network, ...next };
   }
 
-  /** Left out while an exit is on its way: a spec that takes it back hides it from the operator (docs/adr/0038). */
+  /** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
   scale(replicas: number): void {
     const coming = this.chain.comingVoters;
     if (this.cluster.seats.some((each) => each.told === "Voting" && !coming.includes(each))) return;
@@ -108,7 +108,7 @@ export class World {
     this.#evictDrained();
   }
 
-  /** The operator dies after so many writes of a pass. The next one knows no answers, and asks first. */
+  /** The operator crashes after this many writes of a reconcile. The next one has no responses, and polls first. */
   die(writes: number): void {
     this.pass(writes);
     for (const { pod } of this.cluster.seats)
@@ -137,7 +137,7 @@ export class World {
     }
   }
 
-  /** So many seconds in which nothing is late. */
+  /** Runs this many seconds without any delay. */
   run(seconds: number): void {
     for (let i = 0; i < seconds; i++) {
       this.cluster.control();
