@@ -8,11 +8,11 @@ const charts = new URL("../../../charts/", import.meta.url);
 describe.each(Object.entries(CHART_VALUES))("the values of %s", (chart, schema) => {
   const values: unknown = parse(readFileSync(new URL(`${chart}/values.yaml`, charts), "utf8"));
 
-  it("are as the schema says", () => {
+  it("match the schema", () => {
     expect(schema.strict().safeParse(values).error).toBeUndefined();
   });
 
-  it("all do something in a template", () => {
+  it("are all used by a template", () => {
     const folder = new URL(`${chart}/templates/`, charts);
     const templates = readdirSync(folder).map((file) =>
       readFileSync(new URL(file, folder), "utf8"),

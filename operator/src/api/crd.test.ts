@@ -21,7 +21,7 @@ function fieldsWithoutMeaning(schema: Schema, path: string): string[] {
 }
 
 describe("generated files", () => {
-  it.each(operatorFiles())("$path is what the schemas say", ({ path, text }) => {
+  it.each(operatorFiles())("$path is up to date", ({ path, text }) => {
     expect(readFileSync(new URL(path, root), "utf8")).toBe(text);
   });
 
@@ -61,27 +61,27 @@ describe("structural schemas", () => {
     expect(structuralFaults(structuralSchemaOf(type), "x")).toContain(`x.${fault}`);
   });
 
-  it.each(DEFINITIONS)("$kind says of every field what it means", ({ spec, status }) => {
+  it.each(DEFINITIONS)("$kind has a description for every field", ({ spec, status }) => {
     expect([
       ...fieldsWithoutMeaning(spec, "spec"),
       ...fieldsWithoutMeaning(status ?? {}, "status"),
     ]).toEqual([]);
   });
 
-  it("refuse to become a CRD with a fault", () => {
+  it("are required for a CRD", () => {
     const [definition] = DEFINITIONS;
     if (definition === undefined) throw new Error("no definition");
     const spec = structuralSchemaOf(z.object({ a: z.string() }));
     expect(() => crdOf({ ...definition, spec })).toThrow(RangeError);
   });
 
-  it("give the list of members its default, without which a rule refuses every network", () => {
+  it("give the members list its default, without which a rule rejects every network", () => {
     expect(DEFINITIONS[0]?.spec).toMatchObject({
       properties: { validators: { properties: { members: { default: [] } } } },
     });
   });
 
-  it("spell out nested defaults, over which the API server runs its rules", () => {
+  it("spell out nested defaults, on which the API server runs its rules", () => {
     const resources = { requests: z.object({ cpu: z.enum(["1"]).default("1") }).prefault({}) };
     const schema = structuralSchemaOf(z.object({ a: z.object(resources).prefault({}) }));
     expect(schema).toMatchObject({ properties: { a: { default: { requests: { cpu: "1" } } } } });
@@ -141,7 +141,7 @@ describe("quantities", () => {
     },
   );
 
-  it("may be written as a number, and are texts from there on", () => {
+  it("may be written as a number, and are parsed to strings", () => {
     const resources = { requests: { cpu: 2 }, limits: { memory: "0.5Gi" } };
     const { spec } = networkOf({ spec: { template: { resources } } });
     expect(spec.template.resources).toEqual({

@@ -26,7 +26,7 @@ it.each([
   ["demo-val-1", ": name it val-1"],
   ["demo-val-1-0", ": name it val-1"],
   ["val-9", ""],
-])("says which member is meant by %s", (name, hint) => {
+])("suggests the member meant by %s", (name, hint) => {
   expect(noSuchMember("demo", name, ["val-0", "val-1"])).toBe(
     `network demo has no member ${name}${hint}`,
   );

@@ -45,7 +45,7 @@ it.each([
   ["no heartbeat", "status", { observedAt: undefined }],
   ["a newer spec", "metadata", { generation: 2 }],
   ["a deletion", "metadata", { deletionTimestamp: rfc3339(0) }],
-] as const)("believes nothing after %s", async (_what, part, fields) => {
+] as const)("reports a stale state after %s", async (_what, part, fields) => {
   change(part, fields);
   expect(bench.condition("Ready").status).toBe("True");
   expect(await state()).toMatchObject({ ...NOTHING, stale: true });
@@ -74,7 +74,7 @@ it("is ready and not caught up while a member is replaced", async () => {
   expect(await state()).toMatchObject({ serving: true, caughtUp: false, ready: true });
 });
 
-it("is serving and not ready where the chain stands still", async () => {
+it("is serving but not ready if the chain is halted", async () => {
   change("status", { conditions: [{ type: "Ready", status: "False", reason: "NoRecentCommit" }] });
   expect(await state()).toMatchObject({ serving: true, ready: false });
 });
@@ -83,12 +83,15 @@ it.each([
   [0, false, false],
   [2, true, false],
   [4, true, true],
-])("goes by a count of %i while no member has a status", async (ready, serving, caughtUp) => {
-  for (const name of bench.names("TimeCoinNode"))
-    bench.change("TimeCoinNode", name, (node) => ({ ...node, status: {} }));
-  change("status", { groups: [{ name: "val", role: "Validator", desired: 4, ready }] });
-  expect(await state()).toMatchObject({ serving, caughtUp });
-});
+])(
+  "uses the group's count of %i while no member has a status",
+  async (ready, serving, caughtUp) => {
+    for (const name of bench.names("TimeCoinNode"))
+      bench.change("TimeCoinNode", name, (node) => ({ ...node, status: {} }));
+    change("status", { groups: [{ name: "val", role: "Validator", desired: 4, ready }] });
+    expect(await state()).toMatchObject({ serving, caughtUp });
+  },
+);
 
 it("counts validators in their groups", async () => {
   const groups = [{ name: "east" }, { name: "west" }];
@@ -103,7 +106,7 @@ it("counts no member of an earlier network of that name", async () => {
   expect(await state()).toMatchObject({ serving: false, caughtUp: false });
 });
 
-it("waits past a failed read, and not past its time", async () => {
+it("keeps waiting after a failed read, but not past its timeout", async () => {
   bench.fake.faults.inject(
     { verb: "get", times: 2 },
     { type: "status", status: 503, reason: "ServiceUnavailable" },

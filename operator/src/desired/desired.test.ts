@@ -89,14 +89,14 @@ describe("intents", () => {
     expect(intentOf(build("1").statefulSet)).not.toBe(intentOf(build("2").statefulSet));
     expect(build("1").templateHash).not.toBe(build("2").templateHash);
     expect(build("1").config).toBe(build("2").config);
-    // Taking --init away writes the StatefulSet and replaces no pod.
+    // Removing --init updates the StatefulSet, but replaces no pod.
     expect(intentOf(build("1", true).statefulSet)).not.toBe(intentOf(build("1").statefulSet));
     expect(build("1", true).templateHash).toBe(build("1").templateHash);
   });
 });
 
 describe("a template field that is empty", () => {
-  it("makes the same pod as one that is absent, so that no upgrade restarts anybody", () => {
+  it("gives the same pod as an absent one, so that an upgrade restarts no member", () => {
     const hashOf = (template: NetworkSpecInput["template"]) => {
       const spec = template === undefined ? {} : { template };
       const operator = { namespace: "o", clusterDomain: "cluster.local" };
@@ -153,7 +153,7 @@ describe("first peers", () => {
     expect(Math.max(...dialled.values())).toBe(8);
   });
 
-  it("are all others in a small network, none in one of one", () => {
+  it("are all others in a small network, and none for a single validator", () => {
     const [only] = healthyFacts().members;
     if (only === undefined) throw new Error("no member");
     expect(firstPeersOf(genesisOf(4), only.member)).toHaveLength(3);

@@ -18,7 +18,7 @@ describe("allocations of the genesis", () => {
     expect(amountsOf({ amount: "1000", coins: 3 })).toEqual(["500", "250", "250"]);
   });
 
-  it("are as much in many coins as in one", () => {
+  it("add up to the same amount however they are split", () => {
     const amount = "1234567.00000001";
     const coins = amountsOf({ amount, coins: 24 }).map((coin) => parseTime(coin));
     const sum = coins.reduce((total, coin) => total + (coin.ok ? coin.value : 0n), 0n);
@@ -33,7 +33,7 @@ describe("coins for the treasury", () => {
     return genesisPlanOf(networkOf({ spec })).allocations.length;
   };
 
-  it("are in a genesis whose money is worth nothing, unless the spec names a treasury", () => {
+  it("are in a non-Mainnet genesis, unless the spec names a treasury", () => {
     expect(treasuryCoins("Devnet")).toBe(120);
     expect(treasuryCoins("Devnet", "bank")).toBe(0);
     expect(treasuryCoins("Mainnet")).toBe(0);

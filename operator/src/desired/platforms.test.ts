@@ -43,7 +43,7 @@ it("the idle timeout is in the configuration only if it is set: an older image r
   expect(configOf(context).rpc.idleTimeoutMs).toBe(4_200_000);
 });
 
-it("cluster ranges of the spec are added, and one that a member would refuse is refused", () => {
+it("adds the spec's cluster ranges, and rejects one that a member would reject", () => {
   const { clusterRanges } = configOf(
     contextOf({ platform: { clusterRanges: ["198.18.0.0/15"] } }),
   ).p2p;
@@ -70,7 +70,7 @@ it.each<[NonNullable<NamespaceFacts["egressSelectors"]>, boolean]>([
     ],
     true,
   ],
-])("beside egress policies for %j, the network's policy has egress rules: %s", (selectors, has) => {
+])("with egress policies for %j, the network's policy has egress rules: %s", (selectors, has) => {
   const { network, operator } = contextOf({});
   const context = {
     network: { ...network, namespaceFacts: { egressSelectors: selectors } },

@@ -58,7 +58,7 @@ beforeEach(() => {
 afterEach(() => stop.abort());
 
 describe("EventRecorder", () => {
-  it("writes every field that events.k8s.io/v1 demands", async () => {
+  it("writes every field that events.k8s.io/v1 requires", async () => {
     void recorder.run(stop.signal);
     recorder.record(input);
     await clock.advance(0);
@@ -105,7 +105,7 @@ describe("EventRecorder", () => {
     expect(created.map((event) => event["note"])).toEqual([input.note, "another note", input.note]);
   });
 
-  it("follows a burst that came before the first was sent with its series", async () => {
+  it("adds the series for repeats that arrived before the first was sent", async () => {
     for (let count = 0; count < 4; count++) recorder.record(input);
     void recorder.run(stop.signal);
     await clock.advance(1_000);
@@ -113,7 +113,7 @@ describe("EventRecorder", () => {
     expect(patches.map(({ patch }) => patch["series"])).toMatchObject([{ count: 4 }]);
   });
 
-  it("creates anew what has expired on the server", async () => {
+  it("recreates an Event that has expired on the server", async () => {
     void recorder.run(stop.signal);
     recorder.record(input);
     await clock.advance(1_000);
@@ -159,7 +159,7 @@ describe("EventRecorder", () => {
     expect(created).toHaveLength(1);
   });
 
-  it("keeps a note within 1,024 bytes, at a character's end", async () => {
+  it("truncates a note to 1,024 bytes at a character boundary", async () => {
     void recorder.run(stop.signal);
     recorder.record({ ...input, note: "é".repeat(900) });
     await clock.advance(0);
@@ -176,7 +176,7 @@ describe("scrub", () => {
     ["Authorization: Bearer abc.def", "Authorization: Bearer [removed]"],
     ["token eyJhbGciOi.eyJzdWIi.c2ln here", "token [removed] here"],
     ["genesis 9f00 at height 12", "genesis 9f00 at height 12"],
-  ])("makes %j into %j", (given, expected) => {
+  ])("turns %j into %j", (given, expected) => {
     expect(scrub(given)).toBe(expected);
   });
 });

@@ -124,7 +124,7 @@ describe("retries", () => {
     expect(waits.filter((waitMs) => waitMs !== 20_000)).toEqual([7_000]);
   });
 
-  it("hands a long Retry-After back instead of holding its caller", async () => {
+  it("returns a long Retry-After instead of blocking its caller", async () => {
     const slowDown = {
       type: "status",
       status: 429,
@@ -136,8 +136,8 @@ describe("retries", () => {
     await expect(call).rejects.toMatchObject({ code: "TooManyRequests", retryAfterMs: 120_000 });
   });
 
-  it("does not repeat a call that has held its caller for long", async () => {
-    // Each answer takes ten seconds, as behind a webhook that is away.
+  it("does not retry a call that has already blocked its caller for long", async () => {
+    // Each response takes ten seconds, as with an unavailable webhook.
     const clock = { ...hurried, monotonicMs: () => 10_000 * fake.seenBy("get").length };
     fake.faults.inject({ verb: "get", times: 10 }, unavailable);
     await expect(clientOf(fake, { clock }).get(ref("a"))).rejects.toMatchObject({ status: 503 });
@@ -151,7 +151,7 @@ describe("retries", () => {
     expect(fake.seenBy("get")).toHaveLength(3);
   });
 
-  it("repeats an apply whose answer was lost, and sends a create only once", async () => {
+  it("retries an apply whose response was lost, but sends a create only once", async () => {
     const http = hurriedClient();
     fake.faults.inject({ verb: "apply" }, { type: "resetAfterWrite" });
     const written = await http.apply(KINDS.ConfigMap, configMap("a"), { fieldManager: "m" });
@@ -163,7 +163,7 @@ describe("retries", () => {
     expect(fake.seenBy("create")).toHaveLength(1);
   });
 
-  it("does not repeat an apply that is bound to a version, a patch, or a replace", async () => {
+  it("does not retry an apply with a resourceVersion, a patch, or a replace", async () => {
     const http = hurriedClient();
     const { metadata } = await http.create(KINDS.ConfigMap, configMap("a"));
     fake.faults.inject({ times: 3 }, unavailable);
@@ -180,7 +180,7 @@ describe("retries", () => {
     ]);
   });
 
-  it("takes a budget's refusal of an eviction for a no", async () => {
+  it("does not retry an eviction that a budget denied", async () => {
     const details = {
       causes: [{ reason: "DisruptionBudget", message: "needs 5 healthy pods and has 5" }],
     };
@@ -204,8 +204,8 @@ describe("retries", () => {
   });
 });
 
-describe("answers that are not answers", () => {
-  it("ends a call that nobody answers, or only by half", async () => {
+describe("malformed responses", () => {
+  it("times out on a missing or truncated response", async () => {
     const http = clientOf(fake, { timeoutMs: 50, attempts: 1 });
     await clientOf(fake).create(KINDS.ConfigMap, configMap("a"));
     fake.faults.inject({ verb: "get" }, { type: "hang" });
@@ -214,13 +214,13 @@ describe("answers that are not answers", () => {
     await expect(http.get(ref("a"))).rejects.toMatchObject({ code: "Timeout" });
   });
 
-  it("ends a call that is answered with another protocol", async () => {
+  it("fails on a protocol switch", async () => {
     fake.faults.inject({ verb: "get" }, { type: "upgrade" });
     const call = clientOf(fake, { attempts: 1 }).get(ref("a"));
     await expect(call).rejects.toMatchObject({ code: "Network" });
   });
 
-  it("puts a body together from any pieces", async () => {
+  it("reassembles a body from any chunks", async () => {
     const http = clientOf(fake);
     const data = { text: "Grüße, 世界 🌍" };
     await http.create(KINDS.ConfigMap, configMap("a", { data }));
@@ -228,12 +228,12 @@ describe("answers that are not answers", () => {
     expect((await http.get(ref("a"))).data).toEqual(data);
   });
 
-  it("knows a proxy's page from the API", async () => {
+  it("distinguishes a proxy's page from an API response", async () => {
     fake.faults.inject({ verb: "get" }, { type: "page", body: "<html>sign in</html>" });
     await expect(clientOf(fake).get(ref("a"))).rejects.toMatchObject({ code: "Protocol" });
   });
 
-  it("stops with its caller", async () => {
+  it("stops when its caller aborts", async () => {
     const stop = new AbortController();
     fake.faults.inject({ verb: "get" }, { type: "hang" });
     const call = clientOf(fake).get(ref("a"), { signal: stop.signal });
@@ -241,7 +241,7 @@ describe("answers that are not answers", () => {
     await expect(call).rejects.toMatchObject({ code: "Aborted" });
   });
 
-  it("leaves the server's words about a Secret out of the error", async () => {
+  it("omits the server's message about a Secret from the error", async () => {
     const metadata = { name: "Bad_Name", namespace: NAMESPACE };
     const secret = { apiVersion: "v1", kind: "Secret", metadata, data: { key: "aGlkZGVu" } };
     const error = await failureOf(clientOf(fake).create(KINDS.Secret, secret));
@@ -249,7 +249,7 @@ describe("answers that are not answers", () => {
     expect(String(error)).toBe("KubeError: create /api/v1/namespaces/chain/secrets: 422 Invalid");
   });
 
-  it("says conflict for a version and for a field manager alike", async () => {
+  it("reports Conflict for both a stale version and another field manager", async () => {
     fake.faults.inject({ verb: "replace" }, { type: "status", status: 409, reason: "Conflict" });
     const replaced = clientOf(fake).replace(KINDS.ConfigMap, configMap("a"));
     expect(isConflict(await failureOf(replaced))).toBe(true);
@@ -257,7 +257,7 @@ describe("answers that are not answers", () => {
 });
 
 describe("lists", () => {
-  it("starts over in one piece where a continue token expires on the way", async () => {
+  it("starts over without paging if a continue token expires", async () => {
     const http = clientOf(fake, {
       onRequest: ({ verb }) => {
         if (verb === "list") fake.compact();

@@ -10,7 +10,7 @@ interface Rule {
 
 const templates = new URL("../../../charts/timecoin-operator/templates/", import.meta.url);
 
-/** The rules of the chart: those of its helper, and those of the Role for the lease. */
+/** The chart's RBAC rules: those of its template helper, and those of the Role for the lease. */
 function chartRules(): Rule[] {
   const names = readFileSync(new URL("_names.tpl", templates), "utf8");
   const shared = /define "timecoin-operator\.rules" -}}\n([\s\S]*?){{- end }}/.exec(names)?.[1];

@@ -5,7 +5,7 @@ import { VirtualClock } from "../../test/kube-virtual-clock.ts";
 
 const MINUTE_MS = 60_000;
 
-describe("LeaderElector under any weather", () => {
+describe("LeaderElector under any network faults", () => {
   const passage = fc.record({
     delayMs: fc.integer({ min: 0, max: 2_400 }),
     fate: fc.constantFrom<Passage["fate"]>(

@@ -6,7 +6,7 @@ import type { Clock } from "./clock.ts";
 const MINUTE_MS = 60_000;
 
 describe("LeaderElector", () => {
-  it("leads alone, renews every two seconds, in times of six digits", async () => {
+  it("leads alone, and renews every two seconds with MicroTime timestamps", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });
@@ -42,7 +42,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("goes on with its own lease where its process has started anew", async () => {
+  it("keeps its own lease after its process restarts", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const before = new Candidate("one", server, { clock });
@@ -56,7 +56,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("tells once that it cannot reach the Lease, however long", async () => {
+  it("logs once that it cannot reach the Lease, however long that lasts", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });
@@ -69,7 +69,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("releases though a renewal that the stop cut short arrives meanwhile", async () => {
+  it("releases even if an aborted renewal arrives meanwhile", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });
@@ -106,7 +106,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("outlives a deleted Lease: its leader makes it again, and nobody else before a full lease", async () => {
+  it("survives a deleted Lease: the leader recreates it, and others wait a full lease duration", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });
@@ -127,7 +127,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("counts its ten seconds from when a renewal was sent, not from when it was answered", async () => {
+  it("counts its ten seconds from when a renewal was sent, not from its response", async () => {
     const clock = new VirtualClock();
     const slow = { delayMs: 2_400, fate: "arrives" } as const;
     const weather = new Weather([{ delayMs: 1, fate: "arrives" }, slow]);
@@ -169,7 +169,7 @@ describe("LeaderElector", () => {
     await clock.advance(MINUTE_MS);
   });
 
-  it("yields at once where another holds the lease, whatever time is left", async () => {
+  it("steps down immediately if another holds the lease, whatever time is left", async () => {
     const clock = new VirtualClock();
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });

@@ -13,7 +13,7 @@ interface Rule {
 
 const template = new URL("../../../charts/timecoin-operator/templates/_names.tpl", import.meta.url);
 
-/** "group/resource verb" of every right that the chart gives where networks are served. */
+/** "group/resource verb" of every permission that the chart grants in the watched namespaces. */
 function granted(): string[] {
   const text = readFileSync(template, "utf8");
   const block = /define "timecoin-operator\.rules" -}}\n([\s\S]*?)\n{{- end }}/.exec(text)?.[1];
@@ -31,7 +31,7 @@ beforeEach(async () => {
 });
 afterEach(() => fake.close());
 
-it("are those that the chart gives, no more and no less", () => {
+it("are exactly those that the chart grants", () => {
   const needed = RIGHTS.flatMap(({ kind, subresource, verbs }) => {
     const resource = subresource === undefined ? kind.plural : `${kind.plural}/${subresource}`;
     return verbs.map((verb) => `${kind.group}/${resource} ${verb}`);
@@ -39,7 +39,7 @@ it("are those that the chart gives, no more and no less", () => {
   expect(needed.toSorted()).toEqual(granted().toSorted());
 });
 
-it("are asked one by one, and the missing ones named", async () => {
+it("are checked one by one, and the missing ones are named", async () => {
   const { signal } = new AbortController();
   expect(await missingRights(clientOf(fake), "chain", signal)).toEqual([]);
   fake.denied.add("create secrets").add("create pods/eviction");
@@ -49,7 +49,7 @@ it("are asked one by one, and the missing ones named", async () => {
   ]);
 });
 
-it("of the election are asked for the Lease by its name, in its own namespace", async () => {
+it("for the election are checked for the Lease by name, in its own namespace", async () => {
   const { signal } = new AbortController();
   const rights = leaseRights({ namespace: "system", name: "lead" });
   fake.denied.add("update leases");

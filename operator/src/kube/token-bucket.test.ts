@@ -24,7 +24,7 @@ describe("TokenBucket", () => {
     );
   });
 
-  it("takes nothing where the wait would be too long", () => {
+  it("takes no token if the wait would be too long", () => {
     const bucket = new TokenBucket({ ratePerSecond: 1, burst: 1, clock: new VirtualClock() });
     expect(bucket.reserveMs()).toBe(0);
     expect(bucket.reserveMs(500)).toBeUndefined();

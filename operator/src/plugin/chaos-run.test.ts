@@ -27,7 +27,7 @@ const kind = KINDS.TimeCoinChaos;
 
 let fake: FakeApiServer;
 let folder: string;
-/** What becomes of an experiment without a verdict, each time that the plugin looks. */
+/** What happens to an experiment without a verdict, each time the plugin polls. */
 let operator: (chaos: TimeCoinChaos) => RunState | Promise<RunState>;
 
 beforeEach(async () => {
@@ -136,7 +136,7 @@ it("makes a new run from the export of a restored one", async () => {
   expect([annotations, labels]).toEqual([{ a: "b" }, {}]);
 });
 
-it("replaces a finished run only when told, and keeps nothing of its verdict", async () => {
+it("replaces a finished run only with --replace, and keeps nothing of its verdict", async () => {
   await chaosRun(FILE);
   expect(await chaosRun(FILE)).toEqual(failure(5, "PLUGIN_EXISTS"));
   operator = () => refused({ reason: "PolicyForbids", message: "forbidden" });
@@ -145,7 +145,7 @@ it("replaces a finished run only when told, and keeps nothing of its verdict", a
   expect(readdirSync(folder)).toEqual([]);
 });
 
-it("never replaces a run that is not over", async () => {
+it("never replaces an unfinished run", async () => {
   await chaosRun(FILE);
   change({ status: {} });
   operator = () => unfinished("Running", "the runner answers");

@@ -59,12 +59,12 @@ async function plugin(...args: readonly string[]) {
 it.each([
   ['The TimeCoinNetwork "demo" is invalid: spec.validators: lift another fence first', false],
   ['Error from server (NotFound): timecoinnetworks "demo" not found', true],
-])("hints at name and rights only where no rule has refused: %s", (words, hints) => {
+])("hints at name and permissions only if no rule rejected %s", (words, hints) => {
   const { action } = new PluginError("PLUGIN_KUBECTL", `kubectl patch: ${words}`);
   expect(action.includes("your rights")).toBe(hints);
 });
 
-it("shows a member without peers in place of good news, also under a new operator", async () => {
+it("shows a member without peers instead of healthy conditions, also under a new operator", async () => {
   bench.cluster.alone.add("demo-rpc-0-0");
   await bench.pass();
   bench.elapse(30_000);
@@ -81,7 +81,7 @@ it("shows a member without peers in place of good news, also under a new operato
   expect((await plugin("status", "demo")).text).toContain("Complete: all members run");
 });
 
-it("shows a tree with the margin, and warns of a status that nobody keeps", async () => {
+it("shows a tree with the margin, and warns of a stale status", async () => {
   const { text } = await plugin("status", "demo");
   expect(text).toContain("│  └─ val-3  Ready  SignedRecently  registry.example/timed:1.4.0");
   expect(text).toMatch(/margin +1 \(4 of 4 sign, 3 are needed/);
@@ -108,7 +108,7 @@ it.each([
   expect(calls.filter((call) => !call.startsWith("get"))).toEqual([]);
 });
 
-it("takes members without a status for ones that start, and not for ones without keys", async () => {
+it("treats members without a status as starting, not as missing their keys", async () => {
   for (const name of ["demo-val-1", "demo-rpc-0"])
     bench.change("TimeCoinNode", name, (node) => ({ ...node, status: {} }));
   expect((await plugin("plan", "demo")).text).toBe("no member is started or stopped\n");
@@ -118,7 +118,7 @@ it("takes members without a status for ones that start, and not for ones without
   expect((await plugin("plan", "demo")).text.match(/replace/g)).toHaveLength(5);
 });
 
-it("tells of a key that the operator has found missing", async () => {
+it("reports a key that the operator found missing", async () => {
   bench.remove("Secret", "demo-val-1-keys");
   bench.later(6_000);
   await bench.pass();
@@ -130,7 +130,7 @@ it("plans nothing for a misspelt field", async () => {
   expect(text).toContain("unknown field");
 });
 
-it("restarts every member once where none is named", async () => {
+it("restarts every member once if none is named", async () => {
   await plugin("restart", "demo");
   await bench.settle();
   expect(bench.cluster.evicted.toSorted()).toEqual(bench.names("Pod"));
@@ -158,7 +158,7 @@ it("keeps other fences, and says why a second one waits", async () => {
   expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators });
 });
 
-it("keeps what else the spec says of a fenced validator, and fences none that is to leave", async () => {
+it("keeps a fenced validator's other overrides, and does not fence one that is leaving", async () => {
   const own = { name: "val-1", resources: { requests: { cpu: 2 } } };
   const members = [{ name: "val-2", state: "Leave" as const }, own];
   bench.applyNetwork({ spec: { ...SPEC, validators: { replicas: 4, members } } });
@@ -187,7 +187,7 @@ it("plans an upgrade at a height, says what it waits for, and refuses a height t
   expect((await plugin("promote", "demo")).text).toContain("no canary to promote");
 });
 
-it("refuses what does not fit the network", async () => {
+it("rejects commands that do not apply to the network", async () => {
   for (const line of [
     "fence demo val-9",
     "fence demo rpc-0",

@@ -67,13 +67,13 @@ describe("kubeEndpoint", () => {
 });
 
 describe("podEndpoint", () => {
-  it("is there only in a pod, also with an IPv6 address", () => {
+  it("exists only in a pod, and accepts an IPv6 address", () => {
     const inPod = { KUBERNETES_SERVICE_HOST: "fd00::1", KUBERNETES_SERVICE_PORT: "6443" };
     expect(podEndpoint({})).toBeUndefined();
     expect(podEndpoint(inPod)?.server.href).toBe("https://[fd00::1]:6443/");
   });
 
-  it("follows a rotation of the token and of the authority", async () => {
+  it("follows a rotation of the token and of the CA", async () => {
     const folder = mkdtempSync(join(tmpdir(), "account-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const endpoint = podEndpoint({ KUBERNETES_SERVICE_HOST: "10.0.0.1" }, folder);

@@ -32,7 +32,7 @@ describe("loadKubeConfig", () => {
     expect(named.getCurrentCluster()?.server).toBe("https://b.test:6443");
   });
 
-  it("says which context or file is missing", async () => {
+  it("names the missing context or file", async () => {
     const path = join(folder, "config");
     expect(() => loadKubeConfig({ path })).toThrow(`cannot load the kubeconfig ${path}`);
     await writeFile(path, FILE);

@@ -27,7 +27,7 @@ const eventOf = (name: string): WatchEvent => ({
 });
 
 describe("watchEvents", () => {
-  it("reads the same events however the bytes are cut", async () => {
+  it("reads the same events however the bytes are chunked", async () => {
     const names = fc.array(fc.string({ unit: "grapheme" }), { maxLength: 8 });
     await fc.assert(
       fc.asyncProperty(names, fc.array(fc.nat()), async (given, cuts) => {
@@ -38,7 +38,7 @@ describe("watchEvents", () => {
     );
   });
 
-  it("drops an event that was cut short", async () => {
+  it("drops a truncated event", async () => {
     const text = `${JSON.stringify(eventOf("a"))}\n${JSON.stringify(eventOf("b")).slice(0, 20)}`;
     expect(await read(text)).toEqual([eventOf("a")]);
   });
@@ -60,7 +60,7 @@ describe("watchEvents", () => {
     },
   );
 
-  it("refuses a line beyond its bound", async () => {
+  it("rejects an oversized line", async () => {
     await expect(read("x".repeat(8 * 1024 * 1024 + 1))).rejects.toMatchObject({ code: "TooLarge" });
   });
 });

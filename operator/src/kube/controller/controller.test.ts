@@ -7,7 +7,7 @@ import type { KubeObject } from "../types.ts";
 import { Controller, type ControllerOptions, type Reconcile, TerminalError } from "./controller.ts";
 import { type Change, keyOf, ObjectStore } from "./store.ts";
 
-/** A source that a test changes by hand. */
+/** A source that the test controls. */
 class HandSource {
   readonly store = new ObjectStore();
   readonly #listeners: ((change: Change) => void)[] = [];
@@ -45,7 +45,7 @@ interface Bench {
   readonly stop: () => Promise<void>;
 }
 
-/** A controller over a hand-made source on virtual time; resyncs out of the way unless asked for. */
+/** A controller over a fake source on virtual time. Resyncs are off unless requested. */
 function bench(reconcile: Reconcile, options: Partial<ControllerOptions> = {}): Bench {
   const clock = new VirtualClock();
   const source = new HandSource();
@@ -93,7 +93,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("lets a key rest after a long reconcile, and takes the changes meanwhile as one", async () => {
+  it("rests a key after a long reconcile, and coalesces the changes in the meantime", async () => {
     const beganMs: number[] = [];
     const slow: Reconcile = async () => {
       beganMs.push(clock.monotonicMs());
@@ -111,7 +111,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("asks both sides of an update", async () => {
+  it("maps both the old and the new object of an update", async () => {
     const keys: string[] = [];
     const clock = new VirtualClock();
     const source = new HandSource().sync();
@@ -142,7 +142,7 @@ describe("Controller", () => {
     await done;
   });
 
-  it("brings a failure back with backoff until it succeeds, whatever was thrown", async () => {
+  it("retries a failure with backoff until it succeeds, whatever was thrown", async () => {
     const thrown: unknown[] = [
       new Error("one"),
       "a string",
@@ -162,7 +162,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("starts its backoff anew after a success", async () => {
+  it("resets its backoff after a success", async () => {
     const atMs: number[] = [];
     const { clock, source, stop } = bench(async () => {
       atMs.push(clock.monotonicMs());
@@ -180,7 +180,7 @@ describe("Controller", () => {
   it.each([
     ["an error that waits for a person", new TerminalError("the name is taken")],
     ["any other error", new Error("no connection")],
-  ])("lets no change go past the backoff of %s", async (_, error) => {
+  ])("lets no change bypass the backoff of %s", async (_, error) => {
     let version = 1;
     const { clock, source, controller, results, stop } = bench(async () => {
       source.put(object("a", String(version++))); // its own write wakes it, too
@@ -198,7 +198,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("comes back when the reconcile asks for it, and as late as the server asks", async () => {
+  it("requeues when the reconcile asks for it, and honours the server's Retry-After", async () => {
     const atMs: number[] = [];
     const { clock, source, stop } = bench(async () => {
       atMs.push(clock.monotonicMs());
@@ -226,7 +226,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("tells a reconcile that its time is up, and keeps its key until it returns", async () => {
+  it("aborts a reconcile that times out, and keeps its key until it returns", async () => {
     const release = Promise.withResolvers<void>();
     const signals: AbortSignal[] = [];
     const { clock, source, results, stop } = bench(
@@ -250,7 +250,7 @@ describe("Controller", () => {
     await stop();
   });
 
-  it("is not ended by a metric or a mapper that throws", async () => {
+  it("survives a metric or a mapper that throws", async () => {
     const keys: string[] = [];
     const fault = () => {
       throw new Error("a hook's own fault");

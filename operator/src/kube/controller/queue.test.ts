@@ -19,7 +19,7 @@ function act(queue: WorkQueue, { kind, key, delayMs }: Action): boolean {
   return kind === "addAfter" ? queue.addAfter(key, delayMs) : queue.addRateLimited(key);
 }
 
-/** Workers on virtual time that note what they saw; they end when the queue is shut down. */
+/** Workers on virtual time that record the keys they get. They exit when the queue is shut down. */
 class Crew {
   readonly startedAtMs = new Map<string, number>();
   readonly running = new Set<string>();
@@ -48,7 +48,7 @@ class Crew {
 }
 
 describe("WorkQueue properties", () => {
-  it("never puts two workers on one key, and works on every add after it was made", async () => {
+  it("never gives one key to two workers, and processes a key after every add", async () => {
     const crews = fc.record({
       workers: fc.integer({ min: 1, max: 4 }),
       workMs: fc.integer({ min: 0, max: 80 }),
@@ -94,7 +94,7 @@ describe("WorkQueue properties", () => {
     );
   });
 
-  it("drains: what waits is worked on, what is delayed is dropped, everyone leaves", async () => {
+  it("drains: queued keys are processed, delayed ones are dropped, and all workers exit", async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(action, { maxLength: 20 }), async (actions) => {
         const clock = new VirtualClock();
@@ -115,7 +115,7 @@ describe("WorkQueue properties", () => {
 });
 
 describe("WorkQueue", () => {
-  it("hands out a key once however often it was added, and again where it was added meanwhile", async () => {
+  it("hands out a key once however often it was added, and again if it was added meanwhile", async () => {
     const queue = new WorkQueue({ clock: new VirtualClock() });
     for (const given of ["a", "a", "b", "a"]) queue.add(given);
     expect([await queue.take(), await queue.take()]).toEqual(["a", "b"]);
@@ -126,7 +126,7 @@ describe("WorkQueue", () => {
     expect(await queue.take()).toBe("a");
   });
 
-  it("comes back after 5, 10, 20 ms, and after 5 ms again once forgotten", async () => {
+  it("retries after 5, 10, 20 ms, and after 5 ms again once forgotten", async () => {
     const clock = new VirtualClock();
     const queue = new WorkQueue({ clock });
     const depthAfter = async (waitMs: number) => {

@@ -11,7 +11,7 @@ import { ObjectStore } from "./store.ts";
 describe("Reflector on virtual time", () => {
   type Watch = () => AsyncGenerator<WatchEvent>;
 
-  /** Counts the watches that an hour brings where each behaves as `watch` does. */
+  /** Counts the watches opened in an hour if each behaves like `watch`. */
   async function watchesOf(
     clock: VirtualClock,
     watch: Watch,
@@ -49,7 +49,7 @@ describe("Reflector on virtual time", () => {
     object: { apiVersion: "v1", kind: "ConfigMap", metadata: { resourceVersion: "2" } },
   };
 
-  it("does not storm a server that closes right after each event", async () => {
+  it("does not flood a server that closes right after each event", async () => {
     const watch: Watch = async function* () {
       yield bookmark;
     };
@@ -58,7 +58,7 @@ describe("Reflector on virtual time", () => {
     expect(gapsMs).toEqual([1_200, 2_400, 4_800, 9_600, 19_200]);
   });
 
-  it("starts its backoff anew after a healthy minute, and waits at most 30 s", async () => {
+  it("resets its backoff after a healthy minute, and waits at most 30 s", async () => {
     const clock = new VirtualClock();
     let number = 0;
     const watch: Watch = async function* () {

@@ -44,7 +44,7 @@ function start(options: Partial<ReflectorOptions> = {}): Running {
   return { reflector, seen, done: reflector.run(stop.signal) };
 }
 
-/** The store holds what the server holds, and a watch is open to keep it so. */
+/** The store matches the server, and a watch is open. */
 async function level({ reflector }: Running): Promise<void> {
   await vi.waitFor(() => {
     const versions = (
@@ -83,7 +83,7 @@ describe("Reflector", () => {
     expect(running.reflector.store.all()).toEqual([]);
   });
 
-  it("goes on after a TCP reset where it was, without another list", async () => {
+  it("resumes after a TCP reset without another list", async () => {
     await create("a");
     const running = start();
     await level(running);
@@ -94,7 +94,7 @@ describe("Reflector", () => {
     expect(running.seen).toEqual(["added chain/a", "updated chain/a"]);
   });
 
-  it("lists anew after a 410, and sees what it missed, recreation included", async () => {
+  it("relists after a 410, and sees what it missed, including a recreation", async () => {
     await create("kept");
     await create("recreated");
     await create("removed");
@@ -119,14 +119,14 @@ describe("Reflector", () => {
     expect(running.reflector.store.get("chain/recreated")?.metadata.uid).not.toBe(uid);
   });
 
-  it("takes an ERROR line of 410 for the same", async () => {
+  it("treats a 410 ERROR event the same way", async () => {
     fake.faults.inject({ verb: "watch" }, { type: "gone" });
     const running = start();
     await level(running);
     expect(fake.seenBy("list")).toHaveLength(2);
   });
 
-  it("outlives refusals, resets and half answers of the list", async () => {
+  it("survives errors, resets and truncated responses of the list", async () => {
     await create("a");
     const slowDown = {
       type: "status",
@@ -145,7 +145,7 @@ describe("Reflector", () => {
     await level(start());
   });
 
-  it("cuts a watch that has gone silent and catches up", async () => {
+  it("aborts a watch that has gone silent, and catches up", async () => {
     const timings = { ...QUICK, minWatchSeconds: 0, maxWatchSeconds: 0, idleGraceMs: 200 };
     const running = start({ timings });
     await level(running);
@@ -183,7 +183,7 @@ describe("Reflector", () => {
     await level(running);
   });
 
-  it("survives a listener that throws, and tells the others", async () => {
+  it("survives a listener that throws, and still calls the others", async () => {
     const running = start();
     const heard: string[] = [];
     running.reflector.onChange(() => {
@@ -205,7 +205,7 @@ describe("Reflector", () => {
     await vi.waitFor(() => expect(fake.watches.size).toBe(0), PATIENCE);
   });
 
-  it("is level with the server after any writes under any faults", async () => {
+  it("converges to the server's state after any writes under any faults", async () => {
     const name = fc.constantFrom("a", "b", "c");
     const step = fc.oneof(
       { weight: 4, arbitrary: name.map((given) => () => toggle(given)) },

@@ -51,14 +51,14 @@ describe("ObjectStore", () => {
     expect(store.get("ns/a")?.metadata.uid).toBe("3");
   });
 
-  it("says nothing of what a list does not change", () => {
+  it("reports no change for objects that a list leaves unchanged", () => {
     const store = new ObjectStore();
     store.set(pod("a", { uid: "1", version: "1" }));
     store.set(pod("b", { uid: "2", version: "2" }));
     expect(types(store.replace([pod("a", { uid: "1", version: "1" })]))).toEqual(["deleted 2"]);
   });
 
-  it("answers for named labels only", () => {
+  it("looks up indexed labels only", () => {
     const store = new ObjectStore({ labels: ["role"] });
     store.set(pod("a", { uid: "1", version: "1", labels: { role: "x" } }));
     expect(store.byLabel("role", "x").map(keyOf)).toEqual(["ns/a"]);
@@ -74,7 +74,7 @@ describe("ObjectStore", () => {
     expect(store.all().map(keyOf)).toEqual(["ns/a"]);
   });
 
-  it("keeps its index equal to a search through everything", () => {
+  it("keeps its index consistent with a full scan", () => {
     const small = fc.constantFrom("x", "y", "z");
     const object = fc
       .record({
