@@ -55,7 +55,11 @@ every field, so in that mode the template has to fill in the live value.
   {{- end }}
   {{- $before := int (dig "validators" "replicas" $live $last) }}
   {{- if or $isUnsafe (and (ne $wanted $before) (ne $live $before) (lt $wanted $live)) }}
-    {{- fail (printf "network %s was scaled to %d validators outside of Helm, and spec.validators.replicas=%d could remove some of them. Set it to %d. To remove them, run this first: kubectl scale tcn/%s -n %s --replicas %d" $name $live $wanted $live $name .Release.Namespace $wanted) }}
+    {{- $advice := printf "To remove them, run this first: kubectl scale tcn/%s -n %s --replicas %d" $name .Release.Namespace $wanted }}
+    {{- if lt $wanted 4 }}
+      {{- $advice = "To remove some, use kubectl scale first. A chain cannot shrink below 4 validators, unless it began with fewer" }}
+    {{- end }}
+    {{- fail (printf "network %s was scaled to %d validators outside of Helm, and spec.validators.replicas=%d could remove some of them. Set it to %d. %s" $name $live $wanted $live $advice) }}
   {{- end }}
   {{- if $isServerSide }}
     {{- include "timecoin-network.keepChanges" (dict "spec" $spec "last" $last "live" $network.spec) }}
