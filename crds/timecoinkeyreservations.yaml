@@ -51,7 +51,7 @@ spec:
                 genesisHash:
                   type: string
                   maxLength: 64
-                  description: "Hash of the genesis: the identity of the chain"
+                  description: Hash of the genesis, which identifies the chain
                 fingerprint:
                   type: string
                   maxLength: 40
@@ -78,7 +78,7 @@ spec:
                     - namespace
                     - network
                     - member
-                  description: The one member whose pod may have this key
+                  description: The only member whose pod may have this key
               required:
                 - genesisHash
                 - fingerprint

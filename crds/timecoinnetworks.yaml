@@ -72,24 +72,24 @@ spec:
               properties:
                 operatorClass:
                   default: default
-                  description: "Which operator serves this network: the one started with this class"
+                  description: The operator started with this class manages the network
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: operatorClass must stay as it is
+                      message: operatorClass is immutable
                   type: string
                   minLength: 1
                   maxLength: 63
                 suspend:
                   default: false
-                  description: Stop all members at once, and with them the chain. Keys and data stay
+                  description: Stop all members at once, which halts the chain. Keys and data are kept
                   type: boolean
                 paused:
                   default: false
-                  description: The operator changes nothing of this network, and goes on reporting its status. Only a
+                  description: The operator makes no changes to this network, but keeps reporting its status. Only a
                     change of template.storage.deletionPolicy still takes effect
                   type: boolean
                 ttl:
-                  description: The operator deletes the network so long after its creation. Keys and claims follow
+                  description: The operator deletes the network this long after its creation. Keys and claims follow
                     their deletion policies
                   type: string
                   maxLength: 24
@@ -120,9 +120,10 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[A-Za-z0-9_][A-Za-z0-9._-]*$')
                           message: must be the tag of an image, e.g. 1.4.0
-                      description: Tag of the image. A change reaches the members one at a time, as spec.upgrade says
+                      description: Tag of the image. A change is rolled out one member at a time, as configured in
+                        spec.upgrade
                     digest:
-                      description: Digest of the image. With it the pods run this very image, whatever the tag says
+                      description: Digest of the image. If set, it pins the image and overrides the tag
                       type: string
                       maxLength: 71
                       x-kubernetes-validations:
@@ -138,7 +139,7 @@ spec:
                         - Never
                     pullSecrets:
                       default: []
-                      description: Secrets with the credentials of the registry, in the same namespace
+                      description: Secrets with registry credentials, in the same namespace
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -159,7 +160,7 @@ spec:
                     - tag
                   description: The image that all members run
                 upgrade:
-                  description: How the members get a new image
+                  description: How a new image is rolled out
                   default:
                     prepare: true
                     canary: 1
@@ -175,7 +176,7 @@ spec:
                       type: boolean
                     canary:
                       default: 1
-                      description: Validators that get the image first. Finality is measured after each of them
+                      description: Number of validators that get the image first. Finality is measured after each of them
                       type: integer
                       minimum: 0
                       maximum: 100
@@ -197,42 +198,42 @@ spec:
                           message: must be between 1s and 1h
                     hold:
                       default: false
-                      description: Give the image to no further member beyond the canaries
+                      description: Stop the rollout after the canaries
                       type: boolean
                     onDegraded:
                       default: Rollback
-                      description: "What happens when an updated member fails or finality degrades: all stay as they are,
-                        or all return to the image of before"
+                      description: What happens when an updated member fails or finality degrades. Hold leaves all members
+                        as they are. Rollback returns them to the previous image
                       type: string
                       enum:
                         - Hold
                         - Rollback
                     promoted:
-                      description: An image, as status.upgrade.target names it. It goes on to all members in spite of hold
-                        and of an earlier failure. A member that fails afterwards stops it again
+                      description: An image, as shown in status.upgrade.target, to roll out to all members despite hold or
+                        an earlier failure. A later failure of a member stops the rollout again
                       type: string
                       maxLength: 512
                     atHeight:
-                      description: Last height of the old image. All members stop after it, and go on with the new image
-                        at once. There is no canary and no rollback then
+                      description: Last height of the old image. All members stop after it, and continue together with the
+                        new image. There is no canary and no rollback
                       type: integer
                       minimum: 1
                 disruption:
-                  description: What a planned stop must leave
+                  description: Limits on planned disruptions
                   default: {}
                   type: object
                   properties:
                     reserve:
-                      description: "Further validators that may fail while one is stopped on purpose, as far as the size
-                        of the set allows. A scale-down that would lower it is refused. Without it:
-                        0 below 7 validators, else 1"
+                      description: Additional validators that may fail while one is stopped on purpose, as far as the size
+                        of the set allows. A scale-down that would lower it is refused. Defaults to
+                        0 for fewer than 7 validators, otherwise 1
                       type: integer
                       minimum: 0
                       maximum: 32
                     onDrain:
-                      description: "Wait: a drain evicts a validator when the others can spare it. Replace: the operator
-                        itself takes the validators off a cordoned worker, and a new validator joins
-                        for each whose volume cannot move. Without it: Wait"
+                      description: "Wait, the default: a drain evicts a validator when the others can spare it. Replace:
+                        the operator itself moves the validators off a cordoned worker, and a new
+                        validator joins for each one whose volume cannot move"
                       type: string
                       enum:
                         - Wait
@@ -254,7 +255,7 @@ spec:
                         - Mainnet
                         - Testnet
                         - Devnet
-                      description: "Kind of network: it decides the address prefix and the ports"
+                      description: Kind of network. It determines the address prefix and the ports
                     genesis:
                       description: Where the genesis comes from
                       default:
@@ -271,8 +272,8 @@ spec:
                           type: object
                           properties:
                             blockInterval:
-                              description: "Least time between two blocks while transactions wait. Without it: 50ms up to 31
-                                validators, 1s above"
+                              description: Minimum time between two blocks while transactions are pending. Defaults to 50ms for up
+                                to 31 validators, and 1s for more
                               type: string
                               maxLength: 24
                               x-kubernetes-validations:
@@ -289,7 +290,7 @@ spec:
                                   message: must be between 1ms and 1h
                             emptyBlockInterval:
                               default: 1s
-                              description: Time between two blocks while no transaction waits
+                              description: Time between two blocks while no transaction is pending
                               type: string
                               maxLength: 24
                               x-kubernetes-validations:
@@ -305,12 +306,12 @@ spec:
                                     duration('1h'))"
                                   message: must be between 100ms and 1h
                             faultInjection:
-                              description: Members can be given faults, so that experiments can run. The genesis then has coins
-                                for their loads
+                              description: Allow injecting faults into members, which experiments require. The genesis then also
+                                funds their load
                               type: boolean
                             allocations:
                               default: []
-                              description: The coins that exist from the first block on
+                              description: The initial coins of the chain
                               x-kubernetes-list-type: atomic
                               maxItems: 256
                               type: array
@@ -332,9 +333,9 @@ spec:
                                         message: must be an amount in TIME with at most 8 digits after the point, e.g. "1000.5"
                                     description: Amount in TIME, a decimal with at most 8 digits after the point
                                   coins:
-                                    description: "In how many coins, each half as large as the one before. The fee of a payment is a
-                                      share of the coins that it spends, so small payments want
-                                      small coins. Without it: one"
+                                    description: Number of coins to split the amount into, each half the size of the previous one. A
+                                      payment's fee is a share of the coins it spends, so small
+                                      payments need small coins. Defaults to 1
                                     type: integer
                                     minimum: 1
                                     maximum: 24
@@ -342,8 +343,8 @@ spec:
                                   - address
                                   - amount
                             externalValidators:
-                              description: Validators of the genesis that others run. Each entry is what `time-cli genesis member`
-                                writes
+                              description: Genesis validators that others run. Each entry is the output of `time-cli genesis
+                                member`
                               x-kubernetes-list-type: map
                               x-kubernetes-list-map-keys:
                                 - name
@@ -356,43 +357,43 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 63
-                                    description: Its name in the genesis
+                                    description: Name of the validator in the genesis
                                   publicKey:
                                     type: string
                                     maxLength: 64
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-f]{64}$')
                                         message: must be 64 lowercase hex digits
-                                    description: Public key of its votes
+                                    description: Public validator key, which signs votes
                                   nodeKey:
                                     type: string
                                     maxLength: 64
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-f]{64}$')
                                         message: must be 64 lowercase hex digits
-                                    description: Public key of its peer links
+                                    description: Public node key, which authenticates peer connections
                                   possession:
                                     type: string
                                     maxLength: 128
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-f]{128}$')
                                         message: must be 128 lowercase hex digits
-                                    description: Proof that it has the validator key
+                                    description: Proof of possession of the validator key
                                   nodePossession:
                                     type: string
                                     maxLength: 128
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-f]{128}$')
                                         message: must be 128 lowercase hex digits
-                                    description: Proof that it has the node key
+                                    description: Proof of possession of the node key
                                   owner:
-                                    description: "Address that gets its bond and its rewards. Without it: that of its first validator
-                                      key, also after a rotation; a Bronze one of a Devnet then has
-                                      no bond"
+                                    description: Address that receives its bond and rewards. Defaults to the address of its first
+                                      validator key, even after a rotation; a Bronze validator on a
+                                      Devnet then has no bond
                                     type: string
                                     maxLength: 38
                                   tier:
-                                    description: Size of its bond and of its rewards
+                                    description: Determines the size of its bond and rewards
                                     type: string
                                     enum:
                                       - Bronze
@@ -405,20 +406,21 @@ spec:
                                   - possession
                                   - nodePossession
                             admissionKey:
-                              description: "Public key that must sign the keys of each new validator. Without it: the key of the
-                                treasury"
+                              description: Public key that must sign the keys of each new validator. Defaults to the treasury's
+                                key
                               type: string
                               maxLength: 64
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^[0-9a-f]{64}$')
                                   message: must be 64 lowercase hex digits
                             openToAll:
-                              description: Whoever locks a bond may join, without an admission. Two who join and stay silent stop
-                                a chain of four
+                              description: Anyone who locks a bond may join, without an admission. Two validators that join and
+                                stay silent halt a chain of four
                               type: boolean
                             maxSilentBlocks:
-                              description: A validator that has signed none of so many blocks leaves for good, also a fenced one.
-                                The operator replaces its own. Without it nobody has to leave
+                              description: A validator that signs none of this many blocks is removed permanently, even if it is
+                                fenced. The operator replaces its own validators. If unset, none is
+                                removed
                               type: integer
                               minimum: 100
                               maximum: 100000000
@@ -429,7 +431,7 @@ spec:
                                 duration(self.emptyBlockInterval.replace(' ', ''))"
                               message: blockInterval must not be above emptyBlockInterval
                         from:
-                          description: The genesis of a chain that exists already. With it, create is not used
+                          description: The genesis of an existing chain. If set, create is not used
                           type: object
                           properties:
                             configMapRef:
@@ -442,13 +444,13 @@ spec:
                                   description: Name of the ConfigMap
                                 key:
                                   default: genesis.json
-                                  description: The file in it
+                                  description: Key of the genesis file in the ConfigMap
                                   type: string
                                   minLength: 1
                                   maxLength: 253
                               required:
                                 - name
-                              description: Where the file is, in the same namespace. The operator copies it once
+                              description: The ConfigMap with the genesis file, in the same namespace. The operator copies it once
                             sha256:
                               type: string
                               maxLength: 64
@@ -462,7 +464,7 @@ spec:
                   required:
                     - id
                     - profile
-                  description: What all members must agree on. It cannot be changed once the genesis is made
+                  description: Settings that all members must agree on. Immutable once the genesis is created
                   x-kubernetes-validations:
                     - rule: "self.genesis.create.allocations.all(a, a.address.startsWith(self.profile == 'Mainnet' ?
                         'TIME1' : 'TIME0'))"
@@ -479,18 +481,18 @@ spec:
                       type: integer
                       minimum: 0
                       maximum: 100
-                      description: Number of validators. A change lets validators join or leave the running chain, one at
-                        a time; `kubectl scale` sets it, too
+                      description: Number of validators. After a change, validators join or leave the running chain one at
+                        a time. `kubectl scale` also sets it
                       x-kubernetes-validations:
                         - rule: self >= 1
                           message: must be at least 1; to stop all members, set spec.suspend to true
                     allowNoFaultTolerance:
                       default: false
-                      description: Accept fewer than 4 validators. Any one of them that stops then stops the chain
+                      description: Allow fewer than 4 validators. The chain then halts if any one of them stops
                       type: boolean
                     groups:
-                      description: "Groups among which the validators are split by weight. A validator never changes its
-                        group: after a change here some join and others leave"
+                      description: "Groups among which the validators are divided by weight. A validator never moves
+                        between groups: after a change, some join and others leave"
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -508,10 +510,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: self.matches(r'^[a-z][a-z0-9]{0,11}$')
                                 message: must be lowercase letters and digits, e.g. rpc
-                            description: Name of the group. The validators that a network had before it got groups are in "val"
+                            description: Name of the group. Validators that existed before the network had groups are in "val"
                           weight:
                             default: 1
-                            description: Its share of validators.replicas. With 0 all its validators leave
+                            description: The group's share of validators.replicas. With 0, all its validators leave
                             type: integer
                             minimum: 0
                             maximum: 1000
@@ -520,21 +522,22 @@ spec:
                             description: Its validators lock 1, 10 or 100 bonds, and earn in that ratio. Each has one vote
                             x-kubernetes-validations:
                               - rule: self == oldSelf
-                                message: tier must stay as it is; add a group with the other tier, and give this one weight 0
+                                message: tier is immutable; add a group with the other tier, and give this one weight 0
                             type: string
                             enum:
                               - Bronze
                               - Silver
                               - Gold
                           region:
-                            description: Its pods run on no node whose label topology.kubernetes.io/region names another region
+                            description: Keeps the group's pods off nodes whose label topology.kubernetes.io/region names
+                              another region
                             type: string
                             maxLength: 32
                             x-kubernetes-validations:
                               - rule: self.matches(r'^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
-                                message: must be the value of a label, e.g. eu-central-1
+                                message: must be a label value, e.g. eu-central-1
                           template:
-                            description: Where this group differs. Each part that is given takes the place of the whole part in
+                            description: Overrides for this group. Each section that is set replaces that whole section of
                               spec.template
                             type: object
                             properties:
@@ -544,22 +547,22 @@ spec:
                                 properties:
                                   labels:
                                     default: {}
-                                    description: Labels of each pod, besides the operator's own
+                                    description: Additional labels of each pod
                                     maxProperties: 32
                                     x-kubernetes-validations:
                                       - rule: self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))
-                                        message: labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own
+                                        message: labels under timecoin.dev/ and app.kubernetes.io/ are reserved for the operator
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   annotations:
                                     default: {}
-                                    description: Annotations of each pod, besides the operator's own
+                                    description: Additional annotations of each pod
                                     maxProperties: 32
                                     x-kubernetes-validations:
                                       - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                                        message: annotations of timecoin.dev/ are the operator's own
+                                        message: annotations under timecoin.dev/ are reserved for the operator
                                     type: object
                                     additionalProperties:
                                       type: string
@@ -577,15 +580,15 @@ spec:
                                       type: string
                                       maxLength: 63
                                   affinity:
-                                    description: Nodes and pods to be near to or away from, as in the spec of a pod
+                                    description: Affinity rules, as in a pod spec
                                     type: object
                                     properties:
                                       nodeAffinity:
-                                        description: Which nodes the pods want
+                                        description: Which nodes to schedule the pods on
                                         type: object
                                         properties:
                                           requiredDuringSchedulingIgnoredDuringExecution:
-                                            description: A pod for which no node fits waits
+                                            description: A pod stays Pending unless a node matches
                                             type: object
                                             properties:
                                               nodeSelectorTerms:
@@ -596,7 +599,7 @@ spec:
                                                   type: object
                                                   properties:
                                                     matchExpressions:
-                                                      description: Comparisons of the node's labels that must all hold
+                                                      description: Requirements on the node's labels. All must be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -607,7 +610,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label or field
+                                                            description: Label key or field name
                                                           operator:
                                                             type: string
                                                             enum:
@@ -630,7 +633,7 @@ spec:
                                                           - key
                                                           - operator
                                                     matchFields:
-                                                      description: Comparisons of the node's fields that must all hold
+                                                      description: Requirements on the node's fields. All must be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -641,7 +644,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label or field
+                                                            description: Label key or field name
                                                           operator:
                                                             type: string
                                                             enum:
@@ -663,12 +666,12 @@ spec:
                                                         required:
                                                           - key
                                                           - operator
-                                                description: One of these must hold
+                                                description: At least one term must be met
                                                 x-kubernetes-list-type: atomic
                                             required:
                                               - nodeSelectorTerms
                                           preferredDuringSchedulingIgnoredDuringExecution:
-                                            description: The scheduler looks for a node with most of these
+                                            description: The scheduler prefers nodes that meet these terms
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -679,12 +682,12 @@ spec:
                                                   type: integer
                                                   minimum: 1
                                                   maximum: 100
-                                                  description: How much it counts, from 1 to 100
+                                                  description: Weight of the term, from 1 to 100
                                                 preference:
                                                   type: object
                                                   properties:
                                                     matchExpressions:
-                                                      description: Comparisons of the node's labels that must all hold
+                                                      description: Requirements on the node's labels. All must be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -695,7 +698,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label or field
+                                                            description: Label key or field name
                                                           operator:
                                                             type: string
                                                             enum:
@@ -718,7 +721,7 @@ spec:
                                                           - key
                                                           - operator
                                                     matchFields:
-                                                      description: Comparisons of the node's fields that must all hold
+                                                      description: Requirements on the node's fields. All must be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -729,7 +732,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label or field
+                                                            description: Label key or field name
                                                           operator:
                                                             type: string
                                                             enum:
@@ -751,16 +754,16 @@ spec:
                                                         required:
                                                           - key
                                                           - operator
-                                                  description: What the node has
+                                                  description: The preferred nodes
                                               required:
                                                 - weight
                                                 - preference
                                       podAffinity:
-                                        description: Which pods they want to be near
+                                        description: Which pods to schedule them near
                                         type: object
                                         properties:
                                           requiredDuringSchedulingIgnoredDuringExecution:
-                                            description: A pod that cannot have all of these waits
+                                            description: A pod stays Pending unless all of these terms are met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -771,20 +774,20 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Label of nodes that says what counts as one place
+                                                  description: Node label that defines the topology domain
                                                 labelSelector:
-                                                  description: The pods that are meant
+                                                  description: Selects the pods
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -795,7 +798,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -816,7 +819,7 @@ spec:
                                                           - key
                                                           - operator
                                                 namespaces:
-                                                  description: "Their namespaces. Without it: that of the network"
+                                                  description: Namespaces of the pods. Defaults to the network's
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -824,18 +827,18 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                 namespaceSelector:
-                                                  description: Their namespaces, by label
+                                                  description: Selects the namespaces of the pods by label
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -846,7 +849,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -869,7 +872,7 @@ spec:
                                               required:
                                                 - topologyKey
                                           preferredDuringSchedulingIgnoredDuringExecution:
-                                            description: The scheduler looks for a node with most of these
+                                            description: The scheduler prefers nodes that meet these terms
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -880,7 +883,7 @@ spec:
                                                   type: integer
                                                   minimum: 1
                                                   maximum: 100
-                                                  description: How much it counts, from 1 to 100
+                                                  description: Weight of the term, from 1 to 100
                                                 podAffinityTerm:
                                                   type: object
                                                   properties:
@@ -888,20 +891,20 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Label of nodes that says what counts as one place
+                                                      description: Node label that defines the topology domain
                                                     labelSelector:
-                                                      description: The pods that are meant
+                                                      description: Selects the pods
                                                       type: object
                                                       properties:
                                                         matchLabels:
-                                                          description: Labels with the values that they must have
+                                                          description: Labels that must match exactly
                                                           maxProperties: 16
                                                           type: object
                                                           additionalProperties:
                                                             type: string
                                                             maxLength: 63
                                                         matchExpressions:
-                                                          description: Comparisons that must all hold
+                                                          description: Requirements that must all be met
                                                           x-kubernetes-list-type: atomic
                                                           maxItems: 16
                                                           type: array
@@ -912,7 +915,7 @@ spec:
                                                                 type: string
                                                                 minLength: 1
                                                                 maxLength: 317
-                                                                description: Name of the label
+                                                                description: Label key
                                                               operator:
                                                                 type: string
                                                                 enum:
@@ -933,7 +936,7 @@ spec:
                                                               - key
                                                               - operator
                                                     namespaces:
-                                                      description: "Their namespaces. Without it: that of the network"
+                                                      description: Namespaces of the pods. Defaults to the network's
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -941,18 +944,18 @@ spec:
                                                         type: string
                                                         maxLength: 63
                                                     namespaceSelector:
-                                                      description: Their namespaces, by label
+                                                      description: Selects the namespaces of the pods by label
                                                       type: object
                                                       properties:
                                                         matchLabels:
-                                                          description: Labels with the values that they must have
+                                                          description: Labels that must match exactly
                                                           maxProperties: 16
                                                           type: object
                                                           additionalProperties:
                                                             type: string
                                                             maxLength: 63
                                                         matchExpressions:
-                                                          description: Comparisons that must all hold
+                                                          description: Requirements that must all be met
                                                           x-kubernetes-list-type: atomic
                                                           maxItems: 16
                                                           type: array
@@ -963,7 +966,7 @@ spec:
                                                                 type: string
                                                                 minLength: 1
                                                                 maxLength: 317
-                                                                description: Name of the label
+                                                                description: Label key
                                                               operator:
                                                                 type: string
                                                                 enum:
@@ -985,16 +988,16 @@ spec:
                                                               - operator
                                                   required:
                                                     - topologyKey
-                                                  description: The pods and the place
+                                                  description: The pods and the topology domain
                                               required:
                                                 - weight
                                                 - podAffinityTerm
                                       podAntiAffinity:
-                                        description: Which pods they want to be away from
+                                        description: Which pods to schedule them away from
                                         type: object
                                         properties:
                                           requiredDuringSchedulingIgnoredDuringExecution:
-                                            description: A pod that cannot have all of these waits
+                                            description: A pod stays Pending unless all of these terms are met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -1005,20 +1008,20 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Label of nodes that says what counts as one place
+                                                  description: Node label that defines the topology domain
                                                 labelSelector:
-                                                  description: The pods that are meant
+                                                  description: Selects the pods
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -1029,7 +1032,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -1050,7 +1053,7 @@ spec:
                                                           - key
                                                           - operator
                                                 namespaces:
-                                                  description: "Their namespaces. Without it: that of the network"
+                                                  description: Namespaces of the pods. Defaults to the network's
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1058,18 +1061,18 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                 namespaceSelector:
-                                                  description: Their namespaces, by label
+                                                  description: Selects the namespaces of the pods by label
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -1080,7 +1083,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -1103,7 +1106,7 @@ spec:
                                               required:
                                                 - topologyKey
                                           preferredDuringSchedulingIgnoredDuringExecution:
-                                            description: The scheduler looks for a node with most of these
+                                            description: The scheduler prefers nodes that meet these terms
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -1114,7 +1117,7 @@ spec:
                                                   type: integer
                                                   minimum: 1
                                                   maximum: 100
-                                                  description: How much it counts, from 1 to 100
+                                                  description: Weight of the term, from 1 to 100
                                                 podAffinityTerm:
                                                   type: object
                                                   properties:
@@ -1122,20 +1125,20 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Label of nodes that says what counts as one place
+                                                      description: Node label that defines the topology domain
                                                     labelSelector:
-                                                      description: The pods that are meant
+                                                      description: Selects the pods
                                                       type: object
                                                       properties:
                                                         matchLabels:
-                                                          description: Labels with the values that they must have
+                                                          description: Labels that must match exactly
                                                           maxProperties: 16
                                                           type: object
                                                           additionalProperties:
                                                             type: string
                                                             maxLength: 63
                                                         matchExpressions:
-                                                          description: Comparisons that must all hold
+                                                          description: Requirements that must all be met
                                                           x-kubernetes-list-type: atomic
                                                           maxItems: 16
                                                           type: array
@@ -1146,7 +1149,7 @@ spec:
                                                                 type: string
                                                                 minLength: 1
                                                                 maxLength: 317
-                                                                description: Name of the label
+                                                                description: Label key
                                                               operator:
                                                                 type: string
                                                                 enum:
@@ -1167,7 +1170,7 @@ spec:
                                                               - key
                                                               - operator
                                                     namespaces:
-                                                      description: "Their namespaces. Without it: that of the network"
+                                                      description: Namespaces of the pods. Defaults to the network's
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -1175,18 +1178,18 @@ spec:
                                                         type: string
                                                         maxLength: 63
                                                     namespaceSelector:
-                                                      description: Their namespaces, by label
+                                                      description: Selects the namespaces of the pods by label
                                                       type: object
                                                       properties:
                                                         matchLabels:
-                                                          description: Labels with the values that they must have
+                                                          description: Labels that must match exactly
                                                           maxProperties: 16
                                                           type: object
                                                           additionalProperties:
                                                             type: string
                                                             maxLength: 63
                                                         matchExpressions:
-                                                          description: Comparisons that must all hold
+                                                          description: Requirements that must all be met
                                                           x-kubernetes-list-type: atomic
                                                           maxItems: 16
                                                           type: array
@@ -1197,7 +1200,7 @@ spec:
                                                                 type: string
                                                                 minLength: 1
                                                                 maxLength: 317
-                                                                description: Name of the label
+                                                                description: Label key
                                                               operator:
                                                                 type: string
                                                                 enum:
@@ -1219,13 +1222,13 @@ spec:
                                                               - operator
                                                   required:
                                                     - topologyKey
-                                                  description: The pods and the place
+                                                  description: The pods and the topology domain
                                               required:
                                                 - weight
                                                 - podAffinityTerm
                                   tolerations:
                                     default: []
-                                    description: Taints of nodes that the pods put up with
+                                    description: Node taints that the pods tolerate
                                     x-kubernetes-list-type: atomic
                                     maxItems: 32
                                     type: array
@@ -1233,11 +1236,11 @@ spec:
                                       type: object
                                       properties:
                                         key:
-                                          description: "Taint that is tolerated. Without it: every taint"
+                                          description: Taint key to tolerate. If unset, every taint
                                           type: string
                                           maxLength: 317
                                         operator:
-                                          description: "Whether the taint's value matters. Without it: Equal"
+                                          description: Whether the taint's value must match. Defaults to Equal
                                           type: string
                                           enum:
                                             - Exists
@@ -1247,18 +1250,19 @@ spec:
                                           type: string
                                           maxLength: 63
                                         effect:
-                                          description: "Effect that is tolerated. Without it: all"
+                                          description: Taint effect to tolerate. If unset, all effects
                                           type: string
                                           enum:
                                             - NoSchedule
                                             - PreferNoSchedule
                                             - NoExecute
                                         tolerationSeconds:
-                                          description: "How long NoExecute is tolerated. Without it: for ever"
+                                          description: How long NoExecute is tolerated. If unset, indefinitely
                                           type: integer
                                           minimum: 0
                                   topologySpread:
-                                    description: "Over what the members of one role are spread evenly: nodes, zones, regions"
+                                    description: "Topology domains over which the members of one role are spread evenly: nodes, zones,
+                                      regions"
                                     x-kubernetes-list-type: map
                                     x-kubernetes-list-map-keys:
                                       - topologyKey
@@ -1271,7 +1275,7 @@ spec:
                                       properties:
                                         maxSkew:
                                           default: 1
-                                          description: By how many members the fullest place may be ahead of the emptiest
+                                          description: Largest allowed difference in the number of members between two topology domains
                                           type: integer
                                           minimum: 1
                                           maximum: 100
@@ -1279,13 +1283,13 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Label of nodes that says what may fail at once, e.g. topology.kubernetes.io/zone
+                                          description: Node label that defines a failure domain, e.g. topology.kubernetes.io/zone
                                           x-kubernetes-validations:
                                             - rule: self.matches(r'^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
-                                              message: must be the name of a label, e.g. kubernetes.io/hostname
+                                              message: must be a label key, e.g. kubernetes.io/hostname
                                         whenUnsatisfiable:
                                           default: ScheduleAnyway
-                                          description: Whether a pod that would break it is placed anyway, or waits
+                                          description: Whether a pod that would violate the constraint is scheduled anyway, or stays Pending
                                           type: string
                                           enum:
                                             - ScheduleAnyway
@@ -1294,7 +1298,7 @@ spec:
                                         - topologyKey
                                   priorityClassName:
                                     default: ""
-                                    description: PriorityClass of the pods. Empty means the default of the cluster
+                                    description: PriorityClass of the pods. Empty means the cluster's default
                                     type: string
                                     maxLength: 253
                               resources:
@@ -1309,14 +1313,14 @@ spec:
                                     type: object
                                     properties:
                                       cpu:
-                                        description: CPU that a pod is promised
+                                        description: CPU request of each pod
                                         default: 100m
                                         x-kubernetes-int-or-string: true
                                         maxLength: 24
                                         pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                         minimum: 0
                                       memory:
-                                        description: Memory that a pod is promised
+                                        description: Memory request of each pod
                                         default: 256Mi
                                         x-kubernetes-int-or-string: true
                                         maxLength: 24
@@ -1329,20 +1333,20 @@ spec:
                                     type: object
                                     properties:
                                       cpu:
-                                        description: CPU that a pod may use at most. Without it there is no limit
+                                        description: CPU limit of each pod. If unset, there is no limit
                                         x-kubernetes-int-or-string: true
                                         maxLength: 24
                                         pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                         minimum: 0
                                       memory:
-                                        description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                                        description: Memory limit of each pod. The node's heap is limited to 70 % of it
                                         default: 512Mi
                                         x-kubernetes-int-or-string: true
                                         maxLength: 24
                                         pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                         minimum: 0
                               storage:
-                                description: The claims of the group. What is not given is as in spec.template
+                                description: The claims of the group. Unset fields come from spec.template
                                 type: object
                                 properties:
                                   size:
@@ -1359,20 +1363,20 @@ spec:
                                       - rule: self.matches(r'^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$')
                                         message: must be the name of a StorageClass, e.g. fast
                                       - rule: self == oldSelf
-                                        message: "template.storage.className must stay as it is: a claim cannot change its class"
+                                        message: "template.storage.className is immutable: a claim cannot change its class"
                         required:
                           - name
                         x-kubernetes-validations:
                           - rule: (has(self.template) && has(self.template.storage) && has(self.template.storage.className)) ==
                               (has(oldSelf.template) && has(oldSelf.template.storage) &&
                               has(oldSelf.template.storage.className))
-                            message: "template.storage.className must stay as it is: a claim cannot change its class"
+                            message: "template.storage.className is immutable: a claim cannot change its class"
                           - rule: self.name != 'val' || (self.tier == 'Bronze' && !(has(self.template) &&
                               has(self.template.storage) && has(self.template.storage.className)))
-                            message: group val is Bronze and has the class of spec.template; make another group for another tier
+                            message: group val is Bronze and has the class of spec.template; add another group for another tier
                               or class
                     members:
-                      description: Exceptions for single validators
+                      description: Overrides for individual validators
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -1391,24 +1395,24 @@ spec:
                             description: Name of the validator
                           state:
                             default: Run
-                            description: Stop fences it, once the chain can spare it. It keeps its key, data and vote. Leave
-                              takes it off the chain for good, and keeps a fence that it has.
-                              Another validator joins in its place, unless replicas is lowered
+                            description: Stop fences the validator once the chain can spare it; it keeps its key, data and vote.
+                              Leave removes it from the chain permanently, and keeps an existing
+                              fence. Another validator joins instead, unless replicas is lowered
                             type: string
                             enum:
                               - Run
                               - Stop
                               - Leave
                           image:
-                            description: Image of this validator, in the place of spec.image. It is checked before the validator
-                              stops. An upgrade passes this validator over
+                            description: Overrides spec.image for this validator. The image is checked before the validator
+                              stops. Upgrades skip this validator
                             type: string
                             maxLength: 512
                             x-kubernetes-validations:
                               - rule: self.matches(r'^[a-zA-Z0-9][a-zA-Z0-9._:/-]*:[A-Za-z0-9_][A-Za-z0-9._-]*(@sha256:[0-9a-f]{64})?$')
                                 message: must be an image with its tag, e.g. registry.example/timed:1.4.1
                           resources:
-                            description: CPU and memory of this validator, in the place of those of its group
+                            description: Overrides the group's CPU and memory for this validator
                             type: object
                             properties:
                               requests:
@@ -1419,14 +1423,14 @@ spec:
                                 type: object
                                 properties:
                                   cpu:
-                                    description: CPU that a pod is promised
+                                    description: CPU request of each pod
                                     default: 100m
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
                                   memory:
-                                    description: Memory that a pod is promised
+                                    description: Memory request of each pod
                                     default: 256Mi
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
@@ -1439,13 +1443,13 @@ spec:
                                 type: object
                                 properties:
                                   cpu:
-                                    description: CPU that a pod may use at most. Without it there is no limit
+                                    description: CPU limit of each pod. If unset, there is no limit
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
                                   memory:
-                                    description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                                    description: Memory limit of each pod. The node's heap is limited to 70 % of it
                                     default: 512Mi
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
@@ -1461,15 +1465,15 @@ spec:
                       properties:
                         mode:
                           default: Treasury
-                          description: "Who sends register, ready and exit. Treasury: the operator. Manual: you, and
-                            ScaleRefused says which is due"
+                          description: "Who sends the register, ready and exit requests. Treasury: the operator. Manual: you,
+                            and the ScaleRefused condition says which one is needed"
                           type: string
                           enum:
                             - Treasury
                             - Manual
                         admissions:
-                          description: Admissions of new validators, where the treasury's key is not the admission key of the
-                            chain. ScaleRefused says which is due
+                          description: Admissions of new validators, if the chain's admission key is not the treasury's key.
+                            The ScaleRefused condition says which one is needed
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
@@ -1489,14 +1493,14 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: self.matches(r'^[0-9a-f]{128}$')
                                     message: must be 128 lowercase hex digits
-                                description: What `time-cli validator admit` printed for its keys
+                                description: The output of `time-cli validator admit` for its keys
                             required:
                               - name
                               - signature
                         treasurySecretRef:
-                          description: Secret whose treasury.json is the key that pays for joins and leaves. A new genesis
-                            waits for it. Without it the operator makes NETWORK-treasury, and gives
-                            it coins in a new genesis of a Testnet or Devnet
+                          description: Secret whose treasury.json is the key that pays for joins and exits. A new genesis
+                            waits for it. If unset, the operator creates NETWORK-treasury, and funds
+                            it in a new Testnet or Devnet genesis
                           type: object
                           properties:
                             name:
@@ -1507,7 +1511,7 @@ spec:
                           required:
                             - name
                     keys:
-                      description: The keys of the members. Each is made once and never again
+                      description: The members' keys. Each is created once and never regenerated
                       x-kubernetes-validations:
                         - rule: self.deletionPolicy == oldSelf.deletionPolicy
                           message: keys.deletionPolicy cannot change, because the operator never writes to a key Secret. To
@@ -1520,7 +1524,7 @@ spec:
                       properties:
                         source:
                           default: Generate
-                          description: Who makes the keys of validators. With Import the operator makes none, and waits for
+                          description: Where validator keys come from. With Import, the operator generates none and waits for
                             each Secret NETWORK-MEMBER-keys
                           type: string
                           enum:
@@ -1528,9 +1532,9 @@ spec:
                             - Import
                         deletionPolicy:
                           default: Retain
-                          description: What happens to the key Secrets when the network is deleted. Keys that it has taken
-                            over from an earlier network always stay. So does the treasury of a
-                            chain with external validators
+                          description: What happens to the key Secrets when the network is deleted. Keys adopted from an
+                            earlier network are always kept, and so is the treasury of a chain with
+                            external validators
                           type: string
                           enum:
                             - Retain
@@ -1559,21 +1563,22 @@ spec:
                             message: the name must not be "val", which is the group of the validators
                         description: Name of the group. Its members are NAME-0, NAME-1 and so on
                       replicas:
-                        description: Number of full nodes. They follow the chain and serve RPC, and do not vote. Without it
-                          the TimeCoinGroup NETWORK-NAME has the number, for `kubectl scale` or an
+                        description: Number of full nodes. They follow the chain and serve RPC, but do not vote. If unset,
+                          the TimeCoinGroup NETWORK-NAME holds the number, for `kubectl scale` or an
                           autoscaler
                         type: integer
                         minimum: 0
                         maximum: 50
                       region:
-                        description: Its pods run on no node whose label topology.kubernetes.io/region names another region
+                        description: Keeps the group's pods off nodes whose label topology.kubernetes.io/region names
+                          another region
                         type: string
                         maxLength: 32
                         x-kubernetes-validations:
                           - rule: self.matches(r'^[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
-                            message: must be the value of a label, e.g. eu-central-1
+                            message: must be a label value, e.g. eu-central-1
                       template:
-                        description: Where this group differs. Each part that is given takes the place of the whole part in
+                        description: Overrides for this group. Each section that is set replaces that whole section of
                           spec.template
                         type: object
                         properties:
@@ -1583,22 +1588,22 @@ spec:
                             properties:
                               labels:
                                 default: {}
-                                description: Labels of each pod, besides the operator's own
+                                description: Additional labels of each pod
                                 maxProperties: 32
                                 x-kubernetes-validations:
                                   - rule: self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))
-                                    message: labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own
+                                    message: labels under timecoin.dev/ and app.kubernetes.io/ are reserved for the operator
                                 type: object
                                 additionalProperties:
                                   type: string
                                   maxLength: 63
                               annotations:
                                 default: {}
-                                description: Annotations of each pod, besides the operator's own
+                                description: Additional annotations of each pod
                                 maxProperties: 32
                                 x-kubernetes-validations:
                                   - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                                    message: annotations of timecoin.dev/ are the operator's own
+                                    message: annotations under timecoin.dev/ are reserved for the operator
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -1616,15 +1621,15 @@ spec:
                                   type: string
                                   maxLength: 63
                               affinity:
-                                description: Nodes and pods to be near to or away from, as in the spec of a pod
+                                description: Affinity rules, as in a pod spec
                                 type: object
                                 properties:
                                   nodeAffinity:
-                                    description: Which nodes the pods want
+                                    description: Which nodes to schedule the pods on
                                     type: object
                                     properties:
                                       requiredDuringSchedulingIgnoredDuringExecution:
-                                        description: A pod for which no node fits waits
+                                        description: A pod stays Pending unless a node matches
                                         type: object
                                         properties:
                                           nodeSelectorTerms:
@@ -1635,7 +1640,7 @@ spec:
                                               type: object
                                               properties:
                                                 matchExpressions:
-                                                  description: Comparisons of the node's labels that must all hold
+                                                  description: Requirements on the node's labels. All must be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1646,7 +1651,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label or field
+                                                        description: Label key or field name
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1669,7 +1674,7 @@ spec:
                                                       - key
                                                       - operator
                                                 matchFields:
-                                                  description: Comparisons of the node's fields that must all hold
+                                                  description: Requirements on the node's fields. All must be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1680,7 +1685,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label or field
+                                                        description: Label key or field name
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1702,12 +1707,12 @@ spec:
                                                     required:
                                                       - key
                                                       - operator
-                                            description: One of these must hold
+                                            description: At least one term must be met
                                             x-kubernetes-list-type: atomic
                                         required:
                                           - nodeSelectorTerms
                                       preferredDuringSchedulingIgnoredDuringExecution:
-                                        description: The scheduler looks for a node with most of these
+                                        description: The scheduler prefers nodes that meet these terms
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -1718,12 +1723,12 @@ spec:
                                               type: integer
                                               minimum: 1
                                               maximum: 100
-                                              description: How much it counts, from 1 to 100
+                                              description: Weight of the term, from 1 to 100
                                             preference:
                                               type: object
                                               properties:
                                                 matchExpressions:
-                                                  description: Comparisons of the node's labels that must all hold
+                                                  description: Requirements on the node's labels. All must be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1734,7 +1739,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label or field
+                                                        description: Label key or field name
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1757,7 +1762,7 @@ spec:
                                                       - key
                                                       - operator
                                                 matchFields:
-                                                  description: Comparisons of the node's fields that must all hold
+                                                  description: Requirements on the node's fields. All must be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1768,7 +1773,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label or field
+                                                        description: Label key or field name
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1790,16 +1795,16 @@ spec:
                                                     required:
                                                       - key
                                                       - operator
-                                              description: What the node has
+                                              description: The preferred nodes
                                           required:
                                             - weight
                                             - preference
                                   podAffinity:
-                                    description: Which pods they want to be near
+                                    description: Which pods to schedule them near
                                     type: object
                                     properties:
                                       requiredDuringSchedulingIgnoredDuringExecution:
-                                        description: A pod that cannot have all of these waits
+                                        description: A pod stays Pending unless all of these terms are met
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -1810,20 +1815,20 @@ spec:
                                               type: string
                                               minLength: 1
                                               maxLength: 317
-                                              description: Label of nodes that says what counts as one place
+                                              description: Node label that defines the topology domain
                                             labelSelector:
-                                              description: The pods that are meant
+                                              description: Selects the pods
                                               type: object
                                               properties:
                                                 matchLabels:
-                                                  description: Labels with the values that they must have
+                                                  description: Labels that must match exactly
                                                   maxProperties: 16
                                                   type: object
                                                   additionalProperties:
                                                     type: string
                                                     maxLength: 63
                                                 matchExpressions:
-                                                  description: Comparisons that must all hold
+                                                  description: Requirements that must all be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1834,7 +1839,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label
+                                                        description: Label key
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1855,7 +1860,7 @@ spec:
                                                       - key
                                                       - operator
                                             namespaces:
-                                              description: "Their namespaces. Without it: that of the network"
+                                              description: Namespaces of the pods. Defaults to the network's
                                               x-kubernetes-list-type: atomic
                                               maxItems: 16
                                               type: array
@@ -1863,18 +1868,18 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                             namespaceSelector:
-                                              description: Their namespaces, by label
+                                              description: Selects the namespaces of the pods by label
                                               type: object
                                               properties:
                                                 matchLabels:
-                                                  description: Labels with the values that they must have
+                                                  description: Labels that must match exactly
                                                   maxProperties: 16
                                                   type: object
                                                   additionalProperties:
                                                     type: string
                                                     maxLength: 63
                                                 matchExpressions:
-                                                  description: Comparisons that must all hold
+                                                  description: Requirements that must all be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1885,7 +1890,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label
+                                                        description: Label key
                                                       operator:
                                                         type: string
                                                         enum:
@@ -1908,7 +1913,7 @@ spec:
                                           required:
                                             - topologyKey
                                       preferredDuringSchedulingIgnoredDuringExecution:
-                                        description: The scheduler looks for a node with most of these
+                                        description: The scheduler prefers nodes that meet these terms
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -1919,7 +1924,7 @@ spec:
                                               type: integer
                                               minimum: 1
                                               maximum: 100
-                                              description: How much it counts, from 1 to 100
+                                              description: Weight of the term, from 1 to 100
                                             podAffinityTerm:
                                               type: object
                                               properties:
@@ -1927,20 +1932,20 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Label of nodes that says what counts as one place
+                                                  description: Node label that defines the topology domain
                                                 labelSelector:
-                                                  description: The pods that are meant
+                                                  description: Selects the pods
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -1951,7 +1956,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -1972,7 +1977,7 @@ spec:
                                                           - key
                                                           - operator
                                                 namespaces:
-                                                  description: "Their namespaces. Without it: that of the network"
+                                                  description: Namespaces of the pods. Defaults to the network's
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -1980,18 +1985,18 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                 namespaceSelector:
-                                                  description: Their namespaces, by label
+                                                  description: Selects the namespaces of the pods by label
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -2002,7 +2007,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -2024,16 +2029,16 @@ spec:
                                                           - operator
                                               required:
                                                 - topologyKey
-                                              description: The pods and the place
+                                              description: The pods and the topology domain
                                           required:
                                             - weight
                                             - podAffinityTerm
                                   podAntiAffinity:
-                                    description: Which pods they want to be away from
+                                    description: Which pods to schedule them away from
                                     type: object
                                     properties:
                                       requiredDuringSchedulingIgnoredDuringExecution:
-                                        description: A pod that cannot have all of these waits
+                                        description: A pod stays Pending unless all of these terms are met
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -2044,20 +2049,20 @@ spec:
                                               type: string
                                               minLength: 1
                                               maxLength: 317
-                                              description: Label of nodes that says what counts as one place
+                                              description: Node label that defines the topology domain
                                             labelSelector:
-                                              description: The pods that are meant
+                                              description: Selects the pods
                                               type: object
                                               properties:
                                                 matchLabels:
-                                                  description: Labels with the values that they must have
+                                                  description: Labels that must match exactly
                                                   maxProperties: 16
                                                   type: object
                                                   additionalProperties:
                                                     type: string
                                                     maxLength: 63
                                                 matchExpressions:
-                                                  description: Comparisons that must all hold
+                                                  description: Requirements that must all be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -2068,7 +2073,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label
+                                                        description: Label key
                                                       operator:
                                                         type: string
                                                         enum:
@@ -2089,7 +2094,7 @@ spec:
                                                       - key
                                                       - operator
                                             namespaces:
-                                              description: "Their namespaces. Without it: that of the network"
+                                              description: Namespaces of the pods. Defaults to the network's
                                               x-kubernetes-list-type: atomic
                                               maxItems: 16
                                               type: array
@@ -2097,18 +2102,18 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                             namespaceSelector:
-                                              description: Their namespaces, by label
+                                              description: Selects the namespaces of the pods by label
                                               type: object
                                               properties:
                                                 matchLabels:
-                                                  description: Labels with the values that they must have
+                                                  description: Labels that must match exactly
                                                   maxProperties: 16
                                                   type: object
                                                   additionalProperties:
                                                     type: string
                                                     maxLength: 63
                                                 matchExpressions:
-                                                  description: Comparisons that must all hold
+                                                  description: Requirements that must all be met
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -2119,7 +2124,7 @@ spec:
                                                         type: string
                                                         minLength: 1
                                                         maxLength: 317
-                                                        description: Name of the label
+                                                        description: Label key
                                                       operator:
                                                         type: string
                                                         enum:
@@ -2142,7 +2147,7 @@ spec:
                                           required:
                                             - topologyKey
                                       preferredDuringSchedulingIgnoredDuringExecution:
-                                        description: The scheduler looks for a node with most of these
+                                        description: The scheduler prefers nodes that meet these terms
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -2153,7 +2158,7 @@ spec:
                                               type: integer
                                               minimum: 1
                                               maximum: 100
-                                              description: How much it counts, from 1 to 100
+                                              description: Weight of the term, from 1 to 100
                                             podAffinityTerm:
                                               type: object
                                               properties:
@@ -2161,20 +2166,20 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Label of nodes that says what counts as one place
+                                                  description: Node label that defines the topology domain
                                                 labelSelector:
-                                                  description: The pods that are meant
+                                                  description: Selects the pods
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -2185,7 +2190,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -2206,7 +2211,7 @@ spec:
                                                           - key
                                                           - operator
                                                 namespaces:
-                                                  description: "Their namespaces. Without it: that of the network"
+                                                  description: Namespaces of the pods. Defaults to the network's
                                                   x-kubernetes-list-type: atomic
                                                   maxItems: 16
                                                   type: array
@@ -2214,18 +2219,18 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                 namespaceSelector:
-                                                  description: Their namespaces, by label
+                                                  description: Selects the namespaces of the pods by label
                                                   type: object
                                                   properties:
                                                     matchLabels:
-                                                      description: Labels with the values that they must have
+                                                      description: Labels that must match exactly
                                                       maxProperties: 16
                                                       type: object
                                                       additionalProperties:
                                                         type: string
                                                         maxLength: 63
                                                     matchExpressions:
-                                                      description: Comparisons that must all hold
+                                                      description: Requirements that must all be met
                                                       x-kubernetes-list-type: atomic
                                                       maxItems: 16
                                                       type: array
@@ -2236,7 +2241,7 @@ spec:
                                                             type: string
                                                             minLength: 1
                                                             maxLength: 317
-                                                            description: Name of the label
+                                                            description: Label key
                                                           operator:
                                                             type: string
                                                             enum:
@@ -2258,13 +2263,13 @@ spec:
                                                           - operator
                                               required:
                                                 - topologyKey
-                                              description: The pods and the place
+                                              description: The pods and the topology domain
                                           required:
                                             - weight
                                             - podAffinityTerm
                               tolerations:
                                 default: []
-                                description: Taints of nodes that the pods put up with
+                                description: Node taints that the pods tolerate
                                 x-kubernetes-list-type: atomic
                                 maxItems: 32
                                 type: array
@@ -2272,11 +2277,11 @@ spec:
                                   type: object
                                   properties:
                                     key:
-                                      description: "Taint that is tolerated. Without it: every taint"
+                                      description: Taint key to tolerate. If unset, every taint
                                       type: string
                                       maxLength: 317
                                     operator:
-                                      description: "Whether the taint's value matters. Without it: Equal"
+                                      description: Whether the taint's value must match. Defaults to Equal
                                       type: string
                                       enum:
                                         - Exists
@@ -2286,18 +2291,19 @@ spec:
                                       type: string
                                       maxLength: 63
                                     effect:
-                                      description: "Effect that is tolerated. Without it: all"
+                                      description: Taint effect to tolerate. If unset, all effects
                                       type: string
                                       enum:
                                         - NoSchedule
                                         - PreferNoSchedule
                                         - NoExecute
                                     tolerationSeconds:
-                                      description: "How long NoExecute is tolerated. Without it: for ever"
+                                      description: How long NoExecute is tolerated. If unset, indefinitely
                                       type: integer
                                       minimum: 0
                               topologySpread:
-                                description: "Over what the members of one role are spread evenly: nodes, zones, regions"
+                                description: "Topology domains over which the members of one role are spread evenly: nodes, zones,
+                                  regions"
                                 x-kubernetes-list-type: map
                                 x-kubernetes-list-map-keys:
                                   - topologyKey
@@ -2310,7 +2316,7 @@ spec:
                                   properties:
                                     maxSkew:
                                       default: 1
-                                      description: By how many members the fullest place may be ahead of the emptiest
+                                      description: Largest allowed difference in the number of members between two topology domains
                                       type: integer
                                       minimum: 1
                                       maximum: 100
@@ -2318,13 +2324,13 @@ spec:
                                       type: string
                                       minLength: 1
                                       maxLength: 317
-                                      description: Label of nodes that says what may fail at once, e.g. topology.kubernetes.io/zone
+                                      description: Node label that defines a failure domain, e.g. topology.kubernetes.io/zone
                                       x-kubernetes-validations:
                                         - rule: self.matches(r'^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
-                                          message: must be the name of a label, e.g. kubernetes.io/hostname
+                                          message: must be a label key, e.g. kubernetes.io/hostname
                                     whenUnsatisfiable:
                                       default: ScheduleAnyway
-                                      description: Whether a pod that would break it is placed anyway, or waits
+                                      description: Whether a pod that would violate the constraint is scheduled anyway, or stays Pending
                                       type: string
                                       enum:
                                         - ScheduleAnyway
@@ -2333,7 +2339,7 @@ spec:
                                     - topologyKey
                               priorityClassName:
                                 default: ""
-                                description: PriorityClass of the pods. Empty means the default of the cluster
+                                description: PriorityClass of the pods. Empty means the cluster's default
                                 type: string
                                 maxLength: 253
                           resources:
@@ -2348,14 +2354,14 @@ spec:
                                 type: object
                                 properties:
                                   cpu:
-                                    description: CPU that a pod is promised
+                                    description: CPU request of each pod
                                     default: 100m
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
                                   memory:
-                                    description: Memory that a pod is promised
+                                    description: Memory request of each pod
                                     default: 256Mi
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
@@ -2368,20 +2374,20 @@ spec:
                                 type: object
                                 properties:
                                   cpu:
-                                    description: CPU that a pod may use at most. Without it there is no limit
+                                    description: CPU limit of each pod. If unset, there is no limit
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
                                   memory:
-                                    description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                                    description: Memory limit of each pod. The node's heap is limited to 70 % of it
                                     default: 512Mi
                                     x-kubernetes-int-or-string: true
                                     maxLength: 24
                                     pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?$
                                     minimum: 0
                           storage:
-                            description: The claims of the group. What is not given is as in spec.template
+                            description: The claims of the group. Unset fields come from spec.template
                             type: object
                             properties:
                               size:
@@ -2398,10 +2404,10 @@ spec:
                                   - rule: self.matches(r'^([a-z0-9]([a-z0-9.-]*[a-z0-9])?)?$')
                                     message: must be the name of a StorageClass, e.g. fast
                                   - rule: self == oldSelf
-                                    message: "template.storage.className must stay as it is: a claim cannot change its class"
+                                    message: "template.storage.className is immutable: a claim cannot change its class"
                       startFrom:
-                        description: "Where a new member of the group begins. Snapshot: with the newest state of its peers,
-                          and without old blocks. Without it: Genesis"
+                        description: Where a new member of the group starts syncing. Snapshot takes the latest state from
+                          its peers, without old blocks. Defaults to Genesis
                         type: string
                         enum:
                           - Genesis
@@ -2412,9 +2418,9 @@ spec:
                       - rule: (has(self.template) && has(self.template.storage) && has(self.template.storage.className)) ==
                           (has(oldSelf.template) && has(oldSelf.template.storage) &&
                           has(oldSelf.template.storage.className))
-                        message: "template.storage.className must stay as it is: a claim cannot change its class"
+                        message: "template.storage.className is immutable: a claim cannot change its class"
                 template:
-                  description: What the pods and claims of all members look like
+                  description: Template for the pods and claims of all members
                   default:
                     metadata:
                       labels: {}
@@ -2446,22 +2452,22 @@ spec:
                       properties:
                         labels:
                           default: {}
-                          description: Labels of each pod, besides the operator's own
+                          description: Additional labels of each pod
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))
-                              message: labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own
+                              message: labels under timecoin.dev/ and app.kubernetes.io/ are reserved for the operator
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 63
                         annotations:
                           default: {}
-                          description: Annotations of each pod, besides the operator's own
+                          description: Additional annotations of each pod
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                              message: annotations of timecoin.dev/ are the operator's own
+                              message: annotations under timecoin.dev/ are reserved for the operator
                           type: object
                           additionalProperties:
                             type: string
@@ -2485,15 +2491,15 @@ spec:
                             type: string
                             maxLength: 63
                         affinity:
-                          description: Nodes and pods to be near to or away from, as in the spec of a pod
+                          description: Affinity rules, as in a pod spec
                           type: object
                           properties:
                             nodeAffinity:
-                              description: Which nodes the pods want
+                              description: Which nodes to schedule the pods on
                               type: object
                               properties:
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: A pod for which no node fits waits
+                                  description: A pod stays Pending unless a node matches
                                   type: object
                                   properties:
                                     nodeSelectorTerms:
@@ -2504,7 +2510,7 @@ spec:
                                         type: object
                                         properties:
                                           matchExpressions:
-                                            description: Comparisons of the node's labels that must all hold
+                                            description: Requirements on the node's labels. All must be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2515,7 +2521,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label or field
+                                                  description: Label key or field name
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2538,7 +2544,7 @@ spec:
                                                 - key
                                                 - operator
                                           matchFields:
-                                            description: Comparisons of the node's fields that must all hold
+                                            description: Requirements on the node's fields. All must be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2549,7 +2555,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label or field
+                                                  description: Label key or field name
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2571,12 +2577,12 @@ spec:
                                               required:
                                                 - key
                                                 - operator
-                                      description: One of these must hold
+                                      description: At least one term must be met
                                       x-kubernetes-list-type: atomic
                                   required:
                                     - nodeSelectorTerms
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The scheduler looks for a node with most of these
+                                  description: The scheduler prefers nodes that meet these terms
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                                   type: array
@@ -2587,12 +2593,12 @@ spec:
                                         type: integer
                                         minimum: 1
                                         maximum: 100
-                                        description: How much it counts, from 1 to 100
+                                        description: Weight of the term, from 1 to 100
                                       preference:
                                         type: object
                                         properties:
                                           matchExpressions:
-                                            description: Comparisons of the node's labels that must all hold
+                                            description: Requirements on the node's labels. All must be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2603,7 +2609,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label or field
+                                                  description: Label key or field name
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2626,7 +2632,7 @@ spec:
                                                 - key
                                                 - operator
                                           matchFields:
-                                            description: Comparisons of the node's fields that must all hold
+                                            description: Requirements on the node's fields. All must be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2637,7 +2643,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label or field
+                                                  description: Label key or field name
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2659,16 +2665,16 @@ spec:
                                               required:
                                                 - key
                                                 - operator
-                                        description: What the node has
+                                        description: The preferred nodes
                                     required:
                                       - weight
                                       - preference
                             podAffinity:
-                              description: Which pods they want to be near
+                              description: Which pods to schedule them near
                               type: object
                               properties:
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: A pod that cannot have all of these waits
+                                  description: A pod stays Pending unless all of these terms are met
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                                   type: array
@@ -2679,20 +2685,20 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 317
-                                        description: Label of nodes that says what counts as one place
+                                        description: Node label that defines the topology domain
                                       labelSelector:
-                                        description: The pods that are meant
+                                        description: Selects the pods
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels with the values that they must have
+                                            description: Labels that must match exactly
                                             maxProperties: 16
                                             type: object
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                           matchExpressions:
-                                            description: Comparisons that must all hold
+                                            description: Requirements that must all be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2703,7 +2709,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label
+                                                  description: Label key
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2724,7 +2730,7 @@ spec:
                                                 - key
                                                 - operator
                                       namespaces:
-                                        description: "Their namespaces. Without it: that of the network"
+                                        description: Namespaces of the pods. Defaults to the network's
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -2732,18 +2738,18 @@ spec:
                                           type: string
                                           maxLength: 63
                                       namespaceSelector:
-                                        description: Their namespaces, by label
+                                        description: Selects the namespaces of the pods by label
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels with the values that they must have
+                                            description: Labels that must match exactly
                                             maxProperties: 16
                                             type: object
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                           matchExpressions:
-                                            description: Comparisons that must all hold
+                                            description: Requirements that must all be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2754,7 +2760,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label
+                                                  description: Label key
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2777,7 +2783,7 @@ spec:
                                     required:
                                       - topologyKey
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The scheduler looks for a node with most of these
+                                  description: The scheduler prefers nodes that meet these terms
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                                   type: array
@@ -2788,7 +2794,7 @@ spec:
                                         type: integer
                                         minimum: 1
                                         maximum: 100
-                                        description: How much it counts, from 1 to 100
+                                        description: Weight of the term, from 1 to 100
                                       podAffinityTerm:
                                         type: object
                                         properties:
@@ -2796,20 +2802,20 @@ spec:
                                             type: string
                                             minLength: 1
                                             maxLength: 317
-                                            description: Label of nodes that says what counts as one place
+                                            description: Node label that defines the topology domain
                                           labelSelector:
-                                            description: The pods that are meant
+                                            description: Selects the pods
                                             type: object
                                             properties:
                                               matchLabels:
-                                                description: Labels with the values that they must have
+                                                description: Labels that must match exactly
                                                 maxProperties: 16
                                                 type: object
                                                 additionalProperties:
                                                   type: string
                                                   maxLength: 63
                                               matchExpressions:
-                                                description: Comparisons that must all hold
+                                                description: Requirements that must all be met
                                                 x-kubernetes-list-type: atomic
                                                 maxItems: 16
                                                 type: array
@@ -2820,7 +2826,7 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Name of the label
+                                                      description: Label key
                                                     operator:
                                                       type: string
                                                       enum:
@@ -2841,7 +2847,7 @@ spec:
                                                     - key
                                                     - operator
                                           namespaces:
-                                            description: "Their namespaces. Without it: that of the network"
+                                            description: Namespaces of the pods. Defaults to the network's
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2849,18 +2855,18 @@ spec:
                                               type: string
                                               maxLength: 63
                                           namespaceSelector:
-                                            description: Their namespaces, by label
+                                            description: Selects the namespaces of the pods by label
                                             type: object
                                             properties:
                                               matchLabels:
-                                                description: Labels with the values that they must have
+                                                description: Labels that must match exactly
                                                 maxProperties: 16
                                                 type: object
                                                 additionalProperties:
                                                   type: string
                                                   maxLength: 63
                                               matchExpressions:
-                                                description: Comparisons that must all hold
+                                                description: Requirements that must all be met
                                                 x-kubernetes-list-type: atomic
                                                 maxItems: 16
                                                 type: array
@@ -2871,7 +2877,7 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Name of the label
+                                                      description: Label key
                                                     operator:
                                                       type: string
                                                       enum:
@@ -2893,16 +2899,16 @@ spec:
                                                     - operator
                                         required:
                                           - topologyKey
-                                        description: The pods and the place
+                                        description: The pods and the topology domain
                                     required:
                                       - weight
                                       - podAffinityTerm
                             podAntiAffinity:
-                              description: Which pods they want to be away from
+                              description: Which pods to schedule them away from
                               type: object
                               properties:
                                 requiredDuringSchedulingIgnoredDuringExecution:
-                                  description: A pod that cannot have all of these waits
+                                  description: A pod stays Pending unless all of these terms are met
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                                   type: array
@@ -2913,20 +2919,20 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 317
-                                        description: Label of nodes that says what counts as one place
+                                        description: Node label that defines the topology domain
                                       labelSelector:
-                                        description: The pods that are meant
+                                        description: Selects the pods
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels with the values that they must have
+                                            description: Labels that must match exactly
                                             maxProperties: 16
                                             type: object
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                           matchExpressions:
-                                            description: Comparisons that must all hold
+                                            description: Requirements that must all be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2937,7 +2943,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label
+                                                  description: Label key
                                                 operator:
                                                   type: string
                                                   enum:
@@ -2958,7 +2964,7 @@ spec:
                                                 - key
                                                 - operator
                                       namespaces:
-                                        description: "Their namespaces. Without it: that of the network"
+                                        description: Namespaces of the pods. Defaults to the network's
                                         x-kubernetes-list-type: atomic
                                         maxItems: 16
                                         type: array
@@ -2966,18 +2972,18 @@ spec:
                                           type: string
                                           maxLength: 63
                                       namespaceSelector:
-                                        description: Their namespaces, by label
+                                        description: Selects the namespaces of the pods by label
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels with the values that they must have
+                                            description: Labels that must match exactly
                                             maxProperties: 16
                                             type: object
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                           matchExpressions:
-                                            description: Comparisons that must all hold
+                                            description: Requirements that must all be met
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -2988,7 +2994,7 @@ spec:
                                                   type: string
                                                   minLength: 1
                                                   maxLength: 317
-                                                  description: Name of the label
+                                                  description: Label key
                                                 operator:
                                                   type: string
                                                   enum:
@@ -3011,7 +3017,7 @@ spec:
                                     required:
                                       - topologyKey
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The scheduler looks for a node with most of these
+                                  description: The scheduler prefers nodes that meet these terms
                                   x-kubernetes-list-type: atomic
                                   maxItems: 16
                                   type: array
@@ -3022,7 +3028,7 @@ spec:
                                         type: integer
                                         minimum: 1
                                         maximum: 100
-                                        description: How much it counts, from 1 to 100
+                                        description: Weight of the term, from 1 to 100
                                       podAffinityTerm:
                                         type: object
                                         properties:
@@ -3030,20 +3036,20 @@ spec:
                                             type: string
                                             minLength: 1
                                             maxLength: 317
-                                            description: Label of nodes that says what counts as one place
+                                            description: Node label that defines the topology domain
                                           labelSelector:
-                                            description: The pods that are meant
+                                            description: Selects the pods
                                             type: object
                                             properties:
                                               matchLabels:
-                                                description: Labels with the values that they must have
+                                                description: Labels that must match exactly
                                                 maxProperties: 16
                                                 type: object
                                                 additionalProperties:
                                                   type: string
                                                   maxLength: 63
                                               matchExpressions:
-                                                description: Comparisons that must all hold
+                                                description: Requirements that must all be met
                                                 x-kubernetes-list-type: atomic
                                                 maxItems: 16
                                                 type: array
@@ -3054,7 +3060,7 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Name of the label
+                                                      description: Label key
                                                     operator:
                                                       type: string
                                                       enum:
@@ -3075,7 +3081,7 @@ spec:
                                                     - key
                                                     - operator
                                           namespaces:
-                                            description: "Their namespaces. Without it: that of the network"
+                                            description: Namespaces of the pods. Defaults to the network's
                                             x-kubernetes-list-type: atomic
                                             maxItems: 16
                                             type: array
@@ -3083,18 +3089,18 @@ spec:
                                               type: string
                                               maxLength: 63
                                           namespaceSelector:
-                                            description: Their namespaces, by label
+                                            description: Selects the namespaces of the pods by label
                                             type: object
                                             properties:
                                               matchLabels:
-                                                description: Labels with the values that they must have
+                                                description: Labels that must match exactly
                                                 maxProperties: 16
                                                 type: object
                                                 additionalProperties:
                                                   type: string
                                                   maxLength: 63
                                               matchExpressions:
-                                                description: Comparisons that must all hold
+                                                description: Requirements that must all be met
                                                 x-kubernetes-list-type: atomic
                                                 maxItems: 16
                                                 type: array
@@ -3105,7 +3111,7 @@ spec:
                                                       type: string
                                                       minLength: 1
                                                       maxLength: 317
-                                                      description: Name of the label
+                                                      description: Label key
                                                     operator:
                                                       type: string
                                                       enum:
@@ -3127,13 +3133,13 @@ spec:
                                                     - operator
                                         required:
                                           - topologyKey
-                                        description: The pods and the place
+                                        description: The pods and the topology domain
                                     required:
                                       - weight
                                       - podAffinityTerm
                         tolerations:
                           default: []
-                          description: Taints of nodes that the pods put up with
+                          description: Node taints that the pods tolerate
                           x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array
@@ -3141,11 +3147,11 @@ spec:
                             type: object
                             properties:
                               key:
-                                description: "Taint that is tolerated. Without it: every taint"
+                                description: Taint key to tolerate. If unset, every taint
                                 type: string
                                 maxLength: 317
                               operator:
-                                description: "Whether the taint's value matters. Without it: Equal"
+                                description: Whether the taint's value must match. Defaults to Equal
                                 type: string
                                 enum:
                                   - Exists
@@ -3155,18 +3161,19 @@ spec:
                                 type: string
                                 maxLength: 63
                               effect:
-                                description: "Effect that is tolerated. Without it: all"
+                                description: Taint effect to tolerate. If unset, all effects
                                 type: string
                                 enum:
                                   - NoSchedule
                                   - PreferNoSchedule
                                   - NoExecute
                               tolerationSeconds:
-                                description: "How long NoExecute is tolerated. Without it: for ever"
+                                description: How long NoExecute is tolerated. If unset, indefinitely
                                 type: integer
                                 minimum: 0
                         topologySpread:
-                          description: "Over what the members of one role are spread evenly: nodes, zones, regions"
+                          description: "Topology domains over which the members of one role are spread evenly: nodes, zones,
+                            regions"
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - topologyKey
@@ -3179,7 +3186,7 @@ spec:
                             properties:
                               maxSkew:
                                 default: 1
-                                description: By how many members the fullest place may be ahead of the emptiest
+                                description: Largest allowed difference in the number of members between two topology domains
                                 type: integer
                                 minimum: 1
                                 maximum: 100
@@ -3187,13 +3194,13 @@ spec:
                                 type: string
                                 minLength: 1
                                 maxLength: 317
-                                description: Label of nodes that says what may fail at once, e.g. topology.kubernetes.io/zone
+                                description: Node label that defines a failure domain, e.g. topology.kubernetes.io/zone
                                 x-kubernetes-validations:
                                   - rule: self.matches(r'^([a-z0-9.-]+/)?[A-Za-z0-9]([A-Za-z0-9_.-]*[A-Za-z0-9])?$')
-                                    message: must be the name of a label, e.g. kubernetes.io/hostname
+                                    message: must be a label key, e.g. kubernetes.io/hostname
                               whenUnsatisfiable:
                                 default: ScheduleAnyway
-                                description: Whether a pod that would break it is placed anyway, or waits
+                                description: Whether a pod that would violate the constraint is scheduled anyway, or stays Pending
                                 type: string
                                 enum:
                                   - ScheduleAnyway
@@ -3202,7 +3209,7 @@ spec:
                               - topologyKey
                         priorityClassName:
                           default: ""
-                          description: PriorityClass of the pods. Empty means the default of the cluster
+                          description: PriorityClass of the pods. Empty means the cluster's default
                           type: string
                           maxLength: 253
                     resources:
@@ -3223,7 +3230,7 @@ spec:
                           type: object
                           properties:
                             cpu:
-                              description: CPU that a pod is promised
+                              description: CPU request of each pod
                               default: 100m
                               x-kubernetes-int-or-string: true
                               maxLength: 24
@@ -3231,7 +3238,7 @@ spec:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, e.g. 500m, "0.5" or 2
                             memory:
-                              description: Memory that a pod is promised
+                              description: Memory request of each pod
                               default: 256Mi
                               x-kubernetes-int-or-string: true
                               maxLength: 24
@@ -3245,14 +3252,14 @@ spec:
                           type: object
                           properties:
                             cpu:
-                              description: CPU that a pod may use at most. Without it there is no limit
+                              description: CPU limit of each pod. If unset, there is no limit
                               x-kubernetes-int-or-string: true
                               maxLength: 24
                               x-kubernetes-validations:
                                 - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('0')) >= 0
                                   message: must be a quantity, e.g. 500m, "0.5" or 2
                             memory:
-                              description: Memory that a pod may use at most. The heap of the node is held to 70 % of it
+                              description: Memory limit of each pod. The node's heap is limited to 70 % of it
                               default: 512Mi
                               x-kubernetes-int-or-string: true
                               maxLength: 24
@@ -3278,8 +3285,8 @@ spec:
                       type: object
                       properties:
                         size:
-                          description: Size of each member's claim. It can grow where the StorageClass allows it, and never
-                            shrink
+                          description: Size of each member's claim. It can grow if the StorageClass allows expansion, but
+                            never shrink
                           default: 10Gi
                           x-kubernetes-int-or-string: true
                           maxLength: 24
@@ -3288,7 +3295,7 @@ spec:
                               message: must be a quantity of at least 512Mi, e.g. 10Gi or 0.5Ti
                         className:
                           default: ""
-                          description: StorageClass of the claims. Empty means the default of the cluster
+                          description: StorageClass of the claims. Empty means the cluster's default
                           type: string
                           maxLength: 253
                           x-kubernetes-validations:
@@ -3296,14 +3303,14 @@ spec:
                               message: must be the name of a StorageClass, e.g. fast
                         deletionPolicy:
                           default: Retain
-                          description: What happens to claims and genesis when the network is deleted, and to the claim of a
-                            full node that is removed
+                          description: What happens to the claims and the genesis when the network is deleted, and to the
+                            claim of a removed full node
                           type: string
                           enum:
                             - Retain
                             - Delete
                 expose:
-                  description: Who reaches the members from outside
+                  description: External access to the members
                   default:
                     rpc:
                       type: ClusterIP
@@ -3327,8 +3334,8 @@ spec:
                       properties:
                         type:
                           default: ClusterIP
-                          description: "Type of the Service NETWORK-rpc. RPC has no authentication: whoever reaches it may use
-                            it"
+                          description: "Type of the Service NETWORK-rpc. RPC has no authentication: anyone who can reach it
+                            can use it"
                           type: string
                           enum:
                             - ClusterIP
@@ -3336,27 +3343,27 @@ spec:
                             - LoadBalancer
                         servedBy:
                           default: All
-                          description: Which members answer clients. FullNodes spares the validators
+                          description: Which members serve clients. FullNodes keeps the load off the validators
                           type: string
                           enum:
                             - All
                             - FullNodes
                         annotations:
                           default: {}
-                          description: Annotations of the Service, e.g. for the load balancer of a cloud
+                          description: Annotations of the Service, e.g. for a cloud load balancer
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                              message: annotations of timecoin.dev/ are the operator's own
+                              message: annotations under timecoin.dev/ are reserved for the operator
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 8192
                         idleTimeout:
-                          description: "How long a member keeps an idle connection open. It must be above the idle timeout of
-                            the load balancer. Without it: the node's default, 620s. A change
-                            restarts the members. A node image without the key rpc.idleTimeoutMs
-                            does not start with it"
+                          description: How long a member keeps an idle connection open. Must exceed the load balancer's idle
+                            timeout. Defaults to the node's 620s. A change restarts the members. A
+                            node image that lacks the config key rpc.idleTimeoutMs fails to start if
+                            this is set
                           type: string
                           maxLength: 24
                           x-kubernetes-validations:
@@ -3371,16 +3378,16 @@ spec:
                                 duration(self.replace(' ', '')) <= duration('24h'))"
                               message: must be between 1s and 24h
                         ipFamilyPolicy:
-                          description: IP families of the Service. Without it a new Service has the cluster's first family,
-                            and an existing one keeps what it has. Members restart if they have to
-                            listen on IPv6 for it
+                          description: IP family policy of the Service. If unset, a new Service gets the cluster's primary
+                            family and an existing one is unchanged. Members restart if they must
+                            start listening on IPv6
                           type: string
                           enum:
                             - SingleStack
                             - PreferDualStack
                             - RequireDualStack
                         ingress:
-                          description: An Ingress before the Service
+                          description: An Ingress in front of the Service
                           type: object
                           properties:
                             host:
@@ -3389,15 +3396,15 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                                   message: must be a DNS name, e.g. rpc.example.org
-                              description: Name under which clients call RPC
+                              description: Host name at which clients call RPC
                             className:
                               default: ""
-                              description: IngressClass. Empty means the default of the cluster
+                              description: IngressClass. Empty means the cluster's default
                               type: string
                               maxLength: 253
                             tlsSecretName:
                               default: ""
-                              description: Secret with the certificate of the host. Empty means without TLS
+                              description: Secret with the host's TLS certificate. Empty disables TLS
                               type: string
                               maxLength: 253
                             annotations:
@@ -3406,7 +3413,7 @@ spec:
                               maxProperties: 32
                               x-kubernetes-validations:
                                 - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                                  message: annotations of timecoin.dev/ are the operator's own
+                                  message: annotations under timecoin.dev/ are reserved for the operator
                               type: object
                               additionalProperties:
                                 type: string
@@ -3414,8 +3421,8 @@ spec:
                           required:
                             - host
                         from:
-                          description: "Who may call RPC besides the pods of this namespace. Without it: nobody else, or
-                            everybody where type or ingress expose it"
+                          description: Who may call RPC, in addition to the pods of this namespace. If unset, nobody else, or
+                            everybody if type or ingress exposes RPC
                           x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array
@@ -3423,18 +3430,18 @@ spec:
                             type: object
                             properties:
                               podSelector:
-                                description: "Pods by label. Without namespaceSelector: of the network's own namespace"
+                                description: Selects pods by label. Without namespaceSelector, only in the network's namespace
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3445,7 +3452,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3466,18 +3473,18 @@ spec:
                                         - key
                                         - operator
                               namespaceSelector:
-                                description: Namespaces by label. {} means all
+                                description: Selects namespaces by label. {} selects all
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3488,7 +3495,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3509,7 +3516,7 @@ spec:
                                         - key
                                         - operator
                               ipBlock:
-                                description: Addresses outside of the cluster
+                                description: Addresses outside the cluster
                                 type: object
                                 properties:
                                   cidr:
@@ -3517,10 +3524,10 @@ spec:
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
-                                        message: must be a range of addresses, e.g. 192.0.2.0/24
-                                    description: Range of addresses
+                                        message: must be a CIDR range, e.g. 192.0.2.0/24
+                                    description: CIDR range to allow
                                   except:
-                                    description: Ranges within it that are left out
+                                    description: CIDR ranges to exclude
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3533,7 +3540,8 @@ spec:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
                     p2p:
-                      description: How other nodes reach the members. Without it the members only dial out
+                      description: How external nodes reach the members. If unset, the members accept no external
+                        connections
                       type: object
                       properties:
                         from:
@@ -3543,18 +3551,18 @@ spec:
                             type: object
                             properties:
                               podSelector:
-                                description: "Pods by label. Without namespaceSelector: of the network's own namespace"
+                                description: Selects pods by label. Without namespaceSelector, only in the network's namespace
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3565,7 +3573,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3586,18 +3594,18 @@ spec:
                                         - key
                                         - operator
                               namespaceSelector:
-                                description: Namespaces by label. {} means all
+                                description: Selects namespaces by label. {} selects all
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3608,7 +3616,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3629,7 +3637,7 @@ spec:
                                         - key
                                         - operator
                               ipBlock:
-                                description: Addresses outside of the cluster
+                                description: Addresses outside the cluster
                                 type: object
                                 properties:
                                   cidr:
@@ -3637,10 +3645,10 @@ spec:
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
-                                        message: must be a range of addresses, e.g. 192.0.2.0/24
-                                    description: Range of addresses
+                                        message: must be a CIDR range, e.g. 192.0.2.0/24
+                                    description: CIDR range to allow
                                   except:
-                                    description: Ranges within it that are left out
+                                    description: CIDR ranges to exclude
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3652,12 +3660,12 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
-                          description: Who may dial the members besides each other
+                          description: Who may connect to the members, in addition to other members
                           x-kubernetes-list-type: atomic
                       required:
                         - from
                     metrics:
-                      description: How metrics are read
+                      description: Access to metrics
                       default:
                         from:
                           - namespaceSelector: {}
@@ -3672,7 +3680,7 @@ spec:
                               podSelector:
                                 matchLabels:
                                   app.kubernetes.io/name: prometheus
-                          description: Who may read metrics and status besides the operator
+                          description: Who may read metrics and status, in addition to the operator
                           x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array
@@ -3680,18 +3688,18 @@ spec:
                             type: object
                             properties:
                               podSelector:
-                                description: "Pods by label. Without namespaceSelector: of the network's own namespace"
+                                description: Selects pods by label. Without namespaceSelector, only in the network's namespace
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3702,7 +3710,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3723,18 +3731,18 @@ spec:
                                         - key
                                         - operator
                               namespaceSelector:
-                                description: Namespaces by label. {} means all
+                                description: Selects namespaces by label. {} selects all
                                 type: object
                                 properties:
                                   matchLabels:
-                                    description: Labels with the values that they must have
+                                    description: Labels that must match exactly
                                     maxProperties: 16
                                     type: object
                                     additionalProperties:
                                       type: string
                                       maxLength: 63
                                   matchExpressions:
-                                    description: Comparisons that must all hold
+                                    description: Requirements that must all be met
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3745,7 +3753,7 @@ spec:
                                           type: string
                                           minLength: 1
                                           maxLength: 317
-                                          description: Name of the label
+                                          description: Label key
                                         operator:
                                           type: string
                                           enum:
@@ -3766,7 +3774,7 @@ spec:
                                         - key
                                         - operator
                               ipBlock:
-                                description: Addresses outside of the cluster
+                                description: Addresses outside the cluster
                                 type: object
                                 properties:
                                   cidr:
@@ -3774,10 +3782,10 @@ spec:
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
-                                        message: must be a range of addresses, e.g. 192.0.2.0/24
-                                    description: Range of addresses
+                                        message: must be a CIDR range, e.g. 192.0.2.0/24
+                                    description: CIDR range to allow
                                   except:
-                                    description: Ranges within it that are left out
+                                    description: CIDR ranges to exclude
                                     x-kubernetes-list-type: atomic
                                     maxItems: 16
                                     type: array
@@ -3794,23 +3802,23 @@ spec:
                   type: object
                   properties:
                     runAsUser:
-                      description: "UID of all pods. Without it: the first that OpenShift assigns to the namespace, or
-                        else 1000. A change restarts the members"
+                      description: UID of all pods. Defaults to the first UID that OpenShift assigns to the namespace, or
+                        else 1000. A change restarts the members
                       type: integer
                       minimum: 1
                       maximum: 2147483647
                     egress:
-                      description: "When the operator's NetworkPolicies have egress rules. Always also denies all other
-                        egress. Without it, or with Auto: if other NetworkPolicies restrict the
-                        egress of the pods"
+                      description: "When the operator's NetworkPolicies have egress rules. Auto, the default: if other
+                        NetworkPolicies restrict the pods' egress. Always also denies all other
+                        egress"
                       type: string
                       enum:
                         - Auto
                         - Always
                         - Never
                     clusterRanges:
-                      description: Pod addresses outside the private ranges. Members apply no limits or bans by address
-                        there. A change restarts the members
+                      description: Pod CIDR ranges outside the private ranges. Members apply no per-address limits or bans
+                        to them. A change restarts the members
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                       type: array
@@ -3819,7 +3827,7 @@ spec:
                         maxLength: 43
                         x-kubernetes-validations:
                           - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
-                            message: must be a range of addresses, e.g. 198.18.0.0/15
+                            message: must be a CIDR range, e.g. 198.18.0.0/15
                     jobMetadata:
                       description: "Labels and annotations of the pods that run to completion: runners, tasks and image
                         checks. They override those of template.metadata"
@@ -3827,29 +3835,29 @@ spec:
                       properties:
                         labels:
                           default: {}
-                          description: Labels of each pod, besides the operator's own
+                          description: Additional labels of each pod
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: self.all(key, !key.startsWith('timecoin.dev/') && !key.startsWith('app.kubernetes.io/'))
-                              message: labels of timecoin.dev/ and app.kubernetes.io/ are the operator's own
+                              message: labels under timecoin.dev/ and app.kubernetes.io/ are reserved for the operator
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 63
                         annotations:
                           default: {}
-                          description: Annotations of each pod, besides the operator's own
+                          description: Additional annotations of each pod
                           maxProperties: 32
                           x-kubernetes-validations:
                             - rule: self.all(key, !key.startsWith('timecoin.dev/'))
-                              message: annotations of timecoin.dev/ are the operator's own
+                              message: annotations under timecoin.dev/ are reserved for the operator
                           type: object
                           additionalProperties:
                             type: string
                             maxLength: 8192
                 externalPeers:
-                  description: Nodes outside of this network that every member dials, NODEID@HOST:PORT each. A change
-                    restarts the members
+                  description: External nodes that every member dials, each as NODEID@HOST:PORT. A change restarts the
+                    members
                   x-kubernetes-list-type: atomic
                   maxItems: 16
                   type: array
@@ -3860,8 +3868,8 @@ spec:
                       - rule: self.matches(r'^[0-9a-f]{40}@([a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
                         message: must be NODEID@HOST:PORT, with a node id of 40 hex digits
                 latency:
-                  description: Delays between the validators, as if they stood in these regions, or in those of their
-                    groups. It needs faultInjection. A change restarts nobody
+                  description: Simulated delays between the validators, as if they were in these regions or in those
+                    of their groups. Requires faultInjection. A change restarts no member
                   type: object
                   properties:
                     preset:
@@ -3937,23 +3945,23 @@ spec:
                       description: Regions of the validators. Defaults to an even spread over the regions of the latency
                         map
                 chaos:
-                  description: What experiments may do. None runs unless the genesis has faultInjection
+                  description: What experiments may do. No experiment runs unless the genesis has faultInjection
                   default:
                     policy: WithinBudget
                   type: object
                   properties:
                     policy:
                       default: WithinBudget
-                      description: "WithinBudget: faults that leave a quorum. AllowQuorumLoss: also faults that stop the
-                        chain, eject validators for good, or wipe or damage disks. A stricter policy
-                        ends a run that it forbids"
+                      description: WithinBudget allows faults that leave a quorum. AllowQuorumLoss also allows faults that
+                        halt the chain, eject validators permanently, or wipe or damage disks.
+                        Tightening the policy ends a run that it forbids
                       type: string
                       enum:
                         - Forbidden
                         - WithinBudget
                         - AllowQuorumLoss
                 logLevel:
-                  description: "Least level that the members log. Without it: info. A change restarts them"
+                  description: Log level of the members. Defaults to info. A change restarts them
                   type: string
                   enum:
                     - debug
@@ -3961,8 +3969,8 @@ spec:
                     - warn
                     - error
                 restartedAt:
-                  description: A new time restarts all members, one after the other and never at the cost of the
-                    quorum. Taking it away restarts nobody
+                  description: Setting a new time restarts all members one at a time, without losing the quorum.
+                    Removing the field restarts no member
                   format: date-time
                   type: string
                   maxLength: 40
@@ -3973,10 +3981,9 @@ spec:
               x-kubernetes-validations:
                 - rule: self.validators.keys.deletionPolicy == 'Retain' || self.template.storage.deletionPolicy ==
                     'Delete'
-                  message: "claims cannot be kept without the keys that they belong to: set
-                    template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to
-                    Retain. To change the latter, delete the network with --cascade=orphan and apply
-                    it again"
+                  message: "claims cannot be kept without their keys: set template.storage.deletionPolicy to Delete,
+                    or validators.keys.deletionPolicy to Retain. To change the latter, delete the
+                    network with --cascade=orphan and apply it again"
                 - rule: "self.validators.replicas < 1 || self.validators.replicas +
                     (has(self.chain.genesis.create.externalValidators) ?
                     self.chain.genesis.create.externalValidators.size() : 0) >= 4 ||
@@ -4008,31 +4015,33 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: Generation of the spec that this status is about
+                  description: Generation of the spec that this status reflects
                   type: integer
                   minimum: 0
                 observedAt:
-                  description: When the operator looked last. It moves at least once a minute; where it does not, the
-                    status is stale
+                  description: When the operator last observed the network. Updated at least once a minute; an older
+                    value means that the status is stale
                   type: string
                   maxLength: 40
                   format: date-time
                 doing:
-                  description: "For people: what the operator does, or what is wrong. Complete if all is well"
+                  description: Human-readable summary of what the operator is doing, or what is wrong. Complete when
+                    healthy
                   type: string
                   maxLength: 128
                 chain:
-                  description: The chain, as its members report it. Once this is there, spec.chain cannot be changed
+                  description: The chain, as its members report it. Once this is set, spec.chain is immutable
                   type: object
                   properties:
                     genesisHash:
-                      description: "Hash of the genesis: the identity of the chain. Absent while it is made"
+                      description: Hash of the genesis, which identifies the chain. Absent while the genesis is being
+                        created
                       type: string
                       maxLength: 64
                     height:
                       type: integer
                       minimum: 0
-                      description: Height that more than a third of the validators here have reached
+                      description: Height reached by more than a third of this network's validators
                     observedAt:
                       description: When height was read
                       type: string
@@ -4041,15 +4050,15 @@ spec:
                     decidedHeight:
                       type: integer
                       minimum: 0
-                      description: Highest height that more than a third of the validators have reported at any time. It
-                        never falls
+                      description: Highest height that more than a third of the validators have ever reported. It never
+                        decreases
                     trustedBlock:
                       description: HEIGHT:HASH of a recent block that more than a third of the validators have. A member
                         without blocks trusts it
                       type: string
                       maxLength: 90
                 endpoints:
-                  description: Where clients call. Ready says whether somebody answers
+                  description: Addresses for clients. The Ready condition says whether they are served
                   type: object
                   properties:
                     rpc:
@@ -4063,7 +4072,7 @@ spec:
                   required:
                     - rpc
                 expiresAt:
-                  description: When spec.ttl is over, and the network is deleted
+                  description: When spec.ttl expires and the network is deleted
                   type: string
                   maxLength: 40
                   format: date-time
@@ -4078,7 +4087,7 @@ spec:
                     needed:
                       type: integer
                       minimum: 0
-                      description: Voting power that decides a block
+                      description: Voting power needed to decide a block
                     signing:
                       type: integer
                       minimum: 0
@@ -4089,7 +4098,7 @@ spec:
                     reserve:
                       type: integer
                       minimum: 0
-                      description: Further validators that may fail during a planned disruption
+                      description: Additional validators that may fail during a planned disruption
                     allowedDisruptions:
                       type: integer
                       minimum: 0
@@ -4102,13 +4111,13 @@ spec:
                     - reserve
                     - allowedDisruptions
                 validators:
-                  description: The validators, counted
+                  description: Validator counts
                   type: object
                   properties:
                     active:
                       type: integer
                       minimum: 0
-                      description: Members that vote, as the chain says
+                      description: Members that vote, according to the chain
                     replicas:
                       type: integer
                       minimum: 0
@@ -4122,7 +4131,7 @@ spec:
                       minimum: 0
                       description: Of these, pods that run the current spec, are ready and sign
                     summary:
-                      description: "For people: ready/active, e.g. 3/4"
+                      description: Human-readable ready/active, e.g. 3/4
                       type: string
                       maxLength: 16
                   required:
@@ -4130,7 +4139,7 @@ spec:
                     - ready
                     - updated
                 groups:
-                  description: Each group of members, counted
+                  description: Member counts by group
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -4148,11 +4157,11 @@ spec:
                         enum:
                           - Validator
                           - FullNode
-                        description: What its members do
+                        description: Role of its members
                       desired:
                         type: integer
                         minimum: 0
-                        description: Members that the spec asks for
+                        description: Number of members that the spec requests
                       ready:
                         type: integer
                         minimum: 0
@@ -4160,7 +4169,7 @@ spec:
                       updated:
                         type: integer
                         minimum: 0
-                        description: Pods that run the current spec, are ready, and sign where they have a vote
+                        description: Pods that run the current spec, are ready, and sign if they have a vote
                     required:
                       - name
                       - role
@@ -4168,14 +4177,14 @@ spec:
                       - ready
                       - updated
                 version:
-                  description: The version that runs and the one that is wanted
+                  description: The running and the desired version
                   type: object
                   properties:
                     current:
                       type: string
                       maxLength: 128
-                      description: Image tag that all members run. It stays while a member restarts, and is empty while
-                        they have different ones
+                      description: Image tag that all members run. Unchanged while a member restarts, and empty while they
+                        run different tags
                     target:
                       type: string
                       maxLength: 128
@@ -4184,7 +4193,8 @@ spec:
                     - current
                     - target
                 upgrade:
-                  description: Which member is to run which image. Absent until all have decided blocks with one image
+                  description: Which member should run which image. Absent until all members have decided blocks with
+                    one image
                   type: object
                   properties:
                     stable:
@@ -4192,11 +4202,11 @@ spec:
                       maxLength: 512
                       description: The image with which all members last decided blocks
                     target:
-                      description: The image of the spec, while that is another one
+                      description: The spec's image, while it differs from stable
                       type: string
                       maxLength: 512
                     stage:
-                      description: How far the target has come
+                      description: Stage of the rollout of the target
                       type: string
                       enum:
                         - Preparing
@@ -4207,7 +4217,7 @@ spec:
                         - AwaitingHeight
                         - Switching
                     assigned:
-                      description: Members that are to run another image than the stable one
+                      description: Members that should run an image other than the stable one
                       x-kubernetes-list-type: atomic
                       maxItems: 900
                       type: array
@@ -4224,7 +4234,7 @@ spec:
                             items:
                               type: string
                               maxLength: 32
-                            description: Their names
+                            description: Names of the members
                             x-kubernetes-list-type: atomic
                         required:
                           - image
@@ -4245,7 +4255,7 @@ spec:
                         that height
                       type: boolean
                     baseline:
-                      description: The chain before the first canary
+                      description: The chain's pace before the first canary
                       type: object
                       properties:
                         intervalMs:
@@ -4253,13 +4263,13 @@ spec:
                           minimum: 0
                           description: Mean time between two blocks
                         finalityMs:
-                          description: Mean time until a transaction was final. Absent where there were too few
+                          description: Mean time until a transaction was final. Absent if there were too few transactions
                           type: integer
                           minimum: 0
                       required:
                         - intervalMs
                     reading:
-                      description: A validator's counters when this period began
+                      description: A validator's counters at the start of the current observation period
                       type: object
                       properties:
                         podUID:
@@ -4269,19 +4279,19 @@ spec:
                         atMs:
                           type: integer
                           minimum: 0
-                          description: When, in milliseconds since the Unix epoch
+                          description: Time of the reading, in milliseconds since the Unix epoch
                         height:
                           type: integer
                           minimum: 0
-                          description: Its height
+                          description: The pod's height
                         transactions:
                           type: integer
                           minimum: 0
-                          description: Transactions that it has seen become final
+                          description: Number of transactions that it has seen become final
                         waitedMs:
                           type: integer
                           minimum: 0
-                          description: Sum of the times that they waited
+                          description: Sum of their times to finality
                       required:
                         - podUID
                         - atMs
@@ -4289,11 +4299,11 @@ spec:
                         - transactions
                         - waitedMs
                     slowPeriods:
-                      description: Periods in a row that were slower than the baseline
+                      description: Consecutive periods that were slower than the baseline
                       type: integer
                       minimum: 0
                     canariesPassed:
-                      description: Canaries with which the chain kept its pace
+                      description: Number of canaries with which the chain kept its pace
                       type: integer
                       minimum: 0
                   required:
@@ -4307,7 +4317,7 @@ spec:
                     type: string
                     maxLength: 512
                 disruptions:
-                  description: Open permits to stop a member. The operator alone writes them, and all of them at once
+                  description: Open permits to stop a member. Only the operator writes them, always as a whole list
                   x-kubernetes-list-type: atomic
                   maxItems: 32
                   type: array
@@ -4326,21 +4336,21 @@ spec:
                       member:
                         type: string
                         maxLength: 32
-                        description: The one member that may stop
+                        description: The only member that may be stopped
                       podUID:
                         type: string
                         maxLength: 64
-                        description: UID of the one pod that may be evicted
+                        description: UID of the only pod that may be evicted
                       since:
                         type: string
                         maxLength: 40
                         format: date-time
-                        description: When the permit was given
+                        description: When the permit was granted
                       deadline:
                         type: string
                         maxLength: 40
                         format: date-time
-                        description: From when on the permit is reported as overdue
+                        description: After this time the permit is reported as overdue
                     required:
                       - id
                       - kind
@@ -4363,14 +4373,14 @@ spec:
                       type: string
                       maxLength: 40
                       format: date-time
-                      description: When the permit ends at the latest
+                      description: When the permit expires
                     members:
                       maxItems: 100
                       type: array
                       items:
                         type: string
                         maxLength: 32
-                      description: The members that it may hit
+                      description: The members that it may target
                     down:
                       maxItems: 256
                       type: array
@@ -4414,7 +4424,8 @@ spec:
                         - guests
                       description: The rollouts, joins and leaves of the experiment
                     generation:
-                      description: Of the spec, where the experiment makes changes. Another one ends it
+                      description: Generation of the spec, if the experiment makes changes. A different generation ends
+                        the experiment
                       type: integer
                     latency:
                       description: Hash of spec.latency when the run began
@@ -4426,8 +4437,8 @@ spec:
                     - deadline
                     - members
                     - down
-                  description: The permit of the experiment that runs. Rollouts and scaling that are not its own wait
-                    for it, and so do drains
+                  description: The permit of the running experiment. Drains wait for it, and so do rollouts and
+                    scaling that it did not request
                 task:
                   type: object
                   properties:
@@ -4446,33 +4457,33 @@ spec:
                         - Snapshot
                         - Restore
                         - RecoverQuorum
-                      description: What it does
+                      description: The task's action
                     members:
                       maxItems: 100
                       type: array
                       items:
                         type: string
                         maxLength: 32
-                      description: The members that it works on
+                      description: The members that the task works on
                     held:
                       maxItems: 100
                       type: array
                       items:
                         type: string
                         maxLength: 32
-                      description: Of these, the ones that have no pod now
+                      description: Of these, the ones that currently have no pod
                     bySnapshot:
-                      description: Its member starts from a snapshot of its peers
+                      description: The member starts from a snapshot of its peers
                       type: boolean
                     nextKeyNumber:
-                      description: Its member starts with the key of this number beside its own
+                      description: The member starts with the key of this number in addition to its current key
                       type: integer
                       minimum: 2
                     isRotating:
-                      description: The change of a key may be on its way to the chain
+                      description: A key rotation may have been submitted to the chain
                       type: boolean
                     endsAt:
-                      description: When the permit ends, where its task was deleted in that time
+                      description: When the permit expires, if the task was deleted during a rotation
                       type: string
                       maxLength: 40
                       format: date-time
@@ -4482,19 +4493,18 @@ spec:
                     - action
                     - members
                     - held
-                  description: The permit of the task that runs. Rollouts, scaling, experiments and drains wait for it
+                  description: The permit of the running task. Rollouts, scaling, experiments and drains wait for it
                 conditions:
-                  description: "Ready: Is the network as its spec wants it, and does it decide blocks? True while all
-                    is well. Accepted: Can the spec be acted on, with what there is? True while all
-                    is well. Quorate: Are blocks decided? True while all is well. FaultTolerant:
-                    Does the chain go on if one more validator fails, or one machine, or one region?
-                    True while all is well. Progressing: Is the operator bringing members to the
-                    current spec? False while all is well. DisruptionBlocked: Does a change wait
-                    because no member may be stopped now? False while all is well. ScaleRefused:
-                    Does something keep the chain from the number of validators that the spec asks
-                    for? False while all is well. Reconciling: Is a creation or a change unfinished?
-                    False while all is well. Stalled: Does the network need a person before it can
-                    reach its spec? False while all is well."
+                  description: "Ready: Does the network match its spec and decide blocks? True when healthy. Accepted:
+                    Can the operator act on the spec, given the existing objects? True when healthy.
+                    Quorate: Is the chain deciding blocks? True when healthy. FaultTolerant: Does
+                    the chain survive the failure of one more validator, machine or region? True
+                    when healthy. Progressing: Is the operator updating members to the current spec?
+                    False when healthy. DisruptionBlocked: Is a change waiting because no member can
+                    be stopped safely? False when healthy. ScaleRefused: Is scaling to the requested
+                    number of validators blocked? False when healthy. Reconciling: Is a creation or
+                    a change in progress? False when healthy. Stalled: Does the network need manual
+                    intervention to reach its spec? False when healthy."
                   maxItems: 16
                   type: array
                   items:
@@ -4503,32 +4513,32 @@ spec:
                       type:
                         type: string
                         maxLength: 64
-                        description: Name of the condition
+                        description: Type of the condition
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds
+                        description: Whether the condition holds
                       observedGeneration:
-                        description: Generation of the spec that it was judged on
+                        description: Generation of the spec that the condition is based on
                         type: integer
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         maxLength: 40
-                        description: When the status changed last
+                        description: When the status last changed
                         format: date-time
                       reason:
                         type: string
                         maxLength: 128
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as a stable name for programs
+                        description: Stable, machine-readable reason
                       message:
                         type: string
                         maxLength: 2048
-                        description: Why, as a sentence for people
+                        description: Human-readable explanation
                     required:
                       - type
                       - status
@@ -4544,7 +4554,7 @@ spec:
             - spec
           x-kubernetes-validations:
             - rule: self.spec.chain == oldSelf.spec.chain || !has(oldSelf.status) || !has(oldSelf.status.chain)
-              message: "spec.chain must stay as it is once the network has its genesis: another chain is another
+              message: "spec.chain is immutable once the network has its genesis: a different chain needs a new
                 network"
               fieldPath: .spec.chain
             - rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'"
@@ -4560,8 +4570,8 @@ spec:
                 spec.suspend to stop all
               fieldPath: .spec.validators.members
             - rule: "!has(self.spec.upgrade.atHeight) || self.spec.validators.members.all(m, !has(m.image))"
-              message: in an upgrade at a height all members must change the image together; take away
-                upgrade.atHeight, or the images of single members
+              message: in an upgrade at a height all members must change the image together; remove
+                upgrade.atHeight, or the images of individual members
               fieldPath: .spec.validators.members
             - rule: "!has(self.spec.validators.groups) || self.spec.validators.groups.all(v,
                 self.spec.fullNodes.all(f, f.name != v.name))"
@@ -4571,12 +4581,12 @@ spec:
                 oldSelf.spec.upgrade.atHeight == self.spec.upgrade.atHeight) || !has(oldSelf.status)
                 || !has(oldSelf.status.chain) || !has(oldSelf.status.chain.height) ||
                 self.spec.upgrade.atHeight > oldSelf.status.chain.height"
-              message: the chain has passed this height; name one well above status.chain.height
+              message: the chain has passed this height; choose one well above status.chain.height
               fieldPath: .spec.upgrade.atHeight
             - rule: self.spec.template.storage.className == oldSelf.spec.template.storage.className ||
                 !has(oldSelf.status) || !has(oldSelf.status.chain)
-              message: "spec.template.storage.className must stay as it is once the network has its genesis: a
-                claim cannot change its class"
+              message: "spec.template.storage.className is immutable once the network has its genesis: a claim
+                cannot change its class"
               fieldPath: .spec.template.storage.className
             - rule: self.metadata.name.size() <= 24 && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')
               message: the name must start with a letter and have at most 24 lowercase letters, digits and dashes

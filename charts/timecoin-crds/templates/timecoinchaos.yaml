@@ -650,20 +650,20 @@ spec:
                 observedGeneration:
                   type: integer
                   minimum: 0
-                  description: Generation of the spec that this status is about
+                  description: Generation of the spec that this status reflects
                 network:
                   type: string
                   maxLength: 253
-                  description: The network that it runs on
+                  description: The target network
                 job:
                   type: string
                   maxLength: 253
-                  description: The Job of its runner, whose log tells the run
+                  description: The runner's Job. Its log shows the progress of the run
                 startTime:
                   type: string
                   maxLength: 40
                   format: date-time
-                  description: When that Job was made
+                  description: When the Job was created
                 completionTime:
                   type: string
                   maxLength: 40
@@ -673,7 +673,7 @@ spec:
                   type: string
                   maxLength: 40
                   format: date-time
-                  description: "Of a schedule: the last time at which a run was due"
+                  description: For a schedule, the last time a run was due
                 step:
                   description: The step that began last
                   type: object
@@ -882,32 +882,32 @@ spec:
                       type:
                         type: string
                         maxLength: 64
-                        description: Name of the condition
+                        description: Type of the condition
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds
+                        description: Whether the condition holds
                       observedGeneration:
-                        description: Generation of the spec that it was judged on
+                        description: Generation of the spec that the condition is based on
                         type: integer
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         maxLength: 40
-                        description: When the status changed last
+                        description: When the status last changed
                         format: date-time
                       reason:
                         type: string
                         maxLength: 128
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as a stable name for programs
+                        description: Stable, machine-readable reason
                       message:
                         type: string
                         maxLength: 2048
-                        description: Why, as a sentence for people
+                        description: Human-readable explanation
                     required:
                       - type
                       - status
@@ -917,12 +917,12 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Accepted: May the experiment run on its network? True while all is well. Injected: Did
-                    every fault have its effect, and is it gone? True while all is well. Complete:
-                    Is there a verdict? True while all is well. Passed: Did the network do what its
-                    protocol promises? True while all is well. Reconciling: Is the run waiting or in
-                    progress? False while all is well. Stalled: Has the run ended without passing?
-                    False while all is well."
+                  description: "Accepted: May the experiment run on its network? True when healthy. Injected: Did
+                    every fault take effect, and was it cleared? True when healthy. Complete: Is
+                    there a verdict? True when healthy. Passed: Did the network do what its protocol
+                    promises? True when healthy. Reconciling: Is the run waiting or in progress?
+                    False when healthy. Stalled: Has the run ended without passing? False when
+                    healthy."
               default:
                 observedGeneration: 0
           required:

@@ -41,7 +41,8 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One group of full nodes of a TimeCoinNetwork, to scale it. The operator makes it.
+          description: A group of full nodes of a TimeCoinNetwork, as a target for scaling. The operator
+            creates it.
           properties:
             apiVersion:
               type: string
@@ -61,7 +62,7 @@ spec:
                   maximum: 50
                   description: Number of full nodes. `kubectl scale` sets it
                 fixedReplicas:
-                  description: The number in the network's spec, where that has one. The operator writes it
+                  description: The replica count in the network's spec, if it sets one. The operator writes this field
                   type: integer
                   minimum: 0
                   maximum: 50
@@ -81,7 +82,7 @@ spec:
                 selector:
                   type: string
                   maxLength: 1024
-                  description: Selects the pods, for an autoscaler
+                  description: Label selector of the pods, for an autoscaler
               required:
                 - replicas
                 - readyReplicas
@@ -90,7 +91,7 @@ spec:
             - spec
           x-kubernetes-validations:
             - rule: "!has(self.spec.fixedReplicas) || self.spec.replicas == self.spec.fixedReplicas"
-              message: the network's spec sets this number. Change it there, or take replicas out of this group in
+              message: the network's spec sets this number. Change it there, or remove replicas from this group in
                 spec.fullNodes
               fieldPath: .spec.replicas
             - rule: has(self.spec.fixedReplicas) || self.spec.replicas > 0

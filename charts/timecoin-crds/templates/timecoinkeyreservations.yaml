@@ -53,7 +53,7 @@ spec:
                 genesisHash:
                   type: string
                   maxLength: 64
-                  description: "Hash of the genesis: the identity of the chain"
+                  description: Hash of the genesis, which identifies the chain
                 fingerprint:
                   type: string
                   maxLength: 40
@@ -80,7 +80,7 @@ spec:
                     - namespace
                     - network
                     - member
-                  description: The one member whose pod may have this key
+                  description: The only member whose pod may have this key
               required:
                 - genesisHash
                 - fingerprint

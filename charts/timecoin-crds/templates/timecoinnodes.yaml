@@ -77,7 +77,7 @@ spec:
                   enum:
                     - Validator
                     - FullNode
-                  description: What the member does
+                  description: Role of the member
               required:
                 - networkRef
                 - member
@@ -86,19 +86,19 @@ spec:
               type: object
               properties:
                 observedGeneration:
-                  description: Generation of the spec that this status is about
+                  description: Generation of the spec that this status reflects
                   type: integer
                   minimum: 0
                 publicKey:
-                  description: Public key of the votes. Full nodes have none
+                  description: Public validator key. Full nodes have none
                   type: string
                   maxLength: 64
                 keySecret:
-                  description: The Secret with the keys that it uses
+                  description: The Secret with the member's keys
                   type: string
                   maxLength: 253
                 nodeID:
-                  description: Id in the network of peers
+                  description: Node id, which identifies the member to its peers
                   type: string
                   maxLength: 40
                 claimUID:
@@ -114,8 +114,8 @@ spec:
                   type: string
                   maxLength: 400
                 conditions:
-                  description: "Ready: Does the member serve, and is it caught up? True while all is well. Signing:
-                    Does the validator sign? True while all is well."
+                  description: "Ready: Is the member serving and caught up? True when healthy. Signing: Is the
+                    validator signing? True when healthy."
                   maxItems: 16
                   type: array
                   items:
@@ -124,32 +124,32 @@ spec:
                       type:
                         type: string
                         maxLength: 64
-                        description: Name of the condition
+                        description: Type of the condition
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds
+                        description: Whether the condition holds
                       observedGeneration:
-                        description: Generation of the spec that it was judged on
+                        description: Generation of the spec that the condition is based on
                         type: integer
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         maxLength: 40
-                        description: When the status changed last
+                        description: When the status last changed
                         format: date-time
                       reason:
                         type: string
                         maxLength: 128
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as a stable name for programs
+                        description: Stable, machine-readable reason
                       message:
                         type: string
                         maxLength: 2048
-                        description: Why, as a sentence for people
+                        description: Human-readable explanation
                     required:
                       - type
                       - status

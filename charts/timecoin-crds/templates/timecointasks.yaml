@@ -44,7 +44,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One guarded operation on a TimeCoinNetwork, done once.
+          description: A one-time operation on a TimeCoinNetwork, with safety checks.
           properties:
             apiVersion:
               type: string
@@ -76,9 +76,9 @@ spec:
                     - Snapshot
                     - Restore
                     - RecoverQuorum
-                  description: RotateKey gives a validator a new key. Snapshot copies a member's chain into a backup.
-                    Restore replaces a member's chain. RecoverQuorum lets validators sign again that
-                    have lost their sign states, where the chain stands
+                  description: RotateKey gives a validator a new key. Snapshot copies a member's chain to a backup.
+                    Restore replaces a member's chain. RecoverQuorum lets validators that have lost
+                    their sign state sign again, if the chain is halted
                 member:
                   description: The member, e.g. val-2
                   type: string
@@ -94,11 +94,11 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
                           message: must be the name of an object, e.g. demo-backup-1
-                      description: The claim. It holds one backup. A Snapshot makes it where it is missing, and nothing
-                        deletes it. One that is there needs the label timecoin.dev/backup-of with
-                        the network's name
+                      description: The claim that holds the backup, one backup per claim. A Snapshot creates it if it is
+                        missing, and nothing deletes it. An existing claim needs the label
+                        timecoin.dev/backup-of with the network's name
                     storageClassName:
-                      description: "Class of a claim that a Snapshot makes. Without it: that of the member's claim"
+                      description: StorageClass of a claim that a Snapshot creates. Defaults to that of the member's claim
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -115,8 +115,8 @@ spec:
                     - Peers
                     - PeerSnapshot
                 newClaim:
-                  description: A Restore deletes the member's claim and makes a new one, which may lie on another
-                    worker. A validator loses its sign state with it
+                  description: A Restore deletes the member's claim and creates a new one, which may be on another
+                    worker. A validator loses its sign state with the claim
                   type: boolean
                 approvedPlan:
                   description: status.planHash of the plan that you approve. Restore and RecoverQuorum need it
@@ -169,7 +169,7 @@ spec:
                 observedGeneration:
                   type: integer
                   minimum: 0
-                  description: Generation of the spec that this status is about
+                  description: Generation of the spec that this status reflects
                 plan:
                   type: object
                   properties:
@@ -190,7 +190,7 @@ spec:
                       items:
                         type: string
                         maxLength: 2048
-                      description: What is done, in this order
+                      description: The steps, in order
                     risks:
                       maxItems: 8
                       type: array
@@ -207,7 +207,7 @@ spec:
                       type: string
                       maxLength: 64
                     isEmpty:
-                      description: The member has no block, so a Restore replaces nothing
+                      description: The member has no blocks, so a Restore replaces nothing
                       type: boolean
                     keepsOldChain:
                       description: A Restore sets the member's chain aside, because the others may lack its blocks
@@ -221,7 +221,7 @@ spec:
                     - members
                     - steps
                     - risks
-                  description: What the task will do. From startTime on it does not change
+                  description: What the task will do. It does not change after startTime
                 planHash:
                   type: string
                   maxLength: 64
@@ -230,7 +230,7 @@ spec:
                   type: string
                   maxLength: 40
                   format: date-time
-                  description: When it began. Nothing was changed before
+                  description: When the task started. Nothing was changed before
                 step:
                   type: string
                   enum:
@@ -239,20 +239,20 @@ spec:
                     - Stopping
                     - Working
                     - Starting
-                  description: How far it is. A new operator goes on from here
+                  description: The current step. A restarted operator resumes from here
                 result:
                   type: string
                   maxLength: 2048
-                  description: What its work has come to
+                  description: The result of the task
                 failure:
                   type: string
                   maxLength: 2048
-                  description: Why it gives up. It is refused once its pods are gone
+                  description: Why the task is giving up. It is refused once its pods are gone
                 completionTime:
                   type: string
                   maxLength: 40
                   format: date-time
-                  description: When it ended
+                  description: When the task finished
                 conditions:
                   maxItems: 16
                   type: array
@@ -262,32 +262,32 @@ spec:
                       type:
                         type: string
                         maxLength: 64
-                        description: Name of the condition
+                        description: Type of the condition
                       status:
                         type: string
                         enum:
                           - "True"
                           - "False"
                           - Unknown
-                        description: Whether it holds
+                        description: Whether the condition holds
                       observedGeneration:
-                        description: Generation of the spec that it was judged on
+                        description: Generation of the spec that the condition is based on
                         type: integer
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         maxLength: 40
-                        description: When the status changed last
+                        description: When the status last changed
                         format: date-time
                       reason:
                         type: string
                         maxLength: 128
                         pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
-                        description: Why, as a stable name for programs
+                        description: Stable, machine-readable reason
                       message:
                         type: string
                         maxLength: 2048
-                        description: Why, as a sentence for people
+                        description: Human-readable explanation
                     required:
                       - type
                       - status
@@ -297,9 +297,9 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Complete: Is the task over? True while all is well. Succeeded: Has the task done its
-                    work? True while all is well. Reconciling: Is the task waiting or in progress?
-                    False while all is well. Stalled: Has the task failed? False while all is well."
+                  description: "Complete: Has the task finished? True when healthy. Succeeded: Did the task succeed?
+                    True when healthy. Reconciling: Is the task waiting or in progress? False when
+                    healthy. Stalled: Has the task failed? False when healthy."
               default:
                 observedGeneration: 0
           required:
