@@ -49,7 +49,7 @@ it("adds the spec's cluster ranges, and rejects one that a member would reject",
   ).p2p;
   expect(clusterRanges).toEqual([...configOf(contextOf({})).p2p.clusterRanges, "198.18.0.0/15"]);
   const { spec } = networkObject({ spec: { platform: { clusterRanges: ["10.0.0.0/33"] } } });
-  expect(NetworkSpecSchema.safeParse(spec).error?.message).toContain("must be a range");
+  expect(NetworkSpecSchema.safeParse(spec).error?.message).toContain("must be a CIDR range");
 });
 
 const [NETWORK, ROLE] = ["timecoin.dev/network", "timecoin.dev/role"];

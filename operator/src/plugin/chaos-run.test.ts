@@ -149,12 +149,12 @@ it("never replaces an unfinished run", async () => {
   await chaosRun(FILE);
   change({ status: {} });
   operator = () => unfinished("Running", "the runner answers");
-  expect(await chaosRun(FILE, "--replace")).toEqual(failure(5, "is not over"));
+  expect(await chaosRun(FILE, "--replace")).toEqual(failure(5, "has not finished"));
 });
 
 it("takes neither the verdict nor the report of another run", async () => {
   operator = (chaos) => ending("Passed")({ ...chaos, uid: "another" });
-  expect(await chaosRun(FILE)).toEqual(failure(2, "is of another run"));
+  expect(await chaosRun(FILE)).toEqual(failure(2, "belongs to another run"));
   operator = (chaos) => {
     change({ metadata: { ...stored().metadata, uid: "another" } });
     return ending("Passed")(chaos);
@@ -179,7 +179,7 @@ it("aborts on Ctrl-C, which also ends kubectl, and waits for the report", async 
 ==> kubectl get: no answer; trying again
 ==> Running: the runner answers
 ==> step crash, run 1: Kill at val-1
-==> aborting: the faults end, and the report follows; Ctrl-C again stops waiting
+==> aborting: clearing the faults, then the report follows; press Ctrl-C again to stop waiting
 ==> Finished: the verdict is Inconclusive
 leader-crash: Inconclusive
   the reason

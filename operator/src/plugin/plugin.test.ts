@@ -61,7 +61,7 @@ it.each([
   ['Error from server (NotFound): timecoinnetworks "demo" not found', true],
 ])("hints at name and permissions only if no rule rejected %s", (words, hints) => {
   const { action } = new PluginError("PLUGIN_KUBECTL", `kubectl patch: ${words}`);
-  expect(action.includes("your rights")).toBe(hints);
+  expect(action.includes("your permissions")).toBe(hints);
 });
 
 it("shows a member without peers instead of healthy conditions, also under a new operator", async () => {
@@ -164,7 +164,7 @@ it("keeps a fenced validator's other overrides, and does not fence one that is l
   bench.applyNetwork({ spec: { ...SPEC, validators: { replicas: 4, members } } });
   await plugin("fence", "demo", "val-1");
   await plugin("fence", "demo", "val-1", "--lift");
-  expect((await plugin("fence", "demo", "val-2", "--lift")).text).toContain("is to leave");
+  expect((await plugin("fence", "demo", "val-2", "--lift")).text).toContain("is set to leave");
   expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators: { members } });
   expect((await plugin("plan", "demo")).text).toMatch(/remove +val-2/);
 });

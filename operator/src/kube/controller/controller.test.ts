@@ -178,7 +178,7 @@ describe("Controller", () => {
   });
 
   it.each([
-    ["an error that waits for a person", new TerminalError("the name is taken")],
+    ["a terminal error", new TerminalError("the name is taken")],
     ["any other error", new Error("no connection")],
   ])("lets no change bypass the backoff of %s", async (_, error) => {
     let version = 1;
