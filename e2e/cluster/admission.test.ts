@@ -213,7 +213,7 @@ describe("an invalid spec", () => {
     [
       "a label of the operator's own",
       { template: { metadata: { labels: { "timecoin.dev/role": "x" } } } },
-      "the operator's own",
+      "reserved for the operator",
     ],
     [
       "a field of affinity that does not exist",
@@ -243,7 +243,7 @@ describe("an invalid spec", () => {
         upgrade: { atHeight: 9 },
         validators: { replicas: 4, members: [{ name: "val-0", image: "timed:debug" }] },
       },
-      "the images of single members",
+      "the images of individual members",
     ],
     ["a duration that is none", { ttl: "1d" }, "must be a duration such as"],
     ["a duration out of bounds", { upgrade: { observe: "1 h 1ms" } }, "between 1s and 1h"],
@@ -298,8 +298,8 @@ describe("an invalid spec", () => {
     const patch = ["patch", "tcn", "fixed", "--subresource=status", "--type=merge", "-p", status];
     await kube.run(patch);
     for (const [changed, field] of [
-      [of("other", "fast"), "spec.chain must stay"],
-      [of("right", "other"), "spec.template.storage.className must stay"],
+      [of("other", "fast"), "spec.chain is immutable"],
+      [of("right", "other"), "spec.template.storage.className is immutable"],
     ] as const) {
       const { exitCode, stderr } = await kube.run(["apply", "--server-side", "-f", "-"], {
         input: JSON.stringify(changed),
@@ -355,6 +355,7 @@ describe.each(["server-side", "client-side"])("helm upgrade after a change by ha
     await kube.run(["patch", "tcn", name, "--type=merge", "-p", '{"spec":{"image":{"tag":"c"}}}']);
     expect(await upgrade(4, "b", ...force)).toBe("7 c");
     expect(await upgrade(5, "b", ...force)).toContain("was scaled to 7 validators outside of Helm");
+    expect(await upgrade(3, "b", ...force)).toContain("cannot shrink below 4 validators");
     expect(await upgrade(7, "c")).toBe("7 c");
     expect(await upgrade(6, "d", ...force)).toBe("6 d");
     // As a release of the chart that kept no record of its values.

@@ -52,7 +52,7 @@ describe("a network with groups", () => {
       { validators: { groups: [{ name: "eu", template: { storage: { className: "fast" } } }] } },
       "cannot change its class",
     ],
-    [{ validators: { groups: [{ name: "eu", tier: "Gold" }] } }, "tier must stay"],
+    [{ validators: { groups: [{ name: "eu", tier: "Gold" }] } }, "tier is immutable"],
     [{ upgrade: { atHeight: 1 } }, "has passed this height"],
   ])("refuses %j", async (spec, words) => {
     await network().waitForHeight(2, WAIT_MS);

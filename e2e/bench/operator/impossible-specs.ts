@@ -115,7 +115,7 @@ const ROWS: readonly (readonly [string, object, string])[] = [
     template({
       metadata: { labels: { "timecoin.dev/role": "x" } },
     }),
-    "operator's own",
+    "reserved for the operator",
   ],
   ["clients of full nodes that do not exist", rpc({ servedBy: "FullNodes" }), "servedBy"],
   ["a host that is no name", rpc({ ingress: { host: "a..b" } }), "host"],

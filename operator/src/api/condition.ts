@@ -29,7 +29,7 @@ export const ConditionSchema = z.object({
 export type Condition = z.output<typeof ConditionSchema>;
 
 /** A condition without its type and timestamps, as plan/ computes it. */
-export interface Verdict {
+export interface ConditionState {
   readonly status: Condition["status"];
   readonly reason: Reason;
   readonly message: string;

@@ -119,8 +119,8 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
 }
 
 /** The progress that the operator would report for an upgrade at a height, if there is one. */
-function heightProgress(facts: Facts): Verdict | undefined {
-  const quorate = conditionIn(facts.network.status, "Quorate") as Verdict | undefined;
+function heightProgress(facts: Facts): ConditionState | undefined {
+  const quorate = conditionIn(facts.network.status, "Quorate") as ConditionState | undefined;
   return (
     lostUpgrade(facts) ??
     (quorate && planAtHeight(facts, { health: healthOf(facts), quorate }))

@@ -2,8 +2,9 @@
  * The model's chain: voters, blocks, joins and exits, and the nodes' responses. Its quorum arithmetic is independent of
  * the operator's.
  */
-import type { ChainFacts, Standing } from "../../src/plan/facts.ts";
-import type { RequestKind } from "../../src/plan/scaling.ts";
+
+import type { RequestKind } from "../../src/plan/decision.ts";
+import type { ChainFacts, ChainState } from "../../src/plan/facts.ts";
 import { CHAIN, GENESIS_HASH, NOW_MS } from "../facts-fixture.ts";
 import type { Cluster, Seat } from "./cluster.ts";
 
@@ -80,7 +81,7 @@ export class Chain {
   }
 
   /** The operator polls the nodes. Each reports its key's last signature, even one from an earlier pod. */
-  answer(): void {
+  response(): void {
     const { seats, nowMs } = this.#cluster;
     const { height } = this;
     const answering = seats.filter((seat) => this.#cluster.answers(seat));

@@ -19,7 +19,7 @@ export interface Pod {
   /** Its worker is cordoned. */
   isCordoned?: true;
   /** What the operator knows: its last response, and when a response last showed a signature. */
-  answer: (AnswerFacts & { readonly atMs: number }) | undefined;
+  response: (ResponseFacts & { readonly atMs: number }) | undefined;
   signedAtMs: number | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Seat {
   until: number;
   signedHeight: number;
   /** Its state on the chain when the operator last polled. */
-  told: Standing;
+  told: ChainState;
   /** Why the plan stopped it while it was signing. It has not signed since. */
   awayFor: "Rollout" | "Task" | "Experiment" | undefined;
 }

@@ -143,7 +143,7 @@ export class Operator {
     if (scale === undefined || scale.kind === "Add") return;
     const seat = this.#seat(scale.member);
     // Like the controller, it rereads the chain, and the treasury pays for one request at a time.
-    if (seat === undefined || chain.standingOf(seat) !== seat.told) return;
+    if (seat === undefined || chain.chainStateOf(seat) !== seat.told) return;
     if (chain.request !== undefined || chain.changes !== chain.told.setChanges) return;
     if (scale.kind === "Remove") {
       judge.removal(seat);
@@ -252,7 +252,11 @@ export class Operator {
           createdAtMs: pod.createdAtMs,
           restarts: pod.restarts,
         }),
-      answer: pod?.answer && { ...pod.answer, ageMs: cluster.nowMs - pod.answer.atMs, signedAgeMs },
+      response: pod?.response && {
+        ...pod.response,
+        ageMs: cluster.nowMs - pod.response.atMs,
+        signedAgeMs,
+      },
       // The node always agrees, so that it cannot mask a mistake of the plan.
       safety: { ageMs: 0, safe: true, reason: "" },
     };

@@ -37,10 +37,6 @@ interface WithPermit {
   readonly status: { readonly task?: TaskPermit | undefined };
 }
 
-/** The message of a rollout or scaling step that waits for a task. Undefined if no task holds the permit. */
-export const taskInTheWay = ({ status: { task } }: WithPermit): string | undefined =>
-  task && `it waits for the end of task ${task.name}`;
-
 /** Whether the stored permit requires the member to have no pod. */
 export const isHeldByTask = ({ status }: WithPermit, member: string): boolean =>
   status.task?.held.includes(member) === true;

@@ -53,7 +53,7 @@ export interface Call {
 
 const RETRY_BACKOFF = { baseMs: 100, maxMs: 5_000 };
 /**
- * The burst covers the creation of a network of fifty, at about 13 requests per member (reconcile/requests.test.ts).
+ * The burst covers the creation of a network of fifty, at about 13 requests per member (requests.test.ts).
  * The rate bounds sustained load. The API server also has its own limits.
  */
 const RATE = { ratePerSecond: 50, burst: 1_000 };

@@ -30,5 +30,5 @@ it.each([
   expect(failures).toEqual([]);
   expect(deaths).toBeGreaterThan(0);
   expect(end).toContain(fact);
-  expect(end).not.toContain("the chain stood still");
+  expect(end).not.toContain("the chain halted");
 });

@@ -29,7 +29,7 @@ it("makes no key and no genesis, and names the command that brings the key", () 
 
 it("begins a new chain with the key, which has no past there", async () => {
   const printed = await importAs(bench, "val-0", seedsOf(0));
-  expect(printed).toContain("made Secret demo-val-0-keys");
+  expect(printed).toContain("created Secret demo-val-0-keys");
   expect(printed).not.toContain(toHex(seedsOf(0).validatorSeed));
   await bench.converge();
   expect(bench.cluster.chainOf("demo")?.voters).toEqual([entryOf(0).publicKey]);
@@ -42,9 +42,9 @@ it("the plugin makes no Secret that cannot work", async () => {
   const same = { validatorSeed: nodeSeed, nodeSeed };
   expect(await importAs(bench, "val-0", same)).toContain("PLUGIN_KEY_FILE");
   for (const name of ["val0", "rpc-0"])
-    expect(await importAs(bench, name, seedsOf(0))).toContain("no name of a validator");
+    expect(await importAs(bench, name, seedsOf(0))).toContain("not the name of a validator");
   apply(1, "Generate");
-  expect(await importAs(bench, "val-0", seedsOf(0))).toContain("makes its own keys");
+  expect(await importAs(bench, "val-0", seedsOf(0))).toContain("generates its own keys");
   expect(bench.names("Secret")).toEqual([]);
 });
 
