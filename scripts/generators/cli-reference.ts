@@ -46,12 +46,7 @@ timed init --config node.yaml   # once, when key and data directory are new
 timed run --config node.yaml    # from then on, at every start
 \`\`\`
 
-\`timed init\` writes the sign state of a key that has signed nothing under this genesis. The node then maintains it, and it prevents double signing. A validator that finds no sign state assumes that it was lost, and [waits before it signs](signing.md). \`self.signState\` in its [status](status.md) is then \`lost\`.
-
-- Never put \`timed init\` into a script that runs at each start: it would treat a lost sign state as a new one. Run it in the step that creates the key.
-- If more than f validators of a new network were started without it, the first block is never decided. Stop each of them, run \`timed init --signed-up-to 0\`, and start it again.
-- If more than f validators have lost their sign states, the chain halts. Restore the sign states only if they are the latest of these same nodes. Otherwise stop each validator and run \`timed init --signed-up-to H\`, where the key has certainly signed nothing above height H. Votes for undecided blocks count too: if H is too low, the key signs twice and is penalized.
-- A full node signs nothing and needs no \`timed init\`. \`timed devnet\` and the operator run it for their own nodes.
+\`timed init\` records that the key has signed nothing under this genesis. Run it in the step that creates the key, and never at each start. A full node does not need it. [The signing rules](signing.md) explain why, and what to do if a validator started without it.
 `;
 
 /** I/O that does nothing, since the command tree is only read. */
