@@ -88,7 +88,7 @@ async function compare(choice: Choice): Promise<number> {
   const entry = await progress.step("bench", "compiling our daemon", async () => compiledDaemon());
   const contenders = [timecoin(entry)];
   if (!choice.ours) contenders.push(cometbft(await cometbftProgram(progress)));
-  progress.say("bench", `${availableParallelism()} cores; ratios count more than figures`);
+  progress.log("bench", `${availableParallelism()} cores; ratios count more than figures`);
   const last = lastRecord();
   const results = await runTrials({
     ...extent,

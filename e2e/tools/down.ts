@@ -13,9 +13,9 @@ import { Progress } from "./progress.ts";
 async function down(progress: Progress, withCache: boolean): Promise<void> {
   const made = readdirSync(cachePath("clusters"));
   for (const name of made) await deleteCluster(name, progress);
-  if (made.length === 0) progress.say("cluster", "this cache has no cluster");
+  if (made.length === 0) progress.log("cluster", "this cache has no cluster");
   if (ownEngine() === undefined)
-    progress.say("engine", "not started by this tooling; nothing to stop");
+    progress.log("engine", "not started by this tooling; nothing to stop");
   else await stopOwnEngine(progress);
   if (withCache && existsSync(cacheRoot())) {
     await progress.step("cache", `removing ${cacheRoot()}`, async () => {

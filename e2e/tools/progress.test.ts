@@ -74,7 +74,7 @@ describe("progress", () => {
   it("closes an open line before a remark or a step inside", async () => {
     const progress = new Progress(port);
     await progress.step("cluster", "outer", async () => {
-      progress.say("cluster", "a remark");
+      progress.log("cluster", "a remark");
       await progress.step("cluster", "inner", taking(500));
     });
     expect(text.split("\n")).toEqual([

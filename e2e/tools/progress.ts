@@ -51,7 +51,7 @@ export class Progress {
   }
 
   /** A remark on its own line: what was detected, what was chosen and why. */
-  say(area: string, text: string): void {
+  log(area: string, text: string): void {
     this.#closeLine();
     this.#port.write(`==> ${area}: ${text}\n`);
   }

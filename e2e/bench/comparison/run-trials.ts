@@ -59,10 +59,10 @@ async function measured(run: Run, extent: Extent, progress: Progress): Promise<S
     .catch(reasonOf);
   if (typeof values !== "string") {
     const told = Object.entries(values).map(([name, value]) => `${name} ${value.toFixed(1)}`);
-    progress.say("bench", told.join(", "));
+    progress.log("bench", told.join(", "));
     return { run, values, failure: undefined, busyCores: busy };
   }
-  progress.say("bench", values);
+  progress.log("bench", values);
   return { run, values: {}, failure: `${contender.name}: ${values}`, busyCores: busy };
 }
 

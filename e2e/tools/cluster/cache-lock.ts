@@ -21,7 +21,7 @@ export async function withCacheLock<T>(progress: Progress, body: () => Promise<T
       discardStale(path, owner);
       continue;
     }
-    if (!hasLogged) progress.say("cache", `waiting for process ${owner.pid}, which holds the lock`);
+    if (!hasLogged) progress.log("cache", `waiting for process ${owner.pid}, which holds the lock`);
     hasLogged = true;
     if (performance.now() > deadlineMs) throw locked(path, owner);
     await delay(pollMs);

@@ -177,7 +177,7 @@ async function makeKind(progress: Progress, plan: KindPlan): Promise<Cluster> {
     helm,
     built,
   ]);
-  progress.say("cluster", `${name} is ready${kind.wasReused ? ", reused" : ""}`);
+  progress.log("cluster", `${name} is ready${kind.wasReused ? ", reused" : ""}`);
   return await clusterOf(kind);
 }
 
@@ -212,7 +212,7 @@ async function useGiven(progress: Progress, given: GivenCluster, yes: boolean): 
     kubeconfigPath: given.kubeconfigPath,
     context: given.context,
   };
-  progress.say("cluster", `using the existing cluster KUBE_CONTEXT=${given.context}`);
+  progress.log("cluster", `using the existing cluster KUBE_CONTEXT=${given.context}`);
   await kubectl(target, ["get", "--raw", "/readyz"], {
     timeoutMs: 30_000,
     failure: {

@@ -60,7 +60,7 @@ export async function ensureEngine(progress: Progress, yes: boolean): Promise<En
   const running = await engineInfo();
   if (running !== undefined) {
     const origin = ownEngine() === undefined ? "already running" : "started by an earlier run";
-    progress.say("engine", `Docker ${running.serverVersion}, ${origin}`);
+    progress.log("engine", `Docker ${running.serverVersion}, ${origin}`);
     return running;
   }
   const host = process.env["DOCKER_HOST"];
@@ -69,7 +69,7 @@ export async function ensureEngine(progress: Progress, yes: boolean): Promise<En
   }
   if (!canInstallPackages())
     throw missing("none is running, and installing one requires root on Debian");
-  progress.say("engine", "none is running; starting one, as root on Debian");
+  progress.log("engine", "none is running; starting one, as root on Debian");
   await ensurePackages(progress, {
     purpose: "for the container engine",
     packages: enginePackages(readFileSync("/etc/os-release", "utf8")),
@@ -77,12 +77,12 @@ export async function ensureEngine(progress: Progress, yes: boolean): Promise<En
   });
   const started = await engineInfo();
   if (started !== undefined) {
-    progress.say("engine", `Docker ${started.serverVersion}, started by its package`);
+    progress.log("engine", `Docker ${started.serverVersion}, started by its package`);
     return started;
   }
   const runtime = lacksSysResource() ? await ensureRuntimeWrapper(progress) : undefined;
   if (runtime !== undefined) {
-    progress.say("engine", "CAP_SYS_RESOURCE is unavailable; containers start without it");
+    progress.log("engine", "CAP_SYS_RESOURCE is unavailable; containers start without it");
   }
   return await progress.step("engine", "starting dockerd", async () => await startDaemon(runtime));
 }

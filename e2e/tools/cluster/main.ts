@@ -40,7 +40,7 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
   },
   down: async ({ name, stopEngine }) => {
     const existed = await deleteCluster(name, progress);
-    progress.say("cluster", existed ? `${name} is deleted` : `this cache has no cluster ${name}`);
+    progress.log("cluster", existed ? `${name} is deleted` : `this cache has no cluster ${name}`);
     if (stopEngine) await stopIdleEngine();
   },
   prove: async (choice) => {
@@ -72,10 +72,10 @@ const commands: Readonly<Record<string, (choice: Choice) => Promise<void>>> = {
 async function stopIdleEngine(): Promise<void> {
   try {
     if (!(await stopOwnEngine(progress)))
-      progress.say("engine", "not started by this tooling; left as it is");
+      progress.log("engine", "not started by this tooling; left as it is");
   } catch (error) {
     if (!(error instanceof ToolingError) || error.code !== "CLUSTER_ENGINE_BUSY") throw error;
-    progress.say("engine", `left running: ${error.failure.reason}`);
+    progress.log("engine", `left running: ${error.failure.reason}`);
   }
 }
 

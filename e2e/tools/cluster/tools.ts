@@ -53,7 +53,7 @@ export async function findTool(progress: Progress, tool: ToolName): Promise<Foun
     return { path: await fetchTool(progress, tool) };
   } catch (error) {
     if (!(error instanceof ToolingError) || isDiskFull(error)) throw error;
-    progress.say("tools", `${tool} is built from source: ${error.failure.reason}`);
+    progress.log("tools", `${tool} is built from source: ${error.failure.reason}`);
     const first = onPath === undefined ? "it is not on PATH" : `PATH has ${onPath}`;
     return { path: undefined, reasons: [first, error.message] };
   }

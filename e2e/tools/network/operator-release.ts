@@ -55,7 +55,7 @@ export async function ensureOperator(
     provide(cluster, nodeImage()),
   ]);
   if (runs) {
-    progress.say("helm", "the operator of this checkout is already running");
+    progress.log("helm", "the operator of this checkout is already running");
     return product;
   }
   await installOperator(cluster, progress);

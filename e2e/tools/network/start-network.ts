@@ -82,7 +82,7 @@ export async function showNetwork(
   });
   await progress.step("network", "sending 1 TIME and waiting for finality", async () => {
     const payment = await faucet.send(network, Faucet.newAddress(), "1");
-    progress.say(
+    progress.log(
       "network",
       `transaction ${payment.txid} is final in block ${payment.height}, ${formatElapsed(payment.finalAfterMs)} after it was sent`,
     );

@@ -42,13 +42,13 @@ export async function choosePlatforms(
   for (const platform of new Set(required ?? PLATFORMS)) {
     const reason = await obstacleTo(platform);
     if (reason === undefined) chosen.push(platform);
-    else if (required === undefined) progress.say("images", `not for ${platform}: ${reason}`);
+    else if (required === undefined) progress.log("images", `not for ${platform}: ${reason}`);
     else throw cannotBuild(platform, reason);
   }
   if (chosen.length === 0) throw cannotBuild(PLATFORMS.join(", "), "the builder can build neither");
-  progress.say("images", `for ${chosen.join(" and ")}`);
+  progress.log("images", `for ${chosen.join(" and ")}`);
   if (await hasLocalBase()) {
-    progress.say(
+    progress.log(
       "images",
       "WARNING: their base was made on this machine. It holds this machine's mirrors and certificate authorities, so do not publish them",
     );

@@ -107,5 +107,5 @@ function writeChecksums(files: string): void {
 async function warnOfUncommittedChanges(progress: Progress): Promise<void> {
   const options = { cwd: fromRoot(), timeoutMs: 30_000, allowFailure: true };
   const { stdout } = await run("git", ["status", "--porcelain"], options);
-  if (stdout !== "") progress.say("release", "WARNING: it includes changes that are not committed");
+  if (stdout !== "") progress.log("release", "WARNING: it includes changes that are not committed");
 }

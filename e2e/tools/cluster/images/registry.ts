@@ -36,11 +36,11 @@ export async function chooseImageSource(
 ): Promise<ImageSource> {
   const setting = imageSourceSetting(process.env["TIMECOIN_IMAGES"]);
   if (setting === "packages") {
-    progress.say("images", "built from packages, because TIMECOIN_IMAGES=packages");
+    progress.log("images", "built from packages, because TIMECOIN_IMAGES=packages");
     return "packages";
   }
   if (setting === undefined && (await imageKey(baseImageNames.node)) !== undefined) {
-    progress.say(
+    progress.log(
       "images",
       "built from packages, as before (TIMECOIN_IMAGES=registry switches to official images)",
     );
@@ -54,13 +54,13 @@ export async function chooseImageSource(
     const reason = reasons[index];
     if (reason === undefined) continue;
     if (setting === "registry" || !canInstallPackages()) throw pullFailure(image, reason);
-    progress.say(
+    progress.log(
       "images",
       `built from packages, because the engine cannot pull ${image}: ${reason} (TIMECOIN_IMAGES=registry disables this fallback)`,
     );
     return "packages";
   }
-  progress.say("images", "official images, from the engine's registry");
+  progress.log("images", "official images, from the engine's registry");
   return "registry";
 }
 

@@ -73,7 +73,7 @@ export async function ensureKindCluster(
     const isCurrent = readFileSync(recordOf(request.name), "utf8") === key;
     if (isCurrent || (await holdsKeys(target))) {
       if (!isCurrent) {
-        progress.say(
+        progress.log(
           "cluster",
           `${request.name} was created by another version of this tooling. It is kept, because it holds keys of networks. \`npm run down\` removes the cluster and the keys`,
         );
@@ -341,9 +341,9 @@ export function raiseWatchLimits(progress: Progress): void {
     const name = path.slice("/proc/sys/".length).replaceAll("/", ".");
     try {
       writeFileSync(path, String(limit));
-      progress.say("cluster", `${name} raised to ${limit} until the next boot`);
+      progress.log("cluster", `${name} raised to ${limit} until the next boot`);
     } catch (error) {
-      progress.say(
+      progress.log(
         "cluster",
         `${name} is below ${limit} (${reasonOf(error)}); for many nodes: sudo sysctl ${name}=${limit}`,
       );

@@ -76,7 +76,7 @@ export async function fetchCondaPrograms(
       error.code === "RUN_NOT_FOUND"
         ? "micromamba is not on PATH; with it, a first start is several minutes faster"
         : `micromamba failed (log: ${logPath("conda")})`;
-    progress.say("programs", `Kubernetes is built from source: ${reason}`);
+    progress.log("programs", `Kubernetes is built from source: ${reason}`);
     return false;
   }
 }
