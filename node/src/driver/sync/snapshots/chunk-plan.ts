@@ -1,7 +1,7 @@
 // Tracks which chunks of a snapshot are still missing, and when each was requested. Pure: the caller supplies the
 // time.
 
-import { RACE_MS } from "./phase.ts";
+import { RACE_MS } from "./joined-peers.ts";
 
 export class ChunkPlan {
   readonly count: number;

@@ -5,12 +5,11 @@ import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
 import { refuseChunk } from "@timecoin/protocol/ledger/snapshot";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { Utxo } from "@timecoin/protocol/types/ledger";
+import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { violation } from "../../peers/penalties.ts";
 import { ChunkPlan } from "./chunk-plan.ts";
-import type { JoinedPeer } from "./joined-peers.ts";
+import type { JoinedPeer, Offer } from "./joined-peers.ts";
 import { type ChunkPeerRequest, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
-import type { Chosen } from "./proving.ts";
 
 /** It doubles with each of a peer's failures in a row, so that a slow link still brings chunks. */
 const CHUNK_MS = 15_000;
@@ -21,6 +20,12 @@ const GONE_MS = 10_000;
 const STUCK_MS = 10_000;
 /** The same if all other snapshots have failed too: the peers may only be slow. */
 const ALL_SLOW_MS = 60_000;
+
+/** A valid snapshot, and the head that results from it. */
+export interface Chosen {
+  readonly offer: Offer;
+  readonly head: ChainHead;
+}
 
 export class DownloadingChunks implements Phase {
   readonly #tools: JoinTools;

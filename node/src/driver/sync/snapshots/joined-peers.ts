@@ -10,8 +10,9 @@ import { validatorsHashOf } from "@timecoin/protocol/crypto/ids";
 import type { BlockHeader, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { Clock, Peer, Transport } from "../../../ports.ts";
-import { RACE_MS } from "./phase.ts";
 
+/** After this long, a request is also sent to another peer. */
+export const RACE_MS = 2_000;
 /** The first version of the peer protocol with snapshots. */
 const SNAPSHOT_VERSION = 2;
 const REST_MS = 500;

@@ -61,8 +61,5 @@ export interface Phase {
   onChunkLost?(asked: ChunkPeerRequest): void;
 }
 
-/** After this long, a request is also sent to another peer. */
-export const RACE_MS = 2_000;
-
 /** No further request is asked while so many writes are under way. */
 export const MAX_WRITES = 4;

@@ -6,11 +6,10 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { violation } from "../../peers/penalties.ts";
-import { DownloadingChunks } from "./downloading.ts";
-import type { JoinedPeer, Offer, PeerRequest } from "./joined-peers.ts";
-import { type JoinTools, MAX_WRITES, type Phase, RACE_MS } from "./phase.ts";
+import { type Chosen, DownloadingChunks } from "./downloading.ts";
+import { type JoinedPeer, type PeerRequest, RACE_MS } from "./joined-peers.ts";
+import { type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
 import { TrustedLinks } from "./trusted-links.ts";
 
 const REQUEST_MS = 5_000;
@@ -23,12 +22,6 @@ const UNREACHABLE_MS = 30_000;
  * wrong.
  */
 const MISMATCH_MS = 20_000;
-
-/** A valid snapshot, and the head that results from it. */
-export interface Chosen {
-  readonly offer: Offer;
-  readonly head: ChainHead;
-}
 
 export class ProvingBlock implements Phase {
   readonly #height: Height;
