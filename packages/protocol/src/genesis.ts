@@ -1,8 +1,6 @@
-// genesis.json: the one file that makes a network. It fixes the chain id, the rules' parameters, the
-// first validators with proofs that they hold their keys, and the first coins. The genesis hash is
-// over every field with defaults filled in, and all that is ever signed binds it; so two files that
-// differ in anything make two networks. No input or output here: the daemon, the operator, the CLI
-// and wallets all read genesis through this module.
+// Parses, validates, formats and hashes genesis.json. The file fixes the chain id, the parameters, the first validators
+// with proofs of their keys, and the first coins. The genesis hash covers every field, defaults included, and every
+// signature covers that hash. Two files that differ in any value therefore define different networks.
 
 import * as z from "zod";
 import { formatTime, MAX_SATOSHI, parseTime } from "./codec/amount.ts";
@@ -20,6 +18,7 @@ import {
 import { possessionContext } from "./genesis/possession.ts";
 import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
+import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
 import { bondOfTier } from "./types/tiers.ts";
 import { shortened } from "./types/user-text.ts";
 
@@ -33,18 +32,16 @@ export type {
   GenesisValidator,
 } from "./genesis/types.ts";
 
-import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
-
 export { validatorSetOf } from "./genesis/validator-set.ts";
 
 /** 256 validators and 4,096 allocations fit four times over. */
 const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
-/** Above this many validators a block a second is the pace. */
+/** Larger sets default to one block per second. */
 export const FAST_VALIDATORS = 31;
 
 /**
- * What a new genesis of so many validators says beyond the defaults. A node waits up to 5 s for a proposal, so one
- * that takes so long must still be timely. A large set's proposals may take longer.
+ * The non-default parameters of a new genesis. A node waits up to 5 s for a proposal, so one that takes that long must
+ * still count as timely. Proposals in a large set may take longer.
  */
 export const parametersFor = (validators: number): { readonly messageDelayMs: number } => ({
   messageDelayMs: validators > FAST_VALIDATORS ? 10_000 : 5_000,
@@ -61,8 +58,8 @@ export const addressNetworkOf = (profile: GenesisProfile): AddressNetwork =>
   profile === "Mainnet" ? "mainnet" : "testnet";
 
 /**
- * The genesis of a JSON text or of a parsed value. `isPossessed` judges the validators' proofs.
- * Fails with GENESIS_INVALID, naming the path and the reason of at most five faults.
+ * Parses JSON text or a parsed value. `isPossessed` verifies the validators' proofs. A failure names the path and
+ * reason of at most five problems.
  */
 export function parseGenesis(
   input: unknown,
@@ -85,20 +82,17 @@ export function parseGenesis(
   const parsed = GenesisFileSchema.safeParse(type === STORED_FORMATS.genesis ? fields : value);
   const faults = parsed.success ? [] : schemaFaults(parsed.error);
   const genesis = parsed.success ? genesisOf(parsed.data, faults) : undefined;
-  // Proofs cost the most, so they come last and only for a file that is otherwise sound.
+  // Proofs cost the most, so they are verified last, and only if the rest is valid.
   if (genesis !== undefined && faults.length === 0) checkPossession(genesis, isPossessed, faults);
   if (genesis !== undefined && faults.length === 0) return ok(genesis);
   return refusalOf(faults);
 }
 
-/** What a genesis is made of before its validators have keys. */
+/** A genesis before its validators have keys. */
 export type GenesisPlan = Omit<GenesisFile, "validators">;
 const GenesisPlanSchema = GenesisFileSchema.omit({ validators: true });
 
-/**
- * Whether a genesis of these parameters and coins is possible with so many validators.
- * Fails as parseGenesis would fail later, when the keys are there.
- */
+/** Validates the parameters and allocations for this number of validators, as parseGenesis will once the keys exist. */
 export function checkGenesisPlan(
   plan: GenesisPlan,
   validators: number,
@@ -126,7 +120,7 @@ function pathText(path: readonly PropertyKey[]): string {
   return text.join("").replace(/^\./, "") || "genesis";
 }
 
-/** The typed genesis; what no schema can say goes into `faults`. */
+/** Builds the typed genesis. Problems that the schema cannot express are added to `faults`. */
 function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
   const { parameters } = file;
   const minBlockMs = minBlockMsOf(file, file.validators.length);
@@ -155,7 +149,7 @@ function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
   return genesis;
 }
 
-/** Who has locked the bond of validator `i`, where somebody has. */
+/** The owner of validator `i`'s bond, if it has one. */
 function ownerOf({ validators, profile }: ParsedGenesisFile, i: number, faults: string[]) {
   const text = validators[i]?.owner;
   if (text === undefined) return {};
@@ -165,7 +159,7 @@ function ownerOf({ validators, profile }: ParsedGenesisFile, i: number, faults: 
   return {};
 }
 
-/** The tier of validator `i`, where it is above Bronze. */
+/** The tier of validator `i`, if it is above Bronze. */
 function tierOf({ validators }: ParsedGenesisFile, i: number, faults: string[]) {
   const { tier = "Bronze", owner } = validators[i] ?? {};
   if (tier === "Bronze") return {};
@@ -176,7 +170,7 @@ function tierOf({ validators }: ParsedGenesisFile, i: number, faults: string[]) 
 
 type ParsedPlan = Omit<ParsedGenesisFile, "validators">;
 
-/** A key that nobody can sign with would close the network to newcomers for ever. */
+/** A key that cannot sign would close the network to new validators permanently. */
 function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Array | undefined {
   if (parameters.admissionKey === undefined) return undefined;
   const key = fromHex(parameters.admissionKey, 32);
@@ -221,7 +215,7 @@ function allocationsOf(file: ParsedPlan, faults: string[]): GenesisAllocation[] 
   return allocations;
 }
 
-/** Allocations alone are checked before; bonds come on top. */
+/** The sum of allocations is already checked. This adds the bonds. */
 function checkSum({ allocations, validators, parameters }: Genesis, faults: string[]): void {
   const bonds = validators
     .filter(({ owner }) => owner !== undefined)
@@ -233,7 +227,7 @@ function checkSum({ allocations, validators, parameters }: Genesis, faults: stri
     );
 }
 
-/** No name and no key occurs twice; a node key is no validator key either. */
+/** No name or key may occur twice, counting validator keys and node keys together. */
 function checkDistinct(file: ParsedGenesisFile, faults: string[]): void {
   const names = new Set<string>();
   const keys = new Set<string>();

@@ -208,7 +208,7 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     "more than f leaders are passed over",
     edit(
       "packages/protocol/src/ledger/failed-slots.ts",
-      "if (power === undefined || power > room) continue;",
+      "if (power === undefined || power > budget) continue;",
       "if (power === undefined) continue;",
     ),
   ),

@@ -1,5 +1,5 @@
-// Amounts of TIME as text and back. Inside the node an amount is satoshi in a bigint; people, genesis
-// files and RPC write decimal TIME. Exact: no floating point, no rounding, no exponent, no sign.
+// Converts amounts between satoshi (a bigint, inside the node) and decimal TIME (for users, genesis files and RPC).
+// Exact: no floating point, rounding, exponent or sign.
 
 import type { Satoshi } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
@@ -21,7 +21,7 @@ export function formatTime(satoshi: Satoshi): string {
   return `${sign}${magnitude / SATOSHI_PER_TIME}${digits === "" ? "" : `.${digits}`}`;
 }
 
-/** Satoshi of a decimal TIME text: digits, then optionally a point and 1 to 8 digits. */
+/** Parses decimal TIME: digits, then optionally a point and 1 to 8 digits. */
 export function parseTime(text: string): Result<Satoshi, "AMOUNT_INVALID"> {
   const match = /^(\d{1,40})(?:\.(\d{1,8}))?$/.exec(text);
   if (match === null) {

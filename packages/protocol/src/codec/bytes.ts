@@ -1,6 +1,6 @@
-// Byte-array arithmetic that every room needs: equality, order, joining, big-endian numbers.
+// Byte-array equality, order, concatenation and big-endian numbers.
 
-/** True where both arrays hold the same bytes. Not constant time: for public data only. */
+/** Not constant time: for public data only. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;

@@ -1,5 +1,5 @@
-// Votes and certificates in the shape of their schemas, and back. Beyond SSZ's own checks a vote type
-// must exist, and there must be exactly one signature for each set signer bit. Used by the codec only.
+// Converts votes and certificates to and from their SSZ values. Beyond SSZ's own checks, the vote type must exist and
+// each set signer bit must have exactly one signature.
 
 import { BitArray, type ValueOf } from "@chainsafe/ssz";
 import type { Certificate } from "../types/chain.ts";
@@ -39,14 +39,14 @@ export function certificateToWire(certificate: Certificate): ValueOf<typeof Cert
   return { type, height, round, blockHash, ...signedToWire(certificate) };
 }
 
-/** @throws CodedError CODEC_MALFORMED where the value is no certificate. */
+/** @throws CodedError CODEC_MALFORMED if the value is not a well-formed certificate. */
 export function certificateFromWire(wire: ValueOf<typeof CertificateSchema>): Certificate {
   const { type, height, round, blockHash } = wire;
   safeInteger(height, "certificate height");
   return { type: voteType(type), height, round, blockHash, ...signedFromWire(wire) };
 }
 
-/** @throws CodedError CODEC_MALFORMED where the value is no vote. */
+/** @throws CodedError CODEC_MALFORMED if the value is not a well-formed vote. */
 export function voteFromWire(wire: ValueOf<typeof VoteSchema>): Vote {
   safeInteger(wire.height, "vote height");
   return { ...wire, type: voteType(wire.type) };

@@ -1,5 +1,5 @@
-// Blocks, transactions and certificates as bytes and back. The SSZ library rounds a 64-bit number that a
-// double cannot hold; here such a number is refused.
+// Encodes and decodes blocks, transactions and certificates. The SSZ library rounds a 64-bit number that a double
+// cannot hold; these decoders reject it.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import type {
@@ -56,18 +56,18 @@ export const encodeTransactionBody = (body: TransactionBody): Uint8Array =>
 export const encodeTransaction = (tx: Transaction): Uint8Array =>
   TransactionSchema.serialize(tx as ValueOf<typeof TransactionSchema>);
 
-/** Where a transaction says that its body ends and its witnesses begin: SSZ's second offset, little-endian. */
+/** Position of SSZ's second offset (little-endian), which marks the end of the body and the start of the witnesses. */
 const WITNESSES_OFFSET = 4;
-/** The two offsets. */
+/** The body follows the two offsets. */
 const BODY_BEGIN = 8;
 
-/** The encoding of the body, which stands whole in that of its transaction. */
+/** The encoded body inside an encoded transaction, without a copy. */
 export function bodyWithin(transaction: Uint8Array): Uint8Array {
   const view = new DataView(transaction.buffer, transaction.byteOffset, transaction.byteLength);
   return transaction.subarray(BODY_BEGIN, view.getUint32(WITNESSES_OFFSET, true));
 }
 
-/** Bytes of its encoding, without making it. */
+/** The encoded size, computed without encoding. */
 export const transactionSizeBytes = (tx: Transaction): number =>
   TransactionSchema.value_serializedSize(tx as ValueOf<typeof TransactionSchema>);
 
@@ -79,7 +79,7 @@ export const encodeCertificate = (certificate: Certificate): Uint8Array =>
 
 export const encodeBlock = (block: Block): Uint8Array => BlockSchema.serialize(blockToWire(block));
 
-/** Bytes of its encoding, without making it. */
+/** The encoded size, computed without encoding. */
 export const blockSizeBytes = (block: Block): number =>
   BlockSchema.value_serializedSize(blockToWire(block));
 
@@ -104,7 +104,7 @@ export const certifiedBlockFromWire = (wire: CertifiedBlockWire): CertifiedBlock
 export const encodeCertifiedBlock = (certified: CertifiedBlock): Uint8Array =>
   CertifiedBlockSchema.serialize(certifiedBlockToWire(certified));
 
-/** Bytes of its encoding, without making it. */
+/** The encoded size, computed without encoding. */
 export const certifiedBlockSizeBytes = (certified: CertifiedBlock): number =>
   CertifiedBlockSchema.value_serializedSize(certifiedBlockToWire(certified));
 

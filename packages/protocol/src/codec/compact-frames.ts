@@ -1,6 +1,5 @@
-// Proposals as bytes and back, whole and compact (docs/reference/protocol.md#compact-proposals). A compact one is the
-// proposal with a block without transactions, and the witness ids of those in their places. A node that
-// lacks some of them asks for them by index.
+// Frames for full and compact proposals (docs/reference/protocol.md#compact-proposals). A compact proposal carries
+// witness ids instead of transactions. A node requests the transactions that it lacks by index.
 
 import { ContainerType, ListBasicType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
@@ -31,16 +30,16 @@ export interface BlockTxsRequest {
 
 export type ProposalFrames =
   | { readonly type: "proposal"; readonly proposal: ProposalMessage }
-  /** `proposal.block.transactions` is empty; the ids stand for it. */
+  /** `proposal.block.transactions` is empty; the ids replace it. */
   | {
       readonly type: "compactProposal";
       readonly proposal: ProposalMessage;
       readonly witnessIds: readonly Uint8Array[];
     }
-  /** Asks for a proposal of this block, where one is held; answered with a whole proposal, or not at all. */
+  /** Requests a proposal of this block. A peer that has one responds with the full proposal, others do not respond. */
   | { readonly type: "getProposal"; readonly height: number; readonly blockHash: Uint8Array }
   | { readonly type: "getBlockTxs"; readonly request: BlockTxsRequest }
-  /** All that was asked for, in that order; nothing where the block is not held. */
+  /** The requested transactions in order; empty if the sender does not have the block. */
   | {
       readonly type: "blockTxs";
       readonly requestId: number;

@@ -1,9 +1,9 @@
-// The guard around every SSZ decoder: a size check before any allocation, library errors turned into
-// CODEC_MALFORMED, and 64-bit numbers refused where a double would round them.
+// The guard around every SSZ decoder. It checks the size before allocating, turns library errors into CODEC_MALFORMED,
+// and rejects 64-bit numbers that a double would round.
 
 import { CodedError, reasonOf } from "../types/errors.ts";
 
-/** What a schema must offer; every SSZ type of the library does. */
+/** Every SSZ type of the library implements this. */
 interface Decoder<T> {
   deserialize(bytes: Uint8Array): T;
 }
@@ -31,7 +31,7 @@ export function decodeSsz<T>(
   }
 }
 
-/** Returns `value` where it is exact as a double; heights and times never come near the limit. */
+/** Returns `value` if a double holds it exactly. Real heights and times never come near the limit. */
 export function safeInteger(value: number, what: string): number {
   if (!Number.isSafeInteger(value)) {
     throw new CodedError("CODEC_MALFORMED", `${what}: above 2^53 - 1`);

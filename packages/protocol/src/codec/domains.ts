@@ -1,5 +1,5 @@
-// The domain of every signature and hash: 16 bytes that name its purpose. Without imports, so that
-// key handling in operators and browsers does not carry the codec along.
+// The domain of every signature and hash: 16 bytes that name its purpose. This module has no imports, so that key
+// handling in the operator and in browsers does not load the codec.
 
 function domain(name: string): Uint8Array {
   const bytes = new Uint8Array(16);

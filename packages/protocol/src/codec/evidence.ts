@@ -1,6 +1,5 @@
-// Evidence as bytes and back. A piece has one encoding: its two statements stand in the order of their
-// bytes, and a vote has no valid round. The decoder refuses anything else. Whether a piece proves anything
-// is for ledger/evidence.ts to say.
+// Encodes and decodes evidence. There is only one valid encoding: the two statements are ordered by their bytes, and a
+// vote has no valid round. ledger/evidence.ts decides whether the evidence proves anything.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
@@ -9,10 +8,10 @@ import { compareBytes } from "./bytes.ts";
 import { safeInteger } from "./decode.ts";
 import { EvidenceSchema, SignedStatementSchema } from "./schemas.ts";
 
-/** Every piece has this size. */
+/** All evidence has this encoded size. */
 export const EVIDENCE_BYTES = 245;
 
-/** Place + 1 is the number on the wire. */
+/** The number on the wire is the index + 1. */
 const KINDS: readonly EvidenceKind[] = ["doublePrevote", "doublePrecommit", "doubleProposal"];
 
 type StatementWire = ValueOf<typeof SignedStatementSchema>;
@@ -27,13 +26,13 @@ const statementToWire = ({ validRound, blockHash, signature }: SignedStatement):
 const compareStatements = (a: StatementWire, b: StatementWire): number =>
   compareBytes(SignedStatementSchema.serialize(a), SignedStatementSchema.serialize(b));
 
-/** The one piece of evidence that two statements make, whichever came first. */
+/** Builds the same evidence from two statements, whichever came first. */
 export function newEvidence(
-  place: Pick<Evidence, "kind" | "publicKey" | "height" | "round">,
+  position: Pick<Evidence, "kind" | "publicKey" | "height" | "round">,
   one: SignedStatement,
   other: SignedStatement,
 ): Evidence {
-  const { kind, publicKey, height, round } = place;
+  const { kind, publicKey, height, round } = position;
   const inOrder = compareStatements(statementToWire(one), statementToWire(other)) < 0;
   const [first, second] = inOrder ? [one, other] : [other, one];
   return { kind, publicKey, height, round, first, second };
@@ -50,7 +49,7 @@ export function evidenceToWire(evidence: Evidence): EvidenceWire {
   };
 }
 
-/** @throws CodedError CODEC_MALFORMED where it is not the one encoding of a piece of evidence. */
+/** @throws CodedError CODEC_MALFORMED if the encoding is not canonical. */
 export function evidenceFromWire(wire: EvidenceWire): Evidence {
   const kind = KINDS[wire.kind - 1];
   if (kind === undefined) throw malformed(`kind ${wire.kind} does not exist`);

@@ -1,5 +1,4 @@
-// One type of message as a frame: its type byte, its bound, and the schema of its SSZ. The tables of these
-// stand beside the messages; frames.ts joins them.
+// Describes the frame of one message type: type byte, size limit and SSZ schema. frames.ts collects these codecs.
 
 import type { Type } from "@chainsafe/ssz";
 import { MAX_FRAME_BYTES } from "../types/limits.ts";
@@ -19,7 +18,7 @@ export type FrameCodecs<M extends { readonly type: string }> = {
 
 interface Frame {
   readonly byte: number;
-  /** What a refusal calls it. */
+  /** The name used in error messages. */
   readonly name: string;
   readonly maxBytes: number;
 }

@@ -1,10 +1,9 @@
-// What a frame costs the node that receives it, in microseconds of its event loop: from the socket through
-// decoding to the end of its handling. One table beside the frame types. The driver's work budget charges by it
-// (driver/inbound/work-lane.ts) and, where the work took longer, the time that it took. So a figure need not be
-// exact: it says what is charged at least, and in the simulator, where work takes no time, all of it.
+// The cost of a received frame in microseconds of event-loop time, from the socket to the end of its handling. The
+// driver's work budget (driver/inbound/work-lane.ts) charges this or the measured time, whichever is higher, so the
+// figures need not be exact. In the simulator work takes no time, and only these figures count.
 //
-// Measured with `node e2e/bench/parts/frame-costs.ts`, which prints this table beside what it finds. Handling that is
-// done in pieces has rows of its own: each block that is read for an answer, each transaction that is checked.
+// `node e2e/bench/parts/frame-costs.ts` measures them. Incremental work has its own rows: each block read for a
+// response, and each transaction checked.
 
 import { frameTypeOf, type MessageType } from "./frames.ts";
 
@@ -13,7 +12,7 @@ export interface FrameCost {
   readonly perKibUs: number;
 }
 
-/** A frame that is dropped by its first byte: what the link itself takes. */
+/** A frame that is dropped after its first byte: only the cost of the link. */
 const UNREAD: FrameCost = { baseUs: 15, perKibUs: 1 };
 
 export const FRAME_COSTS: Readonly<Record<MessageType, FrameCost>> = {
@@ -43,24 +42,24 @@ export const FRAME_COSTS: Readonly<Record<MessageType, FrameCost>> = {
   peers: { baseUs: 30, perKibUs: 20 },
 };
 
-/** One block that is read, put into an answer and sent. */
+/** Reading one block and sending it in a response. */
 const BLOCK: FrameCost = { baseUs: 100, perKibUs: 10 };
-/** One transaction that is named, checked and taken: its signature, and those of more inputs by its size. */
+/** Hashing, checking and admitting one transaction. The size accounts for the signatures of further inputs. */
 const TRANSACTION: FrameCost = { baseUs: 50, perKibUs: 100 };
 
-/** A chunk of a snapshot that is read and sent. */
+/** Reading and sending one snapshot chunk. */
 const CHUNK: FrameCost = { baseUs: 100, perKibUs: 40 };
 
 const msOf = ({ baseUs, perKibUs }: FrameCost, sizeBytes: number): number =>
   (baseUs + (perKibUs * sizeBytes) / 1_024) / 1_000;
 
-/** What a frame costs that is decoded and handled. */
+/** The cost of decoding and handling a frame. */
 export function frameCostMs(frame: Uint8Array): number {
   const type = frameTypeOf(frame);
   return msOf(type === undefined ? UNREAD : FRAME_COSTS[type], frame.length);
 }
 
-/** What a frame costs that is not decoded. */
+/** The cost of dropping a frame without decoding it. */
 export const unreadCostMs = (frame: Uint8Array): number => msOf(UNREAD, frame.length);
 
 export const blockCostMs = (sizeBytes: number): number => msOf(BLOCK, sizeBytes);

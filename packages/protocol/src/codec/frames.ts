@@ -1,6 +1,6 @@
-// Peer messages as frames: one type byte, then SSZ (docs/reference/protocol.md#messages). decodeFrame is the only way
-// from the wire into the node. It checks the size first and throws nothing but CodedErrors. The hello frame
-// is not among them: it belongs to the transport.
+// Peer messages as frames: one type byte, then SSZ (docs/reference/protocol.md#messages). Every message enters the node
+// through decodeFrame, which checks the size first and throws only CodedErrors. The hello frame belongs to the
+// transport.
 
 import { ContainerType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Certificate, CertifiedBlock, Transaction } from "../types/chain.ts";
@@ -40,7 +40,7 @@ import {
 } from "./schemas.ts";
 import { SNAPSHOT_CODECS, type SnapshotFrames } from "./snapshot-frames.ts";
 
-/** What a peer says of itself; a hint only: a height counts when its certificate is verified. */
+/** A peer's claim about its chain. Only a hint: a height counts once its certificate is verified. */
 export interface StatusMessage {
   readonly height: number;
   readonly baseHeight: number;
@@ -58,7 +58,7 @@ export type Message =
   | { readonly type: "vote"; readonly vote: Vote }
   | { readonly type: "certificate"; readonly certificate: Certificate }
   | { readonly type: "roundCertificate"; readonly certificate: RoundCertificate }
-  /** One piece, for the next block of whoever proposes it. */
+  /** Evidence for the next proposer to include. */
   | { readonly type: "evidence"; readonly evidence: Evidence }
   | { readonly type: "status"; readonly status: StatusMessage }
   | { readonly type: "getBlocks"; readonly request: BlocksRequest }
@@ -72,7 +72,7 @@ export type Message =
   | { readonly type: "getTxs"; readonly witnessIds: readonly Uint8Array[] }
   | { readonly type: "txs"; readonly transactions: readonly Transaction[] }
   | { readonly type: "ping"; readonly nonce: number }
-  /** `nowMs`: the sender's wall clock; a hint, heeded as a median only. */
+  /** `nowMs` is the sender's wall clock. Only the median over all peers is used. */
   | { readonly type: "pong"; readonly nonce: number; readonly nowMs: number }
   | NeighbourMessage;
 
@@ -187,20 +187,16 @@ const TYPE_BY_BYTE: ReadonlyMap<number, MessageType> = new Map(
   Object.entries(CODECS).map(([type, { byte }]) => [byte, type as MessageType]),
 );
 
-/** The type of a frame by its first byte alone; undefined where no message has that byte. */
+/** The type of a frame by its first byte; undefined if that byte is unknown. */
 export const frameTypeOf = (frame: Uint8Array): MessageType | undefined =>
   TYPE_BY_BYTE.get(frame[0] ?? -1);
 
-/** One frame: the type byte and the SSZ of the message. */
 export function encodeFrame(message: Message): Uint8Array {
   const codec = CODECS[message.type] as FrameCodec<Message>;
   return concatBytes(Uint8Array.of(codec.byte), codec.encode(message));
 }
 
-/**
- * The message of one frame.
- * @throws CodedError CODEC_UNKNOWN_MESSAGE, CODEC_TOO_LARGE (before decoding) or CODEC_MALFORMED.
- */
+/** @throws CodedError CODEC_UNKNOWN_MESSAGE, CODEC_TOO_LARGE (before decoding) or CODEC_MALFORMED. */
 export function decodeFrame(frame: Uint8Array): Message {
   const type = frameTypeOf(frame);
   if (type === undefined) {

@@ -1,16 +1,15 @@
-// Hex text of bytes and back. The only hex conversion in the node: hashes are shown, logged and used
-// as map keys in lowercase.
+// The node's only hex conversion. Hashes are shown, logged and used as map keys in lowercase.
 
 import { CodedError } from "../types/errors.ts";
 
 /** The characters 0 to f. */
 const DIGITS = Array.from("0123456789abcdef", (digit) => digit.charCodeAt(0));
-/** A call takes no more arguments than the stack has room for. */
+/** The stack limits the number of arguments of a call. */
 const CHUNK_BYTES = 4_096;
 
 /**
- * Lowercase hex of `bytes`. Text that grows by `+=` would be kept as a tree of its pieces, ten times as large,
- * until somebody reads it: 6 MB in a daemon at height 800. This is one piece, and takes a third of the time.
+ * Lowercase hex of `bytes`, as a flat string. V8 keeps a string built with `+=` as a tree of its pieces until it is
+ * read. That takes ten times the memory (6 MB in a daemon at height 800) and three times as long.
  */
 export function toHex(bytes: Uint8Array): string {
   if (bytes.length <= CHUNK_BYTES) return digitsOf(bytes);
@@ -30,10 +29,7 @@ function digitsOf(bytes: Uint8Array): string {
   return String.fromCharCode(...codes);
 }
 
-/**
- * The bytes of lowercase or uppercase hex.
- * @throws CodedError CODEC_MALFORMED where the text is not hex or not `sizeBytes` long.
- */
+/** Accepts both cases. @throws CodedError CODEC_MALFORMED if the text is not hex or not `sizeBytes` long. */
 export function fromHex(text: string, sizeBytes?: number): Uint8Array {
   if (text.length % 2 !== 0 || !/^[0-9a-fA-F]*$/.test(text)) {
     throw new CodedError("CODEC_MALFORMED", "not a hex string");

@@ -1,4 +1,4 @@
-// A light block as bytes and back: what RPC hands out, and a light client checks (ledger/light-client.ts).
+// Encodes and decodes light blocks, which RPC returns and a light client verifies (ledger/light-client.ts).
 
 import { ContainerType } from "@chainsafe/ssz";
 import type { LightBlock } from "../types/chain.ts";

@@ -1,5 +1,5 @@
-// A transaction's payload as bytes and back: one byte for its kind, then SSZ of a fixed size, so that a
-// request has one encoding. What its signatures prove is for ledger/member-proofs.ts to say.
+// Encodes and decodes a transaction's payload: one kind byte, then fixed-size SSZ, so a request has only one encoding.
+// ledger/member-proofs.ts verifies its signatures.
 
 import { ContainerType } from "@chainsafe/ssz";
 import { CodedError } from "../types/errors.ts";
@@ -10,7 +10,7 @@ import { concatBytes } from "./bytes.ts";
 import { decodeSsz } from "./decode.ts";
 import { bytes20, bytes32, bytes64 } from "./schemas.ts";
 
-/** The byte for the kind tells the tier, too. */
+/** The kind byte also encodes the tier. */
 const REGISTER_KINDS: Readonly<Record<Tier, number>> = { Bronze: 1, Silver: 5, Gold: 6 };
 
 const RegisterSchema = new ContainerType({
@@ -34,7 +34,6 @@ const RotateSchema = new ContainerType({
   newSignature: bytes64,
 });
 
-/** What stands in a transaction's payload. */
 export function encodeMemberRequest(request: MemberRequest): Uint8Array {
   switch (request.kind) {
     case "register":
@@ -51,7 +50,7 @@ export function encodeMemberRequest(request: MemberRequest): Uint8Array {
   }
 }
 
-/** @throws CodedError CODEC_MALFORMED where a payload is no request. */
+/** @throws CodedError CODEC_MALFORMED if the payload is not a request. */
 export function decodeMemberRequest(payload: Uint8Array): MemberRequest {
   const body = payload.subarray(1);
   const tier = TIERS.find((one) => REGISTER_KINDS[one] === payload[0]);

@@ -1,13 +1,13 @@
-// Unspent outputs as the bytes of a snapshot's chunk: 72 for each, one after the other. txid ‖ index
-// (big-endian, so that the order of bytes is the order of outpoints) ‖ value ‖ address ‖ height (little-endian, as
-// in SSZ). The store keeps outputs in the same bytes, so a chunk is read without decoding it.
+// The unspent outputs of a snapshot chunk, 72 bytes each: txid ‖ index (big-endian, so that byte order is outpoint
+// order) ‖ value ‖ address ‖ height (little-endian, as in SSZ). The store uses the same layout, so it can serve a chunk
+// without decoding it.
 
 import { CodedError } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
 
-/** @throws CodedError CODEC_MALFORMED where the bytes are no whole records, or too many. */
+/** @throws CodedError CODEC_MALFORMED if a record is incomplete, or there are too many. */
 export function decodeOutputs(bytes: Uint8Array): readonly Utxo[] {
   const count = bytes.length / OUTPUT_RECORD_BYTES;
   if (!Number.isInteger(count) || count > MAX_CHUNK_OUTPUTS) {

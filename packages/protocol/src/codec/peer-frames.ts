@@ -1,4 +1,4 @@
-// What peers say of the network around them: addresses, whose link they do not hear, and the heights of others.
+// Frames about other nodes: peer addresses, unreachable validators and height reports.
 
 import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import type { HeightReport } from "../types/consensus.ts";
@@ -8,7 +8,7 @@ import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec } from "./frame-codec.ts";
 import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
 
-/** The validators whose own link the sender does not hear, by public key (docs/adr/0017). */
+/** The public keys of the validators that the sender does not hear from directly (docs/adr/0017). */
 interface ReachMessage {
   readonly type: "reach";
   readonly missing: readonly Uint8Array[];
@@ -20,7 +20,7 @@ interface PeersMessage {
   readonly addresses: readonly string[];
 }
 
-/** Where validators are, for those that have no link to them (docs/adr/0046). */
+/** The heights of validators, relayed to those that have no link to them (docs/adr/0046). */
 interface HeightReportsMessage {
   readonly type: "heightReports";
   readonly reports: readonly HeightReport[];

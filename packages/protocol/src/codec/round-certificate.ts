@@ -1,6 +1,6 @@
-// Round certificates as bytes and back. A proof has one encoding: groups ascend strictly by type, round and
-// value, no group is empty, all bitmaps have one length, and no validator is in two groups. What the votes
-// prove is for crypto/round-certificate.ts to say.
+// Encodes and decodes round certificates. There is only one valid encoding: groups ascend strictly by type, round and
+// value, no group is empty, all bitmaps have the same length, and no validator is in two groups.
+// crypto/round-certificate.ts decides what the votes prove.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import type { RoundCertificate, RoundReason, VoteGroup } from "../types/consensus.ts";
@@ -19,14 +19,14 @@ const KINDS: readonly RoundReason[] = ["precommits", "noQuorum", "higherVotes"];
 export const roundCertificateToWire = ({
   kind,
   groups,
-  ...place
+  ...position
 }: RoundCertificate): RoundCertificateWire => ({
-  ...place,
+  ...position,
   kind: KINDS.indexOf(kind) + 1,
   groups: groups.map((group) => ({ ...group, ...signedToWire(group) })),
 });
 
-/** @throws CodedError CODEC_MALFORMED where it is not the one encoding of a proof. */
+/** @throws CodedError CODEC_MALFORMED if the encoding is not canonical. */
 export function roundCertificateFromWire(wire: RoundCertificateWire): RoundCertificate {
   const kind = KINDS[wire.kind - 1];
   if (kind === undefined) throw malformed(`kind ${wire.kind} does not exist`);
@@ -42,7 +42,7 @@ function groupFromWire(wire: ValueOf<typeof VoteGroupSchema>): VoteGroup {
   return { type: voteType(type), round, blockHash, ...signedFromWire(wire) };
 }
 
-/** The one order of groups, as a sort comparator. */
+/** The canonical order of groups. */
 export function compareGroups(a: VoteGroup, b: VoteGroup): number {
   return a.type - b.type || a.round - b.round || compareBytes(a.blockHash, b.blockHash);
 }

@@ -1,6 +1,6 @@
-// SSZ schemas of everything that is stored, sent or hashed. SSZ is canonical: one encoding for a
-// value; a decoder refuses bad offsets, trailing bytes and lists above their bound. Field order is
-// the wire format: a change here is a new protocol version, and the golden vectors say so.
+// SSZ schemas of everything that is stored, sent or hashed. SSZ is canonical: a value has one encoding, and a decoder
+// rejects bad offsets, trailing bytes and oversized lists. Field order is the wire format: a change here needs a new
+// protocol version, and fails the golden vectors.
 
 import {
   BitListType,
@@ -73,7 +73,7 @@ const VOTE_BODY = { type: uint8, height: uint64, round: uint32, blockHash: bytes
 
 export const VoteBodySchema = new ContainerType(VOTE_BODY);
 
-/** Signatures stand in the order of the set bits. */
+/** Signatures are in the order of the set bits. */
 const SIGNED = {
   signers: new BitListType(MAX_VALIDATORS),
   signatures: new ListCompositeType(bytes64, MAX_VALIDATORS),
@@ -116,7 +116,7 @@ export const VoteGroupSchema = new ContainerType({
   ...SIGNED,
 });
 
-/** At most one group for each validator, as each validator stands in one of them at most. */
+/** A validator is in at most one group, which bounds the number of groups. */
 export const RoundCertificateSchema = new ContainerType({
   kind: uint8,
   height: uint64,
@@ -130,7 +130,7 @@ export const VoteSchema = new ContainerType({
   signature: bytes64,
 });
 
-/** What a proposer signs. `validRoundPlusOne` is 0 where the proposal carries no PoLC. */
+/** What a proposer signs. `validRoundPlusOne` is 0 if the proposal carries no PoLC. */
 const PROPOSAL_BODY = {
   height: uint64,
   round: uint32,
@@ -168,7 +168,7 @@ export const ValidatorSchema = new ContainerType({
   power: uint32,
 });
 
-/** Coins that a block pays out by itself: under their id. */
+/** A reward or released bond, as hashed into its id. */
 export const PayoutSchema = new ContainerType({
   height: uint64,
   value: uint64Big,

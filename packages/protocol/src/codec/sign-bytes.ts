@@ -1,6 +1,6 @@
-// The exact bytes under every signature and hash: a domain of 16 bytes that names the purpose, then
-// (for signatures) the genesis hash, then SSZ. A signature made for one purpose or one chain proves
-// nothing for another (docs/reference/protocol.md#signed-bytes). Golden vectors pin them.
+// The exact bytes that each signature covers: a 16-byte domain that names the purpose, the genesis hash, then SSZ. A
+// signature for one purpose or chain is invalid for any other (docs/reference/protocol.md#signed-bytes). Golden vectors
+// pin these bytes.
 
 import { type OutPoint, PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { HeightReport, Proposal, Vote } from "../types/consensus.ts";
@@ -36,7 +36,7 @@ export function proposalSignBytes(
   return concatBytes(DOMAINS.proposal, genesisHash, body);
 }
 
-/** Bytes under one of the two signatures of a piece of evidence: those of its vote or proposal. */
+/** Bytes that one statement of evidence signs: those of its vote or proposal. */
 export function statementSignBytes(
   genesisHash: Uint8Array,
   { kind, height, round }: Pick<Evidence, "kind" | "height" | "round">,
@@ -63,9 +63,9 @@ export function txSignBytes(genesisHash: Uint8Array, txid: Uint8Array): Uint8Arr
 }
 
 /**
- * Bytes that both keys of a new validator sign: domain ‖ genesis hash ‖ the transaction's first input ‖ vote
- * key ‖ node key ‖ owner. Above Bronze one byte follows: the number of bonds. The input is spent only once, so the
- * proofs serve once.
+ * Bytes that both keys of a new validator sign: domain ‖ genesis hash ‖ the transaction's first input ‖ vote key ‖ node
+ * key ‖ owner. Above Bronze one byte follows: the number of bonds. An input is spent only once, so the proofs cannot be
+ * replayed.
  */
 export const registerSignBytes = (
   genesisHash: Uint8Array,
@@ -108,7 +108,7 @@ export const readySignBytes = (
 export const exitSignBytes = (genesisHash: Uint8Array, firstInput: OutPoint): Uint8Array =>
   concatBytes(DOMAINS.exit, genesisHash, OutPointSchema.serialize(firstInput));
 
-/** Bytes that both keys sign where a validator changes its key: domain ‖ genesis hash ‖ first input ‖ old ‖ new. */
+/** Bytes that both keys sign for a key rotation: domain ‖ genesis hash ‖ first input ‖ old ‖ new. */
 export const rotateSignBytes = (
   genesisHash: Uint8Array,
   firstInput: OutPoint,

@@ -1,4 +1,4 @@
-// What a joining node asks for, and what it is answered (docs/reference/protocol.md#snapshots).
+// The requests and responses of joining by snapshot (docs/reference/protocol.md#snapshots).
 
 import {
   ByteListType,
@@ -31,7 +31,7 @@ export interface GetSnapshotMessage {
 interface SnapshotMessage {
   readonly type: "snapshot";
   readonly requestId: number;
-  /** Undefined: the sender has none so low. */
+  /** Undefined if the sender has no snapshot at or below that height. */
   readonly manifest: SnapshotManifest | undefined;
 }
 
@@ -50,7 +50,7 @@ interface GetSnapshotChunkMessage {
 interface SnapshotChunkMessage {
   readonly type: "snapshotChunk";
   readonly requestId: number;
-  /** Of output-records.ts; empty: not here, or not now. */
+  /** See output-records.ts. Empty if the sender lacks the chunk or is busy. */
   readonly records: Uint8Array;
 }
 
@@ -62,7 +62,7 @@ export type SnapshotFrames =
 
 const GetSnapshotSchema = new ContainerType({ requestId: uint32, maxHeight: uint64 });
 
-/** 2,048 bytes: crypto/lthash.ts has what they mean. */
+/** The size of an LtHash accumulator (crypto/lthash.ts). */
 const ACCUMULATOR_BYTES = 2_048;
 const ManifestSchema = new ContainerType({
   height: uint64,
@@ -100,7 +100,7 @@ function manifestFromWire(wire: ValueOf<typeof ManifestSchema>): SnapshotManifes
   return { ...wire, validatorState: validatorStateFromWire(wire.validatorState, wire.height) };
 }
 
-/** The same bytes for the same snapshot, whoever made it. */
+/** Canonical: the same snapshot gives the same bytes on every node. */
 export const encodeManifest = (manifest: SnapshotManifest): Uint8Array =>
   ManifestSchema.serialize(manifestToWire(manifest));
 

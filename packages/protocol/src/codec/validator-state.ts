@@ -1,5 +1,5 @@
-// The validators' part of the chain's state as bytes and back: one encoding for the store, for snapshots and
-// under the state root. The three present sets are not in it: they follow from the members.
+// Encodes and decodes the validator state, identically for the store, snapshots and the state root. The three current
+// sets are not encoded: they are derived from the members.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import type { Height } from "../types/chain.ts";
@@ -13,7 +13,7 @@ import { ValidatorStateSchema } from "./schemas.ts";
 type ValidatorStateWire = ValueOf<typeof ValidatorStateSchema>;
 type MemberWire = ValidatorStateWire["members"][number];
 
-/** A member that has changed no key has zeros there: they are nobody's key. */
+/** Zeros, which are not a valid key, mean that the member has no former key. */
 const memberToWire = ({ former, ...member }: Member): MemberWire => ({
   ...member,
   formerKey: former?.publicKey ?? ZERO_HASH,
@@ -44,10 +44,7 @@ export function validatorStateToWire(state: ValidatorState): ValidatorStateWire 
   };
 }
 
-/**
- * The state after the block of `height`.
- * @throws CodedError CODEC_MALFORMED where a height is not exact.
- */
+/** The state after block `height`. @throws CodedError CODEC_MALFORMED if a height is not a safe integer. */
 export function validatorStateFromWire(wire: ValidatorStateWire, height: Height): ValidatorState {
   const members = wire.members.map(memberFromWire);
   for (const { skippedThrough } of wire.failedSlots)

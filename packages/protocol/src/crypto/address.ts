@@ -15,7 +15,7 @@ const PREFIX = "TIME";
 const CHECKSUM_BYTES = 4;
 const PAYLOAD_DIGITS = ADDRESS_CHARACTERS - PREFIX.length - 1;
 
-/** Devnets count as testnets: their coins are worth nothing too. */
+/** Devnets count as testnets. */
 export type AddressNetwork = "testnet" | "mainnet";
 
 export type AddressErrorCode =
@@ -40,7 +40,7 @@ export function encodeAddress(keyHash: Uint8Array, network: AddressNetwork): str
 export const addressOf = (publicKey: Uint8Array, network: AddressNetwork): string =>
   encodeAddress(keyHashOf(publicKey), network);
 
-/** The 20-byte key hash of an address of this network. Each key hash has exactly one text. */
+/** The 20-byte key hash of an address of this network. Each key hash has exactly one address. */
 export function decodeAddress(
   text: string,
   network: AddressNetwork,

@@ -1,6 +1,5 @@
-// Base 58 of a whole number at a fixed width, in the alphabet Bitcoin made common. Fixed width means
-// one text for each value and one value for each text: no rule for leading zero bytes is needed, and
-// text of another length or beyond the value's range is refused. Used by address.ts alone.
+// Fixed-width base 58 in Bitcoin's alphabet. The fixed width maps values and texts one to one, so leading zero bytes
+// need no special rule. Text of another length or out of range is rejected.
 
 const ALPHABET = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 const BASE = 58n;
@@ -15,7 +14,7 @@ export function toBase58(bytes: Uint8Array, width: number): string {
   return text.padStart(width, ALPHABET.charAt(0));
 }
 
-/** The `sizeBytes` bytes of a text, or undefined: a foreign character, or a number that needs more. */
+/** Decodes `sizeBytes` bytes. Undefined if a character is invalid or the number is too large. */
 export function fromBase58(text: string, sizeBytes: number): Uint8Array | undefined {
   let value = 0n;
   for (const character of text) {

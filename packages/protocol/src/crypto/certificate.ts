@@ -1,15 +1,12 @@
-// The one check of a certificate, for consensus, sync and the simulator. Three things must hold: there is
-// one signer bit for each validator of the set, every signature that is present verifies over the bytes that
-// the certificate claims, and the signers' power is a quorum. The check does not stop early at a quorum: one
-// bad signature makes the whole certificate invalid (CVE-2020-15091). Pure: the verifier is passed in, and
-// so is what remembers signatures that it has found valid.
+// Certificate verification for consensus, sync and the simulator. A certificate is valid if it has one signer bit for
+// each validator, every signature verifies, and the signers' power is a quorum. Verification does not stop at a quorum:
+// one bad signature invalidates the whole certificate (CVE-2020-15091).
 
 import { voteSignBytes } from "../codec/sign-bytes.ts";
 import type { Certificate, ValidatorSet } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { VerifyFunction } from "./verify/verify.ts";
 
-/** Sum of the voting power of a set. */
 export function totalPowerOf(validators: ValidatorSet): number {
   let total = 0;
   for (const validator of validators) total += validator.power;
@@ -29,9 +26,9 @@ export type CertificateFault =
   | "CERTIFICATE_COUNT"
   /** The signers' power does not prove what the certificate claims. */
   | "CERTIFICATE_POWER"
-  /** A vote that has no place in this kind of certificate, or a validator's second one. */
+  /** A vote that does not belong in this kind of certificate, or a validator's second vote. */
   | "CERTIFICATE_VOTES"
-  /** A signature is not its validator's over these bytes. */
+  /** A signature does not verify. */
   | "CERTIFICATE_SIGNATURE";
 
 export interface CertificateContext {
@@ -40,10 +37,7 @@ export interface CertificateContext {
   /** The set of the certificate's height. */
   readonly validators: ValidatorSet;
   readonly verify: VerifyFunction;
-  /**
-   * Whether this very signature of this key over these votes was found valid before; then it is not
-   * verified again. Absent: all are verified.
-   */
+  /** Looks up a signature that was verified before, to skip it. If absent, every signature is verified. */
   readonly isVerified?:
     | ((
         votes: SignedVotes,
@@ -54,10 +48,7 @@ export interface CertificateContext {
     | undefined;
 }
 
-/**
- * The signers' power where the certificate holds, or why it does not. The caller has checked that the
- * certificate is of the height, type and block it needs.
- */
+/** Returns the signers' power, or why the certificate is invalid. The caller must check its height, type and block. */
 export function verifyCertificate(
   certificate: Certificate,
   context: CertificateContext,
@@ -88,7 +79,7 @@ export type SignedVotes = Pick<
   "type" | "height" | "round" | "blockHash" | "signers" | "signatures"
 >;
 
-/** Checks every signature, whatever the earlier ones were; gives the last signer whose is wrong. */
+/** Verifies every signature, even after a failure. Returns the last signer with an invalid one. */
 export function badSigner(
   votes: SignedVotes,
   { genesisHash, validators, verify, isVerified }: CertificateContext,

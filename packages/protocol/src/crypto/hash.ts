@@ -1,6 +1,5 @@
-// The node's hash functions on native speed: SHA-256 names everything on chain, SHAKE128 feeds the
-// state accumulator. Synchronous and deterministic. Callers put their own domain tag in front; parts
-// are concatenated without a separator, so every part but the last needs a fixed length.
+// Native hash functions: SHA-256 for all ids, SHAKE128 for the state accumulator. Callers prepend their domain. Parts
+// are concatenated without a separator, so every part but the last must have a fixed length.
 
 import { hash } from "node:crypto";
 
@@ -8,8 +7,8 @@ const SHA256_BYTES = 32;
 
 /** SHA-256 (FIPS 180-4) of the concatenated parts: 32 bytes. */
 export function sha256(...parts: readonly Uint8Array[]): Uint8Array {
-  // The digest comes as text, a character for each byte: 1.0 µs. A Hash object and a Buffer both need memory
-  // outside of the heap: 4.6 µs (docs/adr/0036).
+  // A digest as a binary string takes 1.0 µs. A Hash object and a Buffer both allocate outside the heap, and take 4.6
+  // µs (docs/adr/0036).
   const text = hash("sha256", Buffer.concat(parts), "binary");
   const digest = new Uint8Array(SHA256_BYTES);
   for (let i = 0; i < SHA256_BYTES; i++) digest[i] = text.charCodeAt(i);

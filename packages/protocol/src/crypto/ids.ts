@@ -1,5 +1,4 @@
-// The hashes by which things are known: each is SHA-256 over a domain of its own and SSZ, so that no
-// two kinds of thing can share an id.
+// Ids and hashes: each is SHA-256 over its own domain and SSZ, so values of different kinds never share an id.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import {
@@ -30,13 +29,12 @@ import { pooledEncoding } from "./pooled-bytes.ts";
 const bytesOf = (tx: Transaction): Uint8Array =>
   pooledEncoding(TransactionSchema, tx as ValueOf<typeof TransactionSchema>);
 
-/** Id of a transaction: all of it but the witnesses, so a re-signed copy keeps its id. 32 bytes. */
+/** Covers everything but the witnesses, so a re-signed copy keeps its id. 32 bytes. */
 export const txidOf = (body: TransactionBody): Uint8Array =>
   sha256(DOMAINS.transaction, encodeTransactionBody(body));
 
 /**
- * What stands for the txid of coins that a block pays out by itself: it commits to their worth, so that no wallet
- * takes a node's word for it. 32 bytes.
+ * The txid of a reward or released bond. It commits to the value, so a wallet need not trust a node for it. 32 bytes.
  */
 export const payoutIdOf = ({ height, value, address }: Omit<Utxo, "outPoint">): Uint8Array =>
   sha256(DOMAINS.payout, PayoutSchema.serialize({ height, value, address }));
@@ -55,7 +53,7 @@ export function idsOf(tx: Transaction) {
 export const blockHashOf = (header: BlockHeader): Uint8Array =>
   sha256(DOMAINS.header, encodeHeader(header));
 
-/** A block with the hashes by which it is found. */
+/** Adds the hashes by which a block is indexed. */
 export const storedBlockOf = (certified: CertifiedBlock): StoredBlock => ({
   certified,
   blockHash: blockHashOf(certified.block.header),
@@ -74,6 +72,6 @@ export const evidenceIdOf = (evidence: Evidence): Uint8Array =>
 export const validatorsHashOf = (set: ValidatorSet): Uint8Array =>
   sha256(DOMAINS.validatorSet, encodeValidatorSet(set));
 
-/** What the state root covers of the validators. 32 bytes. */
+/** The validator state's part of the state root. 32 bytes. */
 export const validatorStateHashOf = (state: ValidatorState): Uint8Array =>
   sha256(DOMAINS.validatorState, encodeValidatorState(state));

@@ -1,7 +1,6 @@
-// The text form of a private key: what a key file or a Kubernetes Secret holds. Pure, so that the
-// operator writes exactly what the daemon reads. Both keys stand in it, so that a damaged or mixed-up
-// seed is seen at once. No reason ever carries the text or a part of it (a JSON parser's own message
-// would), and the text itself cannot be wiped: read it once, at start.
+// The text form of a private key, as a key file or a Kubernetes Secret holds it. The operator and the daemon share this
+// module. The file includes the public key, so a damaged or swapped seed is detected. No error quotes the text (a JSON
+// parser's own message would). A string cannot be wiped, so read it only once, at startup.
 
 import { fromHex, toHex } from "../codec/hex.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
@@ -11,7 +10,7 @@ import { type KeyPair, publicKeyOf, type Seed } from "./pure-keys.ts";
 /** Version 1 is written without its number, because older nodes accept only this type. */
 const KEY_FILE_TYPE = "timecoin/ed25519";
 
-/** Twice the size of a pretty-printed key file: anything longer is another file. */
+/** Twice the size of a pretty-printed key file. */
 export const MAX_KEY_FILE_CHARACTERS = 512;
 
 const FIELDS = ["publicKey", "seed", "type"];
@@ -24,9 +23,8 @@ export function formatSeed(seed: Seed): string {
 }
 
 /**
- * The key pair of a key file's text. `path` only names the file in the reason; the next step is the
- * catalogue's action for KEY_FILE_DAMAGED.
- * @param derive publicKeyOf, or a faster equal of it.
+ * Parses a key file. `path` is used only in error messages.
+ * @param derive publicKeyOf, or a faster equivalent.
  */
 export function loadSeed(
   text: string,

@@ -1,6 +1,5 @@
-// Signing at native speed with a key that lives outside the JavaScript heap: in memory that libsodium
-// guards, locks where the system allows it, and wipes. The signer adapter opens one per key at start
-// and destroys it at stop. Consensus never sees a seed.
+// Native signing with a key outside the JavaScript heap, in memory that libsodium guards, locks if the system allows
+// it, and wipes. The signer opens each key at startup and destroys it at shutdown. Consensus never sees a seed.
 
 import sodium from "sodium-native";
 import { isZero } from "../codec/bytes.ts";
@@ -11,17 +10,17 @@ import { ownMemory, verifySignature } from "./verify/verify.ts";
 
 const SECRET_KEY_BYTES = SEED_BYTES + PUBLIC_KEY_BYTES;
 
-/** A private key ready to sign. It holds the secret in a closure: no property, no log shows it. */
+/** A private key ready to sign. The secret is held in a closure, so it cannot leak into a log. */
 export interface SigningKey {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
   /** The 64-byte signature of RFC 8032 §5.1.6: deterministic, the same as signWithSeed's. */
   sign(message: Uint8Array): Uint8Array;
-  /** Wipes the secret. Signing afterwards is a broken invariant; destroying twice is not. */
+  /** Wipes the secret. Idempotent. Signing afterwards throws. */
   destroy(): void;
 }
 
-/** Takes the seed over: copies it into guarded memory and overwrites the caller's 32 bytes. */
+/** Takes ownership of the seed: copies it into guarded memory and zeroes the caller's bytes. */
 export function openSigningKey(seed: Seed): SigningKey {
   invariant(seed.length === SEED_BYTES, "a seed has 32 bytes");
   invariant(!isZero(seed), "a seed opens one signing key, which then owns it");

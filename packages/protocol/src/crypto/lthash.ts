@@ -1,10 +1,9 @@
-// LtHash: a hash of a set whose cost follows what changes in the set, and not the set's size. SHAKE128
-// stretches each element to 1,024 numbers of 16 bits. The accumulator is their sum, lane by lane, modulo
-// 2^16. So order does not matter, and removal undoes addition. The ledger keeps one over the unspent outputs
-// and commits to its digest.
+// LtHash: a set hash whose update cost depends on the change, not on the size of the set. SHAKE128 expands each element
+// to 1,024 16-bit numbers, and the accumulator is their lane-wise sum modulo 2^16. Order does not matter, and removal
+// undoes addition. The ledger keeps one over the unspent outputs.
 //
-// The caller adds only what is absent and removes only what is present: an element that is added 65,536
-// times would vanish. Each element's bytes carry their own domain.
+// The caller must add only absent elements and remove only present ones: an element added 65,536 times would vanish.
+// Each element's bytes carry their own domain.
 
 import { invariant } from "../types/errors.ts";
 import { sha256, shake128 } from "./hash.ts";
@@ -16,7 +15,7 @@ export const LTHASH_BYTES = 2 * LANES;
 
 export class LtHash {
   readonly #lanes: Uint16Array;
-  /** Room for one stretched element. */
+  /** Buffer for one expanded element. */
   readonly #stretched = Buffer.alloc(LTHASH_BYTES);
 
   private constructor(lanes: Uint16Array) {
@@ -68,7 +67,7 @@ export class LtHash {
 
   #accumulate(bytes: Uint8Array, sign: 1 | -1): void {
     const lanes = this.#lanes;
-    // A view says the byte order, so that the platform's has no say in a state root.
+    // A DataView fixes the byte order, so the state root does not depend on the platform.
     const numbers = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     for (let i = 0; i < LANES; i++) {
       // The typed array keeps the low 16 bits: the sum modulo 2^16, for either sign.

@@ -1,4 +1,4 @@
-// Makes the requests of validators: what `time-cli validator` sends and tests use. Whoever holds the keys signs.
+// Builds and signs the payloads of validator requests: register, ready, exit and rotate.
 
 import { encodeMemberRequest } from "../codec/member-request.ts";
 import {
@@ -23,7 +23,7 @@ export interface Registration {
   readonly owner: Uint8Array;
   /** Bronze by default. The transaction must leave the bond of this tier unspent: bondOfTier(). */
   readonly tier?: Tier | undefined;
-  /** 64 bytes of admissionOf(); needed where the genesis names an admission key. */
+  /** 64 bytes from admissionOf(). Required if the genesis has an admission key. */
   readonly admission?: Uint8Array | undefined;
 }
 
@@ -52,7 +52,7 @@ export function registerPayload(
 }
 
 export interface Readiness extends Pick<Registration, "genesisHash" | "firstInput"> {
-  /** Of one of the last blocks. */
+  /** The hash of a recent block. */
   readonly blockHash: Uint8Array;
 }
 
@@ -65,7 +65,7 @@ export function readyPayload(
   return encodeMemberRequest({ kind: "ready", publicKey, blockHash, signature });
 }
 
-/** The payload that ends a validator's time. */
+/** The payload that removes a validator from the set. */
 export function exitPayload(
   { publicKey, sign }: Signer,
   genesisHash: Uint8Array,

@@ -1,11 +1,11 @@
-// Hashes of the chain's whole list of validators, as `getvalidators` gives it. Each node's /status has them, so
-// that the operator reads the list from one node and sees which others have the same.
+// Hashes of the validator list that `getvalidators` returns. Each node reports them in /status, so the operator can
+// read the list from one node and see which others agree.
 
 import { toHex } from "../codec/hex.ts";
 import type { HashHex } from "../types/chain.ts";
 import { sha256 } from "./hash.ts";
 
-/** What is absent has not happened. */
+/** An absent field means that the event has not happened. */
 export interface MemberTimes {
   readonly publicKey: HashHex;
   readonly from?: number | undefined;
@@ -23,7 +23,7 @@ export function membersDigest(members: readonly MemberTimes[]): HashHex {
   return digestOf(lines);
 }
 
-/** The digest with the former keys. It never equals a membersDigest, so a hash tells which of the two it is. */
+/** The digest with the former keys. It never equals a membersDigest, so the two cannot be confused. */
 export function listDigest(members: readonly MemberTimes[]): HashHex {
   const former = members.map(({ formerKey, signsFrom }) => [formerKey ?? null, signsFrom ?? null]);
   return digestOf([JSON.stringify(former), membersDigest(members)]);

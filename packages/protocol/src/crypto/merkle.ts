@@ -1,6 +1,5 @@
-// Merkle tree hash of RFC 6962 §2.1: leaves and inner nodes have their own prefix, and an odd node is
-// carried up, never doubled (the duplicate that let two lists share a root, CVE-2012-2459). Blocks commit
-// to their transactions and to their evidence by it.
+// The Merkle tree hash of RFC 6962 §2.1, for a block's transactions and evidence. Leaves and inner nodes have different
+// prefixes. An odd node is carried up, not duplicated, which would let two lists share a root (CVE-2012-2459).
 
 import { invariant } from "../types/errors.ts";
 import { sha256 } from "./hash.ts";

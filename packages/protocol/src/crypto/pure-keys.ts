@@ -1,6 +1,5 @@
-// Ed25519 without a native addon and without a node: import: key generation in the operator, light
-// verification in the CLI and in a browser. Same verify rule as verify.ts, about 30 times slower.
-// Synchronous; randomness comes in as an argument.
+// Ed25519 without a native addon or a node: import, for the operator, the CLI and browsers. It follows the same
+// verification rule as verify.ts, and is about 30 times slower. Randomness is passed in.
 
 import { getPublicKey, hashes, Point, sign } from "@noble/ed25519";
 import { sha256, sha512 } from "@noble/hashes/sha2.js";
@@ -34,7 +33,7 @@ export interface KeyPair {
 
 /** The key pair whose seed is a copy of `random32`, 32 bytes of a cryptographic random source. */
 export function generateKeyPair(random32: Uint8Array): KeyPair {
-  // An all-zero seed is a source that did not run, and 256 honest random bits never show it.
+  // An all-zero seed means that the random source failed.
   invariant(random32.length === SEED_BYTES, "a seed has 32 bytes");
   invariant(!isZero(random32), "a seed is not all zero");
   const seed = Uint8Array.from(random32);
@@ -55,7 +54,7 @@ export function signWithSeed(seed: Seed, message: Uint8Array): Uint8Array {
 
 const littleEndian = (bytes: Uint8Array): bigint => BigInt(`0x${toHex(bytes.toReversed())}`);
 
-/** The point of an encoding, or undefined where no point of the curve has it. */
+/** Undefined if the bytes encode no point of the curve. */
 function decodePoint(encoding: Uint8Array): Point | undefined {
   try {
     return Point.fromBytes(encoding);
@@ -65,9 +64,8 @@ function decodePoint(encoding: Uint8Array): Point | undefined {
 }
 
 /**
- * The verify rule by point arithmetic: pre-checks, then encode([S]B - [k]A) = R byte for byte, with
- * k = SHA-512(R ‖ A ‖ message) mod L. Comparing bytes is what makes it cofactorless, and what
- * refuses a non-canonical R.
+ * The verification rule by point arithmetic: pre-checks, then encode([S]B - [k]A) = R byte for byte, with k = SHA-512(R
+ * ‖ A ‖ message) mod L. Comparing bytes makes it cofactorless and rejects a non-canonical R.
  */
 export function verifyPure(
   signature: Uint8Array,
@@ -85,8 +83,8 @@ export function verifyPure(
 }
 
 /**
- * True where the key is a canonical point of the main subgroup other than the identity: what a
- * validator or node key must be when it enters state.
+ * Whether the key is a canonical point of the main subgroup other than the identity. Required of every validator key
+ * and node key that enters the state.
  */
 export function isTorsionFree(publicKey: Uint8Array): boolean {
   if (publicKey.length !== PUBLIC_KEY_BYTES) return false;
@@ -94,7 +92,7 @@ export function isTorsionFree(publicKey: Uint8Array): boolean {
   return decodePoint(publicKey)?.isTorsionFree() ?? false;
 }
 
-/** What a proof of possession signs: domain ‖ public key ‖ context. The context says who asks. */
+/** What a proof of possession signs: domain ‖ public key ‖ context. The context binds the proof to one use. */
 export function possessionMessage(publicKey: Uint8Array, context: Uint8Array): Uint8Array {
   return concatBytes(DOMAINS.possession, publicKey, context);
 }
@@ -104,7 +102,7 @@ export function provePossession(seed: Seed, context: Uint8Array): Uint8Array {
   return signWithSeed(seed, possessionMessage(publicKeyOf(seed), context));
 }
 
-/** True where `proof` shows possession of a torsion-free `publicKey` in this very context. */
+/** Whether `proof` shows possession of a torsion-free `publicKey` in this context. */
 export type PossessionCheck = (
   proof: Uint8Array,
   publicKey: Uint8Array,

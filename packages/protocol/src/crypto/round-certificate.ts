@@ -1,7 +1,6 @@
-// What a round certificate proves: that its votes justify entering its round
-// (docs/reference/protocol.md#round-certificates). The driver verifies all of it before the core sees it. The core asks
-// only for the arithmetic, as an assertion. Every validator counts once, by power, and every signature is
-// verified.
+// Verifies that the votes of a round certificate justify entering its round
+// (docs/reference/protocol.md#round-certificates). The driver verifies every signature before the core sees the
+// certificate. The core only asserts the arithmetic. Each validator counts once, by its power.
 
 import type { ValidatorSet } from "../types/chain.ts";
 import { PRECOMMIT, PREVOTE } from "../types/chain.ts";
@@ -26,12 +25,12 @@ interface Counted {
 }
 
 /**
- * Do the votes, their signatures aside, justify entering the round? Gives the power of the voters.
- * - precommits: a quorum of precommits of the round before;
- * - noQuorum: in the prevotes of the round before, strongest + not voted < q. The honest power is at
- *   least q and each of them is in this sum, in whatever subset of votes is shown, as long as all of
- *   them prevote one value: then nobody can forge it;
- * - higherVotes: more than f power voted in this round or above, so an honest validator is there.
+ * Checks that the votes justify entering the round, without verifying signatures. Returns the voters' power.
+ * - precommits: a quorum precommitted in the previous round.
+ * - noQuorum: among the previous round's prevotes, strongest value + not voted < q. This cannot be forged while all
+ *   honest validators prevote one value: their power is at least q, and each of them is in that sum, whichever votes
+ *   are shown.
+ * - higherVotes: more than f power voted in this round or above, so an honest validator has reached it.
  */
 export function weighRoundCertificate(
   certificate: RoundCertificate,
@@ -51,7 +50,7 @@ export function weighRoundCertificate(
   return fail("CERTIFICATE_POWER", `${certificate.kind} of power ${voted}, strongest ${best}`);
 }
 
-/** The power of the voters where the certificate holds, signatures included, or why it does not. */
+/** Also verifies the signatures. Returns the voters' power, or why the certificate is invalid. */
 export function verifyRoundCertificate(
   certificate: RoundCertificate,
   context: CertificateContext,

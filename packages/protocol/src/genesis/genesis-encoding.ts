@@ -1,5 +1,5 @@
-// Genesis as SSZ: the bytes under the genesis hash. Every field is in it, in this order, with its
-// default filled in; a change here makes every network another one, and the golden vector says so.
+// The SSZ encoding that the genesis hash covers: every field in this order, defaults included. A change here changes
+// the identity of every network, and fails the golden vector.
 
 import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import { ZERO_HASH } from "../codec/bytes.ts";
@@ -19,7 +19,7 @@ import { MAX_NAME_BYTES } from "./genesis-file.ts";
 import type { Genesis, GenesisProfile } from "./types.ts";
 
 const GENESIS_VERSION = 4;
-/** Of a genesis with a validator above Bronze. So one without keeps the hash that it had before there were tiers. */
+/** Used only if a validator is above Bronze, so that every other genesis keeps its hash. */
 const TIERED_VERSION = 5;
 
 const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
@@ -77,7 +77,6 @@ const TieredSchema = new ContainerType({
   bonds: new ByteListType(MAX_VALIDATORS),
 });
 
-/** The SSZ of all fields, which the genesis hash covers. */
 export function encodeGenesis(genesis: Genesis): Uint8Array {
   const text = new TextEncoder();
   const fields = {
@@ -87,14 +86,14 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
     timeMs: genesis.timeMs,
     parameters: {
       ...genesis.parameters,
-      // Zeros are no sound key: they say that there is none.
+      // Zeros, which are not a valid key, mean none.
       admissionKey: genesis.parameters.admissionKey ?? ZERO_HASH,
       faultInjection: genesis.parameters.faultInjection ? 1 : 0,
     },
     validators: genesis.validators.map((validator) => ({
       ...validator,
       name: text.encode(validator.name),
-      // Nobody has a key for the address of zeros: it says that there is none.
+      // The zero address, whose key nobody has, means none.
       owner: validator.owner ?? new Uint8Array(20),
     })),
     allocations: [...genesis.allocations],

@@ -1,6 +1,5 @@
-// The shape of genesis.json: names, defaults and bounds of its fields. Strict, so that a misspelt
-// parameter is refused and never silently replaced by its default. What no schema can say (sums,
-// distinct keys, proofs) is checked by ../genesis.ts, the only caller.
+// The schema of genesis.json: names, defaults and bounds. It is strict, so a misspelt parameter is rejected and not
+// silently defaulted. ../genesis.ts checks what a schema cannot: sums, distinct keys and proofs.
 
 import * as z from "zod";
 import { MAX_SATOSHI, SATOSHI_PER_TIME } from "../codec/amount.ts";
@@ -26,7 +25,7 @@ const hex = (sizeBytes: number) =>
       `must be ${sizeBytes * 2} lowercase hex digits`,
     );
 
-/** An unquoted number has lost digits before anybody sees it. */
+/** JSON parsing would round an unquoted number. */
 const timeAmount = z.string('must be an amount of TIME in quotes, such as "1000000" or "12.5"');
 
 const satoshi = z
@@ -40,7 +39,7 @@ const satoshi = z
   .transform((value) => BigInt(value))
   .refine((value) => value <= MAX_SATOSHI, "is above 64 bits");
 
-/** A restart or a short repair costs nobody its place. */
+/** Long enough that a restart or a short repair does not remove a validator. */
 const MIN_SILENT_BLOCKS = 100;
 
 const milliseconds = z.int().min(1).max(MAX_GENESIS_DURATION_MS);
@@ -68,7 +67,6 @@ const ParametersSchema = z.strictObject({
   faultInjection: z.boolean().default(false),
 });
 
-/** The shape of genesis.json; parseGenesis also checks what no schema can say. */
 export const GenesisFileSchema = z.strictObject({
   chainId: z
     .string()

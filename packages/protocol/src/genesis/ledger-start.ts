@@ -1,5 +1,4 @@
-// What the ledger starts from: its parameters and the state before block 1, as genesis fixes them. The
-// ledger itself knows no genesis. Pure; called when a node opens its chain.
+// The ledger's parameters and the state before block 1, derived from the genesis.
 
 import { toHex } from "../codec/hex.ts";
 import { LtHash } from "../crypto/lthash.ts";
@@ -22,7 +21,7 @@ export interface GenesisState {
   readonly head: ChainHead;
 }
 
-/** The members with the bonds that the genesis has locked for them. */
+/** Adds the bonds that the genesis locks. */
 function withBonds(members: readonly Member[], { validators, parameters }: Genesis): Member[] {
   const byKey = new Map(validators.map((one) => [toHex(one.publicKey), one]));
   return members.map((member) => {
@@ -33,8 +32,8 @@ function withBonds(members: readonly Member[], { validators, parameters }: Genes
 }
 
 /**
- * The state before block 1: allocation i is the output (genesis hash, i), made at height 0. Bonds are locked besides
- * the allocations.
+ * The state before block 1. Allocation i is the output (genesis hash, i) at height 0. Bonds come on top of the
+ * allocations.
  */
 export function genesisState(genesis: Genesis, genesisHash: Uint8Array): GenesisState {
   const utxos = genesis.allocations.map(({ address, amount }, index) => ({

@@ -1,6 +1,5 @@
-// Proofs that the members of a genesis hold the keys it lists for them. A proof is bound to the chain
-// id, to the key's role and to the other key of the same member, so that nobody can list a foreign
-// key as his own or swap the two. Made by the CLI, the operator and devnets; checked by ../genesis.ts.
+// Proofs that the genesis validators hold their keys. A proof is bound to the chain id, the key's role and the member's
+// other key, so nobody can claim someone else's key or swap the two.
 
 import { concatBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -8,9 +7,8 @@ import { provePossession, publicKeyOf, type Seed } from "../crypto/pure-keys.ts"
 import type { GenesisFile } from "./genesis-file.ts";
 
 /**
- * What a key's proof of possession is about: its role (1 validator, 2 node), the key it is listed
- * with, and the chain id. The nonce is left out, so that members can hand in their proofs before
- * genesis is put together.
+ * The context of a proof of possession: the key's role (1 validator, 2 node), the member's other key, and the chain id.
+ * The nonce is left out, so that members can submit their proofs before the genesis is assembled.
  */
 export function possessionContext(
   chainId: string,

@@ -1,6 +1,5 @@
-// One block on top of the committed state: all rules, and all changes it makes. Pure: the same head,
-// view and block give the same verdict and the same state root on every node. Called for a proposal
-// (is it valid?) and for a decided or synced block (what to commit?); the store writes the result.
+// Validates one block on top of the committed state and computes its changes. The same head, view and block give the
+// same result and state root on every node. Proposals, decided blocks and synced blocks all go through it.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -28,7 +27,7 @@ import {
 } from "./validate-transaction.ts";
 import { validatorStateAfter } from "./validator-state.ts";
 
-/** A commit without the certificate, and what the caller wants to know besides. */
+/** A commit without its certificate, plus witness ids and fees. */
 export interface AppliedBlock extends Omit<BlockCommit, "certified"> {
   /** Of each transaction, in block order. */
   readonly witnessIds: readonly Uint8Array[];
@@ -42,7 +41,7 @@ export interface BlockOnHead {
   readonly block: Block;
 }
 
-/** Checks `block` as the successor of `head`, and gives the changes it makes. */
+/** Validates `block` as the successor of `head`, and returns its changes. */
 export function applyBlock(
   { view, head, block }: BlockOnHead,
   rules: TxRules,
@@ -54,7 +53,7 @@ export function applyBlock(
   if (transactions.length > maxTxs) {
     return fail("BLOCK_TOO_LARGE", `${transactions.length} transactions, at most ${maxTxs}`);
   }
-  const named = nameAll(transactions, rules);
+  const named = identifyAll(transactions, rules);
   const { identified } = named;
   const sizeBytes = identified.reduce((sum, tx) => sum + tx.sizeBytes, 0);
   const maxBytes = maxBlockBytesOf(rules.params, header.round);
@@ -95,7 +94,7 @@ function checkEvidence(
     : fail("BLOCK_EVIDENCE", "its evidence is not that of its root");
 }
 
-/** What a block leaves behind, once its transactions are applied. */
+/** The block's effects, once its transactions are applied. */
 export function effectsOf(
   block: RewardedBlock,
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
@@ -116,11 +115,11 @@ export function effectsOf(
 
 interface BlockTransactions {
   readonly identified: readonly IdentifiedTx[];
-  /** The same, by place, where the mempool has checked them. */
+  /** At the same index, the mempool's result if it has checked the transaction. */
   readonly checked: readonly (CheckedTransaction | undefined)[];
 }
 
-function nameAll(transactions: readonly Transaction[], rules: TxRules): BlockTransactions {
+function identifyAll(transactions: readonly Transaction[], rules: TxRules): BlockTransactions {
   const checked: (CheckedTransaction | undefined)[] = [];
   const identified = transactions.map((tx) => {
     const same = rules.checked?.(tx);
@@ -132,8 +131,8 @@ function nameAll(transactions: readonly Transaction[], rules: TxRules): BlockTra
 }
 
 /**
- * All spends before the first signature: a block that is invalid in any cheap way costs this thread no curve. Other
- * threads may verify meanwhile. What the mempool has checked is not checked again.
+ * Checks all spends before the first signature, so a block with a cheap defect costs this thread no curve arithmetic.
+ * Other threads may verify meanwhile. What the mempool has checked is not checked again.
  */
 function applyTransactions(
   { identified, checked }: BlockTransactions,

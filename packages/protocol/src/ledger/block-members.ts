@@ -1,8 +1,8 @@
-// What one block does to the members (docs/adr/0032 and 0037, docs/reference/protocol.md#membership). Evidence comes first,
-// then a validator that has been silent for too long. Then each request is judged against the members as these two left
-// them: a join makes no room for an exit, nor an exit for a join, and a key has one request in a block. So the order of
-// the transactions changes nothing. At the end those leave the registry whom no evidence can convict any more.
-// applyBlock and buildBlock both use it, so that what one builds the other accepts.
+// How one block changes the members (docs/adr/0032 and 0037, docs/reference/protocol.md#membership). Evidence is
+// applied first, then the removal of a silent validator. Each request is checked against the result: a join does not
+// free capacity for an exit, nor an exit for a join, and a key has at most one request per block. So transaction order
+// does not matter. Last, members that evidence can no longer convict leave the registry. applyBlock and buildBlock
+// share this class, so they cannot disagree.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
@@ -26,7 +26,7 @@ import { beginsEpoch, leadsFrom } from "./epochs.ts";
 import type { LedgerParams } from "./params.ts";
 import type { UtxoView } from "./utxo-view.ts";
 
-/** A conviction burns one part in so many of the bond. */
+/** A conviction burns the bond divided by this. */
 export const BURNED_PART = 20n;
 
 type Verdict = Result<undefined, "TX_MEMBERSHIP">;
@@ -39,7 +39,7 @@ const byKey = (a: Member, b: Member): number =>
 
 export interface BlockMembersOptions {
   readonly head: ChainHead;
-  /** The unspent outputs as of `head`: the marks of used keys are among them. */
+  /** The unspent outputs as of `head`, including the markers of used keys. */
   readonly view: UtxoView;
   readonly params: LedgerParams;
   /** The validators that the block's evidence convicts. */
@@ -50,9 +50,9 @@ export interface BlockMembersOptions {
 export interface MembersAfter {
   readonly members: readonly Member[];
   readonly setChanges: number;
-  /** Of keys that had their time. */
+  /** Markers that keep retired keys from being used again. */
   readonly marks: readonly Utxo[];
-  /** Bonds that are free. */
+  /** Bonds returned to their owners. */
   readonly released: readonly TxOutput[];
   readonly burned: Satoshi;
 }
@@ -60,7 +60,7 @@ export interface MembersAfter {
 export class BlockMembers {
   readonly #options: BlockMembersOptions;
   readonly #height: Height;
-  /** Validators of the height after the next, as evidence leaves them. */
+  /** The size of the set two heights ahead, after evidence is applied. */
   readonly #staying: number;
   readonly #asked = new Set<HashHex>();
   #members: readonly Member[];
@@ -75,14 +75,14 @@ export class BlockMembers {
     this.#height = head.height + 1;
     this.#members = members;
     for (const culprit of culprits) this.#convict(culprit);
-    this.#letSilentGo();
+    this.#removeSilent();
     this.#staying =
       this.#members === members
         ? nextValidators.length
         : membersAt(this.#members, this.#height + 2).length;
   }
 
-  /** Takes a request whose signatures are judged elsewhere, or says why this block cannot. */
+  /** Applies a request, or returns why this block cannot. Its signatures are verified elsewhere. */
   take(request: MemberRequest): Verdict {
     const { publicKey } = request;
     if (this.#asked.has(toHex(publicKey)))
@@ -189,7 +189,7 @@ export class BlockMembers {
     return ok(undefined);
   }
 
-  /** Changes no set but for the key, so no limit holds it. */
+  /** Only the key changes, so the limit on set changes does not apply. */
   #rotate({ publicKey, newKey }: RotateRequest): Verdict {
     const member = this.#memberOf(publicKey);
     if (member === undefined) return refused("its key is no validator's");
@@ -233,8 +233,8 @@ export class BlockMembers {
     });
   }
 
-  /** With the first block of an epoch, one of those that have signed nothing for too long. It loses nothing. */
-  #letSilentGo(): void {
+  /** The first block of an epoch removes one validator that has been silent for too long. It keeps its bond. */
+  #removeSilent(): void {
     const { head, params } = this.#options;
     if (params.maxSilentBlocks === 0 || !beginsEpoch(this.#height)) return;
     const voting = this.#members.filter((member) => isMemberAt(member, this.#height + 2));
@@ -248,7 +248,7 @@ export class BlockMembers {
     const silent = voting
       .map((member) => ({ member, since: lastSeen(member) }))
       .filter(({ since }) => this.#height - since > params.maxSilentBlocks)
-      // Members are sorted by key, and sorting keeps the order of equals.
+      // The sort is stable, so ties stay ordered by key.
       .sort((a, b) => a.since - b.since);
     if (silent[0] !== undefined) this.#replace(silent[0].member, { until: this.#height + 2 });
   }
@@ -268,7 +268,7 @@ export class BlockMembers {
   }
 }
 
-/** Why the next block could not do what is asked for; undefined where it could. */
+/** Why the next block could not apply the request; undefined if it could. */
 export function refuseRequest(
   request: MemberRequest,
   options: Omit<BlockMembersOptions, "culprits">,
@@ -277,15 +277,15 @@ export function refuseRequest(
   return taken.ok ? undefined : taken.reason;
 }
 
-/** Where the mark of a used key stands. No transaction has such an id. */
+/** The outpoint of a used key's marker. No transaction has such an id. */
 const markOf = (key: Uint8Array): OutPoint => ({ txid: sha256(DOMAINS.usedKey, key), index: 0 });
 
-/** Nobody has a key for it. */
+/** An address whose key nobody has. */
 const NOBODY = new Uint8Array(20);
 
 const withoutFormer = ({ former: _former, ...member }: Member): Member => member;
 
-/** The joins and exits that an epoch may have, as far as the next block is concerned. */
+/** The limit on joins and exits per epoch that applies to the next block. */
 export const mostChanges = (
   { nextValidators }: Pick<ValidatorState, "nextValidators">,
   { setChangesPerEpoch }: Pick<LedgerParams, "setChangesPerEpoch">,

@@ -1,7 +1,6 @@
-// The state while a block's transactions are applied in order: the committed view, and over it what the
-// block has made and spent so far. A later transaction may spend what an earlier one of the same block made.
-// The view is never changed; the net change comes out at the end. applyBlock and buildBlock both use it, so
-// that what one builds the other accepts.
+// The state while a block's transactions are applied in order: the committed view, overlaid with what the block has
+// created and spent so far. A transaction may spend the outputs of an earlier one in the same block. The view is never
+// modified. applyBlock and buildBlock share this class, so they cannot disagree.
 
 import { LtHash } from "../crypto/lthash.ts";
 import type { Height, OutPoint, Satoshi } from "../types/chain.ts";
@@ -14,7 +13,7 @@ import { stateRootOf, utxoElement } from "./state-root.ts";
 import { outPointKey, outputsOf, type UtxoView } from "./utxo-view.ts";
 import type { PricedTx } from "./validate-transaction.ts";
 
-/** What the block leaves behind, all of ChainHead but what the header names. */
+/** A block's changes, and the fields of the new ChainHead that do not come from the header. */
 export interface BlockEffects
   extends Pick<BlockCommit, "created" | "spent">,
     Omit<ChainHead, "height" | "blockHash" | "timestampMs"> {
@@ -44,7 +43,7 @@ export class BlockState implements UtxoView {
     return this.#spent.has(key) ? undefined : this.#view.utxo(outPoint);
   }
 
-  /** Applies a transaction whose `spent` was found in this very state. */
+  /** Applies a transaction whose `spent` was looked up in this state. */
   apply({ tx, txid, fee, spent }: Pick<PricedTx, "tx" | "txid" | "fee" | "spent">): void {
     for (const utxo of spent) {
       const key = outPointKey(utxo.outPoint);
@@ -59,8 +58,8 @@ export class BlockState implements UtxoView {
   }
 
   /**
-   * The net change on top of `parent`, with the validators as the block leaves them and what it pays out by
-   * itself. Coins are conserved: supply, fee pot and bonds together gain what is minted and lose what is burned.
+   * The net change on top of `parent`, including the new validator state and the payouts. Coins are conserved: the sum
+   * of supply, fee pot and bonds changes only by what is minted and burned.
    */
   effects(parent: ChainHead, validatorState: ValidatorState, paid: PaidOut): BlockEffects {
     const { marks, released, payouts, burned, minted, fromPot } = paid;

@@ -1,6 +1,5 @@
-// A new block for a proposer: the candidates whose inputs are unspent at their place and that still fit,
-// in the candidates' order, and the roots they lead to. The candidates are checked transactions, and no
-// rule is checked again. applyBlock on the result accepts it; the property tests hold the two together.
+// Builds a proposer's block from the candidates that fit and whose inputs are unspent, in their order. The candidates
+// are already checked, so no rule is checked again. Property tests confirm that applyBlock accepts the result.
 
 import { ZERO_HASH } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -31,7 +30,7 @@ export interface BlockDraft {
   readonly timestampMs: UnixMs;
   /** As the mempool selected them, parents first. */
   readonly candidates: readonly CheckedTransaction[];
-  /** What the block may carry of it goes in. */
+  /** Candidates. Only those that the block may carry are included. */
   readonly evidence: readonly Evidence[];
 }
 
@@ -39,8 +38,8 @@ export interface BuiltBlock {
   readonly block: Block;
   readonly applied: AppliedBlock;
   /**
-   * Witness ids of candidates that spend what is not unspent, or ask for what this block may not do: for the
-   * mempool to drop. Those that did not fit are not listed.
+   * Witness ids for the mempool to drop: candidates with a missing input, or with a request that this block cannot
+   * apply. Candidates that merely did not fit are not listed.
    */
   readonly refused: readonly Uint8Array[];
 }
@@ -82,7 +81,7 @@ export function buildBlock(draft: BlockDraft, rules: TxRules): BuiltBlock {
   return { block, applied: appliedBlock(header, included, effects), refused };
 }
 
-/** Applies to `state` every candidate whose inputs are there and that fits the round's limits. */
+/** Applies to `state` every candidate whose inputs are unspent and that fits the round's limits. */
 function include(
   { candidates, round }: BlockDraft,
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
@@ -91,13 +90,13 @@ function include(
   const included: CheckedTransaction[] = [];
   const refused: Uint8Array[] = [];
   const leftOut = new Set<string>();
-  let roomBytes = maxBlockBytesOf(params, round);
+  let freeBytes = maxBlockBytesOf(params, round);
   for (const candidate of candidates) {
     if (included.length === params.maxBlockTxs) break;
     const { tx, txid, sizeBytes, request } = candidate;
-    // What spends a transaction that did not fit waits with it; it is not invalid.
+    // The child of a transaction that did not fit is not invalid. It waits with its parent.
     const waits = tx.body.inputs.some((input) => leftOut.has(toHex(input.txid)));
-    if (waits || sizeBytes > roomBytes) {
+    if (waits || sizeBytes > freeBytes) {
       leftOut.add(toHex(txid));
       continue;
     }
@@ -108,7 +107,7 @@ function include(
     }
     state.apply({ ...candidate, spent: spent.value });
     included.push(candidate);
-    roomBytes -= sizeBytes;
+    freeBytes -= sizeBytes;
   }
   return { included, refused };
 }

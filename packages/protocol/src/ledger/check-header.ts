@@ -1,6 +1,5 @@
-// The rules of a block's header, given the head that it wants to follow. They are checked before any
-// transaction. The signatures of the carried certificate are not verified here: whoever took the block from
-// outside has verified them against the validator set of its height (crypto/certificate.ts).
+// Validates a block's header against the head, before any transaction. The signatures of the last commit are not
+// verified here: the code that received the block has verified them (crypto/certificate.ts).
 
 import { equalBytes, isZero } from "../codec/bytes.ts";
 import { certificateHashOf, validatorsHashOf } from "../crypto/ids.ts";

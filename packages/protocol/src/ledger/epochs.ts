@@ -8,8 +8,8 @@ export const EPOCH_BLOCKS = 60;
 export const beginsEpoch = (height: Height): boolean => height % EPOCH_BLOCKS === 1;
 
 /**
- * The first height at which a validator may lead that is registered in the block of `height`: of the first
- * epoch whose seed is the hash of a later block. Else it could try keys until its place suits it.
+ * The first height at which a validator registered in block `height` may lead: the start of the first epoch whose seed
+ * is the hash of a later block. Otherwise it could try keys until it gets the leader slot that it wants.
  */
 export const leadsFrom = (height: Height): Height =>
   EPOCH_BLOCKS * (Math.floor(height / EPOCH_BLOCKS) + 2) + 1;

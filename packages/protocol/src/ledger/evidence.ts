@@ -1,6 +1,5 @@
-// What evidence proves, and what a block may carry of it (docs/reference/protocol.md#evidence, docs/adr/0012).
-// Judged from committed state alone, so every node gives the same verdict on the same block. Called by
-// applyBlock and buildBlock, and by the evidence pool for what comes from peers.
+// Verifies evidence, and selects what a block may carry (docs/reference/protocol.md#evidence, docs/adr/0012). It reads
+// only committed state, so every node gets the same result for the same block.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { EVIDENCE_BYTES } from "../codec/evidence.ts";
@@ -17,19 +16,19 @@ import type { LedgerParams } from "./params.ts";
 import type { TxRules } from "./validate-transaction.ts";
 
 export type EvidenceFault =
-  /** It proves nothing, whenever and wherever it is looked at: a peer that sends it breaks the protocol. */
+  /** Invalid at any height. A peer that sends it violates the protocol. */
   | "EVIDENCE_FALSE"
-  /** No block of this height may carry it, but another might, or might have. */
+  /** Not allowed in a block of this height, but possibly in an earlier or later one. */
   | "EVIDENCE_UNFIT";
 
-/** Where evidence is to stand: the state after the parent of the block of `height`. */
+/** The height of the block that is to carry the evidence, and the state after its parent. */
 export interface EvidenceContext {
   readonly height: Height;
   readonly state: ValidatorState;
   readonly rules: TxRules;
 }
 
-/** The most pieces in a block: a tenth of its bytes, whatever the round, and never more than a block can hold. */
+/** The maximum evidence count of a block: a tenth of its bytes in any round, and at most MAX_BLOCK_EVIDENCE. */
 export const maxEvidenceOf = ({ maxBlockBytes }: Pick<LedgerParams, "maxBlockBytes">): number =>
   Math.min(MAX_BLOCK_EVIDENCE, Math.floor(Math.floor(maxBlockBytes / 10) / EVIDENCE_BYTES));
 
@@ -40,9 +39,9 @@ export const evidenceRootOf = (evidence: readonly Evidence[]): Uint8Array =>
   evidence.length === 0 ? EMPTY_ROOT : merkleRoot(evidence.map(evidenceIdOf));
 
 /**
- * The validator that a piece of evidence convicts in a block of `height`. Its height must be committed
- * before and not too old; its key must have been in the set of that height, and must not be convicted yet.
- * A validator that has left since is convicted, too: its bond is still held. The signatures come last, as they cost most.
+ * Returns the validator that the evidence convicts in block `height`. The evidence's height must be committed and not
+ * too old. Its key must have been in the set at that height, and not be convicted yet. A validator that has since left
+ * is convicted too, as its bond is still held. Signatures cost the most and are verified last.
  */
 export function verifyEvidence(
   evidence: Evidence,
@@ -74,12 +73,12 @@ export function verifyEvidence(
   return ok(culprit.validator);
 }
 
-/** Different blocks; or one block proposed with two valid rounds. Other bytes of one value prove nothing. */
+/** Different blocks, or one block proposed with two valid rounds. Two signatures of one value prove nothing. */
 const excludeEachOther = ({ kind, first, second }: Evidence): boolean =>
   !equalBytes(first.blockHash, second.blockHash) ||
   (kind === "doubleProposal" && first.validRound !== second.validRound);
 
-/** Whether a piece would take a vote from the set of the height after; it may be about a key that was replaced. */
+/** Whether the evidence would remove a validator from the next set. It may name a former key. */
 const takesVote =
   ({ state: { members, nextValidators }, height }: EvidenceContext) =>
   (piece: Evidence): boolean => {
@@ -112,7 +111,7 @@ export function convict(
     }
     const verdict = verifyEvidence(piece, context);
     if (!verdict.ok) return fail("BLOCK_EVIDENCE", `evidence ${i}: ${verdict.reason}`);
-    // By its key and by the one before.
+    // Once by its current key and once by its former key.
     if (culprits.includes(verdict.value))
       return fail("BLOCK_EVIDENCE", "its evidence convicts a validator twice");
     culprits.push(verdict.value);
@@ -120,7 +119,7 @@ export function convict(
   return ok(culprits);
 }
 
-/** The candidates that the block may carry, in the order that it demands. */
+/** The candidates that the block may carry, in the required order. */
 export function selectEvidence(
   candidates: readonly Evidence[],
   context: EvidenceContext,
@@ -128,7 +127,7 @@ export function selectEvidence(
   const selected: Evidence[] = [];
   const culprits = new Set<Validator>();
   const votes = takesVote(context);
-  // At least one validator stays: evidence against the last waits until others have joined.
+  // At least one validator must remain. Evidence against the last one waits until others have joined.
   let mayGo = context.state.nextValidators.length - 1;
   const sorted = [...candidates].sort((a, b) => compareBytes(a.publicKey, b.publicKey));
   for (const piece of sorted) {

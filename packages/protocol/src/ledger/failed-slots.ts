@@ -1,9 +1,6 @@
-// Failed-slot skipping: a validator whose last leader slots failed is passed over for a while, so that
-// the dead do not cost every height a round (docs/reference/protocol.md#skipping, docs/adr/0012). What failed is
-// read from the certificate that a block carries: it is the same on every node.
-//
-// Never more than f are passed over at once, whatever failed: the rest of the leaders is never smaller
-// than what liveness needs.
+// A validator whose last leader slots failed is skipped for a while, so that validators that are down do not cost a
+// round at every turn (docs/reference/protocol.md#skipping, docs/adr/0012). Failures are read from the certificate in a
+// block, so all nodes agree on them. At most f are skipped at once, which leaves enough leaders for liveness.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
@@ -12,22 +9,21 @@ import type { Height, Round, ValidatorSet } from "../types/chain.ts";
 import type { FailedSlots, ValidatorState } from "../types/validator-state.ts";
 import { leaderOf } from "./proposer.ts";
 
-/** 2^6 heights are the longest skip, so more failures need no count. */
+/** The longest skip is 2^6 heights, so further failures are not counted. */
 const MAX_FAILURES = 6;
-/** A single failure may be anybody's fault. */
+/** A single failure may not be the leader's fault. */
 const FAILURES_TO_SKIP = 2;
 
-/** A height and the round in which it was decided, as the certificate in the block says. */
+/** A height and the round that decided it, according to the certificate in the next block. */
 export interface DecidedRound {
   readonly height: Height;
   readonly round: Round;
 }
 
 /**
- * The record after the certificate of `decided` has come with the next block: the leaders of the rounds
- * before failed once more, the leader of the deciding round has led well. A validator with m >= 2
- * failures in a row is passed over for 2^m heights, those after the block that carries the certificate.
- * `state` is that after the decided height.
+ * Updates the failures once the next block carries the certificate of a height. The leaders of earlier rounds get one
+ * more failure, and the leader of the deciding round is cleared. After m >= 2 consecutive failures a validator is
+ * skipped for the 2^m heights after that block. The first argument is the state after the decided height.
  */
 export function failedSlotsAfter(
   {
@@ -42,7 +38,7 @@ export function failedSlotsAfter(
   const slots = new Map(failedSlots.map((slot) => [toHex(slot.publicKey), slot]));
   const leaderKey = (at: Round): Uint8Array | undefined =>
     lastValidators[leaderOf({ height, leaderOrder: lastLeaders }, at)]?.publicKey;
-  // Earlier rounds than these change nothing: every leader has failed as often as is counted.
+  // Earlier rounds change nothing: every leader has already reached MAX_FAILURES.
   const first = Math.max(0, round - MAX_FAILURES * lastLeaders.length);
   for (let at = first; at < round; at++) {
     const publicKey = leaderKey(at);
@@ -61,8 +57,7 @@ export function failedSlotsAfter(
 }
 
 /**
- * The keys passed over as leaders of `height`, in hex: those that failed most often first, ties by key,
- * while their power together stays within f of the set.
+ * The hex keys skipped as leaders at `height`: most failures first, ties by key, while their total power is at most f.
  */
 export function skippedLeaders(
   failedSlots: readonly FailedSlots[],
@@ -73,11 +68,11 @@ export function skippedLeaders(
   const due = failedSlots
     .filter(({ skippedThrough }) => skippedThrough >= height)
     .sort((a, b) => b.failures - a.failures || compareBytes(a.publicKey, b.publicKey));
-  let room = faultyPower(totalPowerOf(validators));
+  let budget = faultyPower(totalPowerOf(validators));
   for (const { publicKey } of due) {
     const power = validators.find((v) => equalBytes(v.publicKey, publicKey))?.power;
-    if (power === undefined || power > room) continue;
-    room -= power;
+    if (power === undefined || power > budget) continue;
+    budget -= power;
     skipped.add(toHex(publicKey));
   }
   return skipped;

@@ -1,9 +1,8 @@
 // Follows a chain by headers alone (docs/reference/protocol.md#light-clients). A light client trusts one block and its
-// validators. Another block is proven by the certificate of its own validators, once these are known to be the
-// chain's: they are the set that the trusted header names next, or more than a third of the trusted power has signed
-// with them. Of those at most a third is faulty, so an honest one has signed, and it signs final blocks only.
-// "Faulty" includes the keys of validators that have left or changed their key since the trusted block.
-// Pure; whoever calls it fetches the blocks.
+// validators. A later block is proven by its own certificate if its validators are the next set of the trusted header,
+// or if more than a third of the trusted power signed it. At most a third is faulty, so an honest validator signed, and
+// it signs only final blocks. "Faulty" includes keys that have left or were rotated since the trusted block. The caller
+// fetches the blocks.
 
 import { equalBytes } from "../codec/bytes.ts";
 import { totalPowerOf, verifyCertificate } from "../crypto/certificate.ts";
@@ -21,7 +20,7 @@ import { fail, ok, type Result } from "../types/errors.ts";
 /** What is trusted already: a block, or the genesis. */
 export interface TrustedHeader {
   readonly header: Pick<BlockHeader, "height" | "timestampMs" | "nextValidatorsHash">;
-  /** Of its height. */
+  /** The set of its height. */
   readonly validators: ValidatorSet;
 }
 
@@ -30,14 +29,14 @@ export interface LightRules {
   readonly verify: VerifyFunction;
   /** The latest time that a header may have: see latestHeaderTime(). */
   readonly latestMs: UnixMs;
-  /** More than two thirds of the trusted power must have signed, as for any block. Else a third does. */
+  /** Requires signatures of more than two thirds of the trusted power, instead of more than a third. */
   readonly needsQuorum?: boolean;
 }
 
 /** How far the clock of a light client may be behind those of the validators. */
 const CLOCK_DRIFT_MS = 60_000;
 
-/** No honest validator has signed a later time. Once trusted, such a header would not expire when it should. */
+/** No honest validator has signed a later time. If trusted, such a header would expire too late. */
 export const latestHeaderTime = (
   nowMs: UnixMs,
   { precisionMs }: { readonly precisionMs: number },
@@ -45,10 +44,10 @@ export const latestHeaderTime = (
 
 /**
  * How long a block may be trusted. For that long, more than two thirds of its validators' keys must stay honest or be
- * destroyed, also those that have left or were replaced. Nothing enforces that: evidence convicts only two signatures
- * for a height at which the key had a vote, and a forged header needs neither. The period is two thirds of the evidence
- * age, which is counted in blocks, so it is shortest where each block takes minBlockMs. Nobody who is behind knows how
- * busy the chain was.
+ * destroyed, including those that have left or were replaced. Nothing enforces that: evidence convicts only two
+ * signatures at a height at which the key could vote, and a forged header needs neither. The period is two thirds of
+ * the evidence age, which is counted in blocks. It assumes the fastest pace, minBlockMs, because a client that is
+ * behind cannot know how busy the chain was.
  */
 export function trustPeriodOf(parameters: {
   readonly maxEvidenceAgeBlocks: number;
@@ -58,10 +57,10 @@ export function trustPeriodOf(parameters: {
   return { blocks, ms: blocks * parameters.minBlockMs };
 }
 
-/** "apart": too few of the trusted validators have signed. A block between the two may join them. */
+/** "apart": too few of the trusted validators signed. A block between the two may bridge the gap. */
 export type LightVerdict = "proven" | "apart";
 
-/** Judges a later block by a trusted one. A fault: no honest node shows such a block. */
+/** Verifies a later block against a trusted one. Fails only for a block that no honest node would return. */
 export function judgeLightBlock(
   trusted: TrustedHeader,
   next: LightBlock,
@@ -83,7 +82,7 @@ export function judgeLightBlock(
   );
 }
 
-/** What is wrong with a light block by itself. */
+/** The checks that do not depend on the trusted validator set. */
 function faultOf(
   trusted: TrustedHeader,
   { header, certificate, validators }: LightBlock,
@@ -104,7 +103,7 @@ function faultOf(
   return verified.ok ? undefined : `its certificate does not hold: ${verified.reason}`;
 }
 
-/** How much power of the trusted validators stands in the certificate of another height. */
+/** The power of the trusted validators that signed this block's certificate. */
 function signedPower(trusted: ValidatorSet, { certificate, validators }: LightBlock): number {
   const signed = validators.filter((_, index) => certificate.signers[index] === true);
   const hasSigned = (key: Uint8Array): boolean =>

@@ -1,7 +1,5 @@
-// A transaction's payload as a request, and the signatures of it (docs/reference/protocol.md#membership). A validator that
-// registers proves both keys, and both must be sound: of the main subgroup, so that no two encodings of a key are one
-// key.
-// Called last, as signatures cost most.
+// Decodes a validator request and verifies its signatures (docs/reference/protocol.md#membership). A registration
+// proves possession of both keys. Both must be in the main subgroup, so that one key cannot appear under two encodings.
 
 import { decodeMemberRequest } from "../codec/member-request.ts";
 import {
@@ -18,7 +16,6 @@ import { CodedError, fail, ok, type Result } from "../types/errors.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import type { LedgerParams } from "./params.ts";
 
-/** What a payload asks for. */
 export function requestIn(payload: Uint8Array): Result<MemberRequest, "TX_PAYLOAD"> {
   try {
     return ok(decodeMemberRequest(payload));
@@ -32,7 +29,7 @@ export interface ProofRules extends Pick<LedgerParams, "genesisHash" | "admissio
   readonly verify: VerifyFunction;
 }
 
-/** Whether whoever holds the keys of `request` has made it, for the transaction that spends `firstInput`. */
+/** Whether the keys of `request` signed it for the transaction that spends `firstInput`. */
 export function isProved(
   request: MemberRequest,
   firstInput: OutPoint,

@@ -1,5 +1,5 @@
-// The unspent outputs after blocks that are not written yet: the committed view, and over it what those blocks
-// have made and spent. For executing certified blocks one after the other before one write takes them all.
+// The committed unspent outputs, overlaid with the changes of blocks that are not written yet. It lets several
+// certified blocks be executed in order and then written together.
 
 import type { OutPoint } from "../types/chain.ts";
 import type { BlockCommit, Utxo } from "../types/ledger.ts";

@@ -1,43 +1,44 @@
-// The ledger rules' parameters, as genesis fixes them, and the two rules that wallets compute too: the
-// least fee and the largest block of a round.
+// The ledger's parameters, and the two rules that wallets also compute: the minimum fee and a round's block size limit.
 
 import type { Round, Satoshi, UnixMs } from "../types/chain.ts";
 
-/** Of every transaction. It stands here, so that wallets need no native module for it. */
+/** Defined here so that wallets can import it without a native module. */
 export const TX_VERSION = 1;
 
 export interface LedgerParams {
-  /** 32 bytes: under every transaction signature. */
+  /** 32 bytes: covered by every transaction signature. */
   readonly genesisHash: Uint8Array;
-  /** Sum of the encoded transactions of a round-0 block. */
+  /** The limit on the encoded transactions of a round-0 block. */
   readonly maxBlockBytes: number;
   readonly maxBlockTxs: number;
   readonly minFee: Satoshi;
+  /** Fee per 1,000 satoshi of outputs. */
   readonly feePermille: number;
+  /** The minimum value of an output. */
   readonly dust: Satoshi;
-  /** Evidence of a height longer ago convicts nobody. */
+  /** Older evidence convicts nobody. */
   readonly maxEvidenceAgeBlocks: number;
   /** What a new Bronze validator locks. */
   readonly validatorBond: Satoshi;
-  /** No exit leaves fewer. */
+  /** No exit may leave fewer validators. */
   readonly minValidators: number;
-  /** Joins and exits of an epoch; a tenth of the set, where that is more. */
+  /** The limit on joins and exits per epoch, or a tenth of the set if that is more. */
   readonly setChangesPerEpoch: number;
-  /** 32 bytes: signs whom the network admits as a validator. Undefined: anybody who locks the bond. */
+  /** 32 bytes: the key that admits new validators. If undefined, anyone who locks the bond may join. */
   readonly admissionKey?: Uint8Array | undefined;
-  /** A validator that has signed none of so many blocks leaves the set; 0: none has to. */
+  /** A validator that signs none of this many blocks leaves the set. 0 disables the rule. */
   readonly maxSilentBlocks: number;
-  /** New coins of each slot of rewards in which blocks were made. */
+  /** Coins minted for each reward slot that has blocks. Validators get them with the slot's fees. */
   readonly slotReward: Satoshi;
   readonly rewardSlotMs: number;
-  /** The first slot begins here. */
+  /** The start of the first reward slot. */
   readonly genesisTimeMs: UnixMs;
 }
 
-/** One transaction of the largest size still fits, so no round is closed to any transaction. */
+/** The largest transaction still fits, so every round can include any transaction. */
 export const BLOCK_BYTES_FLOOR = 64 * 1024;
 
-/** The least fee of a transaction: max(minFee, outputs × feePermille / 1,000 rounded up). */
+/** max(minFee, outputs × feePermille / 1,000 rounded up). */
 export function minimumFee(
   outputsSum: Satoshi,
   { minFee, feePermille }: Pick<LedgerParams, "minFee" | "feePermille">,
@@ -47,8 +48,8 @@ export function minimumFee(
 }
 
 /**
- * The most transaction bytes of a block first proposed in `round`: half as many in each further
- * round, so that slow links decide in the end, but never below 64 KiB.
+ * The limit on the transaction bytes of a block first proposed in `round`. It halves with each round, so that slow
+ * links eventually decide, but never falls below 64 KiB.
  */
 export function maxBlockBytesOf(
   { maxBlockBytes }: Pick<LedgerParams, "maxBlockBytes">,

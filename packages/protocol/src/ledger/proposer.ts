@@ -1,6 +1,5 @@
-// Who leads a round. The order of validators is shuffled once an epoch by a seed fixed one epoch
-// earlier, and the leader goes round robin through it, so every node names the same leader from
-// committed state alone. Pure: the hash function is passed in.
+// Leader selection. The validators are shuffled once per epoch by a seed fixed one epoch earlier, and lead round robin
+// in that order. Every node computes the same leader from committed state.
 
 import { compareBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";

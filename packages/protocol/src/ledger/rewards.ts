@@ -1,8 +1,7 @@
-// What validators earn (docs/reference/protocol.md#rewards, docs/adr/0037). Time is cut into slots from the genesis on. The
-// first block of a slot pays for the last one that had blocks: new coins, and the fees of that slot. Each validator
-// has 1, 10 or 100 parts, by its tier, for every certificate in those blocks that holds its signature. All of it follows
-// from committed state and the block's header, so a block asks for nothing and names no amount: its state root covers
-// what is paid.
+// Validator rewards (docs/reference/protocol.md#rewards, docs/adr/0037). Time is divided into slots from the genesis
+// on. The first block of a slot pays out the new coins and fees of the last slot that had blocks. A validator earns 1,
+// 10 or 100 shares, by tier, for each certificate in those blocks that has its signature. All of this follows from
+// committed state and the header, so a block states no amounts: its state root covers the payouts.
 
 import { MAX_SATOSHI } from "../codec/amount.ts";
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
@@ -24,14 +23,14 @@ import { BONDS_OF_TIER, tierOfBond } from "../types/tiers.ts";
 import type { Member, SignerCount, ValidatorState } from "../types/validator-state.ts";
 import type { LedgerParams } from "./params.ts";
 
-/** A block as far as rewards need it, on the head before it. */
+/** The parts of a block, and its parent head, that rewards depend on. */
 export interface RewardedBlock extends Pick<BlockHeader, "timestampMs" | "proposer"> {
   readonly head: ChainHead;
   /** The commit certificate of the head. */
   readonly lastCommit: Certificate | undefined;
 }
 
-/** New and old coins that a block pays out, and who has signed since. */
+/** What a block pays out, and the updated signature counts. */
 export interface Rewards extends Pick<ValidatorState, "signerCounts"> {
   readonly payouts: readonly TxOutput[];
   readonly minted: Satoshi;
@@ -47,7 +46,7 @@ type RewardParams = Pick<
 const slotOf = (timeMs: UnixMs, { genesisTimeMs, rewardSlotMs }: RewardParams): number =>
   Math.floor((timeMs - genesisTimeMs) / rewardSlotMs);
 
-/** `members`: as the block leaves them. */
+/** `members` are those after the block. */
 export function rewardsOf(
   block: RewardedBlock,
   members: readonly Member[],
@@ -59,7 +58,7 @@ export function rewardsOf(
   return {
     ...(isNewSlot ? paidFor(block, members, params) : NOTHING),
     signerCounts: withSigners(
-      isNewSlot ? begunAnew(signerCounts, members) : signerCounts,
+      isNewSlot ? resetCounts(signerCounts, members) : signerCounts,
       lastValidators,
       lastCommit,
     ),
@@ -68,7 +67,7 @@ export function rewardsOf(
 
 const NOTHING = { payouts: [], minted: 0n, fromPot: 0n } as const;
 
-/** One output for each owner. What is left by rounding down goes to the proposer's. */
+/** One output for each owner. The rounding remainder goes to the proposer's owner. */
 function paidFor(
   { head, proposer }: RewardedBlock,
   members: readonly Member[],
@@ -109,15 +108,15 @@ function paidFor(
   return { payouts, minted, fromPot: head.feePot };
 }
 
-/** All coins together stay within 64 bits: then rewards are fees alone. */
+/** The total of all coins must fit in 64 bits. At that limit, rewards are only fees. */
 function mintable(slotReward: Satoshi, { supply, feePot, validatorState }: ChainHead): Satoshi {
   const all = validatorState.members.reduce((sum, { bond }) => sum + bond, supply + feePot);
-  const room = MAX_SATOSHI - all;
-  return slotReward < room ? slotReward : room;
+  const headroom = MAX_SATOSHI - all;
+  return slotReward < headroom ? slotReward : headroom;
 }
 
-/** A slot begins: nobody has signed in it. Of who has left the members nothing is kept. */
-function begunAnew(
+/** Resets the counts for a new slot, and drops those of former members. */
+function resetCounts(
   counts: readonly SignerCount[],
   members: readonly Member[],
 ): readonly SignerCount[] {
@@ -127,7 +126,7 @@ function begunAnew(
     .map((count) => ({ ...count, blocks: 0 }));
 }
 
-/** The counts with those who signed the certificate that a block carries. */
+/** Adds the signers of the certificate that a block carries. */
 function withSigners(
   counts: readonly SignerCount[],
   validators: ValidatorSet,
@@ -144,7 +143,7 @@ function withSigners(
   return [...all.values()].sort((a, b) => compareBytes(a.publicKey, b.publicKey));
 }
 
-/** Coins that the block of `height` pays out by itself, as unspent outputs. */
+/** The rewards and released bonds of block `height`, as unspent outputs. */
 export const payoutsAt = (height: Height, payouts: readonly TxOutput[]): Utxo[] =>
   payouts.map(({ value, address }, index) => {
     const coin = { value, address, height };

@@ -1,8 +1,7 @@
-// What makes a snapshot and what proves it (docs/adr/0025). The state root in a block's header covers the digest
-// of the unspent outputs' LtHash, fee pot, supply and validators. LtHash is a sum. So a manifest that lists the sum
-// of each chunk is checked against the header alone, and then each chunk against its own sum, whoever sent it. Sums
-// that were shifted from one chunk to another pass the first check, and no outputs pass the second.
-// Pure. Used by the node that makes snapshots (through ports.ts) and by the one that joins.
+// Builds and verifies snapshots (docs/adr/0025). A header's state root covers the LtHash of the unspent outputs, the
+// fee pot, the supply and the validators. LtHash is a sum, so a manifest that lists each chunk's sum can be verified
+// against the header alone, and each chunk against its sum, whoever sent it. A manifest that shifts sums between chunks
+// passes the first check, but no chunk can pass the second.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { encodeFrame } from "../codec/frames.ts";
@@ -21,7 +20,7 @@ const compareOutPoints = (a: OutPoint, b: OutPoint): number =>
 
 export type SnapshotFault = "SNAPSHOT_TOO_LARGE" | "STORE_CORRUPT";
 
-/** Cuts the outputs of a state into chunks as they are told, in order, and sums each up (ports.ts, SnapshotSums). */
+/** Splits outputs, added in order, into chunks and sums each chunk (ports.ts, SnapshotSums). */
 export class ManifestSums {
   readonly #head: ChainHead;
   readonly #maxChunks: number;
@@ -31,7 +30,6 @@ export class ManifestSums {
   #sum = LtHash.empty();
   #count = 0;
 
-  /** `head`: that of the state. */
   constructor(head: ChainHead, maxChunks = MAX_SNAPSHOT_CHUNKS) {
     this.#head = head;
     this.#maxChunks = maxChunks;
@@ -44,7 +42,7 @@ export class ManifestSums {
     if (this.#count === MAX_CHUNK_OUTPUTS) this.#endChunk();
   }
 
-  /** STORE_CORRUPT where the outputs told are not those of the head. */
+  /** Fails with STORE_CORRUPT if the added outputs do not match the head. */
   manifest(): Result<SnapshotManifest, SnapshotFault> {
     this.#endChunk();
     const { height, blockHash, feePot, supply, validatorState, utxoAccumulator } = this.#head;
@@ -78,8 +76,8 @@ export class ManifestSums {
 }
 
 /**
- * The head of the chain that the manifest gives, where all of it stands under the state root of `header`. The
- * caller vouches for the header.
+ * The chain head that the manifest describes, if it matches the state root of `header`. The caller must trust the
+ * header.
  */
 export function headOfSnapshot(
   manifest: SnapshotManifest,
@@ -102,7 +100,7 @@ export function headOfSnapshot(
   return ok({ ...state, timestampMs, stateRoot, utxoAccumulator: sum.toBytes() });
 }
 
-/** Why these are not the outputs of a chunk, or undefined where they are. */
+/** Why these outputs are not chunk `index`; undefined if they are. */
 export function refuseChunk(
   { chunks }: Pick<SnapshotManifest, "chunks">,
   index: number,
@@ -115,7 +113,7 @@ export function refuseChunk(
   let before: OutPoint | undefined;
   for (const utxo of utxos) {
     const { outPoint } = utxo;
-    // An output that is there twice, in this chunk or in another one, would count twice in the sum.
+    // A duplicate output, in this chunk or another, would count twice in the sum.
     const follows =
       before === undefined
         ? compareOutPoints(outPoint, chunk.first) === 0

@@ -1,5 +1,5 @@
-// The state that a header commits to: the set of unspent outputs as an LtHash accumulator, the fee
-// pot, the supply, and the validators. What is hashed is fixed-size SSZ behind a domain; golden vectors pin it.
+// The state root: a hash of the unspent outputs (as an LtHash accumulator), the fee pot, the supply and the validators.
+// The input is a domain and fixed-size SSZ, pinned by golden vectors.
 
 import { ContainerType } from "@chainsafe/ssz";
 import { DOMAINS } from "../codec/domains.ts";

@@ -1,9 +1,8 @@
-// The rules of a transaction on its own, in order of cost: structure, then amounts, then the outputs
-// it spends, and signatures last, so that a refusal is cheap. The verdict depends on nothing but the
-// transaction, the view and genesis. Called by the mempool for a newcomer, and by applyBlock.
+// Validates one transaction, cheapest rule first: structure, amounts, inputs, then signatures. The result depends only
+// on the transaction, the view and the genesis.
 //
-// Each step has a type of its own: IdentifiedTx, PricedTx, CheckedTransaction. checkWitnesses is the only
-// maker of the last, so what asks for it cannot be given a transaction that nobody checked.
+// Each step has its own type: IdentifiedTx, PricedTx, CheckedTransaction. Only checkWitnesses creates the last, so code
+// that requires it cannot be given an unchecked transaction.
 
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
 import { equalBytes } from "../codec/bytes.ts";
@@ -38,7 +37,7 @@ export type TxErrorCode =
   | "TX_WITNESS_KEY"
   | "TX_SIGNATURE";
 
-/** A transaction with its names and its encoded size, computed once. */
+/** A transaction with its ids and encoded size, computed once. */
 export interface IdentifiedTx {
   readonly tx: Transaction;
   /** 32 bytes. */
@@ -48,23 +47,22 @@ export interface IdentifiedTx {
   readonly sizeBytes: number;
 }
 
-/** It passed every rule but the signatures', with what it takes from the view. */
+/** A transaction that satisfies every rule except the signatures. */
 export interface PricedTx extends IdentifiedTx {
   readonly fee: Satoshi;
-  /** What its payload asks for; undefined for a transfer. */
+  /** The validator request in its payload; undefined for a transfer. */
   readonly request: MemberRequest | undefined;
   /** The outputs it spends, in the order of its inputs. */
   readonly spent: readonly Utxo[];
 }
 
-/** A mark of the type alone; no value has it. */
+/** A type brand, absent at run time. */
 declare const CHECKED: unique symbol;
 
 /**
- * It passed every rule. What was found then stays true: an outpoint names the transaction that made it,
- * so the amounts and owners of the inputs, and with them fee and signatures, are the same in every view.
- * Only whether the inputs are unspent depends on the view, and whether its request may stand in a block on the
- * members (block-members.ts).
+ * A transaction that satisfies every rule. An outpoint commits to the transaction that created it, so the inputs'
+ * amounts and owners, and with them the fee and signatures, are valid in every view. Only two things can change:
+ * whether the inputs are unspent, and whether a block may apply its request (block-members.ts).
  */
 export interface CheckedTransaction extends Omit<PricedTx, "spent"> {
   readonly [CHECKED]: true;
@@ -73,18 +71,18 @@ export interface CheckedTransaction extends Omit<PricedTx, "spent"> {
 export interface TxRules {
   readonly params: LedgerParams;
   readonly verify: VerifyFunction;
-  /** Is told whose signatures `verify` will be asked for soon. It changes no verdict. */
+  /** A hint that `verify` will soon be called for these transactions. It does not affect any result. */
   readonly verifyAhead?: ((transactions: readonly IdentifiedTx[]) => void) | undefined;
   /**
-   * What the same rules found when they checked it before; undefined: they did not, or that is forgotten. Asked for
-   * the very object first, then by its witness id.
+   * The cached result of an earlier check under the same rules, if any. Looked up by object identity first, then by
+   * witness id.
    */
   readonly checked?: (tx: Transaction, witnessId?: Uint8Array) => CheckedTransaction | undefined;
 }
 
 export const identify = (tx: Transaction): IdentifiedTx => ({ tx, ...idsOf(tx) });
 
-/** Every rule but the signatures' verification. What is left of the inputs is fee, but for a new validator's bond. */
+/** Checks every rule except the signatures. The fee is the inputs minus the outputs and a new validator's bond. */
 export function checkSpend(
   identified: IdentifiedTx,
   view: UtxoView,
@@ -111,7 +109,7 @@ export function checkSpend(
   return ok({ ...identified, fee, request, spent });
 }
 
-/** The same for a transaction that was checked before: only its inputs may be spent meanwhile. */
+/** The same for a transaction that was checked before: only its inputs may have been spent since. */
 export function checkSpendAgain(
   checked: CheckedTransaction,
   view: UtxoView,
@@ -141,7 +139,7 @@ interface Shape extends Pick<PricedTx, "request"> {
   readonly outputsSum: Satoshi;
 }
 
-/** What can be said without the view. */
+/** The checks that need no view. */
 function checkShape(
   { tx: { body, witnesses }, sizeBytes }: IdentifiedTx,
   { dust }: LedgerParams,
@@ -174,8 +172,8 @@ function checkShape(
 }
 
 /**
- * Each witness is by the key of the address it spends from, over this network's genesis and txid. A request is
- * signed by the keys that it concerns.
+ * Verifies that each witness signs this network's genesis hash and the txid with the key of the address that it spends
+ * from, and that a request is signed by the keys that it names.
  */
 export function checkWitnesses(
   priced: PricedTx,

@@ -1,10 +1,9 @@
-// How the validators' state moves from block to block, and who leads the next height
-// (docs/reference/protocol.md#validators, docs/adr/0012 and 0032). Pure: everything comes from committed blocks, so
-// proposer, voters and late nodes agree.
+// Advances the validator state from block to block, and orders the next height's leaders
+// (docs/reference/protocol.md#validators, docs/adr/0012 and 0032). It reads only committed blocks, so all nodes agree.
 //
-// Which header commits to which set: header(h) names the sets of h and h + 1. What block h changes holds from
-// h + 2 on, but the convicted lead no more from h + 1 on. So the changed set is first named by
-// nextValidatorsHash of header(h + 1). The stateRoot of header(h) covers it already.
+// header(h) names the sets of h and h + 1. A change in block h takes effect at h + 2, but a convicted validator stops
+// leading at h + 1. So the changed set first appears as nextValidatorsHash of header(h + 1), although the stateRoot of
+// header(h) already covers it.
 
 import { toHex } from "../codec/hex.ts";
 import { faultyPower, totalPowerOf } from "../crypto/certificate.ts";
@@ -20,7 +19,7 @@ import { failedSlotsAfter, skippedLeaders } from "./failed-slots.ts";
 import { leaderOrder } from "./proposer.ts";
 
 /**
- * The state before block 1. Validators of the genesis have locked nothing, and earn for the address of their own
+ * The state before block 1. By default a genesis validator has no bond, and its rewards go to the address of its
  * validator key.
  */
 export function genesisValidatorState(
@@ -83,8 +82,8 @@ export function validatorStateAfter(
     lastLeaders: leadersOf(state, height),
     failedSlots,
     signerCounts,
-    // The last block of an epoch fixes the order of the epoch after the next: nobody who makes it knows
-    // yet who will be there to lead then.
+    // The last block of an epoch seeds the epoch after the next, so its proposer cannot know who will be eligible to
+    // lead then.
     ...(beginsEpoch(height)
       ? { epochSeed: state.nextEpochSeed, nextEpochSeed: parentHash }
       : { epochSeed: state.epochSeed, nextEpochSeed: state.nextEpochSeed }),
@@ -92,9 +91,8 @@ export function validatorStateAfter(
 }
 
 /**
- * The leader order of `height`, the one after the state: indices into its validators, without those that are
- * convicted, passed over or too new. Newcomers lead where the others may all be faulty, and everybody does
- * where nobody would be left.
+ * The leader order of `height`, which follows `state`: validator indices without the convicted, skipped and too new.
+ * New validators do lead if the others could all be faulty, and all validators lead if none would be left.
  */
 export function leadersOf(state: ValidatorState, height: Height): readonly number[] {
   const { validators, members, failedSlots } = state;
@@ -102,7 +100,7 @@ export function leadersOf(state: ValidatorState, height: Height): readonly numbe
   const order = leaderOrder(validators, seed, sha256);
   const out = new Set(skippedLeaders(failedSlots, validators, height));
   const keysOf = (some: readonly Member[]) => some.map((member) => toHex(keyAt(member, height)));
-  // Ejection takes a height longer than this.
+  // A convicted validator stops leading one height before it is ejected.
   for (const key of keysOf(members.filter(({ convictedAt }) => convictedAt > 0))) out.add(key);
   const newcomers = new Set(keysOf(members.filter((member) => member.leadsFrom > height)));
   if (out.size + newcomers.size === 0) return order;
@@ -114,7 +112,7 @@ export function leadersOf(state: ValidatorState, height: Height): readonly numbe
   return eligible.length === 0 ? order : eligible;
 }
 
-/** The set of `height`, up to two above the head, and back to where evidence still convicts. */
+/** The set of `height`, which may be up to two above the head, or as old as evidence may be. */
 export function validatorsAt(
   { height: last, validatorState }: Pick<ChainHead, "height" | "validatorState">,
   height: Height,
@@ -124,11 +122,11 @@ export function validatorsAt(
   return present ?? membersAt(members, height);
 }
 
-/** Those whose bond is still held: later nobody needs to know. */
+/** Ejected validators whose bond is still held. After that the state forgets them. */
 export const ejectedOf = ({ members }: Pick<ValidatorState, "members">): readonly Ejected[] =>
   members
     .filter(({ convictedAt }) => convictedAt > 0)
     .map(({ validator, convictedAt }) => ({ validator, height: convictedAt }));
 
-/** The first height at which an ejected validator votes no more; it leads none from the one before. */
+/** The first height at which an ejected validator no longer votes. It stops leading one height earlier. */
 export const ejectedFrom = ({ height }: Pick<Ejected, "height">): Height => height + 2;

@@ -1,6 +1,5 @@
-// The ledger's data: transactions, blocks, certificates, validators. Readonly data without behaviour; the
-// SSZ schemas of the same shapes are in codec/schemas.ts. Byte arrays are Uint8Arrays of the stated length.
-// A hash that serves as a key of a map is its lowercase hex (HashHex).
+// Transactions, blocks, certificates and validators as read-only data. codec/schemas.ts has their SSZ schemas. Byte
+// arrays have the stated length. A hash used as a map key is lowercase hex (HashHex).
 
 import type { Evidence } from "./evidence.ts";
 
@@ -87,8 +86,8 @@ export const PREVOTE = 1 satisfies VoteType;
 export const PRECOMMIT = 2 satisfies VoteType;
 
 /**
- * A quorum of votes of one type for one value: of prevotes a proof of lock change (PoLC), of
- * precommits a commit certificate. Signatures stand in the order of the set bits.
+ * A quorum of votes of one type for one value. Prevotes form a proof of lock change (PoLC), precommits a commit
+ * certificate. Signatures are in the order of the set bits.
  */
 export interface Certificate {
   readonly type: VoteType;
@@ -108,15 +107,15 @@ export interface CertifiedBlock {
   readonly certificate: Certificate;
 }
 
-/** What proves a block to somebody who does not execute it: its header, who signed it, and whose votes count. */
+/** Proves a block to a client that does not execute it. */
 export interface LightBlock {
   readonly header: BlockHeader;
   readonly certificate: Certificate;
-  /** Of its height. */
+  /** The set of its height. */
   readonly validators: ValidatorSet;
 }
 
-/** One voting member at a height; its index is its place in the set. */
+/** A voting member at one height. */
 export interface Validator {
   /** 32 bytes: the key that signs votes. */
   readonly publicKey: Uint8Array;

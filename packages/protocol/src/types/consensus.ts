@@ -1,4 +1,4 @@
-// The messages of consensus. What is signed is only what codec/sign-bytes.ts builds from them.
+// The consensus messages. Signatures cover only the bytes that codec/sign-bytes.ts builds from them.
 
 import type { Block, Certificate, Height, Round, VoteType } from "./chain.ts";
 
@@ -25,29 +25,28 @@ export interface Proposal {
   readonly signature: Uint8Array;
 }
 
-/** A proposal as it travels: with its whole block, and with the PoLC when validRound >= 0. */
+/** A proposal as it is sent: with its block, and with the PoLC if validRound >= 0. */
 export interface ProposalMessage {
   readonly proposal: Proposal;
   readonly block: Block;
   readonly polc: Certificate | undefined;
 }
 
-/** Why a round may be entered, where that is not a quorum for one value. */
+/** Why a round may be entered, other than a quorum for one value. */
 export type RoundReason =
-  /** A quorum precommitted in the round before, of whatever kind. */
+  /** A quorum precommitted in the previous round, for any values. */
   | "precommits"
-  /** The prevotes of the round before leave no value a chance of a quorum. */
+  /** Given the previous round's prevotes, no value can reach a quorum. */
   | "noQuorum"
   /** More than f power has voted in this round or above it. */
   | "higherVotes";
 
-/** Votes of one type, round and value. Signatures stand in the order of the set bits. */
+/** Votes of one type, round and value. Signatures are in the order of the set bits. */
 export type VoteGroup = Omit<Certificate, "height">;
 
 /**
- * The votes that justify entering `round`, above 0, as one unit (docs/reference/protocol.md#round-certificates).
- * Groups ascend by type, round and value, and every validator stands in one of them at most: one encoding
- * for one proof.
+ * The votes that justify entering `round`, above 0 (docs/reference/protocol.md#round-certificates). Groups ascend by
+ * type, round and value, and a validator is in at most one, so the encoding is canonical.
  */
 export interface RoundCertificate {
   readonly kind: RoundReason;
@@ -56,16 +55,16 @@ export interface RoundCertificate {
   readonly groups: readonly VoteGroup[];
 }
 
-/** A validator says where it is, for validators that have no link to it. Signed with its node key. */
+/** A validator's height, signed with its node key, for validators that have no link to it. */
 export interface HeightReport {
   readonly nodeKey: Uint8Array;
-  /** Of its last block. */
+  /** The height of its last block. */
   readonly height: Height;
-  /** Its wall clock, in ms since 1970. It only says which of two reports is the newer one. */
+  /** Its wall clock, in Unix milliseconds. Used only to order its reports. */
   readonly timeMs: number;
-  /** The random number of its start, where it asks all others for their reports; else 0. */
+  /** A nonce chosen at startup, if it requests reports from all other validators; otherwise 0. */
   readonly question: bigint;
-  /** The questions of others that it answers. */
+  /** The nonces of the requests that this report responds to. */
   readonly answers: bigint[];
   readonly signature: Uint8Array;
 }

@@ -1,8 +1,8 @@
-// Proof that a validator broke the protocol: two statements of its key for one place that exclude each
-// other. Self-contained: only what was signed, no index, no local time, so it can be judged by anyone
-// who knows the validators, and again at any time later.
+// Proof that a validator broke the protocol: two conflicting statements signed by its key for the same height, round
+// and step. It holds only signed data, no index or local time, so anyone who knows the validators can verify it at any
+// time.
 
-/** What was said twice: a prevote, a precommit, or the proposal of one round. */
+/** What was signed twice in one round. */
 export type EvidenceKind = "doublePrevote" | "doublePrecommit" | "doubleProposal";
 
 /** One of the two signed values. Kind, height and round are those of the evidence. */
@@ -21,7 +21,7 @@ export interface Evidence {
   readonly publicKey: Uint8Array;
   readonly height: number;
   readonly round: number;
-  /** The pair stands in the order of its bytes: the same two statements make one piece of evidence. */
+  /** The pair is ordered by its bytes, so the same two statements always give the same evidence. */
   readonly first: SignedStatement;
   readonly second: SignedStatement;
 }

@@ -1,5 +1,5 @@
-// Two certified blocks of one height: more than f validators broke the protocol, and the node stops for good.
-// consensus/conflict.ts says who is to answer for it; the driver finds it, and the halt marker writes it down.
+// Two certified blocks at one height: more than f validators broke the protocol, and the node halts permanently. The
+// driver detects it, consensus/conflict.ts names the validators responsible, and the halt marker records it.
 
 import type { Certificate, Height, ValidatorSet } from "./chain.ts";
 
@@ -9,7 +9,7 @@ export type Conflict =
   /** Validator indices, ascending: each precommitted the earlier block, then the later one. */
   | { readonly kind: "crossRound"; readonly suspects: readonly number[] };
 
-/** Two verified commit certificates of one height, and who is to answer for them. */
+/** Two verified commit certificates of one height, and the validators responsible. */
 export interface ForkFound {
   readonly height: Height;
   readonly ours: Certificate;
@@ -18,6 +18,6 @@ export interface ForkFound {
   readonly validators: ValidatorSet;
 }
 
-/** Validator indices: signers of both certificates, proved guilty where the two are of one round. */
+/** The indices of validators that signed both certificates. They are provably guilty if the rounds are equal. */
 export const namedIn = (conflict: Conflict): readonly number[] =>
   conflict.kind === "sameRound" ? conflict.culprits : conflict.suspects;

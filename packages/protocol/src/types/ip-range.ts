@@ -1,12 +1,11 @@
-// IP addresses as bytes, and ranges of them: "10.1.2.0/24", "2001:db8::/64". Limits, bans and address
-// buckets all speak of ranges. An IPv4 address that is written inside IPv6 (::ffff:10.0.0.1) is the
-// IPv4 address. A range has one text, so texts can be compared. Pure.
+// IP addresses and ranges ("10.1.2.0/24", "2001:db8::/64"), for limits, bans and address buckets. An IPv4-mapped
+// address (::ffff:10.0.0.1) counts as IPv4. A range has one canonical text, so texts can be compared.
 
 export interface IpRange {
   /** 4 or 16 bytes; the bits after the prefix are zero. */
   readonly bytes: readonly number[];
   readonly prefixBits: number;
-  /** The one text of the range; of a single address the address alone. */
+  /** The canonical text. A single address has no prefix length. */
   readonly text: string;
 }
 
@@ -16,7 +15,7 @@ export const SIDECAR_ADDRESSES: readonly string[] = ["127.0.0.6", "::6"];
 const IPV4_BITS = 32;
 const IPV6_BITS = 128;
 
-/** The bytes of an address (4 or 16), or undefined where the text is none. A zone (%eth0) is dropped. */
+/** The 4 or 16 bytes of an address; undefined if the text is invalid. A zone (%eth0) is dropped. */
 export function parseIp(text: string): readonly number[] | undefined {
   const plain = text.replace(/%.*$/, "");
   if (!plain.includes(":")) return parseIpv4(plain);
@@ -25,7 +24,7 @@ export function parseIp(text: string): readonly number[] | undefined {
   return isMapped && bytes[10] === 0xff && bytes[11] === 0xff ? bytes.slice(12) : bytes;
 }
 
-/** "address" or "address/bits"; undefined where it is neither. Bits after the prefix are cleared. */
+/** Parses "address" or "address/bits"; undefined if it is neither. Bits after the prefix are cleared. */
 export function parseIpRange(text: string): IpRange | undefined {
   const match = /^([^/]+)(?:\/([0-9]{1,3}))?$/.exec(text);
   const bytes = parseIp(match?.[1] ?? "");
@@ -70,7 +69,7 @@ function parseIpv6(text: string): readonly number[] | undefined {
   return [...before, ...Array<number>(missing).fill(0), ...after];
 }
 
-/** Groups of hex digits as bytes; the last one may be an IPv4 address where the text ends with it. */
+/** Groups of hex digits as bytes. The last group of an address may be an IPv4 address. */
 function groupBytes(text: string, endsAddress: boolean): readonly number[] | undefined {
   if (text === "") return [];
   const bytes: number[] = [];

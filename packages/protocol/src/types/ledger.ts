@@ -1,10 +1,9 @@
-// What the ledger keeps: unspent outputs, the head of the chain, and the changes of one block. The store
-// writes them (ports.ts), the ledger computes them.
+// The ledger's state: unspent outputs, the chain head, and one block's changes. The ledger computes them, and the store
+// writes them.
 
 import type { CertifiedBlock, Height, OutPoint, Satoshi, UnixMs } from "./chain.ts";
 import type { ValidatorState } from "./validator-state.ts";
 
-/** An unspent output as the ledger keeps it. */
 export interface Utxo {
   readonly outPoint: OutPoint;
   readonly value: Satoshi;
@@ -14,7 +13,7 @@ export interface Utxo {
   readonly height: Height;
 }
 
-/** What is known of the chain's end; all of it is under the stateRoot of that block. */
+/** The last block and the state after it, which its stateRoot covers. */
 export interface ChainHead {
   readonly height: Height;
   /** 32 bytes; the genesis hash at height 0. */
@@ -30,7 +29,7 @@ export interface ChainHead {
   readonly validatorState: ValidatorState;
 }
 
-/** A block as the chain keeps it, with what leads to it. */
+/** A block as it is stored, with its index keys. */
 export interface StoredBlock {
   readonly certified: CertifiedBlock;
   readonly blockHash: Uint8Array;

@@ -1,4 +1,4 @@
-// The levels of the log, least important first. Pure.
+// The log levels, least severe first.
 
 export const LOG_LEVELS = ["debug", "info", "warn", "error"] as const;
 

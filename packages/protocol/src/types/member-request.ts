@@ -1,9 +1,9 @@
-// What a transaction may ask for besides moving coins: to become a validator, to begin, to leave, to change the key
-// (docs/adr/0032, docs/reference/protocol.md#membership).
+// The validator requests that a transaction can carry: register, ready, exit and rotate (docs/adr/0032,
+// docs/reference/protocol.md#membership).
 
 import type { Tier } from "./tiers.ts";
 
-/** Locks the bond of its tier; both keys are proved. It does not vote before it is ready. */
+/** Locks the tier's bond and proves possession of both keys. The validator votes only after a ready request. */
 export interface RegisterRequest {
   readonly kind: "register";
   /** 32 bytes: the key that will sign votes. */
@@ -16,15 +16,15 @@ export interface RegisterRequest {
   /** 64 bytes each over registerSignBytes. */
   readonly signature: Uint8Array;
   readonly nodeSignature: Uint8Array;
-  /** 64 bytes by the genesis's admission key over admissionSignBytes; zeros where it names none. */
+  /** 64 bytes by the genesis's admission key over admissionSignBytes; zeros if there is no such key. */
   readonly admission: Uint8Array;
 }
 
-/** The node of a registered validator runs and knows the chain. */
+/** Shows that a registered validator's node is running and has caught up. */
 export interface ReadyRequest {
   readonly kind: "ready";
   readonly publicKey: Uint8Array;
-  /** 32 bytes: one of the last blocks. */
+  /** 32 bytes: the hash of a recent block. */
   readonly blockHash: Uint8Array;
   /** 64 bytes over readySignBytes. */
   readonly signature: Uint8Array;
@@ -37,10 +37,10 @@ export interface ExitRequest {
   readonly signature: Uint8Array;
 }
 
-/** A validator signs with another key from two heights later on. Its node, its bond and its place stay. */
+/** Replaces a validator's key two heights later. It keeps its node, its bond and its membership. */
 export interface RotateRequest {
   readonly kind: "rotate";
-  /** 32 bytes: the key until then. */
+  /** 32 bytes: the current key. */
   readonly publicKey: Uint8Array;
   /** 32 bytes. */
   readonly newKey: Uint8Array;

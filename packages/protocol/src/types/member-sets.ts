@@ -1,4 +1,4 @@
-// Who votes at a height, read from the members' intervals. Nothing else decides it.
+// Derives the validator set of a height from the members' intervals, and from nothing else.
 
 import type { Height, ValidatorSet } from "./chain.ts";
 import type { Member, PresentSets } from "./validator-state.ts";
@@ -29,7 +29,7 @@ export function membersAt(members: readonly Member[], height: Height): Validator
     .sort((a, b) => compareKeys(a.publicKey, b.publicKey));
 }
 
-/** The sets that a state after the block of `height` keeps beside its members. */
+/** The three sets that the state after block `height` caches. */
 export const presentSetsOf = (members: readonly Member[], height: Height): PresentSets => ({
   lastValidators: membersAt(members, height),
   validators: membersAt(members, height + 1),

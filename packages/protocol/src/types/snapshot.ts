@@ -1,9 +1,9 @@
-// A snapshot: the chain's state after one block, in chunks that are each checked alone (docs/adr/0025).
+// A snapshot: the state after one block, in chunks that can be verified independently (docs/adr/0025).
 
 import type { OutPoint } from "./chain.ts";
 import type { ChainHead } from "./ledger.ts";
 
-/** One piece of the unspent outputs: those from `first` on, up to where the next chunk begins. */
+/** The unspent outputs from `first` up to the start of the next chunk. */
 export interface SnapshotChunk {
   readonly first: OutPoint;
   /** 2,048 bytes: the LtHash of its outputs. */
@@ -11,8 +11,8 @@ export interface SnapshotChunk {
 }
 
 /**
- * What stands under the state root of a block's header, and how the unspent outputs are cut up. Whoever has
- * the header can check the first before a single chunk has come; the second shows with the chunks.
+ * The state that a header's state root covers, and how the unspent outputs are split into chunks. The state can be
+ * verified against the header before any chunk arrives. The split is verified chunk by chunk.
  */
 export interface SnapshotManifest
   extends Pick<ChainHead, "height" | "blockHash" | "feePot" | "supply" | "validatorState"> {

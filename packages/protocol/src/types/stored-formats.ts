@@ -1,6 +1,6 @@
-// The name and version of each text format that is stored (docs/compatibility.md). A file that names no version has
-// version 1. A change that the previous release would misread takes a new number. The binary formats have theirs in
-// the store's records and in the header of the write-ahead log.
+// The name and version of each stored text format (docs/compatibility.md). A file without a version has version 1. A
+// change that the previous release would misread needs a new number. Binary formats keep their versions in the store's
+// records and in the header of the write-ahead log.
 
 import { CodedError } from "./errors.ts";
 

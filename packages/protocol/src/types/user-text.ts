@@ -1,7 +1,6 @@
-// Text as people save and paste it. Every file that a user writes is decoded here, so all accept the same encodings.
-// Pure.
+// Text that users save and paste. Every file that a user writes is decoded here, so all accept the same encodings.
 
-/** By the byte order mark, or by the zero byte beside a first character that is ASCII. */
+/** Detected by the byte order mark, or by the zero byte next to a leading ASCII character. */
 export function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if (first === undefined || second === undefined) return "utf-8";
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
@@ -16,6 +15,6 @@ export const decodeText = (bytes: Uint8Array): string =>
 /** Hex digits without surrounding space or 0x, in lower case. It does not check them. */
 export const plainHex = (text: string): string => text.trim().toLowerCase().replace(/^0x/, "");
 
-/** At most so many characters of a text that goes into a message. */
+/** Truncates a text for use in a message. */
 export const shortened = (text: string, most: number): string =>
   text.length <= most ? text : `${text.slice(0, most)}…`;

@@ -1,26 +1,25 @@
-// What the chain remembers of its validators after a block: who votes and when, whose leader slots failed, and
-// what orders the leaders. It is part of the head, and the stateRoot covers it. H is the height of the block
-// after which the state stands.
+// The validator state after block H: who votes and when, whose leader slots failed, and the seeds that order the
+// leaders. It is part of the head, and the stateRoot covers it.
 
 import type { Height, Satoshi, Validator, ValidatorSet } from "./chain.ts";
 
-/** The end of an interval that nothing has ended yet, and the beginning of one that has not begun. */
+/** Marks a start or end of an interval that is not scheduled yet. */
 export const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
 /** A validator's time in the set, and what it has at stake (docs/adr/0032). It votes at from <= height < until. */
 export interface Member {
   readonly validator: Validator;
-  /** NEVER until its node has shown that it runs. */
+  /** NEVER until its ready request. */
   readonly from: Height;
   readonly until: Height;
   /** It leads at no height below this one. */
   readonly leadsFrom: Height;
-  /** Height of the block whose evidence convicted it; 0: none has. */
+  /** The height of the block whose evidence convicted it; 0 if there is none. */
   readonly convictedAt: Height;
   readonly bond: Satoshi;
   /** 20 bytes: the address that gets the bond back. */
   readonly owner: Uint8Array;
-  /** The key before the present one, as long as evidence of its time can convict. */
+  /** The previous key, kept as long as evidence against it can convict. */
   readonly former?: FormerKey | undefined;
 }
 
@@ -45,11 +44,11 @@ export interface FailedSlots {
   readonly publicKey: Uint8Array;
   /** Failures in a row, counted up to 6. */
   readonly failures: number;
-  /** The last height at which it may be passed over as a leader; 0 after a single failure. */
+  /** The last height at which it may be skipped as a leader; 0 after a single failure. */
   readonly skippedThrough: Height;
 }
 
-/** How often somebody has signed in this slot of rewards, and when last. */
+/** How many certificates a key has signed in this reward slot, and the last one. */
 export interface SignerCount {
   /** 32 bytes. */
   readonly publicKey: Uint8Array;
@@ -58,7 +57,7 @@ export interface SignerCount {
   readonly lastHeight: Height;
 }
 
-/** Three sets that follow from the members, so that nobody works them out with every message. */
+/** Three sets derived from the members, cached so that they are not computed for every message. */
 export interface PresentSets {
   /** The set of H, which signed the certificate that block H + 1 carries. */
   readonly lastValidators: ValidatorSet;
@@ -79,10 +78,10 @@ export interface ValidatorState extends PresentSets {
   readonly lastLeaders: readonly number[];
   /** Ascending by key, each key once; members of nextValidators only. */
   readonly failedSlots: readonly FailedSlots[];
-  /** Ascending by key, each key once: whose signatures stand in the certificates that blocks carry. */
+  /** Ascending by key, each key once: the signers of the certificates in blocks. */
   readonly signerCounts: readonly SignerCount[];
   /** 32 bytes: orders the leaders in the epoch of H. */
   readonly epochSeed: Uint8Array;
-  /** 32 bytes: of the epoch after that. */
+  /** 32 bytes: the seed of the next epoch. */
   readonly nextEpochSeed: Uint8Array;
 }

@@ -1,6 +1,5 @@
-// What may be said of an Ed25519 signature from its bytes alone (RFC 8032 §5.1.2, §5.1.7): the three
-// pre-checks of the network's verify rule. Pure; shared by the node:crypto and the point-arithmetic
-// verifiers. All numbers are little-endian, and the top bit of a point is the sign of x.
+// The three pre-checks of the verification rule, which need only the bytes of an Ed25519 signature and key (RFC 8032
+// §5.1.2, §5.1.7). All numbers are little-endian, and the top bit of a point is the sign of x.
 
 import { fromHex } from "../../codec/hex.ts";
 
@@ -41,14 +40,14 @@ function isBelow(a: Uint8Array, b: Uint8Array, mask: number): boolean {
   return false;
 }
 
-/** True where the 32 bytes are a scalar S < L. */
+/** Whether the 32 bytes are a scalar S < L. */
 export const isCanonicalScalar = (scalar: Uint8Array): boolean => isBelow(scalar, ORDER, 0xff);
 
-/** True where the 32 bytes encode a y < p, whatever the sign bit. */
+/** Whether the 32 bytes encode a y < p, whatever the sign bit. */
 export const isCanonicalPoint = (point: Uint8Array): boolean =>
   isBelow(point, FIELD_PRIME, 0xff & ~SIGN_BIT);
 
-/** True where the 32 bytes are one of the 14 encodings of a point of order 1, 2, 4 or 8. */
+/** Whether the 32 bytes are one of the 14 encodings of a point of order 1, 2, 4 or 8. */
 export function isSmallOrder(point: Uint8Array): boolean {
   return SMALL_ORDER_Y.some((y) => {
     for (let i = 0; i < TOP_BYTE; i++) if (point[i] !== y[i]) return false;
@@ -57,8 +56,8 @@ export function isSmallOrder(point: Uint8Array): boolean {
 }
 
 /**
- * The part of the verify rule that needs no curve arithmetic: lengths, S < L, A canonical, neither A
- * nor R of small order. What passes is decided by the cofactorless equation alone.
+ * The part of the verification rule that needs no curve arithmetic: lengths, S < L, A canonical, neither A nor R of
+ * small order. After that, only the cofactorless equation decides.
  */
 export function passesPreChecks(signature: Uint8Array, publicKey: Uint8Array): boolean {
   if (signature.length !== SIGNATURE_BYTES || publicKey.length !== PUBLIC_KEY_BYTES) return false;

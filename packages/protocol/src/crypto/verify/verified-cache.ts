@@ -1,7 +1,6 @@
-// Remembers signatures that verified. A transaction that was checked in a proposal then costs a hash, and
-// no curve equation, when it comes back by gossip or in another proposal. Only successes are kept, and only the
-// holder of the key can make one. The verdict never depends on what is cached, so nodes with different
-// caches agree. Bound: maxEntries. A hit costs 3.5 µs, a verification 50 µs (docs/benchmarks/node.md#cryptography).
+// Caches valid signatures, so a transaction seen again in gossip or in another proposal costs only a hash. Only
+// successes are cached, and the result never depends on the cache, so nodes with different caches agree. A hit costs
+// 3.5 µs, a verification 50 µs (docs/benchmarks/node.md#cryptography).
 
 import { LRUCache } from "lru-cache";
 import { toHex } from "../../codec/hex.ts";
@@ -10,9 +9,9 @@ import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "./ed25519-encoding.ts";
 import type { VerifyFunction } from "./verify.ts";
 
 export interface VerifiedCache {
-  /** The wrapped verifier's verdict, from memory where it said yes before. */
+  /** The wrapped verifier's result, from the cache if possible. */
   readonly verify: VerifyFunction;
-  /** The same, for a caller with a memory of its own: nothing new is remembered. */
+  /** The same, but adds nothing to the cache. For callers that have their own. */
   readonly verifyOnce: VerifyFunction;
   /** Entries held, at most maxEntries. */
   size(): number;
@@ -30,7 +29,7 @@ export function createVerifiedCache(
   const verifier =
     (remembers: boolean): VerifyFunction =>
     (signature, message, publicKey) => {
-      // Fixed lengths keep the key unambiguous: nothing can slide from one field into the next.
+      // Fixed lengths keep the cache key unambiguous.
       if (signature.length !== SIGNATURE_BYTES || publicKey.length !== PUBLIC_KEY_BYTES)
         return false;
       const key = toHex(sha256(publicKey, sha256(message), signature));

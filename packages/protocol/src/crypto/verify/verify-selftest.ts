@@ -1,7 +1,6 @@
-// The start-up proof that a signature backend follows the network's verify rule. Two nodes that differ
-// on one crafted signature are a fork, and backends do differ between versions (newer libsodium sources
-// check the cofactored equation, OpenSSL changed what it refuses between Node 20 and 24). The daemon
-// calls it before it opens a port, and does not start where it throws.
+// A startup self-test that the signature backend follows the network's verification rule. Nodes that disagree on one
+// crafted signature fork, and backends do differ between versions: newer libsodium sources check the cofactored
+// equation, and OpenSSL changed what it rejects between Node 20 and 24. The daemon does not start if it fails.
 
 import { fromHex } from "../../codec/hex.ts";
 import { CodedError } from "../../types/errors.ts";
@@ -9,12 +8,11 @@ import type { VerifyFunction } from "./verify.ts";
 import { VERIFY_VECTORS, type VerifyVector } from "./verify-vectors.ts";
 
 /**
- * Runs every vector through `verify`. `backend` names it and its versions (verifyBackend()).
- * @throws CodedError CRYPTO_VERIFY_RULE naming the vectors it answers otherwise; its action says what
- * to do.
+ * Runs every vector through `verify`. `backend` comes from verifyBackend().
+ * @throws CodedError CRYPTO_VERIFY_RULE, naming the vectors with a wrong result.
  */
 export function assertVerifyRule(verify: VerifyFunction, backend: string): void {
-  const wrong = VERIFY_VECTORS.filter((vector) => answerOf(verify, vector) !== vector.valid);
+  const wrong = VERIFY_VECTORS.filter((vector) => resultOf(verify, vector) !== vector.valid);
   if (wrong.length === 0) return;
   const list = wrong
     .map(({ name, valid }) => `"${name}" (must be ${valid ? "accepted" : "refused"})`)
@@ -26,8 +24,8 @@ export function assertVerifyRule(verify: VerifyFunction, backend: string): void 
   );
 }
 
-/** A throw is an answer too, and never the right one: a verifier says yes or no. */
-function answerOf(verify: VerifyFunction, vector: VerifyVector): boolean | undefined {
+/** Undefined if the verifier throws, which is never correct. */
+function resultOf(verify: VerifyFunction, vector: VerifyVector): boolean | undefined {
   try {
     return verify(fromHex(vector.signature), fromHex(vector.message), fromHex(vector.publicKey));
   } catch {

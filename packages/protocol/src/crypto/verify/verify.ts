@@ -1,7 +1,6 @@
-// The network's one verify rule at native speed: S < L, A canonical, A and R not of small order, and
-// the cofactorless equation R = [S]B - [k]A (docs/adr/0004-one-verify-rule.md). libsodium as built
-// into sodium-native decides so; verify-selftest.ts proves it of the installed build at start-up.
-// Every signature that consensus or the ledger counts goes through here.
+// The network's verification rule at native speed: S < L, A canonical, A and R not of small order, and the cofactorless
+// equation R = [S]B - [k]A (docs/adr/0004-one-verify-rule.md). The libsodium in sodium-native implements it, which
+// verify-selftest.ts confirms at startup. Consensus and the ledger verify every signature here.
 
 import { createRequire } from "node:module";
 import sodium from "sodium-native";
@@ -15,16 +14,16 @@ export type VerifyFunction = (
 ) => boolean;
 
 /**
- * The same bytes in memory that nobody else can write and that the addon is known to read: shared
- * memory could change between check and use, and for a shared message the addon does not answer.
+ * Copies bytes out of shared memory. They could change between check and use there, and the addon returns no result for
+ * a shared message.
  */
 export function ownMemory(bytes: Uint8Array): Uint8Array {
   return bytes.buffer instanceof ArrayBuffer ? bytes : Uint8Array.from(bytes);
 }
 
 /**
- * True only where the signature is valid under the network's rule. Wrong lengths and values that are
- * no Uint8Array are false; only the backend's literal `true` counts.
+ * Whether the signature is valid under the network's rule. False for wrong lengths and for values that are not a
+ * Uint8Array. Only a literal `true` from the backend counts.
  */
 export function verifySignature(
   signature: Uint8Array,
@@ -35,12 +34,12 @@ export function verifySignature(
   if (!(publicKey instanceof Uint8Array) || publicKey.length !== PUBLIC_KEY_BYTES) return false;
   if (!(message instanceof Uint8Array)) return false;
   // Copies: the addon would move a small array out of the heap, for as long as its transaction lives.
-  const answer = sodium.crypto_sign_verify_detached(
+  const result = sodium.crypto_sign_verify_detached(
     Buffer.from(signature),
     ownMemory(message),
     Buffer.from(publicKey),
   );
-  return answer === true;
+  return result === true;
 }
 
 /** Name and versions of the backend behind verifySignature, for logs and the self-test's error. */

@@ -1,5 +1,3 @@
-// One row of the error catalogue.
-
 /** What a code means, and the operator's next step. */
 export interface ErrorEntry {
   readonly meaning: string;
