@@ -44,7 +44,7 @@ export default defineConfig({
           "scripts/**/*.test.ts",
           "packages/*/src/**/*.test.ts",
           "node/{src,test,mutation}/**/*.test.ts",
-          "operator/{src,test}/**/*.test.ts",
+          "operator/{gen,src,test}/**/*.test.ts",
           "e2e/{bench,scenarios,tools}/**/*.test.ts",
         ],
         180_000,

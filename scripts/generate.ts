@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { operatorFiles } from "../operator/generate.ts";
+import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";

@@ -29,9 +29,9 @@ import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";
 import { FakeApiServer } from "./fake-apiserver/server.ts";
+import { PretendedCluster } from "./fake-cluster.ts";
 import { clientOf, hurried, NAMESPACE, silent } from "./kube-harness.ts";
 import { VirtualClock } from "./kube-virtual-clock.ts";
-import { PretendedCluster } from "./pretended-cluster.ts";
 
 const WRITES = new Set(["create", "apply", "applyStatus", "mergePatch", "delete", "evict"]);
 type Write = "create" | "apply" | "applyStatus" | "mergePatch" | "delete" | "evict";

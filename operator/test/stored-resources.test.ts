@@ -4,12 +4,12 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { ChaosSpecSchema, ChaosStatusSchema } from "../src/api/chaos.ts";
-import { GroupSpecSchema, GroupStatusSchema } from "../src/api/groups/group.ts";
-import { ReservationSpecSchema } from "../src/api/keys/reservation.ts";
+import { GroupSpecSchema, GroupStatusSchema } from "../src/api/group.ts";
 import { NetworkSpecSchema } from "../src/api/network-spec.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { NodeSpecSchema, NodeStatusSchema } from "../src/api/node.ts";
-import { TaskSpecSchema, TaskStatusSchema } from "../src/api/task/task.ts";
+import { ReservationSpecSchema } from "../src/api/reservation.ts";
+import { TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
 import { experimentReconcile } from "../src/controllers/chaos/experiment.ts";
 import { taskReconcile } from "../src/controllers/task/task.ts";
 import { intentOf } from "../src/desired/intent-hash.ts";

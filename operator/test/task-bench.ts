@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { API_VERSION } from "../src/api/network.ts";
 import { NetworkStatusSchema } from "../src/api/network-status.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
-import { type TaskSpec, TaskStatusSchema } from "../src/api/task/task.ts";
+import { type TaskSpec, TaskStatusSchema } from "../src/api/task.ts";
 import { taskReconcile } from "../src/controllers/task/task.ts";
 import { TASK_LABEL } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";

@@ -6,7 +6,7 @@
 
 import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import type { KstatusType } from "./kstatus.ts";
-import { TASK_CONDITIONS } from "./task/task-conditions.ts";
+import { TASK_CONDITIONS } from "./task-conditions.ts";
 
 interface ConditionLaw {
   readonly question: string;

@@ -5,15 +5,15 @@
  */
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
-import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./groups/group-spec.ts";
-import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./keys/admission-spec.ts";
+import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admission-spec.ts";
 import {
   ELSEWHERE_RULES,
   ExternalPeersSchema,
   ExternalValidatorsSchema,
   GenesisFromSchema,
   MembershipModeSchema,
-} from "./keys/elsewhere-spec.ts";
+} from "./external-spec.ts";
+import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./group-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { PlatformSchema } from "./platform-spec.ts";
@@ -21,7 +21,7 @@ import { celDuration, duration, mapByName, rules, text } from "./schema-parts.ts
 import { TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
 
-export { VALIDATOR_GROUP } from "./groups/group-spec.ts";
+export { VALIDATOR_GROUP } from "./group-spec.ts";
 export const MAX_NETWORK_NAME = 24;
 
 /** An optional host and port, then lowercase names. A tag or a capital letter would otherwise fail only at the pull. */

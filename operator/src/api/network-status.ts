@@ -8,7 +8,7 @@ import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { dateTime } from "./schema-parts.ts";
-import { TaskPermitSchema } from "./task/task-permit.ts";
+import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
 
 export const MAX_DISRUPTIONS = 32;

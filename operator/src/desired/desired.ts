@@ -4,10 +4,6 @@
  * deliberately absent: they are created once and never applied.
  */
 import type { Manifest } from "../api/manifest.ts";
-import { rpcIngress } from "./access/ingress.ts";
-import { networkPolicy } from "./access/network-policy.ts";
-import { serviceAccount } from "./access/service-account.ts";
-import { p2pService, rpcService, runnerService } from "./access/services.ts";
 import {
   fullNodeBudget,
   keptBudget,
@@ -16,10 +12,14 @@ import {
 } from "./budgets.ts";
 import { claim } from "./claim.ts";
 import type { BuildContext } from "./context.ts";
+import { rpcIngress } from "./ingress.ts";
 import { sealed } from "./intent-hash.ts";
 import type { Member } from "./names.ts";
+import { networkPolicy } from "./network-policy.ts";
 import { nodeObject } from "./node-object.ts";
 import { type PodInput, type PodTemplate, podTemplate } from "./pod-template.ts";
+import { serviceAccount } from "./service-account.ts";
+import { p2pService, rpcService, runnerService } from "./services.ts";
 import { statefulSet } from "./stateful-set.ts";
 
 /** The objects that exist once per network. */

@@ -9,7 +9,7 @@ import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import type { NodeConfigInput } from "@timecoin/sdk/node/config";
 import { stringify } from "yaml";
 import { durationMs } from "../api/quantity.ts";
-import { nextKeyNumberOf } from "../api/task/task-permit.ts";
+import { nextKeyNumberOf } from "../api/task-permit.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts } from "./context.ts";
 import { hostName, type Member } from "./names.ts";

@@ -10,7 +10,7 @@ import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonMap } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
-import { nextKeyNumberOf } from "../api/task/task-permit.ts";
+import { nextKeyNumberOf } from "../api/task-permit.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { GENESIS_KEY } from "./genesis-config-map.ts";

@@ -1,6 +1,6 @@
 /** Members that neither the spec nor the roster names, and that are known by their StatefulSets. */
 
-import { GroupSpecSchema } from "../api/groups/group.ts";
+import { GroupSpecSchema } from "../api/group.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { VALIDATOR_GROUP } from "../api/network-spec.ts";
 import type { NodeRole } from "../api/node.ts";

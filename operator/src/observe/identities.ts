@@ -1,6 +1,6 @@
 /** The public keys in the members' Secrets, by member name. */
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { nextKeyNumberOf } from "../api/task/task-permit.ts";
+import { nextKeyNumberOf } from "../api/task-permit.ts";
 import { NEXT_KEY_LABEL } from "../desired/labels.ts";
 import { type Member, podName, withNextKey } from "../desired/names.ts";
 import type { Clock } from "../kube/clock.ts";

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { networkOf } from "../../test/facts-fixture.ts";
 import type { Condition } from "../api/condition.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
-import type { TaskPermit } from "../api/task/task-permit.ts";
+import type { TaskPermit } from "../api/task-permit.ts";
 import { type KeyAgeContext, maxKeyAgeMs } from "./key-age.ts";
 
 const TIME = "2026-01-01T00:00:00Z";

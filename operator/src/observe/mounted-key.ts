@@ -1,5 +1,5 @@
 /** Which validator keys a pod has on which chain, as the labels and annotations of the pod or its template say. */
-import { type ChainKey, reservationName } from "../api/keys/reservation.ts";
+import { type ChainKey, reservationName } from "../api/reservation.ts";
 import {
   GENESIS_HASH_ANNOTATION,
   KEY_LABEL,

@@ -3,14 +3,14 @@
  * Anyone can put a public key into a pod's labels, so a pod counts only if its member's Secret holds the private key.
  */
 
+import type { TimeCoinNetwork } from "../api/network.ts";
 import {
   type ChainKey,
   type Holder,
   holderOf,
   isSameHolder,
   reservationName,
-} from "../api/keys/reservation.ts";
-import type { TimeCoinNetwork } from "../api/network.ts";
+} from "../api/reservation.ts";
 import {
   KEY_LABEL,
   KEY_NUMBER_ANNOTATION,

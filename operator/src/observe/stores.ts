@@ -6,8 +6,8 @@
 
 import type { Logger } from "pino";
 import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
-import { holderOf } from "../api/keys/reservation.ts";
-import { parseTask, type TimeCoinTask } from "../api/task/task.ts";
+import { holderOf } from "../api/reservation.ts";
+import { parseTask, type TimeCoinTask } from "../api/task.ts";
 import {
   KEY_LABEL,
   MANAGED_BY,

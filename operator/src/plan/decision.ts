@@ -3,7 +3,7 @@
 import type { ConditionState } from "../api/condition.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
-import type { TaskPermit } from "../api/task/task-permit.ts";
+import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
 import type { Check } from "../desired/check-pod.ts";

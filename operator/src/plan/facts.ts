@@ -4,11 +4,11 @@
  */
 
 import type { TimeCoinChaos } from "../api/chaos.ts";
-import type { ChainKey, Holder } from "../api/keys/reservation.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NodeStatus } from "../api/node.ts";
-import type { TimeCoinTask } from "../api/task/task.ts";
+import type { ChainKey, Holder } from "../api/reservation.ts";
+import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
 

@@ -2,7 +2,7 @@
 import { ChaosSpecSchema, type TimeCoinChaos } from "../../src/api/chaos.ts";
 import type { NetworkStatus } from "../../src/api/network-status.ts";
 import { rfc3339 } from "../../src/api/rfc3339.ts";
-import type { TimeCoinTask } from "../../src/api/task/task.ts";
+import type { TimeCoinTask } from "../../src/api/task.ts";
 import type { WorkerFacts } from "../../src/plan/facts.ts";
 import { GENESIS_HASH } from "../facts-fixture.ts";
 import { type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";

@@ -6,9 +6,8 @@ import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
 import type { JsonMap, Manifest, ManifestMeta } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
-import { needsEgressRules } from "../../desired/access/egress.ts";
-import { operatorPodsOf, tcp } from "../../desired/access/network-policy.ts";
 import type { BuildContext } from "../../desired/context.ts";
+import { needsEgressRules } from "../../desired/egress.ts";
 import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { jobMetadata, NATIVE_SIDECAR } from "../../desired/job-metadata.ts";
 import {
@@ -22,6 +21,7 @@ import {
 } from "../../desired/labels.ts";
 import { pinnedImageOf } from "../../desired/member-image.ts";
 import { chaosSecretName, genesisName } from "../../desired/names.ts";
+import { operatorPodsOf, tcp } from "../../desired/network-policy.ts";
 import { CONFIG_FOLDER } from "../../desired/paths.ts";
 import { CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
 import { adminPortOf, portsOf } from "../../desired/ports.ts";

@@ -8,7 +8,7 @@
 import { z } from "zod";
 import type { Manifest } from "../../api/manifest.ts";
 import { quantityBytes } from "../../api/quantity.ts";
-import { isHeldByTask } from "../../api/task/task-permit.ts";
+import { isHeldByTask } from "../../api/task-permit.ts";
 import { memberManifests, networkManifests } from "../../desired/desired.ts";
 import { intentOf, sealed } from "../../desired/intent-hash.ts";
 import { MEMBER_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";

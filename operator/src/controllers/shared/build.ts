@@ -5,7 +5,7 @@
 
 import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
-import { isHeldByTask } from "../../api/task/task-permit.ts";
+import { isHeldByTask } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired/context.ts";
 import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts";
 import { intentOf } from "../../desired/intent-hash.ts";

@@ -9,7 +9,7 @@ import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
 import { intentHash, intentOf } from "../../desired/intent-hash.ts";
 import { templateOf } from "../../desired/member-template.ts";
-import { podOf, specimensOf } from "../../desired/specimen.ts";
+import { podOf, specimensOf } from "../../desired/sample-objects.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";

@@ -5,8 +5,8 @@ import { keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { expect, it } from "vitest";
+import { PretendedChain } from "../../../test/fake-chain.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";
-import { PretendedChain } from "../../../test/pretended-chain.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
 
 const TIME = 100_000_000n;

@@ -2,7 +2,7 @@
 
 import { regionAt, regionsOf } from "@timecoin/chaos/plan/regions";
 import type { Assignment } from "@timecoin/chaos/plan/runner-protocol";
-import { regionOfGroup } from "../../api/groups/group-spec.ts";
+import { regionOfGroup } from "../../api/group-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { parseNode } from "../../api/node.ts";
 import { GROUP_LABEL, MEMBER_LABEL, ROLE_LABEL } from "../../desired/labels.ts";

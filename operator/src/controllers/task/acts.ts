@@ -1,7 +1,7 @@
 /** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
 
-import { reservationName } from "../../api/keys/reservation.ts";
-import type { TimeCoinTask } from "../../api/task/task.ts";
+import { reservationName } from "../../api/reservation.ts";
+import type { TimeCoinTask } from "../../api/task.ts";
 import { memberManifests } from "../../desired/desired.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";

@@ -2,7 +2,7 @@
 
 import { ask } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
-import type { TaskSpec, TimeCoinTask } from "../../api/task/task.ts";
+import type { TaskSpec, TimeCoinTask } from "../../api/task.ts";
 import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";

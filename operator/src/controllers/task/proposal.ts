@@ -1,7 +1,7 @@
 /** The plan of a task that has not begun, in the words that a person approves; or why it has none. Pure. */
 
-import { tierOfGroup } from "../../api/groups/group-spec.ts";
-import type { TaskPlan, TaskSpec } from "../../api/task/task.ts";
+import { tierOfGroup } from "../../api/group-spec.ts";
+import type { TaskPlan, TaskSpec } from "../../api/task.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";

@@ -3,7 +3,7 @@
  * wait of as few of them as a quorum needs. There is no plan while anybody may know a block that the others lack. Pure.
  */
 
-import type { TaskPlan } from "../../api/task/task.ts";
+import type { TaskPlan } from "../../api/task.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
 import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";

@@ -1,7 +1,7 @@
 /** A task that was restored from a backup: it gets its earlier result back, and never runs. */
 
 import { rfc3339 } from "../../api/rfc3339.ts";
-import { TaskStatusSchema } from "../../api/task/task.ts";
+import { TaskStatusSchema } from "../../api/task.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import type { ReconcileOptions } from "../shared/options.ts";

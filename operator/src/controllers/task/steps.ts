@@ -2,7 +2,7 @@
  * The next step of a task that has begun and holds the permit. It follows from the saved plan and from what is there,
  * so the next pass goes on from whatever came of the last one. One act a pass at most. Pure.
  */
-import type { TaskPlan, TimeCoinTask } from "../../api/task/task.ts";
+import type { TaskPlan, TimeCoinTask } from "../../api/task.ts";
 import { claimName, keysName } from "../../desired/names.ts";
 import {
   type Facts,

@@ -15,7 +15,7 @@ import {
   type TaskSpec,
   type TaskStatus,
   type TimeCoinTask,
-} from "../../api/task/task.ts";
+} from "../../api/task.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
 import type { Reconcile, Source } from "../../kube/controller/controller.ts";
 import { keyOf } from "../../kube/controller/store.ts";

@@ -5,7 +5,7 @@
 
 import type { JsonMap, Manifest } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
-import { TASK_KIND, type TimeCoinTask } from "../../api/task/task.ts";
+import { TASK_KIND, type TimeCoinTask } from "../../api/task.ts";
 import { CHECK_REQUESTS } from "../../desired/check-pod.ts";
 import { claim } from "../../desired/claim.ts";
 import type { BuildContext } from "../../desired/context.ts";

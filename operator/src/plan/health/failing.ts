@@ -5,7 +5,7 @@
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../../api/lifecycle-spec.ts";
-import { isHeldByTask } from "../../api/task/task-permit.ts";
+import { isHeldByTask } from "../../api/task-permit.ts";
 import type { Causes } from "../decision.ts";
 import {
   type ChainState,

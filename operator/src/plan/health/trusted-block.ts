@@ -3,7 +3,7 @@
  * stores both: members without blocks trust that block, and a recovery must not lose that height (docs/adr/0051).
  */
 import type { NetworkStatus } from "../../api/network-status.ts";
-import { isRestoredBySnapshot } from "../../api/task/task-permit.ts";
+import { isRestoredBySnapshot } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts } from "../../desired/context.ts";
 import type { Member } from "../../desired/names.ts";
 import type { Trust } from "../../desired/pod-template.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { reservationName } from "../../api/keys/reservation.ts";
+import { reservationName } from "../../api/reservation.ts";
 import { counted } from "../../api/wording.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";

@@ -1,6 +1,6 @@
 /** What the regions of validator groups mean for faults and for latency (docs/adr/0054). */
 import { mapFault } from "@timecoin/chaos/plan/regions";
-import { regionOfGroup } from "../../api/groups/group-spec.ts";
+import { regionOfGroup } from "../../api/group-spec.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { type Facts, isVoter } from "../facts.ts";
 

@@ -6,8 +6,8 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
-import { isApproved, type TimeCoinTask } from "../../api/task/task.ts";
-import { isHeldByTask, type TaskPermit } from "../../api/task/task-permit.ts";
+import { isApproved, type TimeCoinTask } from "../../api/task.ts";
+import { isHeldByTask, type TaskPermit } from "../../api/task-permit.ts";
 import type { Decision } from "../decision.ts";
 import { pendingChange } from "../decision.ts";
 import { type Facts, FRESH_MS, isValidator, type MemberFacts } from "../facts.ts";

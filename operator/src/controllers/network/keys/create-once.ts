@@ -10,7 +10,7 @@ import {
   genesisValidatorOf,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
-import { tierOfGroup } from "../../../api/groups/group-spec.ts";
+import { tierOfGroup } from "../../../api/group-spec.ts";
 import { counted } from "../../../api/wording.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { genesisConfigMap, genesisFileOf } from "../../../desired/genesis-config-map.ts";

@@ -3,13 +3,13 @@
  * wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
  */
 
+import { API_VERSION, type TimeCoinNetwork } from "../../../api/network.ts";
 import {
   type ChainKey,
   holderOf,
   RESERVATION_KIND,
   reservationName,
-} from "../../../api/keys/reservation.ts";
-import { API_VERSION, type TimeCoinNetwork } from "../../../api/network.ts";
+} from "../../../api/reservation.ts";
 import { NETWORK_LABEL } from "../../../desired/labels.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";

@@ -3,7 +3,7 @@
  * be someone else's, and each patch is guarded by the version that it was read from.
  */
 
-import { GROUP_KIND } from "../../../api/groups/group.ts";
+import { GROUP_KIND } from "../../../api/group.ts";
 import { API_VERSION, ownerOf } from "../../../api/network.ts";
 import { MEMBER_LABEL, NETWORK_LABEL, networkLabels } from "../../../desired/labels.ts";
 import { groupName } from "../../../desired/names.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
-import { tierOfGroup } from "../../../api/groups/group-spec.ts";
+import { tierOfGroup } from "../../../api/group-spec.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";

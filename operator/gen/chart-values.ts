@@ -4,7 +4,7 @@
  */
 import { DURATION_PATTERN } from "@timecoin/runtime/pure/duration";
 import { z } from "zod";
-import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
+import { MAX_NETWORK_NAME, NetworkSpecSchema } from "../src/api/network-spec.ts";
 import type { Schema } from "./structural-schema.ts";
 
 /** Helm passes a parent chart's global values to every subchart. */

@@ -1,7 +1,7 @@
 /** The fields of a network's spec for a chain with external validators (docs/adr/0053). */
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
-import { atomic, mapByName, type Rule, text } from "../schema-parts.ts";
+import { atomic, mapByName, type Rule, text } from "./schema-parts.ts";
 
 export const hex = (digits: number) =>
   text(digits, new RegExp(`^[0-9a-f]{${digits}}$`), `must be ${digits} lowercase hex digits`);

@@ -4,24 +4,33 @@
  */
 
 import { stringify } from "yaml";
-import { CHAOS_KIND, ChaosSpecSchema, ChaosStatusSchema, MAX_CHAOS_NAME } from "./chaos.ts";
-import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "./groups/group.ts";
-import { GROUP_NAMES_DIFFER } from "./groups/group-spec.ts";
-import { SOURCE_IS_NO_CHILD } from "./keys/elsewhere-spec.ts";
-import { NAMED_BY_ITS_KEY, RESERVATION_KIND, ReservationSpecSchema } from "./keys/reservation.ts";
-import { UNOBSERVED } from "./kstatus.ts";
+import {
+  CHAOS_KIND,
+  ChaosSpecSchema,
+  ChaosStatusSchema,
+  MAX_CHAOS_NAME,
+} from "../src/api/chaos.ts";
+import { SOURCE_IS_NO_CHILD } from "../src/api/external-spec.ts";
+import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "../src/api/group.ts";
+import { GROUP_NAMES_DIFFER } from "../src/api/group-spec.ts";
+import { UNOBSERVED } from "../src/api/kstatus.ts";
 import {
   FENCES_LEAVE_A_QUORUM,
   NO_TTL_ON_MAINNET,
   ONE_IMAGE_AT_A_HEIGHT,
-} from "./lifecycle-spec.ts";
-import { MAX_NETWORK_NAME, NetworkSpecSchema } from "./network-spec.ts";
-import { NetworkStatusSchema } from "./network-status.ts";
-import { NodeSpecSchema, NodeStatusSchema } from "./node.ts";
-import type { Rule } from "./schema-parts.ts";
+} from "../src/api/lifecycle-spec.ts";
+import { MAX_NETWORK_NAME, NetworkSpecSchema } from "../src/api/network-spec.ts";
+import { NetworkStatusSchema } from "../src/api/network-status.ts";
+import { NodeSpecSchema, NodeStatusSchema } from "../src/api/node.ts";
+import {
+  NAMED_BY_ITS_KEY,
+  RESERVATION_KIND,
+  ReservationSpecSchema,
+} from "../src/api/reservation.ts";
+import type { Rule } from "../src/api/schema-parts.ts";
+import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
+import { HEIGHT_LIES_AHEAD } from "../src/api/upgrade-spec.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
-import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "./task/task.ts";
-import { HEIGHT_LIES_AHEAD } from "./upgrade-spec.ts";
 
 interface Column {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** The task permit in a network's status: which task holds it, and which members are stopped for it. */
 import { z } from "zod";
-import { dateTime } from "../schema-parts.ts";
+import { dateTime } from "./schema-parts.ts";
 
 export const TaskAction = z.enum(["RotateKey", "Snapshot", "Restore", "RecoverQuorum"]);
 

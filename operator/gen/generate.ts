@@ -4,13 +4,12 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { chartSchemas } from "./src/api/chart-values.ts";
-import { conditionsReference } from "./src/api/conditions.ts";
-import { type GeneratedFile, generateCrds } from "./src/api/crd.ts";
-import { crdReference } from "./src/api/crd-reference.ts";
+import { conditionsReference } from "../src/api/conditions.ts";
+import { chartSchemas } from "./chart-values.ts";
+import { type GeneratedFile, generateCrds } from "./crd.ts";
+import { crdReference } from "./reference.ts";
 
-const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
+const ROOT = join(import.meta.dirname, "../..");
 
 /** Helm keeps the CRDs when the chart is uninstalled, because deleting a CRD deletes every network. */
 const KEEP = "    helm.sh/resource-policy: keep\n";

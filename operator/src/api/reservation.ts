@@ -3,7 +3,7 @@
  * the chain and the key, so the API server guarantees that only one exists (docs/adr/0052).
  */
 import { z } from "zod";
-import { type Rule, rules } from "../schema-parts.ts";
+import { type Rule, rules } from "./schema-parts.ts";
 
 export const RESERVATION_KIND = "TimeCoinKeyReservation";
 

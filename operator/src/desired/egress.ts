@@ -3,8 +3,8 @@
  * their sidecars'. So the rules are added only if other policies already isolate all of these pods, in which case they
  * can only allow more.
  */
-import type { NamespaceFacts } from "../../api/platform-spec.ts";
-import type { BuildContext } from "../context.ts";
+import type { NamespaceFacts } from "../api/platform-spec.ts";
+import type { BuildContext } from "./context.ts";
 
 type Labels = Readonly<Record<string, string>>;
 type Selector = NonNullable<NamespaceFacts["egressSelectors"]>[number];

@@ -1,7 +1,7 @@
 /** The fields of a network's spec that control who may become and remain a validator (docs/adr/0064). */
 import { z } from "zod";
-import { mapByName, type Rule } from "../schema-parts.ts";
-import { hex } from "./elsewhere-spec.ts";
+import { hex } from "./external-spec.ts";
+import { mapByName, type Rule } from "./schema-parts.ts";
 
 /** Fields of a new genesis. None has a default, because the API server would add it to existing networks. */
 export const ADMISSION_FIELDS = {

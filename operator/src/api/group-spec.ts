@@ -1,8 +1,8 @@
 /** The groups in a network's spec: validator groups (docs/adr/0054) and full node groups. */
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
-import { mapByName, type Rule, rules, text } from "../schema-parts.ts";
-import { FIXED_CLASS, GroupTemplateSchema } from "../template-spec.ts";
+import { mapByName, type Rule, rules, text } from "./schema-parts.ts";
+import { FIXED_CLASS, GroupTemplateSchema } from "./template-spec.ts";
 
 /** The prefix of every validator's name, and the only validator group if the spec defines none. */
 export const VALIDATOR_GROUP = "val";

@@ -1,10 +1,10 @@
 /** TimeCoinTask: a one-time operation on a network, with safety checks (docs/adr/0050). */
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
-import { ConditionsSchema } from "../condition.ts";
-import { conditionsHelp } from "../conditions.ts";
-import { readStatus } from "../read-status.ts";
-import { dateTime, rules, StoredObjectSchema, text, unchanged } from "../schema-parts.ts";
+import { ConditionsSchema } from "./condition.ts";
+import { conditionsHelp } from "./conditions.ts";
+import { readStatus } from "./read-status.ts";
+import { dateTime, rules, StoredObjectSchema, text, unchanged } from "./schema-parts.ts";
 import { TASK_CONDITIONS } from "./task-conditions.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
 

@@ -1,8 +1,8 @@
 /** The members' ServiceAccount. It has no permissions, and its token is not mounted. */
-import type { Manifest } from "../../api/manifest.ts";
-import { type BuildContext, ownedUnless } from "../context.ts";
-import { networkLabels } from "../labels.ts";
-import { accountName } from "../names.ts";
+import type { Manifest } from "../api/manifest.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
+import { networkLabels } from "./labels.ts";
+import { accountName } from "./names.ts";
 
 export function serviceAccount(context: BuildContext): Manifest {
   const { network } = context;

@@ -5,17 +5,17 @@
  * ports. If egress is restricted (egress.ts), the members may reach each other, DNS and their external peers. Task and
  * check pods open no connections.
  */
-import type { JsonMap, Manifest } from "../../api/manifest.ts";
-import type { NetworkSpec } from "../../api/network-spec.ts";
-import { hasFaultInjection } from "../chaos-secret.ts";
-import { type BuildContext, ownedUnless } from "../context.ts";
-import { jobMetadata, NO_SIDECAR } from "../job-metadata.ts";
-import { memberLabels, networkLabels, networkSelector, RUNS_ON_LABEL } from "../labels.ts";
-import { templateOf } from "../member-template.ts";
-import { type Member, policyName } from "../names.ts";
-import { adminPortOf, portsOf } from "../ports.ts";
-import { withoutEmpty } from "../without-empty.ts";
+import type { JsonMap, Manifest } from "../api/manifest.ts";
+import type { NetworkSpec } from "../api/network-spec.ts";
+import { hasFaultInjection } from "./chaos-secret.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
 import { needsEgressRules } from "./egress.ts";
+import { jobMetadata, NO_SIDECAR } from "./job-metadata.ts";
+import { memberLabels, networkLabels, networkSelector, RUNS_ON_LABEL } from "./labels.ts";
+import { templateOf } from "./member-template.ts";
+import { type Member, policyName } from "./names.ts";
+import { adminPortOf, portsOf } from "./ports.ts";
+import { withoutEmpty } from "./without-empty.ts";
 
 const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
 

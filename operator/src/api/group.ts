@@ -3,8 +3,8 @@
  * replica count has one owner: the network's spec if it sets one, otherwise this object (docs/adr/0054).
  */
 import { z } from "zod";
-import type { Rule } from "../schema-parts.ts";
 import { MAX_FULL_NODES } from "./group-spec.ts";
+import type { Rule } from "./schema-parts.ts";
 
 export const GROUP_KIND = "TimeCoinGroup";
 

@@ -25,8 +25,8 @@ import { fileIn } from "../src/observe/key-custody.ts";
 import type { NodeResponse } from "../src/observe/node-probe.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
+import { PretendedChain } from "./fake-chain.ts";
 import { NAMESPACE } from "./kube-harness.ts";
-import { PretendedChain } from "./pretended-chain.ts";
 
 export class PretendedCluster implements NodeProbe {
   readonly #fake: FakeApiServer;

@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
-import { operatorFiles } from "../../generate.ts";
-import { networkObject, networkOf } from "../../test/facts-fixture.ts";
+import { parseNetwork } from "../src/api/network.ts";
+import { durationMs, quantityBytes } from "../src/api/quantity.ts";
+import { networkObject, networkOf } from "../test/facts-fixture.ts";
 import { crdOf, DEFINITIONS, generateCrds } from "./crd.ts";
-import { parseNetwork } from "./network.ts";
-import { durationMs, quantityBytes } from "./quantity.ts";
+import { operatorFiles } from "./generate.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
 
-const root = new URL("../../../", import.meta.url);
+const root = new URL("../../", import.meta.url);
 
 /** The paths of all fields without a description. */
 function fieldsWithoutMeaning(schema: Schema, path: string): string[] {

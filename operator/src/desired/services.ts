@@ -4,12 +4,12 @@
  * declared ports. The RPC Service routes clients to ready pods.
  */
 import { RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
-import type { JsonMap, Manifest } from "../../api/manifest.ts";
-import { hasFaultInjection } from "../chaos-secret.ts";
-import { annotated, type BuildContext, ownedUnless } from "../context.ts";
-import { networkLabels, networkSelector, RUNS_ON_LABEL, roleSelector } from "../labels.ts";
-import { p2pServiceName, rpcServiceName, runnerServiceName } from "../names.ts";
-import { adminPortOf, portsOf } from "../ports.ts";
+import type { JsonMap, Manifest } from "../api/manifest.ts";
+import { hasFaultInjection } from "./chaos-secret.ts";
+import { annotated, type BuildContext, ownedUnless } from "./context.ts";
+import { networkLabels, networkSelector, RUNS_ON_LABEL, roleSelector } from "./labels.ts";
+import { p2pServiceName, rpcServiceName, runnerServiceName } from "./names.ts";
+import { adminPortOf, portsOf } from "./ports.ts";
 
 const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
 

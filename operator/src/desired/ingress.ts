@@ -1,8 +1,8 @@
 /** The Ingress for RPC, if the spec asks for one. */
-import type { Manifest } from "../../api/manifest.ts";
-import { annotated, type BuildContext, ownedUnless } from "../context.ts";
-import { networkLabels } from "../labels.ts";
-import { rpcServiceName } from "../names.ts";
+import type { Manifest } from "../api/manifest.ts";
+import { annotated, type BuildContext, ownedUnless } from "./context.ts";
+import { networkLabels } from "./labels.ts";
+import { rpcServiceName } from "./names.ts";
 
 export function rpcIngress(context: BuildContext): Manifest | undefined {
   const { network } = context;

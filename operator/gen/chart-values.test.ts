@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { CHART_VALUES } from "./chart-values.ts";
 
-const charts = new URL("../../../charts/", import.meta.url);
+const charts = new URL("../../charts/", import.meta.url);
 
 describe.each(Object.entries(CHART_VALUES))("the values of %s", (chart, schema) => {
   const values: unknown = parse(readFileSync(new URL(`${chart}/values.yaml`, charts), "utf8"));

@@ -1,8 +1,8 @@
 /** The URLs of a network's RPC Service and Ingress, for its status. */
-import type { NetworkStatus } from "../../api/network-status.ts";
-import type { BuildContext } from "../context.ts";
-import { rpcServiceName } from "../names.ts";
-import { portsOf } from "../ports.ts";
+import type { NetworkStatus } from "../api/network-status.ts";
+import type { BuildContext } from "./context.ts";
+import { rpcServiceName } from "./names.ts";
+import { portsOf } from "./ports.ts";
 
 export function endpointsOf({
   name,
