@@ -86,7 +86,7 @@ const CONTROLLERS = ["network", "task", "chaos", "latency"].map((name) => `contr
 
 const OPERATOR: Layers = {
   api: [],
-  kube: [],
+  kube: ["api"],
   desired: ["api"],
   plan: ["api", "desired"],
   status: ["api", "desired", "plan"],

@@ -10,7 +10,7 @@ import {
   ChaosStatusSchema,
   MAX_CHAOS_NAME,
 } from "../src/api/chaos.ts";
-import { SOURCE_IS_NO_CHILD } from "../src/api/external-spec.ts";
+import { SOURCE_NAME_DIFFERS } from "../src/api/external-spec.ts";
 import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "../src/api/group.ts";
 import { GROUP_NAMES_DIFFER } from "../src/api/group-spec.ts";
 import { UNOBSERVED } from "../src/api/kstatus.ts";
@@ -29,7 +29,7 @@ import {
 } from "../src/api/reservation.ts";
 import type { Rule } from "../src/api/schema-parts.ts";
 import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
-import { HEIGHT_LIES_AHEAD } from "../src/api/upgrade-spec.ts";
+import { HEIGHT_IS_AHEAD } from "../src/api/upgrade-spec.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
 
 interface Column {
@@ -90,11 +90,11 @@ export const DEFINITIONS: readonly Definition[] = [
     rules: [
       fixedWithGenesis("chain", "a different chain needs a new network"),
       NO_TTL_ON_MAINNET,
-      SOURCE_IS_NO_CHILD,
+      SOURCE_NAME_DIFFERS,
       FENCES_LEAVE_A_QUORUM,
       ONE_IMAGE_AT_A_HEIGHT,
       GROUP_NAMES_DIFFER,
-      HEIGHT_LIES_AHEAD,
+      HEIGHT_IS_AHEAD,
       fixedWithGenesis("template.storage.className", "a claim cannot change its class"),
       {
         rule: `self.metadata.name.size() <= ${MAX_NETWORK_NAME} && self.metadata.name.matches('^[a-z]([a-z0-9-]*[a-z0-9])?$')`,

@@ -4,10 +4,9 @@
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { conditionsReference } from "../src/api/conditions.ts";
 import { chartSchemas } from "./chart-values.ts";
 import { type GeneratedFile, generateCrds } from "./crd.ts";
-import { crdReference } from "./reference.ts";
+import { conditionsReference, crdReference } from "./reference.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 

@@ -7,7 +7,7 @@ import { z } from "zod";
 
 export type Schema = { readonly [keyword: string]: unknown };
 
-const isSchema = (value: unknown): value is Schema =>
+export const isSchema = (value: unknown): value is Schema =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** The schema of the type's input, in which fields with defaults are optional. */

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { networkObject } from "../test/facts-fixture.ts";
 import { FakeApiServer } from "../test/fake-apiserver/server.ts";
-import { PretendedCluster } from "../test/fake-cluster.ts";
+import { FakeCluster } from "../test/fake-cluster.ts";
 import { silent } from "../test/kube-harness.ts";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
@@ -14,11 +14,11 @@ import { WATCHED } from "./observe/stores.ts";
 import { buildOperator } from "./operator.ts";
 
 let fake: FakeApiServer;
-let cluster: PretendedCluster;
+let cluster: FakeCluster;
 
 beforeEach(async () => {
   fake = await FakeApiServer.start();
-  cluster = new PretendedCluster(fake);
+  cluster = new FakeCluster(fake);
 });
 afterEach(() => fake.close());
 

@@ -89,17 +89,17 @@ export const endsWithoutCrash = (work: Promise<void>): Promise<boolean> =>
   );
 
 /** What differs randomly between runs: hashes, keys, UIDs and times. */
-const BY_CHANCE = /[0-9a-f-]{36}[0-9a-f]*|[0-9a-f]{10,}|\d{4}-\d\d-\d\dT[\d:.]+Z/g;
+const RANDOM_PARTS = /[0-9a-f-]{36}[0-9a-f]*|[0-9a-f]{10,}|\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 
 function lineOf({ kind, metadata, spec }: KubeObject): string {
   const { name, labels, annotations, ownerReferences } = metadata;
   const own = kind === "Pod" ? { ...spec, nodeName: undefined } : spec;
   const text = JSON.stringify({ labels, annotations, ownerReferences, spec: own });
-  return `${kind} ${name} ${text.replace(BY_CHANCE, "#")}`;
+  return `${kind} ${name} ${text.replace(RANDOM_PARTS, "#")}`;
 }
 
 /** The irreplaceable objects, with their UIDs. */
-const treasuresOf = (bench: OperatorBench): readonly string[] =>
+const irreplaceableOf = (bench: OperatorBench): readonly string[] =>
   (["Secret", "PersistentVolumeClaim", "ConfigMap"] as const)
     .flatMap((kind) => bench.fake.table.all(KINDS[kind]))
     .filter(({ kind, metadata }) => kind !== "ConfigMap" || metadata.name?.endsWith("-genesis"))
@@ -138,13 +138,13 @@ async function play({ from, ask, finish = settled, isWhole }: Change, allowed: n
     bench.writesLeft = allowed;
     await endsWithoutCrash(finish(bench, uid));
     const hasDied = bench.writesLeft < 0;
-    const treasures = treasuresOf(bench);
+    const irreplaceable = irreplaceableOf(bench);
     bench.restart();
     await finish(bench, uid);
-    const now = treasuresOf(bench);
+    const now = irreplaceableOf(bench);
     const isRemade = (one: string): boolean =>
       !now.includes(one) && now.some((other) => other.split(" ")[0] === one.split(" ")[0]);
-    const remade = treasures.filter(isRemade).map((one) => `recreated: ${one}`);
+    const remade = irreplaceable.filter(isRemade).map((one) => `recreated: ${one}`);
     return {
       end: [...endOf(bench, isWhole === true), ...remade],
       writes: bench.writes - before,

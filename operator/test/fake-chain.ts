@@ -29,7 +29,7 @@ const atOnce = (error: Error | undefined): void => {
   if (error !== undefined) throw error;
 };
 
-export class PretendedChain {
+export class FakeChain {
   readonly genesisHash: string;
   readonly #rules: TxRules;
   readonly #store = new MemoryStore((run) => run());

@@ -25,10 +25,10 @@ import { fileIn } from "../src/observe/key-custody.ts";
 import type { NodeResponse } from "../src/observe/node-probe.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
-import { PretendedChain } from "./fake-chain.ts";
+import { FakeChain } from "./fake-chain.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 
-export class PretendedCluster implements NodeProbe {
+export class FakeCluster implements NodeProbe {
   readonly #fake: FakeApiServer;
   /** Images that never start. */
   readonly brokenTags = new Set<string>();
@@ -179,12 +179,12 @@ export class PretendedCluster implements NodeProbe {
     const own = this.#keyHashesOf(pod);
     const votes = chain.voters.some((key) => own.includes(toHex(keyHashOf(fromHex(key)))));
     const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
-    const stands = this.lostStates.size >= chain.voters.length / 3;
+    const isHalted = this.lostStates.size >= chain.voters.length / 3;
     return {
       genesisHash: chain.genesisHash,
       height,
       blockHash: toHex(chain.head.blockHash),
-      lastCommitAtMs: height === 0 || stands ? undefined : Date.now(),
+      lastCommitAtMs: height === 0 || isHalted ? undefined : Date.now(),
       lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
       isStateLost,
       ...(this.alone.has(name) ? { isAlone: true } : {}),
@@ -266,17 +266,17 @@ export class PretendedCluster implements NodeProbe {
   }
 
   /** The chain of the network's genesis. */
-  chainOf(network: string): PretendedChain | undefined {
+  chainOf(network: string): FakeChain | undefined {
     const row = this.#fake.table.row(KINDS.ConfigMap, NAMESPACE, `${network}-genesis`);
     const text = row?.object.data?.["genesis.json"];
     if (text === undefined) return undefined;
-    const known = this.#chains.get(text) ?? new PretendedChain(text);
+    const known = this.#chains.get(text) ?? new FakeChain(text);
     this.#chains.set(text, known);
     return known;
   }
 
   /** By the text of the genesis; bounded by the networks of one test. */
-  readonly #chains = new Map<string, PretendedChain>();
+  readonly #chains = new Map<string, FakeChain>();
 }
 
 /** Whether the pod runs to completion: an image check, or a task's pod. */

@@ -42,7 +42,7 @@ export async function importAs(
 }
 
 /** Whether a member's pod creates a new sign state. */
-export const isNewborn = (bench: OperatorBench, member: string): boolean => {
+export const isFirstStart = (bench: OperatorBench, member: string): boolean => {
   const pod = bench.object("Pod", `demo-${member}-0`);
   if (pod === undefined) throw new Error(`${member} has no pod`);
   return JSON.stringify(pod.spec).includes("--init");

@@ -3,16 +3,35 @@
  * cluster in e2e. Only behaviour that both have belongs here. Every test creates its own uniquely named objects in the
  * given namespace.
  */
+
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { systemClock } from "../src/kube/clock.ts";
+import { EventRecorder } from "../src/kube/events.ts";
+import type { KubeHttp } from "../src/kube/http.ts";
 import { KINDS } from "../src/kube/kinds.ts";
+import { LeaderElector } from "../src/kube/lease.ts";
 import type { KubeObject, WatchEvent } from "../src/kube/types.ts";
-import { declareElection, declareEvents } from "./kube-conformance-records.ts";
-import {
-  type ConformanceTarget,
-  configMap,
-  PATIENCE,
-  type Server,
-} from "./kube-conformance-target.ts";
+import { silent } from "./kube-harness.ts";
+
+export interface ConformanceTarget {
+  readonly http: KubeHttp;
+  /** Exists, and holds nothing of these tests. */
+  readonly namespace: string;
+  dispose(): Promise<void>;
+}
+
+/** The target once it is connected. */
+type Server = () => ConformanceTarget;
+
+const configMap = (server: ConformanceTarget, name: string, more: object = {}): KubeObject => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name, namespace: server.namespace, ...more },
+  data: { a: "1" },
+});
+
+/** How long a server may take to show what was written. */
+const WAIT = { timeout: 15_000 };
 
 const MANAGER = "timecoin-conformance";
 
@@ -138,7 +157,7 @@ function declareEviction(server: Server): void {
       },
     };
     // A new namespace gets its service account after a moment, and rejects pods until then.
-    const created = await vi.waitFor(() => http.create(KINDS.Pod, pod), PATIENCE);
+    const created = await vi.waitFor(() => http.create(KINDS.Pod, pod), WAIT);
     const { resourceVersion = "" } = created.metadata;
     const other = { uid: "00000000-0000-0000-0000-000000000000", resourceVersion };
     await expect(http.evict(ref, other)).rejects.toMatchObject({ code: "Conflict" });
@@ -249,5 +268,70 @@ function declareWatch(server: Server): void {
       "DELETED leaving",
     ]);
     expect(events[2]?.object.metadata.resourceVersion).not.toBe(first.metadata.resourceVersion);
+  });
+}
+
+function declareElection(server: Server): void {
+  it("elects a leader by a Lease and frees it on release", async () => {
+    const { http, namespace } = server();
+    const stop = new AbortController();
+    const started = Promise.withResolvers<void>();
+    const elector = new LeaderElector({
+      http,
+      namespace,
+      name: "conformance",
+      identity: "one",
+      clock: systemClock,
+      random: Math.random,
+      logger: silent,
+      onStarted: started.resolve,
+      onLost: () => undefined,
+    });
+    const run = elector.run(stop.signal);
+    await started.promise;
+    const ref = { kind: KINDS.Lease, namespace, name: "conformance" };
+    const held = await http.get(ref);
+    expect(held.spec).toMatchObject({ holderIdentity: "one", leaseDurationSeconds: 15 });
+    expect(held.spec?.["renewTime"]).toMatch(/\.\d{6}Z$/);
+    stop.abort();
+    expect(await run).toBe("released");
+    expect((await http.get(ref)).spec?.["holderIdentity"]).toBeUndefined();
+  });
+}
+
+function declareEvents(server: Server): void {
+  it("records an Event, and its repetition as a series", async () => {
+    const { http, namespace } = server();
+    const regarding = await http.create(KINDS.ConfigMap, configMap(server(), "noted"));
+    const stop = new AbortController();
+    const recorder = new EventRecorder({
+      http,
+      clock: systemClock,
+      random: Math.random,
+      logger: silent,
+      controller: "timecoin.dev/conformance",
+      instance: "conformance-0",
+    });
+    const run = recorder.run(stop.signal);
+    const input = {
+      regarding,
+      type: "Normal",
+      reason: "Checked",
+      action: "Check",
+      note: "once more",
+    } as const;
+    const mine = async () => {
+      const { items } = await http.list({ kind: KINDS.Event, namespace });
+      return items.filter((item) => item["reason"] === "Checked");
+    };
+    recorder.record(input);
+    await vi.waitFor(async () => expect(await mine()).toHaveLength(1), WAIT);
+    recorder.record(input);
+    await vi.waitFor(async () => {
+      expect(await mine()).toMatchObject([{ note: "once more", series: { count: 2 } }]);
+    }, WAIT);
+    stop.abort();
+    await run;
+    expect(recorder.dropped).toBe(0);
   });
 }

@@ -16,15 +16,15 @@ export class LeaseServer {
   }
 
   /** The client of one elector. */
-  through(weather: Weather) {
+  through(network: FlakyNetwork) {
     const call = async (act: () => KubeObject) => {
-      const { delayMs, fate } = weather.next();
+      const { delayMs, fate } = network.next();
       await sleep(this.#clock, delayMs);
       if (fate === "refused") throw failure("Network");
-      const answer = act();
+      const response = act();
       await sleep(this.#clock, delayMs);
-      if (fate === "answerLost") throw failure("Timeout");
-      return answer;
+      if (fate === "responseLost") throw failure("Timeout");
+      return response;
     };
     return {
       get: () => call(() => this.#found()),
@@ -63,39 +63,45 @@ export class LeaseServer {
 
 const failure = (code: KubeErrorCode) => new KubeError({ code, message: code });
 
-export interface Passage {
+export interface Delivery {
   readonly delayMs: number;
-  readonly fate: "arrives" | "refused" | "answerLost";
+  readonly fate: "arrives" | "refused" | "responseLost";
 }
 
-export class Weather {
+export class FlakyNetwork {
   /** The outcomes of successive calls, repeated in a cycle. While `cut`, every call is refused. */
-  readonly #passages: readonly Passage[];
+  readonly #deliveries: readonly Delivery[];
   #at = 0;
   cut = false;
 
-  constructor(passages: readonly Passage[] = [{ delayMs: 1, fate: "arrives" }]) {
-    this.#passages = passages;
+  constructor(deliveries: readonly Delivery[] = [{ delayMs: 1, fate: "arrives" }]) {
+    this.#deliveries = deliveries;
   }
 
-  next(): Passage {
+  next(): Delivery {
     if (this.cut) return { delayMs: 1, fate: "refused" };
-    return this.#passages[this.#at++ % this.#passages.length] ?? { delayMs: 0, fate: "arrives" };
+    return (
+      this.#deliveries[this.#at++ % this.#deliveries.length] ?? { delayMs: 0, fate: "arrives" }
+    );
   }
 }
 
 export class Candidate {
-  readonly weather: Weather;
+  readonly network: FlakyNetwork;
   readonly elector: LeaderElector;
   readonly log: string[] = [];
   warnings = 0;
   readonly #stop = new AbortController();
   readonly done: Promise<string>;
 
-  constructor(identity: string, server: LeaseServer, options: { clock: Clock; weather?: Weather }) {
-    this.weather = options.weather ?? new Weather();
+  constructor(
+    identity: string,
+    server: LeaseServer,
+    options: { clock: Clock; network?: FlakyNetwork },
+  ) {
+    this.network = options.network ?? new FlakyNetwork();
     this.elector = new LeaderElector({
-      http: server.through(this.weather),
+      http: server.through(this.network),
       namespace: "chain",
       name: "operator",
       identity,

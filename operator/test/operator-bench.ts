@@ -29,7 +29,7 @@ import { type NetworkFields, networkObject } from "./facts-fixture.ts";
 import type { Verb } from "./fake-apiserver/faults.ts";
 import type { Row } from "./fake-apiserver/object-table.ts";
 import { FakeApiServer } from "./fake-apiserver/server.ts";
-import { PretendedCluster } from "./fake-cluster.ts";
+import { FakeCluster } from "./fake-cluster.ts";
 import { clientOf, hurried, NAMESPACE, silent } from "./kube-harness.ts";
 import { VirtualClock } from "./kube-virtual-clock.ts";
 
@@ -72,7 +72,7 @@ export interface BenchOptions {
 
 export class OperatorBench {
   readonly fake: FakeApiServer;
-  readonly cluster: PretendedCluster;
+  readonly cluster: FakeCluster;
   readonly events: EventInput[] = [];
   /** The lines of the log so far. */
   readonly lines: Readonly<Record<string, unknown>>[] = [];
@@ -103,7 +103,7 @@ export class OperatorBench {
 
   private constructor(fake: FakeApiServer, options: BenchOptions) {
     this.fake = fake;
-    this.cluster = new PretendedCluster(fake);
+    this.cluster = new FakeCluster(fake);
     this.#namespace = options.namespace ?? NAMESPACE;
     this.#probe = options.probe ?? this.cluster;
     this.#epochMs = options.epochMs ?? (() => Date.now());

@@ -18,9 +18,9 @@ import { type Ownership, SEPARATOR } from "./fake-apiserver/managed-fields.ts";
 import { OperatorBench } from "./operator-bench.ts";
 
 const FIXTURES = new URL("../../fixtures/", import.meta.url);
-const ANSWER_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 
-interface MemberAnswers {
+interface MemberResponses {
   readonly status: { readonly lastCommitAtMs: number };
   /** Results by method. */
   readonly rpc: JsonObject;
@@ -29,7 +29,7 @@ interface MemberAnswers {
 export interface Recording {
   readonly objects: readonly KubeObject[];
   /** By the name of the pod. */
-  readonly members: Readonly<Record<string, MemberAnswers>>;
+  readonly members: Readonly<Record<string, MemberResponses>>;
 }
 
 export const RELEASES: readonly string[] = readdirSync(FIXTURES, { withFileTypes: true })
@@ -72,15 +72,15 @@ export async function replay({ objects, members }: Recording): Promise<RecordedC
   return { bench, close };
 }
 
-async function serve(answers: MemberAnswers | undefined): Promise<Server> {
+async function serve(responses: MemberResponses | undefined): Promise<Server> {
   const server = createServer((request, response) => {
     if (request.method === "GET") {
-      response.end(request.url === "/status" ? JSON.stringify(answers?.status) : "");
+      response.end(request.url === "/status" ? JSON.stringify(responses?.status) : "");
       return;
     }
     void json(request).then((call) => {
       const { id, method } = call as { readonly id: unknown; readonly method: string };
-      const result = answers?.rpc[method];
+      const result = responses?.rpc[method];
       const error = { code: -32601, message: `${method} was not recorded` };
       const outcome = result === undefined ? { error } : { result };
       return response.end(JSON.stringify({ jsonrpc: "2.0", id, ...outcome }));
@@ -99,9 +99,9 @@ function probeOf(servers: ReadonlyMap<string, Server>): NodeProbe {
     return { address: "127.0.0.1", port: (server.address() as AddressInfo).port };
   };
   return {
-    status: (target) => probe.status(local(target), ANSWER_MS),
-    safety: (target) => probe.safety(local(target), ANSWER_MS),
-    finality: (target) => probe.finality(local(target), ANSWER_MS),
+    status: (target) => probe.status(local(target), TIMEOUT_MS),
+    safety: (target) => probe.safety(local(target), TIMEOUT_MS),
+    finality: (target) => probe.finality(local(target), TIMEOUT_MS),
     rpc: (target) => probe.rpc({ ...target, ...local(target), rpcPort: local(target).port }),
   };
 }

@@ -1,5 +1,5 @@
 // operator.crash: the operator dies before each write of each change in turn, and the next one must reach the same end
-// (operator/test/crash-trials.ts). On the fake API server, with the real ledger behind pretended members.
+// (operator/test/crash-trials.ts). On the fake API server, with the real ledger behind fake members.
 
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";

@@ -6,9 +6,8 @@ import { ExperimentSpec, withPlainDurations } from "@timecoin/chaos/plan/experim
 import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/chaos/plan/runner-protocol";
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
-import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
 import { ConditionsSchema } from "./condition.ts";
-import { conditionsHelp } from "./conditions.ts";
+import { CHAOS_CONDITIONS, conditionsHelp } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, rules, StoredObjectSchema, unchanged } from "./schema-parts.ts";
 

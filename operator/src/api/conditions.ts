@@ -4,16 +4,14 @@
  * that does not apply has status Unknown and reason NotApplicable.
  */
 
-import { CHAOS_CONDITIONS } from "./chaos-conditions.ts";
-import type { KstatusType } from "./kstatus.ts";
-import { TASK_CONDITIONS } from "./task-conditions.ts";
-
-interface ConditionLaw {
+interface ConditionDefinition {
   readonly question: string;
   /** The status when healthy. */
   readonly good: "True" | "False";
   readonly reasons: { readonly [reason: string]: string };
 }
+
+export type ConditionTable = Readonly<Record<string, ConditionDefinition>>;
 
 const SPEC_FAULTS = {
   InvalidSpec:
@@ -247,7 +245,7 @@ export const NETWORK_CONDITIONS = {
       DataAtRisk: "A change is pending, and DisruptionBlocked names data that must be saved first.",
     },
   },
-} as const satisfies Readonly<Record<string, ConditionLaw>>;
+} as const satisfies ConditionTable;
 
 export const NODE_CONDITIONS = {
   Ready: {
@@ -281,14 +279,130 @@ export const NODE_CONDITIONS = {
       ...NOT_APPLICABLE,
     },
   },
-} as const satisfies Readonly<Record<string, ConditionLaw>>;
+} as const satisfies ConditionTable;
 
-type ReasonsOf<Laws extends Readonly<Record<string, ConditionLaw>>> = {
-  [Type in keyof Laws]: keyof Laws[Type]["reasons"];
-}[keyof Laws];
+export const CHAOS_CONDITIONS = {
+  Accepted: {
+    question: "May the experiment run on its network?",
+    good: "True",
+    reasons: {
+      Valid: "No check rejects it.",
+      NetworkMissing:
+        "The network does not exist or is unreadable, or the spec names none and there are several.",
+      InvalidExperiment:
+        "A field is invalid, or a fault targets no member or too many. The message says which.",
+      Refused:
+        "The API server rejected a schedule's request to create or delete a run. The message quotes it.",
+      NoFaultInjection: "The network's genesis does not allow fault injection.",
+      NoChaosMesh:
+        "A fault has via: ChaosMesh, but Chaos Mesh is not installed or the operator may not use it.",
+      PolicyForbids: "The network's spec.chaos.policy forbids it.",
+    },
+  },
+  Injected: {
+    question: "Did every fault take effect, and was it cleared?",
+    good: "True",
+    reasons: {
+      AllBit: "Every fault took effect, as measured before, during and after its step.",
+      DidNotBite: "A fault had no effect.",
+      NotCleared: "A fault was not cleared.",
+      NotMeasured: "The run has not finished, or finished without measurements.",
+    },
+  },
+  Complete: {
+    question: "Is there a verdict?",
+    good: "True",
+    reasons: {
+      Waiting: "The experiment is waiting for its network or its permit. The message says why.",
+      Scheduled:
+        "This is a schedule. Its runs are separate objects, and Passed reflects the latest one.",
+      Starting: "The runner has not responded yet.",
+      Running: "The experiment is running.",
+      Finished: "The runner has reported its verdict.",
+      Refused: "The experiment was not accepted, and nothing was done.",
+      Aborted: "spec.abort was set.",
+      DeadlineExceeded: "The experiment got no permit before its deadline.",
+      PermitLost: "The network revoked the permit, or was deleted.",
+      Restored: "The object was restored from a backup without a verdict, and will not run again.",
+      RunnerFailed: "The runner did not start, hit an error, or exited without a verdict.",
+    },
+  },
+  Passed: {
+    question: "Did the network do what its protocol promises?",
+    good: "True",
+    reasons: {
+      Passed: "Every check passed.",
+      Failed: "A check failed. The message says which.",
+      Inconclusive: "No check failed, but the run proves nothing.",
+      NoVerdict: "The run has not finished.",
+    },
+  },
+  Reconciling: {
+    question: "Is the run waiting or in progress?",
+    good: "False",
+    reasons: {
+      None: "The run has finished, or this is a schedule.",
+      ...same("Complete", "Waiting", "Starting", "Running"),
+    },
+  },
+  Stalled: {
+    question: "Has the run ended without passing?",
+    good: "False",
+    reasons: {
+      None: "The run passed or has not finished. The verdict of a run never stalls its schedule.",
+      ...same("Passed", "Failed", "Inconclusive"),
+      Refused: "A schedule cannot create or delete its runs.",
+    },
+  },
+} as const satisfies ConditionTable;
+
+export const TASK_CONDITIONS = {
+  Complete: {
+    question: "Has the task finished?",
+    good: "True",
+    reasons: {
+      Waiting: "The task has not started. The message says what it is waiting for.",
+      Unsafe: "The task makes no plan, because the plan could lose a block. It keeps checking.",
+      AwaitingApproval: "Read status.plan. Then set spec.approvedPlan to status.planHash.",
+      Running: "The task is running. The message says what it is doing or waiting for.",
+      Failed: "A step failed. The member is left as it is, and the message says how to recover.",
+      Refused: "The task cannot be done, and is not retried. The message says why.",
+      Done: "The task succeeded.",
+    },
+  },
+  Succeeded: {
+    question: "Did the task succeed?",
+    good: "True",
+    reasons: {
+      Done: "The task succeeded.",
+      Refused: "The task was refused, and is not retried.",
+      NotOver: "The task has not finished.",
+    },
+  },
+  Reconciling: {
+    question: "Is the task waiting or in progress?",
+    good: "False",
+    reasons: {
+      None: "The task has finished, or is Stalled.",
+      ...same("Complete", "Waiting", "Unsafe", "AwaitingApproval", "Running"),
+    },
+  },
+  Stalled: {
+    question: "Has the task failed?",
+    good: "False",
+    reasons: {
+      None: "The task has not failed.",
+      ...same("Complete", "Failed", "Refused"),
+    },
+  },
+} as const satisfies ConditionTable;
+
+type ReasonsOf<Table extends ConditionTable> = {
+  [Type in keyof Table]: keyof Table[Type]["reasons"];
+}[keyof Table];
 
 /** The conditions that plan/ computes. status/ derives Reconciling and Stalled from them. */
-export type ConditionType = Exclude<keyof typeof NETWORK_CONDITIONS, KstatusType>;
+export type ConditionType = Exclude<keyof typeof NETWORK_CONDITIONS, "Reconciling" | "Stalled">;
 export type Reason =
   | ReasonsOf<typeof NETWORK_CONDITIONS>
   | ReasonsOf<typeof NODE_CONDITIONS>
@@ -296,40 +410,7 @@ export type Reason =
   | ReasonsOf<typeof CHAOS_CONDITIONS>;
 
 /** The description of a kind's conditions in `kubectl explain`. */
-export const conditionsHelp = (laws: Readonly<Record<string, ConditionLaw>>): string =>
-  Object.entries(laws)
+export const conditionsHelp = (table: ConditionTable): string =>
+  Object.entries(table)
     .map(([type, { question, good }]) => `${type}: ${question} ${good} when healthy.`)
     .join(" ");
-
-/** docs/reference/conditions.md. */
-export function conditionsReference(): string {
-  return [
-    "# Conditions",
-    "",
-    "Generated from operator/src/api/conditions.ts; do not edit.",
-    "",
-    "An object always has all conditions of its kind. `Ready` gives the first reason why the network is not ready. A condition that does not apply has status Unknown and reason NotApplicable. Degradation is reported once it has lasted 30 to 60 seconds, so that a slow machine does not page anybody; recovery is reported immediately. With more than 31 validators, `Ready`, `Quorate` and `FaultTolerant` stay unchanged for at least a minute after one of them has degraded. `status.observedAt` is updated at least once a minute. An older value means that no operator is managing the network, and that the rest of the status is stale.",
-    "",
-    "A `kubectl get` column can only show a field, so it cannot flag READY as stale. The SEEN column of `kubectl get tcn` is the age of `status.observedAt`. Trust the other columns only while it is under 150 s. The same applies to `kubectl get tcnode` and `kubectl wait`. `kubectl timecoin status` warns of a stale status. A network whose class no operator has ever served has no conditions, so READY and SEEN are empty.",
-    "",
-    "The DOING column is `status.doing`, and DETAIL is the message of `Progressing`. DOING is the reason of `Progressing`, with `,Scaling` appended if validators join or leave during another change. If there is a problem, it replaces `Complete`: `MemberCrashing`, `NoPeers`, `MemberDown` (a pod is not running), `Slow` (blocks take more than twice the empty-block interval plus 3 s), or the reason of `Accepted`, `Ready` or `Reconciling`. DOING is for people; programs should wait for conditions.",
-    "",
-    "Networks, tasks and experiments follow kstatus, which `helm --wait` (Helm 4) and Flux use. An object is InProgress while `status.observedGeneration` (0 until an operator has seen it) is not its generation, or while `Reconciling` is True. It is Failed while `Stalled` is True. Otherwise it is Current, except that a network whose `Ready` is not True, also a suspended one, stays InProgress.",
-    "",
-    ...sectionsOf("TimeCoinNetwork", NETWORK_CONDITIONS),
-    ...sectionsOf("TimeCoinNode", NODE_CONDITIONS),
-    ...sectionsOf("TimeCoinChaos", CHAOS_CONDITIONS),
-    ...sectionsOf("TimeCoinTask", TASK_CONDITIONS),
-  ].join("\n");
-}
-
-const sectionsOf = (kind: string, laws: Readonly<Record<string, ConditionLaw>>): string[] =>
-  Object.entries(laws).flatMap(([type, { question, good, reasons }]) => [
-    `## ${kind}: ${type}`,
-    `${question} ${good} when healthy.`,
-    "",
-    "| reason | meaning |",
-    "|---|---|",
-    ...Object.entries(reasons).map(([reason, meaning]) => `| \`${reason}\` | ${meaning} |`),
-    "",
-  ]);

@@ -80,7 +80,7 @@ const HAS_ADMISSION = `(has(${CREATE}.admissionKey) || has(${CREATE}.openToAll) 
 const HAS_FAULTS = `(has(${CREATE}.faultInjection) && ${CREATE}.faultInjection)`;
 
 /** Rules over the whole spec. The API server always defaults `create`, so its presence means nothing. */
-export const ELSEWHERE_RULES: readonly Rule[] = [
+export const EXTERNAL_RULES: readonly Rule[] = [
   {
     rule: `self.validators.replicas < 1 || self.validators.replicas + ${EXTERNALS} >= 4 || self.validators.allowNoFaultTolerance || ${FROM}`,
     message:
@@ -104,7 +104,7 @@ export const ELSEWHERE_RULES: readonly Rule[] = [
   },
 ];
 
-export const SOURCE_IS_NO_CHILD: Required<Rule> = {
+export const SOURCE_NAME_DIFFERS: Required<Rule> = {
   rule: "!has(self.spec.chain.genesis.from) || self.spec.chain.genesis.from.configMapRef.name != self.metadata.name + '-genesis'",
   message: "the operator keeps its own copy in NETWORK-genesis: give your ConfigMap another name",
   fieldPath: ".spec.chain.genesis.from.configMapRef.name",

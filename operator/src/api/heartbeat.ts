@@ -12,7 +12,7 @@ export const isFresh = (observedAt: string, nowMs: number): boolean =>
  * The generation that the status's figures reflect. If the operator cannot read a spec, it reports that under the new
  * `observedGeneration`, but leaves the figures and Progressing unchanged.
  */
-export function judgedGeneration({ observedGeneration = 0, conditions }: NetworkStatus): number {
+export function reportedGeneration({ observedGeneration = 0, conditions }: NetworkStatus): number {
   const progressing = conditions?.find(({ type }) => type === "Progressing");
   return Math.min(observedGeneration, progressing?.observedGeneration ?? observedGeneration);
 }

@@ -1,10 +1,10 @@
 /**
- * A Kubernetes object as the pure rooms build and read it: plain JSON. Structurally the same as the
- * runtime's KubeObject, declared here so that no pure room depends on the runtime. Built by desired/,
- * read by plan/ and status/, applied by reconcile/.
+ * Kubernetes objects as the operator holds them: plain JSON, read-only, with every field the server
+ * sent. Nothing is decoded into classes, because typed clients drop the fields they do not know and a
+ * later write would erase them. Readers narrow what they use with zod.
  */
 
-export type JsonMap = { readonly [field: string]: unknown };
+export type JsonObject = { readonly [field: string]: unknown };
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -15,21 +15,40 @@ export interface OwnerReference {
   readonly blockOwnerDeletion?: boolean;
 }
 
-export interface ManifestMeta {
-  readonly name: string;
-  readonly namespace: string;
+export interface ObjectMeta {
+  readonly name?: string;
+  readonly generateName?: string;
+  readonly namespace?: string;
+  readonly uid?: string;
+  /** Opaque: compared for equality only. */
+  readonly resourceVersion?: string;
+  readonly generation?: number;
+  readonly creationTimestamp?: string;
+  readonly deletionTimestamp?: string;
   readonly labels?: { readonly [name: string]: string };
   readonly annotations?: { readonly [name: string]: string };
   readonly ownerReferences?: readonly OwnerReference[];
+  readonly finalizers?: readonly string[];
+  readonly managedFields?: readonly unknown[];
   readonly [field: string]: unknown;
 }
 
-export interface Manifest {
+export interface KubeObject {
   readonly apiVersion: string;
   readonly kind: string;
-  readonly metadata: ManifestMeta;
-  readonly spec?: JsonMap;
-  readonly status?: JsonMap;
+  readonly metadata: ObjectMeta;
+  readonly spec?: JsonObject;
+  readonly status?: JsonObject;
   readonly data?: { readonly [key: string]: string };
   readonly [field: string]: unknown;
+}
+
+export interface ManifestMeta extends ObjectMeta {
+  readonly name: string;
+  readonly namespace: string;
+}
+
+/** An object that the operator builds. It always has a name and a namespace. */
+export interface Manifest extends KubeObject {
+  readonly metadata: ManifestMeta;
 }

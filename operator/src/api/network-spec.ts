@@ -7,7 +7,7 @@ import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admission-spec.ts";
 import {
-  ELSEWHERE_RULES,
+  EXTERNAL_RULES,
   ExternalPeersSchema,
   ExternalValidatorsSchema,
   GenesisFromSchema,
@@ -261,7 +261,7 @@ export const NetworkSpecSchema = z
         message:
           "claims cannot be kept without their keys: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
       },
-      ...ELSEWHERE_RULES,
+      ...EXTERNAL_RULES,
     ),
   );
 

@@ -72,11 +72,11 @@ const quantityWith = (keywords: object) =>
 
 /**
  * A quantity in any form that Kubernetes accepts, quoted or not; it is parsed to a string. Only the API server enforces
- * `least`, so that an object stored before the minimum was raised is still readable.
+ * `minimum`, so that an object stored before the minimum was raised is still readable.
  */
-export function quantity(example: string, least = "0") {
-  const rule = `isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('${least}')) >= 0`;
-  const bound = least === "0" ? "" : ` of at least ${least}`;
+export function quantity(example: string, minimum = "0") {
+  const rule = `isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('${minimum}')) >= 0`;
+  const bound = minimum === "0" ? "" : ` of at least ${minimum}`;
   return quantityWith(rules({ rule, message: `must be a quantity${bound}, e.g. ${example}` }));
 }
 

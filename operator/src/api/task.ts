@@ -2,10 +2,9 @@
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
-import { conditionsHelp } from "./conditions.ts";
+import { conditionsHelp, TASK_CONDITIONS } from "./conditions.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, rules, StoredObjectSchema, text, unchanged } from "./schema-parts.ts";
-import { TASK_CONDITIONS } from "./task-conditions.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
 
 export const TASK_KIND = "TimeCoinTask";

@@ -22,9 +22,9 @@ const CPU_EXAMPLE = '500m, "0.5" or 2';
  * The daemon uses 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/node.md#memory). This is
  * also the default request, which cannot be higher because it must fit under every valid limit.
  */
-export const LEAST_MEMORY = "256Mi";
+export const MIN_MEMORY = "256Mi";
 /** The write-ahead log of a single height may grow to 192 MiB. */
-export const LEAST_STORAGE = "512Mi";
+export const MIN_STORAGE = "512Mi";
 
 /** Kubernetes accepts any string as a topology key, even one that no node label can match. */
 const LABEL_NAME: Rule = {
@@ -129,9 +129,7 @@ const resourcesOf = (amount: typeof quantity) =>
     requests: z
       .object({
         cpu: amount(CPU_EXAMPLE).prefault("100m").describe("CPU request of each pod"),
-        memory: amount(MEMORY_EXAMPLE)
-          .prefault(LEAST_MEMORY)
-          .describe("Memory request of each pod"),
+        memory: amount(MEMORY_EXAMPLE).prefault(MIN_MEMORY).describe("Memory request of each pod"),
       })
       .prefault({})
       .describe("What the scheduler reserves for each pod"),
@@ -140,7 +138,7 @@ const resourcesOf = (amount: typeof quantity) =>
         cpu: amount(CPU_EXAMPLE)
           .optional()
           .describe("CPU limit of each pod. If unset, there is no limit"),
-        memory: amount(MEMORY_EXAMPLE, LEAST_MEMORY)
+        memory: amount(MEMORY_EXAMPLE, MIN_MEMORY)
           .prefault("512Mi")
           .describe("Memory limit of each pod. The node's heap is limited to 70 % of it"),
       })
@@ -176,7 +174,7 @@ export const FIXED_CLASS =
   "template.storage.className is immutable: a claim cannot change its class";
 
 const StorageSchema = z.object({
-  size: quantity(STORAGE_EXAMPLE, LEAST_STORAGE)
+  size: quantity(STORAGE_EXAMPLE, MIN_STORAGE)
     .prefault("10Gi")
     .describe(
       "Size of each member's claim. It can grow if the StorageClass allows expansion, but never shrink",

@@ -45,7 +45,7 @@ export const UpgradeSchema = z.object({
     ),
 });
 
-export const HEIGHT_LIES_AHEAD: Required<Rule> = {
+export const HEIGHT_IS_AHEAD: Required<Rule> = {
   rule: "!has(self.spec.upgrade.atHeight) || (has(oldSelf.spec.upgrade.atHeight) && oldSelf.spec.upgrade.atHeight == self.spec.upgrade.atHeight) || !has(oldSelf.status) || !has(oldSelf.status.chain) || !has(oldSelf.status.chain.height) || self.spec.upgrade.atHeight > oldSelf.status.chain.height",
   message: "the chain has passed this height; choose one well above status.chain.height",
   fieldPath: ".spec.upgrade.atHeight",

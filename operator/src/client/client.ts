@@ -3,7 +3,7 @@
  * package ships the types of this file only, so no export may refer to a type of another file.
  */
 import { setTimeout } from "node:timers/promises";
-import { isFresh, judgedGeneration } from "../api/heartbeat.ts";
+import { isFresh, reportedGeneration } from "../api/heartbeat.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import type { NodeStatus } from "../api/node.ts";
@@ -11,7 +11,7 @@ import { GROUP_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { KubeObject } from "../kube/types.ts";
 
-const ASK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 
 export const CLIENT_ERRORS = {
   CLIENT_READ: {
@@ -116,7 +116,7 @@ export async function waitForNetwork(
       if (!(error instanceof ClientError)) throw error;
       reason = error.message;
     }
-    await Promise.race([setTimeout(ASK_EVERY_MS), timeUp]);
+    await Promise.race([setTimeout(POLL_INTERVAL_MS), timeUp]);
   }
   const message = `network ${network.name} is not ${until} after ${timeoutMs} ms: ${reason}`;
   throw new ClientError("CLIENT_TIMEOUT", message);
@@ -126,7 +126,7 @@ function whyStale({ metadata, status }: Network): string | undefined {
   if (metadata.deletionTimestamp !== undefined) return "it is being deleted";
   if (status?.observedAt === undefined) return "no operator has observed it yet";
   if (!isFresh(status.observedAt, Date.now())) return `its status dates from ${status.observedAt}`;
-  return judgedGeneration(status) === metadata.generation
+  return reportedGeneration(status) === metadata.generation
     ? undefined
     : "its status reflects an earlier spec";
 }
@@ -145,8 +145,8 @@ function readyIn(
 ): number {
   const own = members.filter((each) => groupOf(each) === group.name);
   const ready = own.filter((each) => readyOf(each)?.status === "True").length;
-  const untold = own.filter((each) => readyOf(each) === undefined).length;
-  return Math.max(ready, Math.min(group.ready, ready + untold));
+  const withoutStatus = own.filter((each) => readyOf(each) === undefined).length;
+  return Math.max(ready, Math.min(group.ready, ready + withoutStatus));
 }
 
 function stateOf(network: Network, members: readonly Member[]): NetworkState {
@@ -160,7 +160,7 @@ function stateOf(network: Network, members: readonly Member[]): NetworkState {
     ({ metadata }) => metadata.ownerReferences?.[0]?.uid === network.metadata.uid,
   );
   const counted = groups.map((group) => ({ ...group, ready: readyIn(group, own) }));
-  const level = counted.filter(({ ready }) => ready > 0);
+  const withReadyMembers = counted.filter(({ ready }) => ready > 0);
   const behind = counted
     .filter(({ ready, desired }) => ready < desired)
     .map(
@@ -169,12 +169,12 @@ function stateOf(network: Network, members: readonly Member[]): NetworkState {
     );
   // A member without peers is not caught up, but it responds.
   const alone = own.filter((each) => readyOf(each)?.reason === "NoPeers").map(groupOf);
-  const answering = counted.filter(({ name, ready }) => ready > 0 || alone.includes(name));
+  const responding = counted.filter(({ name, ready }) => ready > 0 || alone.includes(name));
   const allServe = network.spec.expose?.rpc?.servedBy !== "FullNodes";
   return {
     serving:
-      endpoints !== undefined && answering.some(({ role }) => allServe || role === "FullNode"),
-    caughtUp: level.length > 0 && behind.length === 0,
+      endpoints !== undefined && responding.some(({ role }) => allServe || role === "FullNode"),
+    caughtUp: withReadyMembers.length > 0 && behind.length === 0,
     ready: readyOf(network)?.status === "True",
     stale: false,
     message: [readyOf(network)?.message, ...behind].join("; "),

@@ -7,7 +7,7 @@
  * no eviction; the others can still be replaced.
  */
 
-import type { JsonMap, Manifest } from "../api/manifest.ts";
+import type { JsonObject, Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { MEMBER_LABEL, networkLabels, roleSelector } from "./labels.ts";
 import { fullNodeBudgetName, keptBudgetName, validatorBudgetName } from "./names.ts";
@@ -41,14 +41,14 @@ export function minAvailableOf(input: ValidatorBudgetInput): number {
 }
 
 /** The validators that the validators' budget excludes. */
-export const outsideOfBudget = ({ kept, idle, withoutVote }: ValidatorBudgetInput) => [
+export const outsideBudget = ({ kept, idle, withoutVote }: ValidatorBudgetInput) => [
   ...kept,
   ...idle,
   ...withoutVote,
 ];
 
 export function validatorBudget(context: BuildContext, input: ValidatorBudgetInput): Manifest {
-  const others = outsideOfBudget(input);
+  const others = outsideBudget(input);
   return budget(context, validatorBudgetName(context.network.name), {
     bound: { minAvailable: minAvailableOf(input) },
     selector: {
@@ -75,7 +75,7 @@ export function keptBudget(
   });
 }
 
-const membersIn = (operator: "In" | "NotIn", names: readonly string[]): JsonMap => ({
+const membersIn = (operator: "In" | "NotIn", names: readonly string[]): JsonObject => ({
   key: MEMBER_LABEL,
   operator,
   values: [...names],
@@ -107,8 +107,8 @@ function budget(
     selector,
     unhealthyPodEvictionPolicy = "AlwaysAllow",
   }: {
-    readonly bound: JsonMap;
-    readonly selector: JsonMap;
+    readonly bound: JsonObject;
+    readonly selector: JsonObject;
     readonly unhealthyPodEvictionPolicy?: string;
   },
 ): Manifest {

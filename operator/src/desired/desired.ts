@@ -3,7 +3,10 @@
  * every object carries its intent hash. A new object needs one builder and one line here. Keys and genesis are
  * deliberately absent: they are created once and never applied.
  */
+
 import type { Manifest } from "../api/manifest.ts";
+import { API_VERSION } from "../api/network.ts";
+import { NODE_KIND } from "../api/node.ts";
 import {
   fullNodeBudget,
   keptBudget,
@@ -12,14 +15,14 @@ import {
 } from "./budgets.ts";
 import { claim } from "./claim.ts";
 import type { BuildContext } from "./context.ts";
-import { rpcIngress } from "./ingress.ts";
-import { sealed } from "./intent-hash.ts";
+import { ownedUnless } from "./context.ts";
+import { withIntentHash } from "./intent-hash.ts";
+import { memberLabels, networkLabels } from "./labels.ts";
 import type { Member } from "./names.ts";
+import { accountName, workloadName } from "./names.ts";
 import { networkPolicy } from "./network-policy.ts";
-import { nodeObject } from "./node-object.ts";
 import { type PodInput, type PodTemplate, podTemplate } from "./pod-template.ts";
-import { serviceAccount } from "./service-account.ts";
-import { p2pService, rpcService, runnerService } from "./services.ts";
+import { p2pService, rpcIngress, rpcService, runnerService } from "./services.ts";
 import { statefulSet } from "./stateful-set.ts";
 
 /** The objects that exist once per network. */
@@ -41,14 +44,14 @@ export function networkManifests(
     validatorBudget(context, budget),
     fullNodeBudget(context, fullNodes, budget.stoppedFullNodes),
   ];
-  return manifests.filter((manifest) => manifest !== undefined).map(sealed);
+  return manifests.filter((manifest) => manifest !== undefined).map(withIntentHash);
 }
 
 /** The objects that a member has from the start. For `signsFor`, see claim.ts. */
 export function memberManifests(context: BuildContext, member: Member, signsFor: string) {
   return {
-    node: sealed(nodeObject(context, member)),
-    claim: sealed(claim(context, member, signsFor)),
+    node: withIntentHash(nodeObject(context, member)),
+    claim: withIntentHash(claim(context, member, signsFor)),
   };
 }
 
@@ -59,11 +62,46 @@ export interface Workload extends Omit<PodTemplate, "template"> {
 
 export function workloadOf(context: BuildContext, input: PodInput): Workload {
   const { template, ...rest } = podTemplate(context, input);
-  return { ...rest, statefulSet: sealed(statefulSet(context, input.member, template)) };
+  return { ...rest, statefulSet: withIntentHash(statefulSet(context, input.member, template)) };
 }
 
 /** The workload of a member that an experiment or a task keeps down. */
 export function withoutPod(workload: Workload): Workload {
   const { statefulSet: set } = workload;
-  return { ...workload, statefulSet: sealed({ ...set, spec: { ...set.spec, replicas: 0 } }) };
+  return {
+    ...workload,
+    statefulSet: withIntentHash({ ...set, spec: { ...set.spec, replicas: 0 } }),
+  };
+}
+
+/** The members' ServiceAccount. It has no permissions, and its token is not mounted. */
+function serviceAccount(context: BuildContext): Manifest {
+  const { network } = context;
+  return {
+    apiVersion: "v1",
+    kind: "ServiceAccount",
+    metadata: {
+      name: accountName(network.name),
+      namespace: network.namespace,
+      labels: networkLabels(network.name),
+      ...ownedUnless(false, context),
+    },
+    automountServiceAccountToken: false,
+  };
+}
+
+/** The TimeCoinNode of a member. Its status is written by status/node-status.ts. */
+function nodeObject(context: BuildContext, member: Member): Manifest {
+  const { network } = context;
+  return {
+    apiVersion: API_VERSION,
+    kind: NODE_KIND,
+    metadata: {
+      name: workloadName(network.name, member.name),
+      namespace: network.namespace,
+      labels: memberLabels(network.name, member),
+      ...ownedUnless(false, context),
+    },
+    spec: { networkRef: { name: network.name }, member: member.name, role: member.role },
+  };
 }

@@ -25,7 +25,7 @@ export const FIRST_CLAIMS_KEY = "first-claims.json";
 export const FIRST_MEMBERS_KEY = "first-members.json";
 
 /** A placeholder for the treasury before it has a key. */
-const NOBODY = encodeAddress(new Uint8Array(20), "testnet");
+const PLACEHOLDER_ADDRESS = encodeAddress(new Uint8Array(20), "testnet");
 
 export interface GenesisTreasury {
   readonly address: string;
@@ -68,13 +68,13 @@ function treasuryCoins({ spec: { validators } }: BuildContext["network"]): reado
 const LOAD_FUND = "100000000";
 /** Joins and exits per 60 blocks. The default of 1 is meant for chains whose validators trust each other less. */
 const SET_CHANGES_PER_EPOCH = 20;
-const LEAST_VALIDATORS = 4;
+const MIN_VALIDATORS = 4;
 
 /** The part of a genesis that follows from the spec alone. Nonce and time are placeholders. */
 export function genesisPlanOf(
   network: BuildContext["network"],
-  treasury: GenesisTreasury = { address: NOBODY },
-  load = NOBODY,
+  treasury: GenesisTreasury = { address: PLACEHOLDER_ADDRESS },
+  load = PLACEHOLDER_ADDRESS,
 ): GenesisPlan {
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations, maxSilentBlocks } = genesis.create;
@@ -89,7 +89,7 @@ export function genesisPlanOf(
       ...parametersFor(total),
       ...(blockInterval === undefined ? {} : { minBlockMs: durationMs(blockInterval) }),
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
-      minValidators: Math.min(LEAST_VALIDATORS, total),
+      minValidators: Math.min(MIN_VALIDATORS, total),
       ...(profile === "Mainnet" ? {} : { setChangesPerEpoch: SET_CHANGES_PER_EPOCH }),
       ...(openToAll || admissionKey === undefined ? {} : { admissionKey }),
       ...(maxSilentBlocks === undefined ? {} : { maxSilentBlocks }),

@@ -24,7 +24,7 @@ function canonicalJson(value: unknown): string {
 }
 
 /** Adds the manifest's intent hash as an annotation. */
-export function sealed<M extends Manifest>(manifest: M): M {
+export function withIntentHash<M extends Manifest>(manifest: M): M {
   const { metadata } = manifest;
   const annotations = { ...metadata.annotations, [INTENT_ANNOTATION]: intentHash(manifest) };
   return { ...manifest, metadata: { ...metadata, annotations } };

@@ -74,8 +74,8 @@ function nodeConfigOf(
   const { p2p } = portsOf(network.spec.chain.profile);
   const { logLevel, externalPeers = [], platform } = network.spec;
   const { clusterDomain } = operator;
-  const place = { network: network.name, namespace: network.namespace, clusterDomain };
-  const host = (member: string) => hostName({ ...place, member });
+  const location = { network: network.name, namespace: network.namespace, clusterDomain };
+  const host = (member: string) => hostName({ ...location, member });
   return {
     profile: network.spec.chain.profile,
     dataDir: DATA_FOLDER,

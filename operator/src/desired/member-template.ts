@@ -10,12 +10,12 @@ export function templateOf(
 ): MemberTemplate {
   const groups = member.role === "Validator" ? validators.groups : fullNodes;
   const { template: own, region } = groups?.find(({ name }) => name === member.group) ?? {};
-  const exception = validators.members.find(({ name }) => name === member.name);
+  const override = validators.members.find(({ name }) => name === member.name);
   const { storage } = template;
   return {
     metadata: own?.metadata ?? template.metadata,
     scheduling: inRegion(own?.scheduling ?? template.scheduling, region),
-    resources: exception?.resources ?? own?.resources ?? template.resources,
+    resources: override?.resources ?? own?.resources ?? template.resources,
     storage: {
       ...storage,
       size: own?.storage?.size ?? storage.size,
@@ -36,14 +36,14 @@ function inRegion(scheduling: Scheduling, region: string | undefined): Schedulin
   if (region === undefined) return scheduling;
   const { affinity } = scheduling;
   const required = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const places = [
+  const requirements = [
     { key: REGION_LABEL, operator: "In" as const, values: [region] },
     { key: REGION_LABEL, operator: "DoesNotExist" as const },
   ];
   const nodeSelectorTerms = (required?.nodeSelectorTerms ?? [{}]).flatMap((term) =>
-    places.map((place) => ({
+    requirements.map((requirement) => ({
       ...term,
-      matchExpressions: [...(term.matchExpressions ?? []), place],
+      matchExpressions: [...(term.matchExpressions ?? []), requirement],
     })),
   );
   const nodeAffinity = {

@@ -63,12 +63,12 @@ export const treasuryName = (network: string) => `${network}-treasury`;
 export const chaosSecretName = (network: string) => `${network}-chaos`;
 
 /** A member's stable host name. The trailing dot skips the search domains: one DNS query instead of five. */
-export function hostName(place: {
+export function hostName(location: {
   readonly network: string;
   readonly namespace: string;
   readonly member: string;
   readonly clusterDomain: string;
 }): string {
-  const { network, namespace, member, clusterDomain } = place;
+  const { network, namespace, member, clusterDomain } = location;
   return `${podName(network, member)}.${p2pServiceName(network)}.${namespace}.svc.${clusterDomain}.`;
 }

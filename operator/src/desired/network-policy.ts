@@ -2,14 +2,15 @@
  * The members' NetworkPolicy. P2P is open to the members, RPC to the namespace and the operator, and the operations
  * port to the operator and Prometheus; the spec can add clients to each. Kubelet probes come from the pod's own node
  * and are always allowed. With fault injection, experiment runners and the operator also reach the operations and admin
- * ports. If egress is restricted (egress.ts), the members may reach each other, DNS and their external peers. Task and
+ * ports. If egress is restricted, the members may reach each other, DNS and their external peers. Task and
  * check pods open no connections.
  */
-import type { JsonMap, Manifest } from "../api/manifest.ts";
+
+import type { JsonObject, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
+import type { NamespaceFacts } from "../api/platform-spec.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
-import { needsEgressRules } from "./egress.ts";
 import { jobMetadata, NO_SIDECAR } from "./job-metadata.ts";
 import { memberLabels, networkLabels, networkSelector, RUNS_ON_LABEL } from "./labels.ts";
 import { templateOf } from "./member-template.ts";
@@ -19,8 +20,8 @@ import { withoutEmpty } from "./without-empty.ts";
 
 const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
 
-export const tcp = (port: number): JsonMap[] => [{ protocol: "TCP", port }];
-const udpAndTcp = (port: number): JsonMap[] => [{ protocol: "UDP", port }, ...tcp(port)];
+export const tcp = (port: number): JsonObject[] => [{ protocol: "TCP", port }];
+const udpAndTcp = (port: number): JsonObject[] => [{ protocol: "UDP", port }, ...tcp(port)];
 
 const DNS_RULES = [
   // To any address, because a node-local DNS cache is not a pod that a selector could match.
@@ -34,7 +35,7 @@ const DNS_RULES = [
   },
 ];
 
-export function operatorPodsOf({ namespace }: BuildContext["operator"]): JsonMap {
+export function operatorPodsOf({ namespace }: BuildContext["operator"]): JsonObject {
   const namespaceSelector =
     namespace === undefined ? {} : { matchLabels: { "kubernetes.io/metadata.name": namespace } };
   return { namespaceSelector, podSelector: OPERATOR_PODS };
@@ -92,7 +93,7 @@ function podLabelsOf({ name, spec }: BuildContext["network"], members: readonly 
 }
 
 /** External peers are allowed by port only: a policy cannot name a host, and does not see a Service's address. */
-function egressRules({ name, spec }: BuildContext["network"]): readonly JsonMap[] {
+function egressRules({ name, spec }: BuildContext["network"]): readonly JsonObject[] {
   const members = { podSelector: { matchLabels: networkSelector(name) } };
   const external = (spec.externalPeers ?? [])
     .map((peer) => Number(peer.slice(peer.lastIndexOf(":") + 1)))
@@ -110,9 +111,36 @@ function egressRules({ name, spec }: BuildContext["network"]): readonly JsonMap[
  */
 function rpcClients(
   { type, ingress, from }: NetworkSpec["expose"]["rpc"],
-  operatorPods: JsonMap,
-): JsonMap {
-  const isShown = type !== "ClusterIP" || ingress !== undefined;
-  if (isShown && from === undefined) return {};
+  operatorPods: JsonObject,
+): JsonObject {
+  const isExposed = type !== "ClusterIP" || ingress !== undefined;
+  if (isExposed && from === undefined) return {};
   return { from: [{ podSelector: {} }, operatorPods, ...(from ?? []).map(withoutEmpty)] };
+}
+
+type Labels = Readonly<Record<string, string>>;
+type Selector = NonNullable<NamespaceFacts["egressSelectors"]>[number];
+
+/**
+ * Whether a NetworkPolicy gets egress rules. A policy with egress rules denies all other egress of its pods, including
+ * their sidecars'. So the rules are added only if other policies already isolate all of these pods, in which case they
+ * can only allow more.
+ * `pods` holds the labels of each pod that the policy selects.
+ */
+export function needsEgressRules({ network }: BuildContext, pods: readonly Labels[]): boolean {
+  const mode = network.spec.platform?.egress ?? "Auto";
+  if (mode !== "Auto") return mode === "Always";
+  const selectors = network.namespaceFacts?.egressSelectors ?? [];
+  return pods.every((labels) => selectors.some((selector) => selects(selector, labels)));
+}
+
+function selects({ matchLabels = {}, matchExpressions = [] }: Selector, labels: Labels): boolean {
+  return (
+    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
+    matchExpressions.every(({ key, operator, values = [] }) => {
+      const exists = Object.hasOwn(labels, key);
+      const isIn = values.some((value) => labels[key] === value);
+      return { In: isIn, NotIn: !isIn, Exists: exists, DoesNotExist: !exists }[operator];
+    })
+  );
 }

@@ -8,7 +8,7 @@
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../api/lifecycle-spec.ts";
-import type { JsonMap } from "../api/manifest.ts";
+import type { JsonObject } from "../api/manifest.ts";
 import { quantityBytes } from "../api/quantity.ts";
 import { nextKeyNumberOf } from "../api/task-permit.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
@@ -98,7 +98,7 @@ export interface PodInput {
 }
 
 export interface PodTemplate {
-  readonly template: JsonMap;
+  readonly template: JsonObject;
   /** The hash of everything that a new pod takes from the template; also an annotation on it. */
   readonly templateHash: string;
   /** The member's configuration file. */
@@ -137,12 +137,12 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   ]);
   const later = podSpec(context, input, []);
   const templateHash = intentHash({ labels, annotations, spec: later });
-  const sealed = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
-  return { template: { metadata: { labels, annotations: sealed }, spec }, templateHash, config };
+  const withHash = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
+  return { template: { metadata: { labels, annotations: withHash }, spec }, templateHash, config };
 }
 
 /** The spec fields that all pods of a network share. */
-export function podBasics({ network }: BuildContext): JsonMap {
+export function podBasics({ network }: BuildContext): JsonObject {
   const { pullSecrets } = network.spec.image;
   const assigned = network.namespaceFacts?.assignedUser;
   const uid = network.spec.platform?.runAsUser ?? assigned?.uid ?? DEFAULT_USER;
@@ -175,7 +175,7 @@ export const CONFIG_SOURCE = {
   downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
 };
 
-function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonMap {
+function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonObject {
   const { member } = input;
   const { network } = context;
   const template = templateOf(network.spec, member);
@@ -188,9 +188,13 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
   };
 }
 
-function container({ network }: BuildContext, input: PodInput, flags: readonly string[]): JsonMap {
+function container(
+  { network }: BuildContext,
+  input: PodInput,
+  flags: readonly string[],
+): JsonObject {
   const { member, genesis } = input;
-  const pace = genesis.validators.length > FAST_VALIDATORS ? PATIENT : QUICK;
+  const pace = genesis.validators.length > FAST_VALIDATORS ? SLOW_PROBES : FAST_PROBES;
   const { image, chain } = network.spec;
   const { requests, limits } = templateOf(network.spec, member).resources;
   const ports = portsOf(chain.profile);
@@ -223,7 +227,7 @@ function container({ network }: BuildContext, input: PodInput, flags: readonly s
  */
 const LIVENESS = { periodSeconds: 30, timeoutSeconds: 30, failureThreshold: 2 };
 
-const QUICK = {
+const FAST_PROBES = {
   startup: { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 1800 },
   readiness: { periodSeconds: 3, timeoutSeconds: 5, failureThreshold: 3 },
 };
@@ -232,14 +236,14 @@ const QUICK = {
  * For a chain that started with a large validator set. Every failed probe and every readiness change is a write to the
  * API server. With 50 members on one machine, those writes take the CPU that the members need to start.
  */
-const PATIENT = {
+const SLOW_PROBES = {
   startup: { periodSeconds: 5, timeoutSeconds: 30, failureThreshold: 360 },
   readiness: { periodSeconds: 10, timeoutSeconds: 30, failureThreshold: 3 },
 };
 
-const probe = (path: string, pace: JsonMap) => ({ httpGet: { path, port: "ops" }, ...pace });
+const probe = (path: string, pace: JsonObject) => ({ httpGet: { path, port: "ops" }, ...pace });
 
-function volumes(owner: BuildContext["network"], member: Member): readonly JsonMap[] {
+function volumes(owner: BuildContext["network"], member: Member): readonly JsonObject[] {
   const { name: network } = owner;
   const hasToken = hasFaultInjection(owner);
   const keyNumber = nextKeyNumberOf(owner, member);

@@ -4,7 +4,7 @@
  * these objects lack that label. The annotations cover tools that track objects in other ways. Neither depends on the
  * deletion policy: a restore removes owners, and garbage collection ignores both.
  */
-import type { JsonMap, Manifest, ManifestMeta } from "../api/manifest.ts";
+import type { JsonObject, Manifest, ManifestMeta } from "../api/manifest.ts";
 import { INSTANCE_LABEL, MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "./labels.ts";
 
 const SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
@@ -50,7 +50,7 @@ function withKeepOptions(written: string): string {
 export function missingProtection({
   labels = {},
   annotations = {},
-}: Pick<ManifestMeta, "labels" | "annotations">): JsonMap | undefined {
+}: Pick<ManifestMeta, "labels" | "annotations">): JsonObject | undefined {
   const wanted = {
     ...ANNOTATIONS,
     ...annotations,

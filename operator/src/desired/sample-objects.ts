@@ -5,7 +5,7 @@
 import type { Manifest } from "../api/manifest.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
-import { sealed } from "./intent-hash.ts";
+import { withIntentHash } from "./intent-hash.ts";
 import type { Member } from "./names.ts";
 
 /** A well-formed placeholder. */
@@ -23,7 +23,7 @@ export function podOf({ metadata, spec = {} }: Manifest): Manifest {
   const template = spec["template"] as Required<Pick<Manifest, "metadata" | "spec">>;
   const { serviceAccountName: _, ...podSpec } = template.spec;
   const { namespace } = metadata;
-  return sealed({
+  return withIntentHash({
     apiVersion: "v1",
     kind: "Pod",
     metadata: { ...template.metadata, name: `${metadata.name}-trial`, namespace },
@@ -31,7 +31,7 @@ export function podOf({ metadata, spec = {} }: Manifest): Manifest {
   });
 }
 
-export function specimensOf(context: BuildContext, members: readonly Member[]): Manifest[] {
+export function sampleObjectsOf(context: BuildContext, members: readonly Member[]): Manifest[] {
   const genesis: GenesisFacts = {
     uid: "",
     hash: "0".repeat(64),
@@ -46,13 +46,13 @@ export function specimensOf(context: BuildContext, members: readonly Member[]): 
       const input = { member, identity: IDENTITY, genesis, isFirstStart: true, restarts: {} };
       const { statefulSet } = workloadOf(context, input);
       const { claim, node } = memberManifests(context, member, "");
-      return { refusedMost: [statefulSet, podOf(statefulSet), claim], node };
+      return { mostLikelyRejected: [statefulSet, podOf(statefulSet), claim], node };
     });
   const active = members.filter(({ role }) => role === "Validator").length;
   const none = { readyNotSigning: 0, kept: [], keptSigning: 0, idle: [], withoutVote: [] };
   const budget = { active, needed: active, ...none };
   return [
-    ...firsts.flatMap(({ refusedMost }) => refusedMost),
+    ...firsts.flatMap(({ mostLikelyRejected }) => mostLikelyRejected),
     ...firsts.map(({ node }) => node),
     ...networkManifests(context, members, budget),
   ];

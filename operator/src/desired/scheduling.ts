@@ -2,7 +2,7 @@
  * The scheduling fields of a member's pod spec. Fields that the network does not set are omitted, so that absent and
  * empty give the same pod.
  */
-import type { JsonMap } from "../api/manifest.ts";
+import type { JsonObject } from "../api/manifest.ts";
 import { roleSelector } from "./labels.ts";
 import type { MemberTemplate } from "./member-template.ts";
 import type { Member } from "./names.ts";
@@ -12,7 +12,7 @@ export function schedulingOf(
   network: string,
   member: Member,
   { scheduling }: Pick<MemberTemplate, "scheduling">,
-): JsonMap {
+): JsonObject {
   const { topologySpread, priorityClassName, nodeSelector, affinity, tolerations } = scheduling;
   const labelSelector = { matchLabels: roleSelector(network, member.role) };
   return withoutEmpty({

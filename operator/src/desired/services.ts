@@ -1,10 +1,12 @@
 /**
- * The Services of a network. The headless ones publish every pod immediately, because peers must find each other before
+ * The Services and the Ingress of a network. The headless ones publish every pod immediately, because peers must find each other before
  * any is ready. They declare every port that is called by pod address, because a service mesh uses mTLS only for
  * declared ports. The RPC Service routes clients to ready pods.
  */
+
 import { RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
-import type { JsonMap, Manifest } from "../api/manifest.ts";
+import type { JsonObject, Manifest } from "../api/manifest.ts";
+import type { NetworkStatus } from "../api/network-status.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
 import { annotated, type BuildContext, ownedUnless } from "./context.ts";
 import { networkLabels, networkSelector, RUNS_ON_LABEL, roleSelector } from "./labels.ts";
@@ -14,7 +16,7 @@ import { adminPortOf, portsOf } from "./ports.ts";
 const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
 
 /** `tcp` even for HTTP: Istio routes an HTTP port by the Host header, and a pod address there matches no Service. */
-const podPort = (name: string, port: number, targetPort: string | number = name): JsonMap => ({
+const podPort = (name: string, port: number, targetPort: string | number = name): JsonObject => ({
   name,
   port,
   targetPort,
@@ -79,4 +81,42 @@ function service(
     },
     spec: { selector: networkSelector(network.name), ...spec },
   };
+}
+
+/** The URLs of a network's RPC Service and Ingress, for its status. */
+export function endpointsOf({
+  name,
+  namespace,
+  spec,
+}: BuildContext["network"]): NetworkStatus["endpoints"] {
+  const rpc = `http://${rpcServiceName(name)}.${namespace}.svc:${portsOf(spec.chain.profile).rpc}`;
+  const { ingress } = spec.expose.rpc;
+  if (ingress === undefined) return { rpc };
+  return { rpc, ingress: `${ingress.tlsSecretName === "" ? "http" : "https"}://${ingress.host}` };
+}
+
+/** The Ingress for RPC, if the spec asks for one. */
+export function rpcIngress(context: BuildContext): Manifest | undefined {
+  const { network } = context;
+  const { ingress } = network.spec.expose.rpc;
+  if (ingress === undefined) return undefined;
+  const { host, className, tlsSecretName, annotations } = ingress;
+  const name = rpcServiceName(network.name);
+  const backend = { service: { name, port: { name: "rpc" } } };
+  const manifest: Manifest = {
+    apiVersion: "networking.k8s.io/v1",
+    kind: "Ingress",
+    metadata: {
+      name,
+      namespace: network.namespace,
+      labels: networkLabels(network.name),
+      ...ownedUnless(false, context),
+    },
+    spec: {
+      ...(className === "" ? {} : { ingressClassName: className }),
+      ...(tlsSecretName === "" ? {} : { tls: [{ hosts: [host], secretName: tlsSecretName }] }),
+      rules: [{ host, http: { paths: [{ path: "/", pathType: "Prefix", backend }] } }],
+    },
+  };
+  return annotated(manifest, annotations);
 }

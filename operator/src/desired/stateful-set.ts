@@ -2,12 +2,12 @@
  * One StatefulSet with one replica per member, so that each is upgraded, stopped or moved separately, and pods come
  * back while the operator is down. With OnDelete, only the operator's arbiter replaces a pod.
  */
-import type { JsonMap, Manifest } from "../api/manifest.ts";
+import type { JsonObject, Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { memberLabels, memberSelector } from "./labels.ts";
 import { type Member, p2pServiceName, workloadName } from "./names.ts";
 
-export function statefulSet(context: BuildContext, member: Member, template: JsonMap): Manifest {
+export function statefulSet(context: BuildContext, member: Member, template: JsonObject): Manifest {
   const { network } = context;
   return {
     apiVersion: "apps/v1",

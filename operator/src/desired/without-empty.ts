@@ -2,13 +2,13 @@
  * Removes empty fields, at any depth, from values that a spec passes through to Kubernetes, so that empty and absent
  * give the same hash. Empty values with a meaning stay: selectors, label values and list items.
  */
-import type { JsonMap } from "../api/manifest.ts";
+import type { JsonObject } from "../api/manifest.ts";
 
 /** An empty selector selects everything. A preference is a required field. */
 const KEPT = new Set(["labelSelector", "namespaceSelector", "podSelector", "preference"]);
 const LABELS = new Set(["matchLabels", "nodeSelector"]);
 
-export const withoutEmpty = (fields: object): JsonMap =>
+export const withoutEmpty = (fields: object): JsonObject =>
   Object.fromEntries(
     Object.entries(fields)
       .map(

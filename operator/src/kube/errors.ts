@@ -11,86 +11,89 @@ interface KubeErrorEntry extends ErrorEntry {
   readonly retryable: boolean;
 }
 
-const final = (meaning: string, action: string): KubeErrorEntry => ({
+const permanent = (meaning: string, action: string): KubeErrorEntry => ({
   ...entry(meaning, action),
   retryable: false,
 });
 
-const passing = (meaning: string, action: string): KubeErrorEntry => ({
+const transient = (meaning: string, action: string): KubeErrorEntry => ({
   ...entry(meaning, action),
   retryable: true,
 });
 
 /** The error catalogue. docs/reference/errors.md is generated from it. */
 export const KUBE_ERRORS = {
-  BadRequest: final("The API server cannot parse the request.", "This is a defect: report it."),
-  Unauthorized: final(
+  BadRequest: permanent("The API server cannot parse the request.", "This is a defect: report it."),
+  Unauthorized: permanent(
     "The API server cannot authenticate the operator.",
     "Check the service account's token, or the kubeconfig.",
   ),
-  Forbidden: final(
+  Forbidden: permanent(
     "The operator is not permitted to do this.",
     "If the message names a quota, raise it. If a volume cannot be resized, revert storage.size. Otherwise compare the operator's Role with the one in the chart of the same version.",
   ),
-  NotFound: final(
+  NotFound: permanent(
     "The object does not exist, or its CRD does not.",
     "Install the CRDs if they are missing. Otherwise nothing to do: the next reconcile sees the current state.",
   ),
-  Conflict: final(
+  Conflict: permanent(
     "The object was modified concurrently, or another field manager owns the field.",
     "Nothing to do: the next reconcile uses the current state.",
   ),
-  AlreadyExists: final(
+  AlreadyExists: permanent(
     "An object with this name already exists.",
     "If the operator does not own it, remove or rename it.",
   ),
-  Gone: final(
+  Gone: permanent(
     "The resource version of a list or watch has expired.",
     "Nothing to do: it is read again.",
   ),
-  TooLarge: final(
+  TooLarge: permanent(
     "A response, list or request exceeds its size limit.",
     "Let the operator watch one namespace, or run several operators by operatorClass.",
   ),
-  Invalid: final(
+  Invalid: permanent(
     "The API server rejects the object as invalid.",
     "Correct the field that the message names, in the network's spec.",
   ),
-  Rejected: final(
+  Rejected: permanent(
     "The API server rejects the request.",
     "Read the status and the message: an admission webhook may have denied it.",
   ),
-  TooManyRequests: passing(
+  TooManyRequests: transient(
     "The API server is throttling requests, or a disruption budget blocks an eviction.",
     "Nothing to do: the request is retried.",
   ),
-  ServerError: passing("The API server failed.", "Check the API server's health and log."),
-  Timeout: passing(
+  ServerError: transient("The API server failed.", "Check the API server's health and log."),
+  Timeout: transient(
     "The API server did not respond in time.",
     "Check the network and the API server's load.",
   ),
-  KeepsFailing: final(
+  KeepsFailing: permanent(
     "The same request has been failing for 30 seconds.",
     "Check the API server's health, and the admission webhooks for this kind.",
   ),
-  Network: passing(
+  Network: transient(
     "There is no connection to the API server.",
     "Check the network and the API server's address.",
   ),
-  Protocol: final(
+  Protocol: permanent(
     "The response did not come from a Kubernetes API server.",
     "Check the API server's address and any proxy in front of it.",
   ),
-  Credentials: passing(
+  Credentials: transient(
     "The kubeconfig's authentication failed.",
     "Run the kubeconfig's login command manually and read its output.",
   ),
-  Aborted: final("The operator cancelled the request.", "Nothing to do."),
-  Throttled: final(
+  Aborted: permanent("The operator cancelled the request.", "Nothing to do."),
+  Throttled: permanent(
     "The operator's own rate limit is exhausted.",
     "Nothing to do: the request is retried later. If this repeats, run several operators by operatorClass.",
   ),
-  InvalidRequest: final("The operator built an invalid request.", "This is a defect: report it."),
+  InvalidRequest: permanent(
+    "The operator built an invalid request.",
+    "This is a defect: report it.",
+  ),
 } as const satisfies Readonly<Record<string, KubeErrorEntry>>;
 
 export type KubeErrorCode = keyof typeof KUBE_ERRORS;
@@ -154,17 +157,19 @@ export function errorOfStatus(
 ): KubeError {
   const status = typeof server["code"] === "number" ? server["code"] : 0;
   const reason = typeof server["reason"] === "string" ? server["reason"] : "";
-  const words = typeof server["message"] === "string" ? server["message"] : "";
+  const serverMessage = typeof server["message"] === "string" ? server["message"] : "";
   const details = isJsonObject(server["details"]) ? server["details"] : {};
-  const said =
-    context.confidential || words === "" ? "" : `: ${words.slice(0, MAX_MESSAGE_LENGTH)}`;
+  const suffix =
+    context.confidential || serverMessage === ""
+      ? ""
+      : `: ${serverMessage.slice(0, MAX_MESSAGE_LENGTH)}`;
   const retryAfterMs = retryAfterOf(context.retryAfter, details);
   return new KubeError({
     code: codeOf(status, reason),
     status,
     reason,
     details: context.confidential ? {} : details,
-    message: `${context.call}: ${status} ${reason}${said}`,
+    message: `${context.call}: ${status} ${reason}${suffix}`,
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
   });
 }

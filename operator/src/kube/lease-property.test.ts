@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { Candidate, LeaseServer, type Passage, Weather } from "../../test/kube-election.ts";
+import { Candidate, type Delivery, FlakyNetwork, LeaseServer } from "../../test/kube-election.ts";
 import { VirtualClock } from "../../test/kube-virtual-clock.ts";
 
 const MINUTE_MS = 60_000;
@@ -8,15 +8,15 @@ const MINUTE_MS = 60_000;
 describe("LeaderElector under any network faults", () => {
   const passage = fc.record({
     delayMs: fc.integer({ min: 0, max: 2_400 }),
-    fate: fc.constantFrom<Passage["fate"]>(
+    fate: fc.constantFrom<Delivery["fate"]>(
       "arrives",
       "arrives",
       "arrives",
       "refused",
-      "answerLost",
+      "responseLost",
     ),
   });
-  const weather = fc.array(passage, { minLength: 1, maxLength: 12 });
+  const network = fc.array(passage, { minLength: 1, maxLength: 12 });
   const happening = fc.record({
     waitMs: fc.integer({ min: 0, max: 30_000 }),
     kind: fc.constantFrom("cut", "mend", "delete", "stop", "nothing"),
@@ -26,14 +26,14 @@ describe("LeaderElector under any network faults", () => {
   it("never lets two lead at once, whatever the network does, and always finds a leader in the end", async () => {
     await fc.assert(
       fc.asyncProperty(
-        fc.tuple(weather, weather, weather),
+        fc.tuple(network, network, network),
         fc.array(happening, { maxLength: 12 }),
         async (weathers, happenings) => {
           const clock = new VirtualClock();
           const server = new LeaseServer(clock);
           const candidates = weathers.map(
-            (passages, index) =>
-              new Candidate(`c${index}`, server, { clock, weather: new Weather(passages) }),
+            (deliveries, index) =>
+              new Candidate(`c${index}`, server, { clock, network: new FlakyNetwork(deliveries) }),
           );
           const observe = () => {
             const leaders = candidates.filter(({ elector }) => elector.isLeader());
@@ -43,8 +43,8 @@ describe("LeaderElector under any network faults", () => {
           await clock.advance(20_000, observe);
           for (const { waitMs, kind, who } of happenings) {
             const candidate = candidates[who];
-            if (kind === "cut" && candidate !== undefined) candidate.weather.cut = true;
-            if (kind === "mend" && candidate !== undefined) candidate.weather.cut = false;
+            if (kind === "cut" && candidate !== undefined) candidate.network.cut = true;
+            if (kind === "mend" && candidate !== undefined) candidate.network.cut = false;
             // A candidate that has never seen the lease, or missed that it came back, cannot know that one was deleted.
             const known = candidates.every(({ elector }) => elector.holder() !== "");
             if (kind === "delete" && known && !deleted) server.lease = undefined;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Candidate, LeaseServer, Weather } from "../../test/kube-election.ts";
+import { Candidate, FlakyNetwork, LeaseServer } from "../../test/kube-election.ts";
 import { VirtualClock } from "../../test/kube-virtual-clock.ts";
 import type { Clock } from "./clock.ts";
 
@@ -61,7 +61,7 @@ describe("LeaderElector", () => {
     const server = new LeaseServer(clock);
     const one = new Candidate("one", server, { clock });
     const two = new Candidate("two", server, { clock });
-    two.weather.cut = true;
+    two.network.cut = true;
     await clock.advance(10 * MINUTE_MS);
     expect(two.warnings).toBe(1);
     one.stop();
@@ -90,7 +90,7 @@ describe("LeaderElector", () => {
     const two = new Candidate("two", server, { clock });
     await clock.advance(10_000);
     const [leader, other] = one.elector.isLeader() ? [one, two] : [two, one];
-    leader.weather.cut = true;
+    leader.network.cut = true;
     const cutAtMs = clock.monotonicMs();
     let lostAtMs = 0;
     let tookAtMs = 0;
@@ -116,7 +116,7 @@ describe("LeaderElector", () => {
     server.lease = undefined;
     await clock.advance(3_000);
     expect(server.lease).toMatchObject({ spec: { holderIdentity: "one" } });
-    one.weather.cut = true;
+    one.network.cut = true;
     server.lease = undefined;
     await clock.advance(14_000);
     expect(two.elector.isLeader()).toBe(false);
@@ -130,11 +130,11 @@ describe("LeaderElector", () => {
   it("counts its ten seconds from when a renewal was sent, not from its response", async () => {
     const clock = new VirtualClock();
     const slow = { delayMs: 2_400, fate: "arrives" } as const;
-    const weather = new Weather([{ delayMs: 1, fate: "arrives" }, slow]);
-    const one = new Candidate("one", new LeaseServer(clock), { clock, weather });
+    const network = new FlakyNetwork([{ delayMs: 1, fate: "arrives" }, slow]);
+    const one = new Candidate("one", new LeaseServer(clock), { clock, network });
     await clock.advance(4_900);
     expect(one.elector.isLeader()).toBe(true);
-    weather.cut = true;
+    network.cut = true;
     await clock.advance(5_200);
     expect(one.elector.isLeader()).toBe(false);
     one.stop();
@@ -148,18 +148,18 @@ describe("LeaderElector", () => {
     await clock.advance(5_000);
     const arrives = { delayMs: 1, fate: "arrives" } as const;
     const good = Array.from({ length: 1_000 }, () => arrives);
-    const weather = new Weather([arrives, { delayMs: 1, fate: "refused" }, ...good]);
+    const network = new FlakyNetwork([arrives, { delayMs: 1, fate: "refused" }, ...good]);
     one.stop();
     await clock.advance(100);
-    const two = new Candidate("two", server, { clock, weather });
+    const two = new Candidate("two", server, { clock, network });
     await clock.advance(100);
-    weather.cut = true;
+    network.cut = true;
     const three = new Candidate("three", server, { clock });
     await clock.advance(5_000);
     expect([two.elector.holder(), three.elector.isLeader()]).toEqual(["", true]);
-    three.weather.cut = true;
+    three.network.cut = true;
     server.lease = undefined;
-    weather.cut = false;
+    network.cut = false;
     await clock.advance(MINUTE_MS, () => {
       expect([two, three].filter(({ elector }) => elector.isLeader()).length).toBeLessThanOrEqual(
         1,

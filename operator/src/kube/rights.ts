@@ -69,17 +69,17 @@ export async function missingRights(
   more: readonly Right[] = [],
 ): Promise<string[]> {
   const limited = pLimit(PARALLEL);
-  const questions = [...RIGHTS, ...more].flatMap((right) =>
+  const checks = [...RIGHTS, ...more].flatMap((right) =>
     right.verbs.map((verb) => ({ right, verb })),
   );
-  const answers = await Promise.all(
-    questions.map(async ({ right, verb }) => {
+  const missing = await Promise.all(
+    checks.map(async ({ right, verb }) => {
       const review = reviewOf(right, verb, namespace);
       const { status } = await limited(() => http.create(ACCESS_REVIEW, review, { signal }));
       return status?.["allowed"] === true ? [] : [`${verb} ${resourceOf(right)}`];
     }),
   );
-  return answers.flat();
+  return missing.flat();
 }
 
 const resourceOf = ({ kind, subresource }: Right): string =>

@@ -4,7 +4,7 @@
  * spelling of a quantity and fields that others add are not drift, except for RIVALS. One apply takes the fields back,
  * so the same drift is never found twice (docs/adr/0028).
  */
-import type { JsonMap, Manifest } from "../api/manifest.ts";
+import type { Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../desired/labels.ts";
 import { hasTrust, withoutTrust } from "../desired/pod-template.ts";
 import { isJsonObject } from "../kube/errors.ts";
@@ -154,7 +154,7 @@ export const formerManagersOf = (
     .filter((manager) => manager.startsWith(MANAGER_PREFIX));
 
 /** The fields that identify an object have no manager. */
-function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonMap {
+function withoutIdentity({ apiVersion: _a, kind: _k, metadata, ...rest }: Manifest): JsonObject {
   const { name: _n, namespace: _s, ...others } = metadata;
   return { ...rest, metadata: others };
 }

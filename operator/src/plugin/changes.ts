@@ -17,10 +17,10 @@ export const patchArgs = (name: string, patch: string) => [
 
 async function change(view: View, patch: object, message: string): Promise<Output> {
   await view.kubectl.run(patchArgs(view.network.name, JSON.stringify(patch)));
-  return asked(view, message);
+  return requested(view, message);
 }
 
-function asked({ network: { name, spec } }: View, text: string): Output {
+function requested({ network: { name, spec } }: View, text: string): Output {
   const stopped = spec.suspend ? "; the network is suspended" : "";
   const message = `${text}${spec.paused ? "; nothing happens while it is paused" : stopped}`;
   return { value: { network: name, message }, lines: [`${name}: ${message}`] };
@@ -68,7 +68,7 @@ export async function restart(view: View, member: string | undefined): Promise<O
   }
   const workload = workloadName(view.network.name, memberNamed(view, member).name);
   await view.kubectl.run(["rollout", "restart", `statefulset/${workload}`]);
-  return asked(view, `${member} restarts once the chain can spare it`);
+  return requested(view, `${member} restarts once the chain can spare it`);
 }
 
 /** Reads the raw list, because parsing the spec turns numeric quantities into strings. */
@@ -101,5 +101,5 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
     { op: "add", path, value: members },
   ]);
   await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);
-  return asked(view, `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`);
+  return requested(view, `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`);
 }

@@ -16,13 +16,13 @@ import type { Kubectl } from "./kubectl.ts";
 import { conditionIn } from "./view.ts";
 
 const EXPERIMENTS = KINDS[CHAOS_KIND].plural;
-const ASK_EVERY_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 const CALL_MS = 30_000;
 const MAX_FAILURES = 30;
 
 export interface ChaosRun {
   readonly kubectl: Kubectl;
-  readonly say: (line: string) => void;
+  readonly progress: (line: string) => void;
   readonly seed?: number;
   readonly out?: string;
   readonly replace?: true;
@@ -35,7 +35,7 @@ export async function runChaos(file: string, run: ChaosRun) {
   const signals = stopOnSignals();
   try {
     const created = await create(run, experiment);
-    run.say(`created experiment ${created.namespace}/${created.name}; Ctrl-C aborts it`);
+    run.progress(`created experiment ${created.namespace}/${created.name}; Ctrl-C aborts it`);
     const limitMs = experiment.spec.deadline + permitMsOf(experiment.spec);
     const chaos = await follow(run, created, { ...signals, endMs: performance.now() + limitMs });
     return showVerdict(chaos, await saveReport(run.kubectl, chaos, run.out));
@@ -53,12 +53,12 @@ async function create(run: ChaosRun, { name, spec, written }: Experiment): Promi
     spec: { ...written.spec, seed: run.seed ?? spec.seed },
   });
   const send = () => run.kubectl.run(["create", "--filename=-", "--output=json"], { input });
-  const answer = await send().catch(async (error: unknown) => {
+  const response = await send().catch(async (error: unknown) => {
     if (!String(error).includes("(AlreadyExists)")) throw error;
     await deleteEarlier(run, metadata);
     return await send();
   });
-  const created = parseChaos(JSON.parse(answer));
+  const created = parseChaos(JSON.parse(response));
   if (created !== undefined) return created;
   throw new PluginError("PLUGIN_NO_VERDICT", `experiment ${name} cannot be read`);
 }
@@ -88,7 +88,7 @@ async function deleteEarlier(run: ChaosRun, named: Named): Promise<void> {
   const path = `/apis/${API_VERSION}/namespaces/${namespace}/${EXPERIMENTS}/${name}`;
   const input = JSON.stringify({ apiVersion: "v1", kind: "DeleteOptions", preconditions: { uid } });
   await run.kubectl.run(["delete", `--raw=${path}`, "--filename=-"], { input });
-  run.say(`deleted the earlier experiment ${name} with its report`);
+  run.progress(`deleted the earlier experiment ${name} with its report`);
 }
 
 async function follow(
@@ -98,19 +98,19 @@ async function follow(
 ): Promise<TimeCoinChaos> {
   const lost = (why: string) => new PluginError("PLUGIN_NO_VERDICT", `experiment ${name} ${why}`);
   const abort = JSON.stringify({ metadata: { uid }, spec: { abort: true } });
-  let said: readonly string[] = [];
+  let printed: readonly string[] = [];
   let failures = 0;
   while (performance.now() < endMs) {
     try {
       const chaos = await find(run, { name, namespace });
       if (chaos?.uid !== uid) throw lost("was deleted or replaced, or cannot be read");
       const lines = progressOf(chaos.status);
-      for (const line of lines) if (!said.includes(line)) run.say(line);
-      said = lines;
+      for (const line of lines) if (!printed.includes(line)) run.progress(line);
+      printed = lines;
       if (chaos.status.verdict !== undefined) return chaos;
       if (stop.aborted && chaos.spec?.abort !== true) {
         await call(run, "patch", chaos, ["--type=merge", `--patch=${abort}`]);
-        run.say(
+        run.progress(
           "aborting: clearing the faults, then the report follows; press Ctrl-C again to stop waiting",
         );
       }
@@ -119,10 +119,10 @@ async function follow(
       // The API server may be briefly unavailable, and Ctrl-C also kills the running kubectl.
       if (!(error instanceof PluginError) || error.code !== "PLUGIN_KUBECTL") throw error;
       if (++failures === MAX_FAILURES) throw lost(`is unreachable: ${error.message}`);
-      if (failures === 1) run.say(`${error.message}; trying again`);
+      if (failures === 1) run.progress(`${error.message}; trying again`);
     }
     if (now.aborted) throw lost("has no verdict yet; stopped waiting");
-    await setTimeout(ASK_EVERY_MS);
+    await setTimeout(POLL_INTERVAL_MS);
   }
   throw lost("has no verdict long after its deadline");
 }

@@ -6,7 +6,7 @@ import pLimit from "p-limit";
 import { podFactsOf } from "../observe/object-facts.ts";
 import { CHILD_KINDS } from "../observe/stores.ts";
 import { type Output, writePrivate } from "./output.ts";
-import { askMembers } from "./top.ts";
+import { queryMembers } from "./top.ts";
 import { childrenBy, listBy, type View } from "./view.ts";
 
 const PARALLEL = 8;
@@ -41,7 +41,7 @@ export async function diagnose(view: View, file: string): Promise<Output> {
     (all) => all.filter(({ metadata }) => isOwn.test(metadata.name ?? "")),
     failed,
   );
-  const statuses = await askMembers(
+  const statuses = await queryMembers(
     view,
     async (get) => JSON.parse(await get("/status")) as unknown,
   );

@@ -16,8 +16,8 @@ export async function importKeys(
   paths: { readonly validator: string; readonly node: string },
 ): Promise<Output> {
   if (network.spec.validators.keys.source !== "Import") {
-    const words = `network ${network.name} generates its own keys: set spec.validators.keys.source to Import first`;
-    throw new PluginError("PLUGIN_USAGE", words);
+    const message = `network ${network.name} generates its own keys: set spec.validators.keys.source to Import first`;
+    throw new PluginError("PLUGIN_USAGE", message);
   }
   if (!new RegExp(`^${VALIDATOR_GROUP}-(0|[1-9]\\d*)$`).test(name))
     throw new PluginError("PLUGIN_USAGE", `${name} is not the name of a validator, such as val-0`);

@@ -39,10 +39,10 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
     }) as ChildProcessByStdio<Writable | null, Readable, Readable>;
     // If kubectl exits before reading its input, its own output says why.
     child.stdin?.on("error", () => undefined).end(input);
-    const words = text(child.stderr);
+    const stderr = text(child.stderr);
     const failure = new Promise<string | undefined>((resolve) => {
       child.once("error", ({ message }) => resolve(message));
-      child.once("close", (code) => resolve(code === 0 ? undefined : words));
+      child.once("close", (code) => resolve(code === 0 ? undefined : stderr));
     });
     const ended = async (): Promise<void> => {
       const reason = await failure;

@@ -27,7 +27,7 @@ export interface PluginIo {
 }
 
 /** The options of all commands, and the member argument. */
-interface Given extends Proposal, Target {
+interface CommandOptions extends Proposal, Target {
   readonly member: string | undefined;
   readonly json?: true;
   readonly lift?: true;
@@ -45,7 +45,7 @@ interface Row {
   readonly usage: string;
   readonly what: string;
   readonly options?: readonly Option[];
-  readonly run: (view: View, given: Given) => Output | Promise<Output | undefined>;
+  readonly run: (view: View, given: CommandOptions) => Output | Promise<Output | undefined>;
 }
 
 const COMMANDS: readonly Row[] = [
@@ -136,7 +136,7 @@ const COMMANDS: readonly Row[] = [
 /** A node's log lines are already JSON, so --json only omits the pod name before each. */
 async function showLogs(
   view: View,
-  { member, tail, json, follow, previous }: Given,
+  { member, tail, json, follow, previous }: CommandOptions,
 ): Promise<undefined> {
   const { name } = view.network;
   const pods =
@@ -156,10 +156,10 @@ async function showLogs(
 const textOf = (lines: readonly string[]) =>
   lines.map((line) => `${line.replaceAll(/\p{Cc}/gu, " ")}\n`).join("");
 
-const outputText = ({ value, lines }: Output, { json }: Given) =>
+const outputText = ({ value, lines }: Output, { json }: CommandOptions) =>
   textOf(json ? [JSON.stringify(value)] : lines);
 
-function errorText(error: unknown, given: Given): string {
+function errorText(error: unknown, given: CommandOptions): string {
   if (!(error instanceof PluginError || error instanceof CodedError))
     return `unexpected failure: ${inspect(error)}\n`;
   const { code, message, action } = error;
@@ -183,10 +183,10 @@ function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }):
     )
     .option("--replace", "delete a finished experiment of the same name, with its report");
   command.action(async (file: string) => {
-    const given = command.optsWithGlobals<Given>();
-    const say = (line: string) => io.err(textOf([`==> ${line}`]));
+    const given = command.optsWithGlobals<CommandOptions>();
+    const progress = (line: string) => io.err(textOf([`==> ${line}`]));
     try {
-      const verdict = await runChaos(file, { ...given, kubectl: io.connect(given), say });
+      const verdict = await runChaos(file, { ...given, kubectl: io.connect(given), progress });
       io.out(outputText(verdict, given));
       end.exitCode = verdict.exitCode;
     } catch (error) {
@@ -211,7 +211,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     for (const option of options) command.addOption(option);
     command.action(async () => {
       const [network = "", member] = command.args;
-      const given: Given = { ...command.optsWithGlobals(), member };
+      const given: CommandOptions = { ...command.optsWithGlobals(), member };
       const output = await run(await viewOf(io.connect(given), network), given);
       if (output === undefined) return;
       io.out(outputText(output, given));

@@ -13,13 +13,15 @@ export function showStatus({ network, members }: View): Output {
   const warnings = warningsOf(network);
   const trouble = troubleIn(status);
   // Reconciling and Stalled repeat another line.
-  const judged = { conditions: withoutKstatus(status.conditions ?? []) };
+  const primary = { conditions: withoutKstatus(status.conditions ?? []) };
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
-    const told = conditionIn(judged, type);
-    const isShown = type === "Ready" || type === "Progressing" || told?.status !== good;
+    const condition = conditionIn(primary, type);
+    const isShown = type === "Ready" || type === "Progressing" || condition?.status !== good;
     // If there is a problem, the "state" line replaces the healthy conditions.
-    if (trouble !== undefined && told?.status === good) return [];
-    return told && isShown ? [[`${type}=${told.status}`, `${told.reason}: ${told.message}`]] : [];
+    if (trouble !== undefined && condition?.status === good) return [];
+    return condition && isShown
+      ? [[`${type}=${condition.status}`, `${condition.reason}: ${condition.message}`]]
+      : [];
   });
   const margin =
     quorum &&

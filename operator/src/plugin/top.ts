@@ -10,19 +10,22 @@ import type { View } from "./view.ts";
 
 const PARALLEL = 8;
 const SAMPLE_MS = 1_000;
-const MAX_ANSWER_BYTES = 8 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 8 * 1024 * 1024;
 
 type Get = (path: string) => Promise<string>;
 
 /** Queries each member's operations port. A member that does not respond yields an error instead. */
-export function askMembers<T>({ kubectl, network, members }: View, ask: (get: Get) => Promise<T>) {
+export function queryMembers<T>(
+  { kubectl, network, members }: View,
+  query: (get: Get) => Promise<T>,
+) {
   const { ops } = portsOf(network.spec.chain.profile);
   return pLimit(PARALLEL).map(members, async ({ name }) => {
     try {
       const answer = await kubectl.forward(podName(network.name, name), ops, (url) =>
-        ask(async (path) => {
+        query(async (path) => {
           const response = await fetch(`${url}${path}`, { redirect: "error" });
-          return await boundedText(response, path, MAX_ANSWER_BYTES);
+          return await boundedText(response, path, MAX_RESPONSE_BYTES);
         }),
       );
       return { name, answer };
@@ -54,7 +57,7 @@ async function usageOf(get: Get) {
 }
 
 export async function showTop(view: View): Promise<Output> {
-  const found = await askMembers(view, usageOf);
+  const found = await queryMembers(view, usageOf);
   const head = ["MEMBER", "CPU(m)", "MEMORY(Mi)", "HEIGHT", "PEERS", "WAITING", "TX/S"];
   const rows = found.map(({ name, answer = {} }) => [name, ...Object.values<number>(answer)]);
   const errors = found.flatMap(({ name, error }) =>

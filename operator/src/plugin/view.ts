@@ -1,7 +1,7 @@
 /** A network and its members as the operator reported them: the input of every command. */
 
 import type { Condition } from "../api/condition.ts";
-import { isFresh, judgedGeneration } from "../api/heartbeat.ts";
+import { isFresh, reportedGeneration } from "../api/heartbeat.ts";
 import { NETWORK_KIND, parseNetwork, type TimeCoinNetwork } from "../api/network.ts";
 import { type NodeRole, NodeSpecSchema, type NodeStatus, parseNode } from "../api/node.ts";
 import { noSuchMember } from "../api/wording.ts";
@@ -82,7 +82,7 @@ export function warningsOf({ status, generation }: TimeCoinNetwork): readonly st
       `warning: the status is stale: no operator has observed this network since ${observedAt}`,
     ];
   }
-  return judgedGeneration(status) === generation
+  return reportedGeneration(status) === generation
     ? []
     : ["warning: the status reflects an earlier spec"];
 }

@@ -9,7 +9,7 @@ import { KSTATUS_TYPES, stalled } from "../api/kstatus.ts";
 import type { NetworkHead } from "../api/network.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
-import { endpointsOf } from "../desired/endpoints.ts";
+import { endpointsOf } from "../desired/services.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/health/failing.ts";
 import { credibleHeight, quorumFigures } from "../plan/health/health.ts";

@@ -107,9 +107,9 @@ export class WatchConnection {
     this.#sink.stream.on("close", () => this.#end());
     if (this.#fault?.type === "gone" || (asked !== 0 && asked < table.floor)) return this.#gone();
     if (asked === 0) for (const object of table.all(this.#route.kind)) this.#added(object);
-    else for (const mutation of table.since(asked)) this.#tell(mutation);
+    else for (const mutation of table.since(asked)) this.#notify(mutation);
     if (this.#sink.stream.destroyed || this.#sink.stream.writableEnded) return;
-    this.#cancel.push(table.subscribe((mutation) => this.#tell(mutation)));
+    this.#cancel.push(table.subscribe((mutation) => this.#notify(mutation)));
     const seconds = Number(this.#route.query.get("timeoutSeconds") ?? 0);
     if (seconds > 0) {
       const timer = setTimeout(() => this.close(), seconds * 1000);
@@ -155,7 +155,7 @@ export class WatchConnection {
     if (this.#selected(object)) this.#send("ADDED", object);
   }
 
-  #tell(mutation: Mutation): void {
+  #notify(mutation: Mutation): void {
     const { kind, before, after, deleted } = mutation;
     if (kind.plural !== this.#route.kind.plural || kind.group !== this.#route.kind.group) return;
     const was = before !== undefined && this.#selected(before);

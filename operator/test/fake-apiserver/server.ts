@@ -48,7 +48,7 @@ export class FakeApiServer {
   private constructor(kinds: readonly ResourceKind[]) {
     this.#kinds = kinds;
     this.#server = createServer((request, response) => {
-      this.#serve(request, response).catch((error: unknown) => answerFailure(response, error));
+      this.#serve(request, response).catch((error: unknown) => sendFailure(response, error));
     });
     // A starved client can be idle for longer than Node's default of 5 s. The real server waits for minutes.
     this.#server.keepAliveTimeout = 120_000;
@@ -100,7 +100,7 @@ export class FakeApiServer {
   readonly transport: NonNullable<CallerOptions["transport"]> = {
     exchange: (request) =>
       this.#serveInProcess(request, (route) => {
-        const { status, value } = this.#answer(route, request.body ?? "");
+        const { status, value } = this.#reply(route, request.body ?? "");
         return { status, retryAfter: undefined, body: JSON.stringify(value) };
       }),
     open: (request) =>
@@ -146,7 +146,7 @@ export class FakeApiServer {
       return this.#watch(route, { stream: response, begin, reset }, fault);
     }
     if (before(fault, response)) return;
-    const { status, value } = this.#answer(route, body);
+    const { status, value } = this.#reply(route, body);
     await send(response, { status, text: JSON.stringify(value), fault });
   }
 
@@ -164,7 +164,7 @@ export class FakeApiServer {
     watch.open(this.table);
   }
 
-  #answer(route: Route, text: string): { status: number; value: unknown } {
+  #reply(route: Route, text: string): { status: number; value: unknown } {
     const { verb } = route;
     const ok = (value: unknown) => ({ status: 200, value });
     if (verb === "get") return ok(this.#get(route));
@@ -241,9 +241,9 @@ function before(fault: Fault | undefined, response: ServerResponse): boolean {
 
 async function send(
   response: ServerResponse,
-  answer: { readonly status: number; readonly text: string; readonly fault: Fault | undefined },
+  reply: { readonly status: number; readonly text: string; readonly fault: Fault | undefined },
 ): Promise<void> {
-  const { status, text, fault } = answer;
+  const { status, text, fault } = reply;
   if (fault?.type === "resetAfterWrite") {
     response.socket?.resetAndDestroy();
     return;
@@ -269,7 +269,7 @@ const failureOf = (error: unknown): ApiFailure =>
     ? error
     : new ApiFailure({ status: 500, reason: "InternalError", message: String(error) });
 
-function answerFailure(response: ServerResponse, error: unknown): void {
+function sendFailure(response: ServerResponse, error: unknown): void {
   const failure = failureOf(error);
   if (response.headersSent) {
     response.destroy();

@@ -17,7 +17,6 @@ import {
   updated,
 } from "./managed-fields.ts";
 import type { ObjectTable, Row } from "./object-table.ts";
-import { mergePatched } from "./patches.ts";
 import type { Route } from "./route.ts";
 
 const WITH_STATUS = new Set([
@@ -62,7 +61,7 @@ export class Writes {
     const object = hasStatus(route)
       ? { ...rest, metadata }
       : { ...rest, metadata, ...(status === undefined ? {} : { status }) };
-    return this.#born(route, object, updated(new Map(), owner(route, "Update"), {}, object));
+    return this.#insert(route, object, updated(new Map(), owner(route, "Update"), {}, object));
   }
 
   replace(route: Route, body: unknown): KubeObject {
@@ -95,7 +94,7 @@ export class Writes {
       const metadata = { name: intent.metadata.name, namespace: intent.metadata.namespace };
       const empty = { apiVersion: intent.apiVersion, kind: intent.kind, metadata };
       const first = applied(empty, new Map(), request);
-      return this.#born(route, asObject(first.object), first.ownership);
+      return this.#insert(route, asObject(first.object), first.ownership);
     }
     checkPreconditions(row.object, intent.metadata);
     const result = applied(row.object, row.ownership, request);
@@ -114,7 +113,7 @@ export class Writes {
     this.#table.put({ ...row, object: { ...row.object, metadata } });
   }
 
-  #born(route: Route, object: KubeObject, ownership: Ownership): KubeObject {
+  #insert(route: Route, object: KubeObject, ownership: Ownership): KubeObject {
     const metadata = {
       ...object.metadata,
       uid: randomUUID(),
@@ -122,8 +121,8 @@ export class Writes {
       ...(object.spec === undefined ? {} : { generation: 1 }),
       managedFields: managedFieldsOf(ownership, object.apiVersion),
     };
-    const born = { ...object, metadata };
-    return this.#table.put({ kind: route.kind, object: born, ownership });
+    const insert = { ...object, metadata };
+    return this.#table.put({ kind: route.kind, object: insert, ownership });
   }
 
   #update(route: Route, row: Row, sent: KubeObject): KubeObject {
@@ -239,3 +238,14 @@ function asObject(value: JsonObject): KubeObject {
 }
 
 const missing = (route: Route) => notFound(`${route.kind.plural} "${route.name}"`);
+
+/** Applies an RFC 7396 merge patch without mutating `target`. */
+function mergePatched(target: unknown, patch: unknown): unknown {
+  if (!isJsonObject(patch)) return patch;
+  const result: { [field: string]: unknown } = isJsonObject(target) ? { ...target } : {};
+  for (const [field, value] of Object.entries(patch)) {
+    if (value === null) delete result[field];
+    else result[field] = mergePatched(result[field], value);
+  }
+  return result;
+}

@@ -22,7 +22,7 @@ export class Chain {
   /** The pending request. The next block includes it, unless it is lost first. */
   request: { readonly kind: RequestKind; readonly seat: Seat } | undefined;
   /** What the operator last read. */
-  told: ChainFacts = CHAIN;
+  observed: ChainFacts = CHAIN;
   #waitedMs = 0;
   readonly #cluster: Cluster;
 
@@ -81,11 +81,11 @@ export class Chain {
   }
 
   /** The operator polls the nodes. Each reports its key's last signature, even one from an earlier pod. */
-  response(): void {
+  poll(): void {
     const { seats, nowMs } = this.#cluster;
     const { height } = this;
-    const answering = seats.filter((seat) => this.#cluster.answers(seat));
-    for (const { pod, signedHeight } of answering) {
+    const responding = seats.filter((seat) => this.#cluster.responds(seat));
+    for (const { pod, signedHeight } of responding) {
       if (pod === undefined) continue;
       if (signedHeight > height - 3) pod.signedAtMs = nowMs;
       pod.response = {
@@ -101,9 +101,9 @@ export class Chain {
         finality: { transactions: 10 * height, waitedMs: this.#waitedMs },
       };
     }
-    if (3 * answering.length <= seats.length) return;
-    for (const seat of seats) seat.told = this.chainStateOf(seat);
-    this.told = {
+    if (3 * responding.length <= seats.length) return;
+    for (const seat of seats) seat.observed = this.chainStateOf(seat);
+    this.observed = {
       ...CHAIN,
       height,
       minValidators: MIN_VALIDATORS,

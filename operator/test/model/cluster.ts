@@ -40,7 +40,7 @@ export interface Seat {
   until: number;
   signedHeight: number;
   /** Its state on the chain when the operator last polled. */
-  told: ChainState;
+  observed: ChainState;
   /** Why the plan stopped it while it was signing. It has not signed since. */
   awayFor: "Rollout" | "Task" | "Experiment" | undefined;
 }
@@ -89,7 +89,7 @@ export class Cluster {
     return !/:(missing|crash|fenced)/.test(pod.template);
   }
 
-  answers(seat: Seat): boolean {
+  responds(seat: Seat): boolean {
     return this.isUp(seat) && (seat.pod?.thawsAtMs ?? 0) <= this.nowMs;
   }
 
@@ -97,7 +97,7 @@ export class Cluster {
   canSign(seat: Seat): boolean {
     const { pod } = seat;
     if (pod === undefined || pod.isSick || pod.template.includes(":mute")) return false;
-    return this.answers(seat) && pod.upAtMs + 2_000 <= this.nowMs;
+    return this.responds(seat) && pod.upAtMs + 2_000 <= this.nowMs;
   }
 
   #podOf(template: string): Pod {

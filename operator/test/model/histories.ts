@@ -14,13 +14,13 @@ type Event = (world: World, dice: number, member: number) => void;
 /** Events that advance time or delay a component. Every history has these. */
 const PACE = {
   pass: (world) => world.pass(),
-  ask: (world) => world.chain.response(),
+  ask: (world) => world.chain.poll(),
   tick: (world) => world.tick(),
   run: (world, dice) => world.run(dice % 30),
   step: (world, dice) => world.run(dice % 4),
   /** Several reconciles between two blocks. */
   rush: (world, dice) => {
-    world.chain.response();
+    world.chain.poll();
     for (let i = 0; i <= dice % 4; i++) {
       world.pass();
       world.cluster.control();
@@ -156,8 +156,10 @@ function settle(world: World, grows: boolean): void {
     if (openIn(world) === "") return;
     if (i % 6 === 5) stepIn(world);
   }
-  const said = ["Progressing", "DisruptionBlocked"].map((type) => world.condition(type)?.message);
-  throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${said.join("; ")}`);
+  const messages = ["Progressing", "DisruptionBlocked"].map(
+    (type) => world.condition(type)?.message,
+  );
+  throw new Error(`${openIn(world)} does not end: ${world.tags.join()}; ${messages.join("; ")}`);
 }
 
 /** The number of decisions, and of checked actions of each kind. */

@@ -22,8 +22,8 @@ function must(holds: boolean, otherwise: string): void {
 }
 
 /** Its last response showed no signature. */
-const isSeenSilent = ({ pod, told }: Seat) =>
-  told !== "Registered" && pod?.response !== undefined && pod.signedAtMs !== pod.response.atMs;
+const isSeenSilent = ({ pod, observed }: Seat) =>
+  observed !== "Registered" && pod?.response !== undefined && pod.signedAtMs !== pod.response.atMs;
 
 export class Judge {
   /** When the operator last wrote the budget, and who could then be evicted regardless of the others. */
@@ -63,7 +63,7 @@ export class Judge {
     const { task, experiment, upgrade } = network.status;
     const { seats } = this.#cluster;
     if (isSeenSilent(seat)) {
-      const known = seats.filter(({ told }) => told === "Voting" || told === "Leaving");
+      const known = seats.filter(({ observed }) => observed === "Voting" || observed === "Leaving");
       this.#enoughBeside(seat, { sets: [known], reserve: 0, act: "a stop of a silent one" });
     } else this.#enoughBeside(seat, { reserve: reserveOf(network), act: `a stop for a ${cause}` });
     this.#blocksAreDecided("a stop");

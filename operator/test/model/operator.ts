@@ -50,7 +50,7 @@ export class Operator {
     this.network = options.network;
     for (let i = 0; i < this.network.spec.validators.replicas; i++) {
       const seat = this.#add(false);
-      Object.assign(seat, { written: this.#wanted(seat), from: 0, told: "Voting" });
+      Object.assign(seat, { written: this.#wanted(seat), from: 0, observed: "Voting" });
     }
   }
 
@@ -143,8 +143,8 @@ export class Operator {
     if (scale === undefined || scale.kind === "Add") return;
     const seat = this.#seat(scale.member);
     // Like the controller, it rereads the chain, and the treasury pays for one request at a time.
-    if (seat === undefined || chain.chainStateOf(seat) !== seat.told) return;
-    if (chain.request !== undefined || chain.changes !== chain.told.setChanges) return;
+    if (seat === undefined || chain.chainStateOf(seat) !== seat.observed) return;
+    if (chain.request !== undefined || chain.changes !== chain.observed.setChanges) return;
     if (scale.kind === "Remove") {
       judge.removal(seat);
       cluster.seats = cluster.seats.filter((each) => each !== seat);
@@ -181,7 +181,7 @@ export class Operator {
       from: never,
       until: never,
       signedHeight: 0,
-      told: "New",
+      observed: "New",
       awayFor: undefined,
     };
     this.#options.cluster.seats = [...this.#options.cluster.seats, seat];
@@ -213,7 +213,7 @@ export class Operator {
       nowMs: cluster.nowMs,
       network: this.network,
       genesis: { state: "Present", genesis: { ...GENESIS, roster } },
-      chain: chain.told,
+      chain: chain.observed,
       members: cluster.seats.map((seat) => this.#memberFacts(seat)),
       cordons: cluster.seats
         .filter(({ isBound, pod }) => isBound ?? pod?.isCordoned)
@@ -237,7 +237,7 @@ export class Operator {
     const signedAgeMs = pod?.signedAtMs && cluster.nowMs - pod.signedAtMs;
     return {
       ...base,
-      chainState: seat.told,
+      chainState: seat.observed,
       wanted: { intent: wanted, templateHash: wanted.replace(NO_REPLICAS, "") },
       workload: written === "" ? undefined : { intent: written, observed: written === seen },
       pod:

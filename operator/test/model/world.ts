@@ -16,7 +16,7 @@ const ALLOWS_FAULTS = {
   chaos: { policy: "AllowQuorumLoss" },
 } as const;
 /** How often the members of a large network are polled, unless the plan needs fresh responses. */
-const ASKED_MS = 3_000;
+const POLL_MS = 3_000;
 
 export class World {
   readonly cluster = new Cluster();
@@ -66,7 +66,8 @@ export class World {
   /** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
   scale(replicas: number): void {
     const coming = this.chain.comingVoters;
-    if (this.cluster.seats.some((each) => each.told === "Voting" && !coming.includes(each))) return;
+    if (this.cluster.seats.some((each) => each.observed === "Voting" && !coming.includes(each)))
+      return;
     this.change({ validators: { ...this.#spec.validators, replicas } });
   }
 
@@ -113,7 +114,7 @@ export class World {
     this.pass(writes);
     for (const { pod } of this.cluster.seats)
       Object.assign(pod ?? {}, { response: undefined, signedAtMs: undefined });
-    this.chain.response();
+    this.chain.poll();
   }
 
   pass(writes?: number): void {
@@ -142,8 +143,8 @@ export class World {
     for (let i = 0; i < seconds; i++) {
       this.cluster.control();
       this.tick();
-      if (this.operator.needsFreshResponses || this.cluster.nowMs % ASKED_MS === 0)
-        this.chain.response();
+      if (this.operator.needsFreshResponses || this.cluster.nowMs % POLL_MS === 0)
+        this.chain.poll();
       this.pass();
     }
   }

@@ -4,10 +4,9 @@
  */
 import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
-import type { JsonMap, Manifest, ManifestMeta } from "../../api/manifest.ts";
+import type { JsonObject, Manifest, ManifestMeta } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
 import type { BuildContext } from "../../desired/context.ts";
-import { needsEgressRules } from "../../desired/egress.ts";
 import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { jobMetadata, NATIVE_SIDECAR } from "../../desired/job-metadata.ts";
 import {
@@ -21,7 +20,7 @@ import {
 } from "../../desired/labels.ts";
 import { pinnedImageOf } from "../../desired/member-image.ts";
 import { chaosSecretName, genesisName } from "../../desired/names.ts";
-import { operatorPodsOf, tcp } from "../../desired/network-policy.ts";
+import { needsEgressRules, operatorPodsOf, tcp } from "../../desired/network-policy.ts";
 import { CONFIG_FOLDER } from "../../desired/paths.ts";
 import { CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
 import { adminPortOf, portsOf } from "../../desired/ports.ts";
@@ -100,7 +99,7 @@ export function runnerJob(
   };
 }
 
-function podSpec(context: BuildContext): JsonMap {
+function podSpec(context: BuildContext): JsonObject {
   const {
     name,
     spec: { image, template },

@@ -1,8 +1,8 @@
 /** The status of an experiment in each of its states. Only `finished` can give a verdict other than Inconclusive. */
 import type { RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import type { ChaosStatus, TimeCoinChaos } from "../../api/chaos.ts";
-import type { CHAOS_CONDITIONS } from "../../api/chaos-conditions.ts";
 import { type Condition, type ConditionState, conditionOf } from "../../api/condition.ts";
+import type { CHAOS_CONDITIONS } from "../../api/conditions.ts";
 import {
   type Kstatus,
   type KstatusType,

@@ -10,7 +10,7 @@ import type { Manifest } from "../../api/manifest.ts";
 import { quantityBytes } from "../../api/quantity.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import { memberManifests, networkManifests } from "../../desired/desired.ts";
-import { intentOf, sealed } from "../../desired/intent-hash.ts";
+import { intentOf, withIntentHash } from "../../desired/intent-hash.ts";
 import { MEMBER_LABEL, SIGNS_FOR_ANNOTATION } from "../../desired/labels.ts";
 import { rpcServiceName, runnerServiceName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
@@ -125,7 +125,7 @@ async function applyClaim(
     await apply(claim);
   } catch (error) {
     if (isRefusal(error) && live !== undefined && sizeBytesOf(live) < sizeBytesOf(claim))
-      await apply(sealed(withSizeOf(live, claim)));
+      await apply(withIntentHash(withSizeOf(live, claim)));
     throw error;
   }
 }

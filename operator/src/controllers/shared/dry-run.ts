@@ -9,7 +9,7 @@ import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
 import { intentHash, intentOf } from "../../desired/intent-hash.ts";
 import { templateOf } from "../../desired/member-template.ts";
-import { podOf, specimensOf } from "../../desired/sample-objects.ts";
+import { podOf, sampleObjectsOf } from "../../desired/sample-objects.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isConflict, isNotFound, KubeError } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";
@@ -173,7 +173,7 @@ function manifestsToTry(
   const { facts, workloads } = view;
   if (hasNeverStarted(facts)) {
     const members = facts.members.map(({ member }) => member);
-    return specimensOf(contextOf(options, view), members);
+    return sampleObjectsOf(contextOf(options, view), members);
   }
   // No pod is made, so no rule about pods may keep the members from stopping.
   if (facts.network.spec.suspend) return [];

@@ -5,7 +5,7 @@ import { keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { expect, it } from "vitest";
-import { PretendedChain } from "../../../test/fake-chain.ts";
+import { FakeChain } from "../../../test/fake-chain.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";
 import { isWithoutVote, sendRequest } from "./member-requests.ts";
 
@@ -33,10 +33,10 @@ it.each([25n, 150n])(
     const coins = Array.from({ length: 50_000 }, (_, i) =>
       payoutsAt(i + 1, [{ value: worth * TIME + BigInt(i), address }]),
     ).flat();
-    const chain = new PretendedChain(GENESIS, coins);
+    const chain = new FakeChain(GENESIS, coins);
     const sent: string[] = [];
     const client: RpcClient = {
-      url: "pretended",
+      url: "fake",
       call(method, params) {
         if (method === "sendrawtransaction") sent.push(method);
         return chain.client().call(method, params);

@@ -1,4 +1,4 @@
-// A rotated key on the fake API server, with the real ledger behind the pretended nodes.
+// A rotated key on the fake API server, with the real ledger behind the fake nodes.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench } from "../../../test/task-bench.ts";

@@ -1,8 +1,8 @@
 /** The status of a task in each of its states. */
 import { type Condition, type ConditionState, conditionOf } from "../../api/condition.ts";
+import type { TASK_CONDITIONS } from "../../api/conditions.ts";
 import { KSTATUS_TYPES, type Kstatus, reconciling, SETTLED, stalled } from "../../api/kstatus.ts";
 import type { TaskStatus, TimeCoinTask } from "../../api/task.ts";
-import type { TASK_CONDITIONS } from "../../api/task-conditions.ts";
 
 export interface TaskState {
   readonly reason: keyof (typeof TASK_CONDITIONS)["Complete"]["reasons"];

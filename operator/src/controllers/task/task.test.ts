@@ -1,4 +1,4 @@
-// Both controllers on the fake API server. The pretended cluster lets every worker pass, unless a test ends it first.
+// Both controllers on the fake API server. The fake cluster lets every worker pass, unless a test ends it first.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { genesisOf, networkOf } from "../../../test/facts-fixture.ts";

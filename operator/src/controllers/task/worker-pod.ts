@@ -3,7 +3,7 @@
  * member's image. It has no port and no role, so no Service and no disruption budget counts it.
  */
 
-import type { JsonMap, Manifest } from "../../api/manifest.ts";
+import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { TASK_KIND, type TimeCoinTask } from "../../api/task.ts";
 import { CHECK_REQUESTS } from "../../desired/check-pod.ts";
@@ -64,13 +64,13 @@ function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, p
 }
 
 /** A variable and no flag, because an older image would refuse a flag that it does not know. */
-const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonMap =>
+const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonObject =>
   spec.action === "Restore" && value !== undefined
     ? { env: [{ name: "TIMED_LAST_HASH", value }] }
     : {};
 
 /** Only `timed init` reads a key. */
-function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonMap[] {
+function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonObject[] {
   const { member, isCheck } = work;
   const key = { key: VALIDATOR_KEY_FILE, path: `keys/${VALIDATOR_KEY_FILE}` };
   const sources = [

@@ -40,14 +40,14 @@ export class Transport {
 
   /** Sends the request and reads the whole response within `timeoutMs`. */
   async exchange(request: TransportRequest): Promise<TransportResponse> {
-    const flight = new Flight(request, this.#clock);
+    const pending = new PendingRequest(request, this.#clock);
     try {
-      const response = await flight.send(this.#endpoint);
-      return await flight.readAll(response);
+      const response = await pending.send(this.#endpoint);
+      return await pending.readAll(response);
     } catch (error) {
-      throw flight.explain(error);
+      throw pending.explain(error);
     } finally {
-      flight.end();
+      pending.end();
     }
   }
 
@@ -56,21 +56,21 @@ export class Transport {
    * `signal` or the reader ends it. An error response is read and returned whole.
    */
   async open(request: TransportRequest): Promise<Readable | TransportResponse> {
-    const flight = new Flight(request, this.#clock);
+    const pending = new PendingRequest(request, this.#clock);
     try {
-      const response = await flight.send(this.#endpoint);
+      const response = await pending.send(this.#endpoint);
       if (response.statusCode === 200) return response;
-      return await flight.readAll(response);
+      return await pending.readAll(response);
     } catch (error) {
-      throw flight.explain(error);
+      throw pending.explain(error);
     } finally {
-      flight.end();
+      pending.end();
     }
   }
 }
 
 /** One request in flight. It records why it was aborted, for the error message. */
-class Flight {
+class PendingRequest {
   readonly #request: TransportRequest;
   readonly #deadline = new AbortController();
   readonly #cancelDeadline: () => void;

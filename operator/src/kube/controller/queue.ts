@@ -60,7 +60,7 @@ export class WorkQueue {
     this.#undelay(key);
     if (this.#processing.has(key)) this.#dirty.add(key);
     else this.#ready.add(key);
-    this.#hand();
+    this.#dispatch();
     this.#onDepth(this.depth);
     return true;
   }
@@ -94,7 +94,7 @@ export class WorkQueue {
   take(): Promise<string | undefined> {
     return new Promise((resolve) => {
       this.#takers.push(resolve);
-      this.#hand();
+      this.#dispatch();
     });
   }
 
@@ -102,7 +102,7 @@ export class WorkQueue {
   done(key: string): void {
     if (!this.#processing.delete(key)) return;
     if (this.#dirty.delete(key) && !this.#backsOff(key)) this.#ready.add(key);
-    this.#hand();
+    this.#dispatch();
     this.#onDepth(this.depth);
   }
 
@@ -111,7 +111,7 @@ export class WorkQueue {
     this.#closing = true;
     for (const { cancel } of this.#delayed.values()) cancel();
     this.#delayed.clear();
-    this.#hand();
+    this.#dispatch();
     return this.#drained.promise;
   }
 
@@ -150,7 +150,7 @@ export class WorkQueue {
     this.#delayed.delete(key);
   }
 
-  #hand(): void {
+  #dispatch(): void {
     for (const key of this.#ready) {
       const taker = this.#takers.shift();
       if (taker === undefined) return;

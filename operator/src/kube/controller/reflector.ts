@@ -127,7 +127,7 @@ export class Reflector {
     this.#resourceVersion = list.resourceVersion;
     this.#listedAtMs = this.#options.clock.monotonicMs();
     this.#alive();
-    this.#tell(changes);
+    this.#notify(changes);
     this.#isSynced = true;
     this.#synced.resolve();
   }
@@ -161,8 +161,8 @@ export class Reflector {
 
   #take(event: WatchEvent): void {
     const { type, object } = event;
-    if (type === "DELETED") this.#tell(this.store.delete(object));
-    else if (type !== "BOOKMARK") this.#tell(this.store.set(object));
+    if (type === "DELETED") this.#notify(this.store.delete(object));
+    else if (type !== "BOOKMARK") this.#notify(this.store.set(object));
     // Opaque: never compared for order.
     this.#resourceVersion = object.metadata.resourceVersion ?? this.#resourceVersion;
     this.#alive();
@@ -191,7 +191,7 @@ export class Reflector {
     this.#lastEventAtMs = this.#options.clock.monotonicMs();
   }
 
-  #tell(changes: readonly Change[]): void {
+  #notify(changes: readonly Change[]): void {
     for (const change of changes) {
       for (const listener of this.#listeners) {
         try {

@@ -72,13 +72,13 @@ export class ObjectStore {
 
   /** Stores an object. Throws TooLarge if the store is full. */
   set(incoming: KubeObject): Change[] {
-    const object = this.#settled(incoming);
+    const object = this.#frozen(incoming);
     const key = keyOf(object);
     const previous = this.#objects.get(key);
     if (previous === undefined && this.#objects.size >= this.#maxObjects) throw this.#full();
     if (previous !== undefined) this.#unindex(key, previous);
     this.#objects.set(key, object);
-    this.#enter(this.#index, key, object);
+    this.#addToIndex(this.#index, key, object);
     return changes(key, previous, object);
   }
 
@@ -89,7 +89,7 @@ export class ObjectStore {
     if (previous === undefined || previous.metadata.uid !== incoming.metadata.uid) return [];
     this.#objects.delete(key);
     this.#unindex(key, previous);
-    return [{ type: "deleted", key, object: this.#settled(incoming) }];
+    return [{ type: "deleted", key, object: this.#frozen(incoming) }];
   }
 
   /** Replaces all contents atomically. Throws TooLarge, and changes nothing, if the list is too long. */
@@ -103,9 +103,9 @@ export class ObjectStore {
       const key = keyOf(item);
       const previous = before.get(key);
       const object =
-        previous !== undefined && sameVersion(previous, item) ? previous : this.#settled(item);
+        previous !== undefined && sameVersion(previous, item) ? previous : this.#frozen(item);
       after.set(key, object);
-      this.#enter(index, key, object);
+      this.#addToIndex(index, key, object);
       if (object !== previous) result.push(...changes(key, previous, object));
     }
     for (const [key, object] of before) {
@@ -117,14 +117,14 @@ export class ObjectStore {
   }
 
   /** The object in its stored form: deeply frozen. */
-  #settled(object: KubeObject): KubeObject {
+  #frozen(object: KubeObject): KubeObject {
     const { managedFields: _, ...metadata } = object.metadata;
     const kept = this.#keepsOwners ? object : { ...object, metadata };
     freeze(kept);
     return kept;
   }
 
-  #enter(index: Index, key: string, object: KubeObject): void {
+  #addToIndex(index: Index, key: string, object: KubeObject): void {
     for (const term of this.#terms(object)) {
       const keys = index.get(term);
       if (keys === undefined) index.set(term, new Set([key]));

@@ -5,7 +5,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { minAvailableOf, outsideOfBudget } from "../../desired/budgets.ts";
+import { minAvailableOf, outsideBudget } from "../../desired/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { type Cordon, type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
 
@@ -75,7 +75,7 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
  */
 function withBudgetHeld(decision: Decision): Decision {
   const { budget, evict } = decision;
-  const going = evict === undefined || outsideOfBudget(budget).includes(evict.member);
+  const going = evict === undefined || outsideBudget(budget).includes(evict.member);
   const withoutVote = going ? budget.withoutVote : [...budget.withoutVote, evict.member];
   return { ...decision, budget: { ...budget, needed: budget.active, withoutVote } };
 }
@@ -143,7 +143,7 @@ function whichVoteLacks(facts: Facts, { findings, health }: Decision): string | 
 }
 
 function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {
-  const outside = outsideOfBudget(budget);
+  const outside = outsideBudget(budget);
   const inside = facts.members.filter(
     (each) => isValidator(each) && !outside.includes(each.member.name),
   );

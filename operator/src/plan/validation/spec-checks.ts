@@ -8,7 +8,7 @@ import { checkGenesisPlan } from "@timecoin/protocol/genesis";
 import type { ConditionState } from "../../api/condition.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityValue } from "../../api/quantity.ts";
-import { LEAST_MEMORY, LEAST_STORAGE } from "../../api/template-spec.ts";
+import { MIN_MEMORY, MIN_STORAGE } from "../../api/template-spec.ts";
 import type { BuildContext } from "../../desired/context.ts";
 import { genesisPlanOf } from "../../desired/genesis-config-map.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
@@ -113,16 +113,16 @@ export function quantityFault({ validators, fullNodes }: NetworkSpec): string | 
 const groupFaults = (path: string, groups: Groups): readonly (string | undefined)[] =>
   groups.flatMap(({ template }, i) => [
     resourcesFault(`${path}[${i}].template.resources`, template?.resources),
-    isAbove(LEAST_STORAGE, template?.storage?.size)
-      ? `${path}[${i}].template.storage.size must be at least ${LEAST_STORAGE}`
+    isAbove(MIN_STORAGE, template?.storage?.size)
+      ? `${path}[${i}].template.storage.size must be at least ${MIN_STORAGE}`
       : undefined,
   ]);
 
 function resourcesFault(path: string, resources: Resources | undefined): string | undefined {
   if (resources === undefined) return undefined;
   const { requests, limits } = resources;
-  if (isAbove(LEAST_MEMORY, limits.memory))
-    return `${path}.limits.memory must be at least ${LEAST_MEMORY}`;
+  if (isAbove(MIN_MEMORY, limits.memory))
+    return `${path}.limits.memory must be at least ${MIN_MEMORY}`;
   const name = (["memory", "cpu"] as const).find((each) => isAbove(requests[each], limits[each]));
   return name && `${path}.requests.${name} must not be above limits.${name}`;
 }

@@ -1,7 +1,7 @@
 // A chain that has validators outside of the network: they count, and nothing is done to them.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { entryOf, importAs, isNewborn, seedsOf } from "../../../../test/key-holder.ts";
+import { entryOf, importAs, isFirstStart, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { sha256Of } from "../../../observe/genesis-reader.ts";
@@ -101,7 +101,7 @@ describe("a genesis from elsewhere", () => {
     expect(bench.condition("Ready").status).toBe("True");
     expect(bench.names("StatefulSet")).toEqual(["demo-val-0"]);
     expect(bench.names("Secret")).toEqual(["demo-val-0-keys"]);
-    expect(isNewborn(bench, "val-0")).toBe(false);
+    expect(isFirstStart(bench, "val-0")).toBe(false);
     expect(configOf("val-0")).toContain(PEER);
     expect(configOf("val-0")).not.toContain("outside");
     expect(quorum()).toMatchObject({ total: 4, needed: 3, signing: 4 });
@@ -262,7 +262,7 @@ describe("a new genesis with an external validator", () => {
     expect(bench.events.filter(({ reason }) => reason === "OwnerMissing")).toMatchObject([
       { type: "Warning", note: expect.stringContaining(`(${entryOf(0).name})`) },
     ]);
-    expect([bench.names("StatefulSet").length, isNewborn(bench, "val-0")]).toEqual([3, true]);
+    expect([bench.names("StatefulSet").length, isFirstStart(bench, "val-0")]).toEqual([3, true]);
     outside(false, 0);
     apply([entryOf(0)], { replicas: 4, keys: { source: "Import" } });
     await importAs(bench, "val-3", seedsOf(0));
@@ -273,7 +273,7 @@ describe("a new genesis with an external validator", () => {
     expect(bench.object("TimeCoinNode", "demo-val-3")?.status?.["conditions"]).toContainEqual(
       expect.objectContaining({ type: "Signing", status: "True" }),
     );
-    expect(isNewborn(bench, "val-3")).toBe(false);
+    expect(isFirstStart(bench, "val-3")).toBe(false);
     expect([bench.cluster.chainOf("demo")?.requests, bench.cluster.evicted]).toEqual([[], []]);
   });
 });

@@ -2,7 +2,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { entryOf, importAs, isNewborn, seedsOf } from "../../../../test/key-holder.ts";
+import { entryOf, importAs, isFirstStart, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 
 let bench: OperatorBench;
@@ -34,7 +34,7 @@ it("begins a new chain with the key, which has no past there", async () => {
   await bench.converge();
   expect(bench.cluster.chainOf("demo")?.voters).toEqual([entryOf(0).publicKey]);
   expect(bench.condition("Ready").status).toBe("True");
-  expect(isNewborn(bench, "val-0")).toBe(true);
+  expect(isFirstStart(bench, "val-0")).toBe(true);
 });
 
 it("the plugin makes no Secret that cannot work", async () => {
@@ -70,7 +70,7 @@ describe("one more validator", () => {
     await bring(1);
     await bench.settle();
     expect(bench.cluster.chainOf("demo")?.voters).toContain(entryOf(1).publicKey);
-    expect(isNewborn(bench, "val-1")).toBe(false);
+    expect(isFirstStart(bench, "val-1")).toBe(false);
   });
 
   it("is refused with the key of a member", async () => {

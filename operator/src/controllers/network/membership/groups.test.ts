@@ -1,4 +1,4 @@
-// Groups of validators on the fake API server, with the real ledger behind the pretended nodes.
+// Groups of validators on the fake API server, with the real ledger behind the fake nodes.
 
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { networkOf } from "../../../../test/facts-fixture.ts";

@@ -1,4 +1,4 @@
-// `kubectl scale` on the fake API server, with the real ledger behind the pretended nodes.
+// `kubectl scale` on the fake API server, with the real ledger behind the fake nodes.
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { endsWithoutCrash, settled } from "../../../../test/crash-trials.ts";
