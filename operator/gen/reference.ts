@@ -9,22 +9,17 @@ import {
 import { DEFINITIONS } from "./crd.ts";
 import { isSchema, type Schema } from "./structural-schema.ts";
 
-interface Row {
+interface Field {
   readonly path: string;
-  readonly type: string;
-  readonly fallback: string;
-  readonly meaning: string;
-  /** The messages of the field's validation rules. */
-  readonly ruleMessages: readonly string[];
+  readonly schema: Schema;
 }
 
 export function crdReference(): string {
   const sections = DEFINITIONS.map(({ kind, shortNames, description, spec, status, rules }) => {
-    const rows = [...rowsOf(spec, "spec"), ...rowsOf(status ?? {}, "status")];
-    const lines = rows.map(
-      ({ path, type, fallback, meaning, ruleMessages }) =>
-        `| \`${path}\` | ${type} | ${fallback} | ${meaning} | ${ruleMessages.join("; ")} |`,
-    );
+    const fields = [
+      ...fieldsOf({ path: "spec", schema: spec }),
+      ...fieldsOf({ path: "status", schema: status ?? {} }),
+    ];
     return [
       `## ${kind} (${shortNames.join(", ")})`,
       description,
@@ -32,43 +27,60 @@ export function crdReference(): string {
       ...rules.map(({ message }) => `Rule: ${message}.\n`),
       "| field | type | default | meaning | rule |",
       "|---|---|---|---|---|",
-      ...lines,
+      ...rowsOf(fields),
       "",
     ].join("\n");
   });
   return [
     "# Custom resources, timecoin.dev/v1alpha1",
     "",
-    "Generated from operator/src/api; do not edit. The API server rejects or prunes a field that is not listed, and rejects an object that breaks a rule.",
+    "Generated from operator/src/api; do not edit. The API server rejects or prunes a field that is not listed, and rejects an object that breaks a rule. `affinity` and `conditions` are the standard Kubernetes types.",
     "",
     ...sections,
   ].join("\n");
 }
 
-/** Standard pod fields. The page leaves their subfields to `kubectl explain`. */
-const KUBERNETES_OWN: ReadonlySet<string> = new Set(["affinity"]);
+/** Standard Kubernetes types. The page leaves their subfields to `kubectl explain`. */
+const STANDARD_TYPES = /\.(affinity|conditions)$/;
 
-function rowsOf(schema: Schema, path: string): Row[] {
-  const row = {
-    path,
-    type: typeText(schema),
-    fallback: defaultText(schema),
-    meaning: typeof schema["description"] === "string" ? cell(schema["description"]) : "",
-    ruleMessages: [schema, schema["items"]].filter(isSchema).flatMap(ruleMessagesOf),
-  };
-  const own = path.includes(".") ? [row] : [];
-  const { properties, items } = schema;
-  if (KUBERNETES_OWN.has(path.slice(path.lastIndexOf(".") + 1))) return [row];
-  if (isSchema(properties)) return [...own, ...childRows(properties, path)];
-  if (!isSchema(items)) return own;
-  const inner = items["properties"];
-  return isSchema(inner) ? [...own, ...childRows(inner, `${path}[]`)] : own;
+/** The subfields of an object, or of the items of a list. */
+function subfieldsOf({ properties, items }: Schema): Schema {
+  if (isSchema(items)) return subfieldsOf(items);
+  return isSchema(properties) ? properties : {};
 }
 
-const childRows = (properties: Schema, path: string): Row[] =>
-  Object.entries(properties).flatMap(([name, child]) =>
-    isSchema(child) ? rowsOf(child, `${path}.${name}`) : [],
-  );
+/** Every field below `parent`, depth first. */
+function fieldsOf(parent: Field): Field[] {
+  if (STANDARD_TYPES.test(parent.path)) return [];
+  return Object.entries(subfieldsOf(parent.schema)).flatMap(([name, schema]) => {
+    const field = { path: `${prefixOf(parent)}${name}`, schema: schema as Schema };
+    return [field, ...fieldsOf(field)];
+  });
+}
+
+const prefixOf = ({ path, schema }: Field) => `${path}${isSchema(schema["items"]) ? "[]" : ""}.`;
+
+/** One row per field. Subfields that several fields share are listed once, under the shortest path. */
+function rowsOf(fields: readonly Field[]): string[] {
+  const shapeOf = ({ schema }: Field) => JSON.stringify(subfieldsOf(schema));
+  const shared = fields
+    .filter((field) => fieldsOf(field).length > 1)
+    .toSorted((a, b) => a.path.length - b.path.length);
+  const skipped: string[] = [];
+  return fields.flatMap((field) => {
+    if (skipped.some((prefix) => field.path.startsWith(prefix))) return [];
+    const first = shared.find((other) => shapeOf(other) === shapeOf(field)) ?? field;
+    if (first === field) return [rowOf(field, "")];
+    skipped.push(prefixOf(field));
+    return [rowOf(field, `. Same fields as \`${first.path}\``)];
+  });
+}
+
+function rowOf({ path, schema }: Field, note: string): string {
+  const meaning = typeof schema["description"] === "string" ? cell(schema["description"]) : "";
+  const rules = [schema, schema["items"]].filter(isSchema).flatMap(ruleMessagesOf).join("; ");
+  return `| \`${path}\` | ${typeText(schema)} | ${defaultText(schema)} | ${meaning}${note} | ${rules} |`;
+}
 
 function typeText(schema: Schema): string {
   const { type, minimum, maximum, maxItems } = schema;
