@@ -40,19 +40,19 @@ export class ExperimentBench {
   }
 
   /** Reconciles one experiment once. */
-  async pass(name: string): Promise<void> {
+  async reconcile(name: string): Promise<void> {
     const askRunner = () => Promise.resolve(this.answer);
-    await this.#bench.passOf((parts) => {
+    await this.#bench.reconcileWith((parts) => {
       const clock = { ...parts.clock, epochMs: () => this.nowMs ?? Date.now() };
       return experimentReconcile({ ...parts, clock, askRunner });
     }, name);
   }
 
   /** Runs both controllers and the cluster `count` times. */
-  async beats(name: string, count: number): Promise<void> {
+  async steps(name: string, count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
-      await this.pass(name);
-      await this.#bench.pass();
+      await this.reconcile(name);
+      await this.#bench.reconcile();
       this.#bench.cluster.turn();
     }
   }
@@ -60,10 +60,10 @@ export class ExperimentBench {
   /** Applies an experiment, and runs until its runner responds. */
   async start(name: string, spec: KubeObject["spec"] & object): Promise<void> {
     this.put("TimeCoinChaos", name, { spec });
-    await this.beats(name, 5);
+    await this.steps(name, 5);
     const job = this.#bench.object("Job", this.statusOf(name).job ?? "");
     const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
     this.put("Pod", "runner", { ...(job?.spec?.["template"] as KubeObject), status });
-    await this.beats(name, 1);
+    await this.steps(name, 1);
   }
 }

@@ -53,7 +53,7 @@ export const OWNED = [
 ] as const satisfies readonly (keyof typeof KINDS)[];
 /** Detects a hang; even a busy machine needs a fraction of it. */
 const CATCH_UP_MS = 60_000;
-const PASS_MS = 10;
+const RECONCILE_MS = 10;
 
 const versionsOf = (objects: readonly KubeObject[]): string =>
   objects
@@ -90,7 +90,7 @@ export class OperatorBench {
   /** Called with the name of an object before the operator reads it from the API server. */
   beforeGet: (name: string) => void = () => undefined;
   /** Advances with each reconcile. With the real clock, a busy machine would make the members' responses stale. */
-  #passedMs = 0;
+  #elapsedMs = 0;
   #aheadMs = 0;
   #stop = new AbortController();
   #reflectors: Reflectors;
@@ -178,7 +178,7 @@ export class OperatorBench {
         if (!owners.some(({ uid }) => uid === networkUid)) continue;
         if (kind === "StatefulSet") this.remove("Pod", `${name}-0`);
         this.remove(kind, name);
-        await this.pass();
+        await this.reconcile();
       }
     }
   }
@@ -187,7 +187,7 @@ export class OperatorBench {
   async settle(name = "demo", limit = 400): Promise<void> {
     for (let i = 0; i < limit; i++) {
       this.cluster.turn();
-      await this.pass(name);
+      await this.reconcile(name);
       const { generation } = this.object("TimeCoinNetwork", name)?.metadata ?? {};
       const { status, observedGeneration } = this.condition("Progressing", name);
       if (status === "False" && observedGeneration === generation) return;
@@ -217,7 +217,7 @@ export class OperatorBench {
 
   /** Advances the time of the whole operator, so the members' responses age too. */
   elapse(ms: number): void {
-    this.#passedMs += ms;
+    this.#elapsedMs += ms;
   }
 
   /** Advances only the clock of the operator's own timers and debouncers. */
@@ -237,9 +237,9 @@ export class OperatorBench {
   }
 
   /** Reconciles the network once the caches have caught up. Returns the number of writes. */
-  async pass(name = "demo"): Promise<number> {
+  async reconcile(name = "demo"): Promise<number> {
     await this.#caughtUp();
-    this.#passedMs += PASS_MS;
+    this.#elapsedMs += RECONCILE_MS;
     const before = this.writes;
     const reconcile = networkReconcile(this.#options);
     const signal = this.#stop.signal;
@@ -249,7 +249,10 @@ export class OperatorBench {
   }
 
   /** Runs one reconcile of another controller of this operator. */
-  async passOf(build: (options: ReconcileOptions) => Reconcile, name: string): Promise<void> {
+  async reconcileWith(
+    build: (options: ReconcileOptions) => Reconcile,
+    name: string,
+  ): Promise<void> {
     await this.#caughtUp();
     const reconcile = this.#controllers.get(build) ?? build(this.#options);
     this.#controllers.set(build, reconcile);
@@ -264,7 +267,7 @@ export class OperatorBench {
     let quiet = 0;
     for (let i = 0; i < limit; i++) {
       this.cluster.turn();
-      quiet = (await this.pass(name)) === 0 ? quiet + 1 : 0;
+      quiet = (await this.reconcile(name)) === 0 ? quiet + 1 : 0;
       if (quiet === 2) return;
     }
     throw new Error(`still writing after ${limit} reconciles`);
@@ -323,9 +326,9 @@ export class OperatorBench {
     const clock: Clock = {
       ...systemClock,
       epochMs: this.#epochMs,
-      monotonicMs: () => this.#passedMs,
+      monotonicMs: () => this.#elapsedMs,
     };
-    const monotonicMs = () => this.#passedMs + this.#aheadMs;
+    const monotonicMs = () => this.#elapsedMs + this.#aheadMs;
     const memory: Clock = { ...clock, monotonicMs };
     const options = reconcileOptionsOf(
       {

@@ -62,10 +62,11 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
       const { bench } = cluster;
       const askRunner = () => Promise.reject(new Error("a finished experiment has no runner"));
       for (let i = 0; i < RECONCILES; i++) {
-        for (const name of bench.names("TimeCoinNetwork")) await bench.pass(name);
-        for (const name of bench.names("TimeCoinTask")) await bench.passOf(taskReconcile, name);
+        for (const name of bench.names("TimeCoinNetwork")) await bench.reconcile(name);
+        for (const name of bench.names("TimeCoinTask"))
+          await bench.reconcileWith(taskReconcile, name);
         for (const name of bench.names("TimeCoinChaos"))
-          await bench.passOf((parts) => experimentReconcile({ ...parts, askRunner }), name);
+          await bench.reconcileWith((parts) => experimentReconcile({ ...parts, askRunner }), name);
       }
     });
     afterAll(() => cluster.close());
@@ -102,7 +103,7 @@ describe.each(RELEASES)("the custom resources of %s", (release) => {
         for (const type of ["Accepted", "Ready", "Quorate"])
           expect(bench.condition(type, name)).toMatchObject({ status: "True" });
         expect(bench.condition("Progressing", name)).toMatchObject({ reason: "Complete" });
-        expect(await bench.pass(name)).toBe(0);
+        expect(await bench.reconcile(name)).toBe(0);
       }
       expectKept(
         "TimeCoinNetwork",

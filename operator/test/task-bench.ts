@@ -108,8 +108,9 @@ export class TaskBench {
         for (const { name } of workerFactsOf([pod]).filter(({ hasPassed }) => hasPassed))
           bench.cluster.lostStates.delete(`demo-${name.split("-").slice(2).join("-")}-0`);
       bench.cluster.turn();
-      await bench.pass();
-      for (const name of bench.names("TimeCoinTask")) await bench.passOf(taskReconcile, name);
+      await bench.reconcile();
+      for (const name of bench.names("TimeCoinTask"))
+        await bench.reconcileWith(taskReconcile, name);
     }
   }
 
@@ -139,7 +140,7 @@ export class TaskBench {
       bench.crashAt = bench.writes + 1;
       try {
         // A new operator must poll the members twice before the arbiter allows anything.
-        for (let i = 0; i < 2; i++) await bench.pass();
+        for (let i = 0; i < 2; i++) await bench.reconcile();
         await this.finish();
         bench.crashAt = undefined;
         return deaths;

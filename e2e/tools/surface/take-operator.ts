@@ -113,7 +113,7 @@ export async function takePlugin(folder: string, opsUrl: string): Promise<NamedE
     await take("wrong command line", "status");
     bench.applyNetwork({ spec: { image: { repository: "registry.example/timed", tag: "2" } } });
     await take("plan", "plan", "demo");
-    await bench.pass();
+    await bench.reconcile();
     await take("promote", "promote", "demo");
     bench.applyNetwork({ spec: { validators: { replicas: 4, keys: { source: "Import" } } } });
     const keys = [

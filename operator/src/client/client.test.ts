@@ -60,8 +60,8 @@ it.each([
     bench.applyNetwork({
       spec: { fullNodes: [{ name: "rpc", replicas: 1 }], expose: { rpc: { servedBy } } },
     });
-    await bench.pass();
-    await bench.pass();
+    await bench.reconcile();
+    await bench.reconcile();
     expect(await state()).toMatchObject({ serving, caughtUp: false, stale: false });
     await bench.converge();
     expect(await state()).toMatchObject({ serving: true, caughtUp: true });
@@ -70,7 +70,7 @@ it.each([
 
 it("is ready and not caught up while a member is replaced", async () => {
   bench.remove("Pod", "demo-val-1-0");
-  await bench.pass();
+  await bench.reconcile();
   expect(await state()).toMatchObject({ serving: true, caughtUp: false, ready: true });
 });
 

@@ -66,7 +66,7 @@ it.each([
 
 it("shows a member without peers instead of healthy conditions, also under a new operator", async () => {
   bench.cluster.alone.add("demo-rpc-0-0");
-  await bench.pass();
+  await bench.reconcile();
   bench.elapse(30_000);
   await bench.converge();
   await bench.converge();
@@ -121,7 +121,7 @@ it("treats members without a status as starting, not as missing their keys", asy
 it("reports a key that the operator found missing", async () => {
   bench.remove("Secret", "demo-val-1-keys");
   bench.later(6_000);
-  await bench.pass();
+  await bench.reconcile();
   expect((await plugin("plan", "demo")).text).toContain("Secret demo-val-1-keys is gone");
 });
 
@@ -179,7 +179,7 @@ it("plans an upgrade at a height, says what it waits for, and refuses a height t
   expect(await planFor(900)).toMatch(/check[^]*restart +val-0[^]*wait .*900[^]*replace +5 members/);
   for (let i = 0; i < 60; i++) {
     bench.cluster.turn();
-    await bench.pass();
+    await bench.reconcile();
   }
   const { text } = await plugin("plan", "demo");
   expect(text).toContain("5 of 5 members are set to stop after height 900");

@@ -13,8 +13,8 @@ type Event = (world: World, dice: number, member: number) => void;
 
 /** Events that advance time or delay a component. Every history has these. */
 const PACE = {
-  pass: (world) => world.pass(),
-  ask: (world) => world.chain.poll(),
+  reconcile: (world) => world.reconcile(),
+  poll: (world) => world.chain.poll(),
   tick: (world) => world.tick(),
   run: (world, dice) => world.run(dice % 30),
   step: (world, dice) => world.run(dice % 4),
@@ -22,7 +22,7 @@ const PACE = {
   rush: (world, dice) => {
     world.chain.poll();
     for (let i = 0; i <= dice % 4; i++) {
-      world.pass();
+      world.reconcile();
       world.cluster.control();
     }
   },
@@ -37,10 +37,10 @@ const EVENTS = {
   die: (world, dice) => world.die(dice % WRITES),
   silence: (world, dice) => {
     for (let i = 0; i < dice % 12; i++) world.tick();
-    world.pass();
-    world.pass();
+    world.reconcile();
+    world.reconcile();
     world.cluster.control();
-    world.pass();
+    world.reconcile();
   },
   image: (world, dice) => world.setTag(`${KINDS[dice % KINDS.length]}-${dice}`),
   restart: (world, dice) => world.change({ restartedAt: `${dice}` }),
@@ -67,7 +67,7 @@ const EVENTS = {
   // These three hit the moment between a decision and its effect, which random events rarely do.
   crashInRestart: (world, dice, member) => {
     world.change({ restartedAt: `${world.cluster.nowMs}-${dice}` });
-    world.pass();
+    world.reconcile();
     // Only a new pod fixes it.
     world.crash(member, 1e9);
   },

@@ -55,7 +55,7 @@ export class Operator {
   }
 
   /** One reconcile. If `writes` is below WRITES, the operator crashes after that many. */
-  pass(writes = WRITES): void {
+  reconcile(writes = WRITES): void {
     this.counts.states += 1;
     const facts = this.#facts();
     const decision = assessed(facts);

@@ -111,14 +111,14 @@ export class World {
 
   /** The operator crashes after this many writes of a reconcile. The next one has no responses, and polls first. */
   die(writes: number): void {
-    this.pass(writes);
+    this.reconcile(writes);
     for (const { pod } of this.cluster.seats)
       Object.assign(pod ?? {}, { response: undefined, signedAtMs: undefined });
     this.chain.poll();
   }
 
-  pass(writes?: number): void {
-    this.operator.pass(writes);
+  reconcile(writes?: number): void {
+    this.operator.reconcile(writes);
     this.#evictDrained();
   }
 
@@ -145,7 +145,7 @@ export class World {
       this.tick();
       if (this.operator.needsFreshResponses || this.cluster.nowMs % POLL_MS === 0)
         this.chain.poll();
-      this.pass();
+      this.reconcile();
     }
   }
 

@@ -40,15 +40,15 @@ async function start(validators: number, ...changes: readonly string[]): Promise
 async function ask(changes: Changes, killed: readonly string[], beats: number): Promise<void> {
   const down = killed.map((member) => ({ member, action: "Kill" as const }));
   chaos.answer = { ...chaos.answer, down };
-  await chaos.beats("a", 4);
+  await chaos.steps("a", 4);
   chaos.answer = { ...RUNNING, down, changes };
-  await chaos.beats("a", beats);
+  await chaos.steps("a", beats);
 }
 
 /** A wait is told only then. */
 async function afterAMinute(type: string) {
   bench.elapse(60_000);
-  await chaos.beats("a", 3);
+  await chaos.steps("a", 3);
   return bench.condition(type).reason;
 }
 
@@ -92,7 +92,7 @@ it("takes a guest away after its experiment, and adds no more than the steps say
   await ask({ ...JOIN, guests: 3 }, [], 40);
   expect(bench.names("StatefulSet")).toHaveLength(5);
   bench.remove("TimeCoinChaos", "a");
-  await chaos.beats("a", 20);
+  await chaos.steps("a", 20);
   expect([voters(), bench.names("StatefulSet").length]).toEqual([4, 4]);
 });
 
@@ -103,9 +103,9 @@ async function ejectBesideGuest(validators: number): Promise<void> {
   const own = String(bench.object("TimeCoinNode", "demo-val-0")?.status?.["publicKey"]);
   await ask(JOIN, [], 40);
   chain?.ejected.add(own);
-  await chaos.beats("a", 3);
+  await chaos.steps("a", 3);
   bench.remove("TimeCoinChaos", "a");
-  await chaos.beats("a", 20);
+  await chaos.steps("a", 20);
 }
 
 const workloads = (...numbers: readonly number[]) => numbers.map((number) => `demo-val-${number}`);
@@ -121,7 +121,7 @@ it("keeps a guest that the chain needs until the ejected one is replaced, and sa
   expect(bench.condition("ScaleRefused").message).toContain("val-4 stays until the ejected ones");
   const members = [{ name: "val-0", state: "Leave" } as const];
   applyNetwork(4, { validators: { replicas: 4, members } });
-  await chaos.beats("a", 60);
+  await chaos.steps("a", 60);
   expect(bench.names("StatefulSet")).toEqual(workloads(1, 2, 3, 5));
 });
 
@@ -146,13 +146,13 @@ it("makes no change that the experiment does not have", async () => {
 it("ends where the owner changes the spec", async () => {
   await start(4, "Rollout");
   applyNetwork(4, { logLevel: "debug" });
-  await chaos.beats("a", 3);
+  await chaos.steps("a", 3);
   expect(chaos.conditionOf("a", "Complete")?.reason).toBe("PermitLost");
 });
 
 it("needs the owner's policy for a Join", async () => {
   applyNetwork(4, { chaos: { policy: "WithinBudget" } });
   chaos.put("TimeCoinChaos", "a", { spec: { steps: stepsOf(["Join"]) } });
-  await chaos.pass("a");
+  await chaos.reconcile("a");
   expect(chaos.conditionOf("a", "Accepted")?.reason).toBe("PolicyForbids");
 });

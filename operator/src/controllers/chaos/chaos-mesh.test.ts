@@ -33,7 +33,7 @@ const pods = (...ordinals: number[]) => ({
 
 async function wish(...mesh: (typeof WISH)[]): Promise<void> {
   lab.answer = { ...RUNNING, mesh };
-  await lab.beats("a", 2);
+  await lab.steps("a", 2);
 }
 
 it("makes one object for each wish, of named pods and with an end, and deletes it with the wish", async () => {
@@ -67,7 +67,7 @@ it.each([
 ])("is refused before a runner starts, at %i", async (status, reason, words) => {
   bench.fake.faults.inject({ path }, { type: "status", status, reason });
   lab.put("TimeCoinChaos", "a", { spec: SPEC });
-  await lab.beats("a", 5);
+  await lab.steps("a", 5);
   expect(lab.conditionOf("a", "Accepted")).toMatchObject({
     status: "False",
     reason: "NoChaosMesh",
@@ -102,7 +102,7 @@ it("ends the faults of a run that has lost its permit", async () => {
     ...network,
     spec: { ...network.spec, chaos: { policy: "Forbidden" } },
   }));
-  await lab.beats("a", 2);
+  await lab.steps("a", 2);
   expect([objects(), lab.statusOf("a").verdict]).toEqual([[], "Inconclusive"]);
 });
 

@@ -83,12 +83,12 @@ function askRunner(_address: string, request: RunnerRequest) {
 async function beats(count = 5): Promise<void> {
   for (let i = 0; i < count; i++) {
     for (const name of bench.names("TimeCoinChaos")) {
-      await bench.passOf((parts) => {
+      await bench.reconcileWith((parts) => {
         const clock = { ...parts.clock, epochMs: () => Date.now() + aheadMs };
         return experimentReconcile({ ...parts, clock, askRunner });
       }, name);
     }
-    await bench.pass();
+    await bench.reconcile();
     bench.cluster.turn();
   }
 }

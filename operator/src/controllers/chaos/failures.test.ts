@@ -50,9 +50,9 @@ async function beats(count: number, eachMs = 0): Promise<void> {
   for (let i = 0; i < count; i++) {
     await bench.pauses.advance(eachMs);
     await Promise.allSettled([
-      bench.passOf((parts) => experimentReconcile({ ...parts, askRunner }), "a"),
+      bench.reconcileWith((parts) => experimentReconcile({ ...parts, askRunner }), "a"),
     ]);
-    await Promise.allSettled([bench.pass()]);
+    await Promise.allSettled([bench.reconcile()]);
     bench.cluster.turn();
   }
 }

@@ -29,8 +29,8 @@ const apply = (schedule: JsonObject = {}, name = "s") =>
 /** Two passes at so many minutes after the hour; the minutes of the runs that are there then. */
 async function at(minute: number): Promise<readonly number[]> {
   chaos.nowMs = (HOUR + minute) * 60_000;
-  await chaos.pass("s");
-  await chaos.pass("s");
+  await chaos.reconcile("s");
+  await chaos.reconcile("s");
   return bench
     .names("TimeCoinChaos")
     .filter((name) => name !== "s")
@@ -110,7 +110,7 @@ it.each([
   ["s".repeat(40), "* * * * *", "at most 39 characters"],
 ])("is refused as %s with %s", async (name, cron, reason) => {
   apply({ cron }, name);
-  await chaos.pass(name);
+  await chaos.reconcile(name);
   expect(chaos.conditionOf(name, "Accepted")?.message).toContain(reason);
 });
 

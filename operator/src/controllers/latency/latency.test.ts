@@ -49,7 +49,7 @@ async function failingBench(): Promise<OperatorBench> {
 it("tries a member that fails at most nine times in ten minutes", async () => {
   const bench = await failingBench();
   for (let i = 0; i < 200; i++) {
-    await bench.passOf(latencyReconcile, "demo");
+    await bench.reconcileWith(latencyReconcile, "demo");
     await bench.pauses.advance(3_000);
   }
   expect(bench.events.filter(({ note }) => note.startsWith("val-0 did not take"))).toHaveLength(9);
@@ -59,7 +59,7 @@ it("is not Ready once a member has failed for a minute, until it has its rules",
   const bench = await failingBench();
   const readyAfter = async (ms: number) => {
     await bench.pauses.advance(ms);
-    await bench.passOf(latencyReconcile, "demo");
+    await bench.reconcileWith(latencyReconcile, "demo");
     await bench.converge();
     return bench.condition("Ready");
   };

@@ -56,7 +56,7 @@ async function apply(spec: Spec = {}, passes = 80): Promise<string> {
   giveDefault("TimeCoinNetwork", "demo");
   for (let i = 0; i < passes; i++) {
     bench.cluster.turn();
-    await bench.pass();
+    await bench.reconcile();
     if (!kstatusOf(bench.object("TimeCoinNetwork", "demo")).startsWith("InProgress")) break;
   }
   return statesOf("TimeCoinNetwork");
@@ -123,7 +123,7 @@ describe("a network", () => {
     const changed = { validators, logLevel: "debug" } as const;
     expect(await apply(changed, 4)).toBe("Unobserved, AwaitingPodDeletion");
     bench.remove("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     await bench.converge();
     expect(statesOf("TimeCoinNetwork")).toBe("MembersStarting, ProbesUnanswered, Current");
   });
@@ -133,7 +133,7 @@ describe("a network", () => {
     const conflict = { type: "status", status: 409, reason: "Conflict" } as const;
     bench.fake.faults.inject({ verb: "apply", path: /services/ }, conflict);
     bench.applyNetwork({ spec: { expose: { rpc: { type: "NodePort" } } } });
-    await expect(bench.pass()).rejects.toThrow();
+    await expect(bench.reconcile()).rejects.toThrow();
     await bench.converge();
     expect(statesOf("TimeCoinNetwork")).toBe("Unobserved, Retrying, Current");
   });
@@ -174,14 +174,14 @@ describe("an experiment", () => {
     const files = { "junit.xml": "<testsuite/>", "report.json": "{}" };
     const result = { verdict, reasons: [], checks: [], injected: "AllBit" as const, files };
     experiments.answer = { ...RUNNING, result };
-    await experiments.beats("a", 2);
+    await experiments.steps("a", 2);
     expect(statesOf("TimeCoinChaos")).toBe(`Unobserved, Waiting, Starting, Running, ${state}`);
     edit("TimeCoinChaos", "a", { abort: true });
-    await experiments.pass("a");
+    await experiments.reconcile("a");
     expect(statesOf("TimeCoinChaos")).toBe(`Unobserved, ${state}`);
     expect(experiments.statusOf("a").verdict).toBe(verdict);
     const { writes } = bench;
-    await experiments.pass("a");
+    await experiments.reconcile("a");
     expect(bench.writes).toBe(writes);
   });
 
@@ -189,7 +189,7 @@ describe("an experiment", () => {
     const experiments = new ExperimentBench(bench);
     experiments.put("TimeCoinChaos", "a", { spec: { ...spec, schedule: { cron: "0 2 * * *" } } });
     giveDefault("TimeCoinChaos", "a");
-    await experiments.pass("a");
+    await experiments.reconcile("a");
     expect(statesOf("TimeCoinChaos")).toBe("Unobserved, Current");
   });
 });

@@ -91,7 +91,7 @@ describe("mishaps", () => {
           await MISHAPS[name]?.(bench, member);
           for (let i = 0; i < passes; i++) {
             const since = bench.fake.seen.length;
-            await bench.pass();
+            await bench.reconcile();
             expect(harmDone(bench, since)).toEqual([]);
             bench.cluster.turn();
           }

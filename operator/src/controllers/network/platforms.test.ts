@@ -62,7 +62,7 @@ describe("egress rules", () => {
       egress: [{ to: members, ports: tcp(24101, 24103, 24104) }],
     });
     bench.remove("NetworkPolicy", "theirs");
-    await bench.pass();
+    await bench.reconcile();
     expect(policyOf()?.["policyTypes"]).toEqual(["Ingress"]);
     expect(policyOf()).not.toHaveProperty("egress");
     expect(bench.cluster.evicted).toEqual([]);

@@ -54,7 +54,7 @@ describe("a network", () => {
     expect(secret?.["immutable"]).toBe(true);
     expect(secret?.metadata.ownerReferences).toBeUndefined();
     bench.restart();
-    for (let i = 0; i < 3; i++) expect(await bench.pass()).toBe(0);
+    for (let i = 0; i < 3; i++) expect(await bench.reconcile()).toBe(0);
     expect(reasons()).toContain("GenesisCreated");
   });
 
@@ -93,7 +93,7 @@ describe("a network", () => {
 
   it("of another class is left alone", async () => {
     bench.applyNetwork({ spec: { operatorClass: "other" } });
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
     expect(bench.names("Secret")).toEqual([]);
   });
 
@@ -116,7 +116,7 @@ describe("a network", () => {
       { type: "status", status: 403, reason: "Forbidden" },
     );
     bench.applyNetwork();
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Accepted").message).toContain(KUBE_ERRORS.Forbidden.action);
   });
 });
@@ -128,7 +128,7 @@ describe("a new image", () => {
     bench.applyNetwork({ spec: image("1.5.0") });
     let most = 0;
     for (let i = 0; i < 60 && statusOf().version?.current !== "1.5.0"; i++) {
-      await bench.pass();
+      await bench.reconcile();
       most = Math.max(most, (statusOf().disruptions ?? []).length);
       bench.cluster.turn();
     }
@@ -151,8 +151,8 @@ describe("a new image", () => {
     for (let i = 0; i < 40; i++) {
       bench.restart();
       bench.cluster.turn();
-      await bench.pass(); // asks the nodes at its end
-      await bench.pass();
+      await bench.reconcile(); // asks the nodes at its end
+      await bench.reconcile();
     }
     await bench.converge();
     expect(statusOf().version?.current).toBe("1.5.0");
@@ -189,7 +189,7 @@ describe("a sign state", () => {
 
   it("may be begun by the first pod of a validator only, on the claim that the genesis names", async () => {
     bench.applyNetwork();
-    for (let i = 0; i < 20 && bench.names("StatefulSet").length < 4; i++) await bench.pass();
+    for (let i = 0; i < 20 && bench.names("StatefulSet").length < 4; i++) await bench.reconcile();
     const uid = bench.object("PersistentVolumeClaim", "demo-val-1-data")?.metadata.uid;
     const named = bench.object("ConfigMap", "demo-genesis")?.data?.["first-claims.json"] ?? "";
     expect(JSON.parse(named)).toMatchObject({ "val-1": uid });
@@ -245,7 +245,7 @@ describe("losses", () => {
     const conditions = bench.object("TimeCoinNode", "demo-val-2")?.status?.["conditions"];
     expect(conditions).toContainEqual(expect.objectContaining({ type: "Ready", reason: "Halted" }));
     expect(bench.condition("FaultTolerant").status).toBe("False");
-    await bench.pass();
+    await bench.reconcile();
     expect(reasons().filter((reason) => reason === "Halted")).toHaveLength(1);
   });
 

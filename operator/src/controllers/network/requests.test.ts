@@ -52,12 +52,12 @@ function podStatusAfter(seconds: number, index: number): JsonObject {
 
 it("writes eight times for each member, and a few times for the network", async () => {
   bench.applyNetwork({ spec: { validators: { replicas: MEMBERS } } });
-  while (bench.names("StatefulSet").length < MEMBERS) await bench.pass();
+  while (bench.names("StatefulSet").length < MEMBERS) await bench.reconcile();
   for (let seconds = 0; seconds < MEMBERS + 30; seconds += 4) {
     elapse(4);
     for (const [i, name] of bench.names("Pod").entries())
       bench.change("Pod", name, (pod) => ({ ...pod, status: podStatusAfter(seconds - i, i) }));
-    await bench.pass();
+    await bench.reconcile();
   }
   expect(bench.condition("Ready").status).toBe("True");
   expect(bench.fake.seen.length).toBeLessThan(BURST);
@@ -84,7 +84,7 @@ it("writes eight times for each member, and a few times for the network", async 
 async function rest(seconds: number): Promise<void> {
   for (let i = 0; i < seconds; i += 20) {
     elapse(20);
-    await bench.pass();
+    await bench.reconcile();
   }
 }
 
@@ -102,6 +102,6 @@ it("names each further key that is lost within seconds", async () => {
   // It comes after val-17, so the message of Accepted stays.
   bench.remove("Secret", "demo-val-40-keys");
   elapse(6);
-  await bench.pass();
+  await bench.reconcile();
   expect(bench.condition("DisruptionBlocked").message).toContain("demo-val-17-0, demo-val-40-0");
 });

@@ -50,7 +50,7 @@ it.each([
   ["PersistentVolumeClaim", "demo-val-1-data"],
   ["Secret", "demo-val-1-keys"],
 ] as const)("a %s that is being deleted before the genesis is named", async (kind, name) => {
-  await bench.pass();
+  await bench.reconcile();
   holdForLong(kind, name);
   bench.later(5_000);
   await bench.converge();
@@ -64,8 +64,8 @@ it.each([
 it("a rollout that waits for the controller of StatefulSets says so", async () => {
   await bench.converge();
   bench.applyNetwork({ spec: { logLevel: "debug" } });
-  for (let i = 0; i < 6; i++) await bench.pass();
+  for (let i = 0; i < 6; i++) await bench.reconcile();
   bench.elapse(60_000);
-  await bench.pass();
+  await bench.reconcile();
   expect(bench.condition("DisruptionBlocked").reason).toBe("ControllerBehind");
 });

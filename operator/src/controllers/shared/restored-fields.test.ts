@@ -94,9 +94,9 @@ it.each([1, 2, 3])(
     await adoptAsBefore();
     expect(templates()).toContain('"disk"');
     bench.writesLeft = writes;
-    await bench.pass().catch((error: unknown) => expect(error).toBeInstanceOf(Crash));
+    await bench.reconcile().catch((error: unknown) => expect(error).toBeInstanceOf(Crash));
     bench.restart();
-    await bench.pass();
+    await bench.reconcile();
     await bench.converge();
     expect(templates()).not.toContain('"disk"');
   },
@@ -126,7 +126,7 @@ it("leaves the class that admission gave to an Ingress", async () => {
     ...copy,
     spec: { ...copy.spec, ingressClassName: "nginx" },
   }));
-  await bench.pass();
+  await bench.reconcile();
   await bench.converge();
   expect(bench.object("Ingress", "demo-rpc")?.spec?.["ingressClassName"]).toBe("nginx");
 });

@@ -41,13 +41,13 @@ describe("a restored experiment", () => {
 
   async function finish(): Promise<void> {
     chaos.answer = { ...RUNNING, result };
-    await chaos.beats("a", 3);
+    await chaos.steps("a", 3);
   }
 
   /** The verdict of the copy, why it has ended, and the number of runners that all runs have had. */
   async function restore(edit?: (copy: KubeObject) => KubeObject, name = "a") {
     await restoreCopy(bench, "TimeCoinChaos", "a", edit);
-    await chaos.beats(name, 5);
+    await chaos.steps(name, 5);
     const { reason } = chaos.conditionOf(name, "Complete") ?? {};
     return [chaos.statusOf(name).verdict, reason, bench.names("Job").length];
   }
@@ -69,7 +69,7 @@ describe("a restored experiment", () => {
   it("has them back if it had ended under an operator that kept no records", async () => {
     await finish();
     bench.change("TimeCoinChaos", "a", withMetadata({ annotations: {} }));
-    await chaos.pass("a");
+    await chaos.reconcile("a");
     expect(await restore()).toEqual(["Passed", "Finished", 1]);
   });
 
@@ -117,7 +117,7 @@ describe("a restored task", () => {
     await tasks.turns(1);
     const status = tasks.status();
     await restoreCopy(bench, "TimeCoinTask", "a");
-    await bench.pass();
+    await bench.reconcile();
     expect(tasks.permit()).toBeUndefined();
     await tasks.turns(4);
     expect(tasks.status()).toEqual(status);

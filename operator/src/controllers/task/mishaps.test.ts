@@ -110,7 +110,7 @@ describe("a backup", () => {
     await tasks.until(() => tasks.status().step === "Working");
     const fault = { type: "status", status: 403, reason: "Forbidden" } as const;
     bench.fake.faults.inject({ verb: "create", path: /pods$/, times: 1 }, fault);
-    await bench.passOf(taskReconcile, "a");
+    await bench.reconcileWith(taskReconcile, "a");
   }
 
   it.each<[string, () => Promise<unknown>]>([
@@ -157,7 +157,7 @@ describe("a restore", () => {
     await tasks.reach("AwaitingApproval");
     const { plan } = tasks.status();
     bench.elapse(5_500);
-    await bench.passOf(taskReconcile, "a");
+    await bench.reconcileWith(taskReconcile, "a");
     expect(tasks.status().plan).toEqual(plan);
   });
 
@@ -254,11 +254,11 @@ describe("a member that has asked what to trust", () => {
 
   it.each(["there", "gone"])("gives no flag to another image, while its pod is %s", async (pod) => {
     bench.cluster.halt("demo-val-2-0", 72);
-    await bench.pass();
+    await bench.reconcile();
     expect(shown("StatefulSet", "demo-val-2")).toContain("--old-trust");
     if (pod === "gone") bench.remove("Pod", "demo-val-2-0");
     bench.applyNetwork({ spec: { validators: { replicas: 4, members } } });
-    await bench.pass();
+    await bench.reconcile();
     await bench.converge();
     expect(shown("Pod", "demo-val-2-0")).toContain("timed:0");
     expect(shown("Pod", "demo-val-2-0")).not.toContain("-trust");

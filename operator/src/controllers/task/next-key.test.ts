@@ -45,7 +45,7 @@ it.each([
     await tasks.until(() => chain()?.requests.length === 1);
     const uid = pod()?.metadata.uid;
     lose();
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("DisruptionBlocked").message).toContain(`${SECRET} ${words}`);
     await tasks.reach("Refused");
     bench.change("TimeCoinNetwork", "demo", (network) => {
@@ -67,7 +67,7 @@ describe("a Secret that is being deleted", () => {
     bench.markDeleted("Secret", SECRET);
     for (let i = 0; i < 6; i++) {
       bench.cluster.turn();
-      await bench.pass();
+      await bench.reconcile();
     }
     await tasks.reach("Refused");
     await tasks.turns(4);
@@ -104,10 +104,10 @@ describe("the pod with both keys", () => {
         await bench.patchForeign("Pod", POD, { metadata: { labels: { [NEXT_KEY_LABEL]: null } } });
       bench.remove("TimeCoinNetwork", "demo");
       bench.remove("StatefulSet", "demo-val-2");
-      await bench.pass();
+      await bench.reconcile();
       expect(reserved()).toContain(fingerprint());
       bench.remove("Pod", POD);
-      await bench.pass();
+      await bench.reconcile();
       expect(reserved()).not.toContain(fingerprint());
     },
   );
@@ -117,7 +117,7 @@ describe("the pod with both keys", () => {
     const key = { genesisHash: chain()?.genesisHash ?? "", fingerprint: fingerprint() };
     const twin = { namespace: "chain", network: "twin", member: "val-2" };
     let rival: unknown;
-    await bench.passOf(
+    await bench.reconcileWith(
       (options) => async () => {
         rival = await rivalOf(options, key, twin);
         return {};

@@ -159,7 +159,7 @@ it("an image that cannot hold two keys is not restarted", async () => {
 
 it("a task that is deleted before the chain was told leaves the member with its old key alone", async () => {
   await tasks.until(() => tasks.status().step === "Rotating");
-  await bench.pass();
+  await bench.reconcile();
   bench.remove("TimeCoinTask", "a");
   await tasks.turns(4);
   expect(podText()).toContain("keys-2");
@@ -202,7 +202,7 @@ it("a pod with the retired key alone is replaced at once, and no budget keeps it
     const { [NEXT_KEY_ANNOTATION]: _, ...annotations } = pod.metadata.annotations ?? {};
     return { ...pod, metadata: { ...pod.metadata, annotations } };
   });
-  await bench.pass();
+  await bench.reconcile();
   bench.cluster.halt("demo-val-0-0");
   const budget = bench.object("PodDisruptionBudget", "demo-validators");
   expect(JSON.stringify(budget?.spec)).toContain('"operator":"NotIn","values":["val-2"]');

@@ -133,7 +133,7 @@ describe("the arbiter", () => {
     tasks.apply(SNAPSHOT);
     await tasks.until(() => tasks.permit()?.held.length === 1);
     bench.remove("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     expect(replicas()).toBe(1);
   });
 
@@ -270,7 +270,7 @@ describe("a restore", () => {
         status: { ...task.status, step: "Starting" },
       }));
     };
-    await bench.passOf(taskReconcile, "a");
+    await bench.reconcileWith(taskReconcile, "a");
     expect(tasks.commands()).toEqual([]);
   });
 });

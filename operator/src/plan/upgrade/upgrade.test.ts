@@ -184,7 +184,7 @@ it("does not blame the image for a joiner that has served for long and has just 
 it("passes a canary over only once its fence has taken effect", () => {
   const world = upgraded("good", { hold: true });
   world.fence(0);
-  world.pass();
+  world.reconcile();
   expect(world.condition("Progressing")?.message).toContain("waits until val-0 is fenced");
 });
 

@@ -86,7 +86,7 @@ async function drainOnce(): Promise<void> {
   const taken = evictable().find(isOnOld);
   if (taken !== undefined) bench.remove("Pod", taken);
   bench.cluster.turn();
-  await bench.pass();
+  await bench.reconcile();
 }
 
 async function drain(beats: number): Promise<void> {
@@ -101,7 +101,7 @@ describe("Wait", () => {
   it("does nothing for a cordon, and says why a drain waits", async () => {
     await start(LOCAL, {});
     cordon();
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
     await drain(5);
     expect(bench.cluster.evicted).toEqual(["demo-val-0-0"]);
     expect(bench.condition("DisruptionBlocked")).toMatchObject({
@@ -119,7 +119,7 @@ describe("Wait", () => {
 
   it("watches only the nodes that are cordoned", async () => {
     cordon();
-    await bench.pass();
+    await bench.reconcile();
     const urls = bench.fake.seen.map(({ url }) => url).filter((url) => url.includes("/v1/nodes"));
     expect(urls).not.toEqual([]);
     for (const url of urls) expect(url).toContain("fieldSelector=spec.unschedulable%3Dtrue");
@@ -134,7 +134,7 @@ describe("Replace", () => {
     for (let i = 0; i < 20; i++) {
       const before = bench.cluster.evicted.length;
       bench.cluster.turn();
-      await bench.pass();
+      await bench.reconcile();
       expect(evictable()).toEqual(bench.cluster.evicted.slice(before));
     }
     expect(bench.cluster.evicted).toEqual(ON_OLD);
@@ -178,7 +178,7 @@ describe("Replace", () => {
   it("ends the same wherever the operator dies", async () => {
     await start(LOCAL);
     cordon();
-    await bench.pass();
+    await bench.reconcile();
     for (let isDone = false; !isDone; bench.restart()) {
       bench.crashAt = bench.writes + 1;
       isDone = await endsWithoutCrash(settled(bench));
@@ -236,7 +236,7 @@ const FIRST = "demo-val-0-0";
 async function beats(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     bench.cluster.turn();
-    await bench.pass();
+    await bench.reconcile();
   }
 }
 
@@ -245,7 +245,7 @@ async function untilFiveVote(): Promise<void> {
   await start(LOCAL, REPLACE, [FIRST]);
   cordon();
   for (let i = 0; i < 40 && chain().voters.length < 5; i++) {
-    await bench.pass();
+    await bench.reconcile();
     bench.cluster.turn();
   }
   expect([chain().voters.length, chain().requests.length]).toEqual([5, 2]);

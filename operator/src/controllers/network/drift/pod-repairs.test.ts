@@ -18,12 +18,12 @@ describe("a pod whose labels someone edits", () => {
   const labelsOf = () => bench.object("Pod", POD)?.metadata.labels;
   /** A member without a pod is looked for after some seconds. */
   async function waitForSearch(): Promise<void> {
-    await bench.pass();
+    await bench.reconcile();
     bench.change("TimeCoinNode", "demo-val-1", (node) => {
       const text = JSON.stringify(node.status).replaceAll(/\d{4}(?=-\d\d-\d\dT)/g, "2020");
       return { ...node, status: JSON.parse(text) as JsonObject };
     });
-    await bench.pass();
+    await bench.reconcile();
   }
 
   it.each([
@@ -50,7 +50,7 @@ describe("a pod whose labels someone edits", () => {
       metadata: { labels: { "timecoin.dev/network": null } },
     });
     bench.applyNetwork({ spec: { suspend: true } });
-    for (let i = 0; i < 3; i++) await bench.pass();
+    for (let i = 0; i < 3; i++) await bench.reconcile();
     expect(labelsOf()).toHaveProperty(["timecoin.dev/network"], "demo");
   });
 
@@ -62,7 +62,7 @@ describe("a pod whose labels someone edits", () => {
     bench.forbid("patch", /\/pods\//);
     await waitForSearch();
     for (let i = 0; i < 5; i++) {
-      await bench.pass();
+      await bench.reconcile();
       expect(bench.condition("Accepted").reason).toBe("Refused");
       await bench.pauses.advance(2_000);
     }
@@ -158,7 +158,7 @@ describe("a member that does not run", () => {
       initContainerStatuses: [{ ...waitsFor("ImagePullBackOff"), name: "mine" }],
     };
     bench.change("Pod", POD, (pod) => ({ ...pod, status }));
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Ready").message).toMatch(
       /^val-1 is not ready \(ImagePullBackOff\), and \S+ has written initContainers .* delete the StatefulSet/,
     );
@@ -176,7 +176,7 @@ describe("a member that does not run", () => {
         metadata: { ...pod.metadata, creationTimestamp },
         status,
       }));
-      await bench.pass();
+      await bench.reconcile();
       expect(bench.cluster.evicted).toEqual(evicted);
     },
   );

@@ -87,7 +87,7 @@ describe("an edit of a child", () => {
     expect(told).toHaveLength(1);
     expect(told[0]?.note).toContain(`${kind} ${name}: ${field}`);
     expect(bench.condition("Ready").status).toBe("True");
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
   });
 
   it("that renumbers a port is restored, although an apply alone is refused", async () => {
@@ -105,7 +105,7 @@ describe("an edit of a child", () => {
     await bench.converge();
     expect(portsOf()).toEqual(before);
     expect(bench.condition("Ready").status).toBe("True");
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
   });
 
   it.each([
@@ -133,7 +133,7 @@ describe("an edit of a child", () => {
       kind === "StatefulSet" && JSON.stringify(strategyOf()).includes("partition")
         ? "spec.updateStrategy.rollingUpdate: only allowed for updateStrategy RollingUpdate"
         : undefined;
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Accepted").status).toBe("True");
     await bench.converge();
     expect(strategyOf()).toEqual({ type: "OnDelete" });
@@ -143,7 +143,7 @@ describe("an edit of a child", () => {
     bench.fake.admission = ({ kind }) => (kind === "StatefulSet" ? "no selectors" : undefined);
     const template = { scheduling: { nodeSelector: { disk: "fast" } } };
     bench.applyNetwork({ spec: { template, fullNodes: [{ name: "rpc", replicas: 1 }] } });
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Accepted").message).toContain("no selectors");
     expect(bench.object("Secret", "demo-rpc-0-keys")).toBeUndefined();
   });
@@ -152,7 +152,7 @@ describe("an edit of a child", () => {
     const annotations = { "example.com/team": "chain" };
     await edit("Service", "demo-rpc", { metadata: { annotations } });
     await edit("StatefulSet", "demo-val-1", { spec: { minReadySeconds: 5 } });
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
     expect(bench.object("Service", "demo-rpc")?.metadata.annotations).toMatchObject(annotations);
   });
 
@@ -160,18 +160,18 @@ describe("an edit of a child", () => {
     let repaired = 0;
     for (let i = 0; i < 10; i++) {
       await edit("Service", "demo-rpc", { spec: { selector: { app: "mine" } } });
-      repaired += await bench.pass();
+      repaired += await bench.reconcile();
     }
     expect(repaired).toBe(1);
     bench.later(30_000);
-    expect(await bench.pass()).toBe(1);
+    expect(await bench.reconcile()).toBe(1);
   });
 
   it("of the operator's own annotation is reported, and restored at the same pace", async () => {
     let repaired = 0;
     for (let i = 0; i < 5; i++) {
       await edit("Service", "demo-rpc", { metadata: { annotations: null } });
-      repaired += await bench.pass();
+      repaired += await bench.reconcile();
     }
     expect(repaired).toBe(1);
     expect(bench.events.at(-1)?.note).toContain("repaired Service demo-rpc: metadata.annotations");
@@ -181,7 +181,7 @@ describe("an edit of a child", () => {
     let repaired = 0;
     for (let i = 0; i < 5; i++) {
       await edit("ConfigMap", "demo-genesis", labels("other"));
-      repaired += await bench.pass();
+      repaired += await bench.reconcile();
     }
     expect(repaired).toBe(1);
     expect(bench.events.at(-1)?.note).toContain(
@@ -193,7 +193,7 @@ describe("an edit of a child", () => {
     await edit("Service", "demo-rpc", { metadata: { labels: { "timecoin.dev/network": "x" } } });
     bench.fake.admission = ({ kind }) => (kind === "Service" ? "not on a Sunday" : undefined);
     for (let i = 0; i < 5; i++) {
-      await bench.pass();
+      await bench.reconcile();
       await bench.pauses.advance(1_000);
       expect(bench.condition("Accepted").message).toContain("not on a Sunday");
     }
@@ -243,7 +243,7 @@ describe("a status that someone else writes", () => {
     const ref = { kind: KINDS.TimeCoinNetwork, namespace: NAMESPACE, name: "demo" };
     const status = { expiresAt: "2030-01-01T00:00:00Z" };
     await clientOf(bench.fake).mergePatchStatus(ref, { status });
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("expiresAt");
   });
 });

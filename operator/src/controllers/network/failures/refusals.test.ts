@@ -51,7 +51,8 @@ it("a Secret that may not be read is reported once, until it may", async () => {
   bench.forbid("get", /secrets/);
   bench.later(5_000);
   const before = bench.writes;
-  for (let i = 0; i < 3; i++) await expect(bench.pass()).rejects.toMatchObject({ status: 403 });
+  for (let i = 0; i < 3; i++)
+    await expect(bench.reconcile()).rejects.toMatchObject({ status: 403 });
   expect(bench.condition("Ready")).toMatchObject(REFUSED);
   expect(bench.writes - before).toBe(1);
   bench.fake.faults.clear();

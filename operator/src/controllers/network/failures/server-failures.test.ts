@@ -25,7 +25,7 @@ async function passes(count: number): Promise<readonly string[]> {
     bench.later(10_000);
     await bench.pauses.advance(10_000);
     bench.cluster.turn();
-    await Promise.allSettled([bench.pass()]);
+    await Promise.allSettled([bench.reconcile()]);
     said.push(bench.condition("Ready").status);
   }
   return said;
@@ -91,7 +91,7 @@ it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten 
   let failed = 0;
   for (let passedMs = 0; passedMs < 600_000; ) {
     // As the work queue does: a reconcile at rest, or one after the pause of a failure. Each failure is a log line.
-    const pauseMs = await bench.pass().then(
+    const pauseMs = await bench.reconcile().then(
       () => 10_000,
       ({ retryAfterMs = 0 }: KubeError) =>
         Math.max(retryAfterMs, backoffMs(failed++, { baseMs: 5, maxMs: 60_000 })),
@@ -120,7 +120,7 @@ it("an eviction that a budget keeps refusing is sent every half minute", async (
   roll();
   await passes(10);
   const before = bench.fake.seenBy("evict").length;
-  for (let i = 0; i < 10; i++) await bench.pass();
+  for (let i = 0; i < 10; i++) await bench.reconcile();
   expect(bench.fake.seenBy("evict").length - before).toBeLessThanOrEqual(1);
   bench.fake.faults.clear();
   bench.later(30_000);

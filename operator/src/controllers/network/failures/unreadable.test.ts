@@ -24,7 +24,7 @@ describe("a spec that the operator cannot read", () => {
   it("is reported once, with its field, and the network goes on when it is corrected", async () => {
     const { chain } = statusOf();
     add("spec", { logLevel: "trace" });
-    expect([await bench.pass(), await bench.pass()]).toEqual([1, 0]);
+    expect([await bench.reconcile(), await bench.reconcile()]).toEqual([1, 0]);
     for (const type of ["Ready", "Accepted"]) {
       expect(bench.condition(type)).toMatchObject({ status: "False", reason: "InvalidSpec" });
       expect(bench.condition(type).message).toContain("spec.logLevel");
@@ -37,7 +37,7 @@ describe("a spec that the operator cannot read", () => {
 
   it("is left to the operator of its class", async () => {
     add("spec", { logLevel: "trace", operatorClass: "other" });
-    expect(await bench.pass()).toBe(0);
+    expect(await bench.reconcile()).toBe(0);
   });
 });
 
@@ -46,7 +46,7 @@ describe("a status that someone else has written to", () => {
     const { chain } = statusOf();
     add("status", { disruptions: [{ kind: "OfALaterVersion" }] });
     add("spec", { logLevel: "trace" });
-    await bench.pass();
+    await bench.reconcile();
     expect(statusOf()["chain"]).toEqual(chain);
   });
 
@@ -70,7 +70,7 @@ describe("a status that someone else has written to", () => {
         const backedUp = { ...conditions[0], type: "BackedUp" };
         return { ...object, status: { ...object.status, conditions: [...conditions, backedUp] } };
       });
-      expect(await bench.pass()).toBe(0);
+      expect(await bench.reconcile()).toBe(0);
     },
   );
 });

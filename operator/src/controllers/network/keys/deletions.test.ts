@@ -16,7 +16,7 @@ const image = (tag: string) => ({
 
 async function passes(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
-    await bench.pass();
+    await bench.reconcile();
     bench.cluster.turn();
   }
 }
@@ -164,7 +164,7 @@ describe("a network that is deleted and applied again at once", () => {
     const genesis = bench.object("ConfigMap", "demo-genesis")?.data;
     const secrets = bench.names("Secret").map((name) => bench.object("Secret", name)?.metadata.uid);
     bench.reapplyNetwork({ spec });
-    await bench.pass();
+    await bench.reconcile();
     await bench.collect(uid);
     bench.later(5_000);
     await bench.converge();

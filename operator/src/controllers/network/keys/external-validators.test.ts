@@ -31,7 +31,7 @@ function outside(signs: boolean, ...numbers: readonly number[]): void {
 async function beats(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     bench.cluster.turn();
-    await bench.pass();
+    await bench.reconcile();
   }
 }
 
@@ -108,7 +108,7 @@ describe("a genesis from elsewhere", () => {
     expect(minAvailable()).toBe(0);
     bench.remove("ConfigMap", "given");
     bench.restart();
-    for (let i = 0; i < 3; i++) expect(await bench.pass()).toBe(0);
+    for (let i = 0; i < 3; i++) expect(await bench.reconcile()).toBe(0);
   });
 
   it("does not return to a key that a rotation has retired", async () => {

@@ -73,7 +73,7 @@ it("a new network has nothing to prune, and its pods keep the instance label", (
 it("existing objects are protected without a restart or a warning", async () => {
   await makeOld();
   const before = pods();
-  await bench.pass();
+  await bench.reconcile();
   await bench.converge();
   expect([prunable(), pods()]).toEqual([[], before]);
   expect(bench.events.filter(({ type }) => type === "Warning")).toEqual([]);
@@ -82,7 +82,7 @@ it("existing objects are protected without a restart or a warning", async () => 
 it("so is what a deleted network has left", async () => {
   await makeOld();
   bench.remove("TimeCoinNetwork", "demo");
-  await bench.pass();
+  await bench.reconcile();
   expect(prunable()).toEqual([]);
 });
 
@@ -93,7 +93,7 @@ it("a Secret from Git keeps its own label and options, and gets those that it la
   };
   await make("Secret", "demo-val-4-keys", own);
   bench.later(3_600_000);
-  await bench.pass();
+  await bench.reconcile();
   const { metadata } = bench.object("Secret", "demo-val-4-keys") ?? {};
   expect(metadata?.labels).toEqual(own.labels);
   expect(metadata?.annotations?.[SYNC_OPTIONS]).toBe("Prune=confirm,Delete=false");
@@ -103,7 +103,7 @@ it("a Secret from Git keeps its own label and options, and gets those that it la
 it("a missing right is reported, and holds up nothing", async () => {
   await makeOld();
   bench.forbid("patch", /secrets/);
-  await bench.pass();
+  await bench.reconcile();
   await bench.converge();
   expect(bench.condition("Accepted").status).toBe("True");
   expect(bench.events.map(({ reason }) => reason)).toContain("NotProtected");
@@ -112,7 +112,7 @@ it("a missing right is reported, and holds up nothing", async () => {
 it("one refused patch leaves no other object unprotected", async () => {
   await makeOld();
   bench.forbid("patch", /secrets\/demo-treasury|persistentvolumeclaims\/saved/);
-  await bench.pass();
+  await bench.reconcile();
   await bench.converge();
   expect(prunable()).toEqual(["demo-treasury", "saved"]);
 });

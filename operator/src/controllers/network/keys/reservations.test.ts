@@ -58,7 +58,7 @@ function deleteDemo(): void {
 }
 
 const passWith = (changes: Partial<ReconcileOptions>) =>
-  bench.passOf((options) => networkReconcile({ ...options, ...changes }), "demo");
+  bench.reconcileWith((options) => networkReconcile({ ...options, ...changes }), "demo");
 
 describe("a second network with the same key and chain", () => {
   it("reports who has the key, and gets no pod", async () => {
@@ -101,7 +101,7 @@ describe("a second network with the same key and chain", () => {
       const empty = { TimeCoinKeyReservation: hidden, Pod: hidden };
       return networkReconcile({ ...options, reflectors: { ...options.reflectors, ...empty } });
     };
-    for (let i = 0; i < 6; i++) await bench.passOf(blind, "twin");
+    for (let i = 0; i < 6; i++) await bench.reconcileWith(blind, "twin");
     expect(bench.names("TimeCoinNode")).toContain("twin-val-0");
     expect(bench.names("StatefulSet")).toEqual(["demo-val-0"]);
     expect(holders()).toEqual([holder("demo")]);
@@ -111,7 +111,7 @@ describe("a second network with the same key and chain", () => {
     copyAs("twin");
     deleteDemo();
     bench.restart();
-    await bench.pass();
+    await bench.reconcile();
     await bench.converge("twin");
     expect(holders()).toEqual([holder("twin")]);
     expect(bench.condition("Ready", "twin").status).toBe("True");
@@ -161,14 +161,14 @@ describe("the pod of another member, which has no reservation", () => {
   it("blocks nobody with labels alone", async () => {
     rival("Pod");
     deleteReservations();
-    await bench.pass();
+    await bench.reconcile();
     expect(holders()).toEqual([holder("demo")]);
     expect(bench.condition("Accepted").status).toBe("True");
   });
 
   it("is told to the holder of the reservation, where it has the key", async () => {
     rival("Pod", "Secret");
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Ready")).toMatchObject({
       reason: "DuplicateKey",
       message: expect.stringMatching(/network far\/demo .* Both may sign/),
@@ -179,7 +179,7 @@ describe("the pod of another member, which has no reservation", () => {
     rival("Pod", "Secret");
     bench.remove("StatefulSet", "demo-val-0");
     bench.remove("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.names("StatefulSet")).toEqual([]);
     expect(bench.condition("Accepted").message).not.toContain("delete tckey");
   });
@@ -187,7 +187,7 @@ describe("the pod of another member, which has no reservation", () => {
 
 it("says so where the reservations cannot be listed any more", async () => {
   bench.forbid("list", /timecoinkeyreservations/);
-  await bench.passOf((options) => {
+  await bench.reconcileWith((options) => {
     const { store } = options.reflectors.TimeCoinKeyReservation;
     const TimeCoinKeyReservation = { store, listFails: true } as Reflector;
     const reflectors = { ...options.reflectors, TimeCoinKeyReservation };
@@ -200,7 +200,7 @@ describe("the reservation of a deleted network", () => {
   it("stays while its StatefulSet is there", async () => {
     bench.remove("TimeCoinNetwork", "demo");
     bench.remove("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     expect(holders()).toEqual([holder("demo")]);
   });
 
@@ -209,10 +209,10 @@ describe("the reservation of a deleted network", () => {
     bench.remove("StatefulSet", "demo-val-0");
     await bench.patchForeign("Pod", "demo-val-0-0", { metadata: { labels: null } });
     bench.markDeleted("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     expect(holders()).toEqual([holder("demo")]);
     bench.remove("Pod", "demo-val-0-0");
-    await bench.pass();
+    await bench.reconcile();
     expect(holders()).toEqual([]);
   });
 
@@ -231,7 +231,7 @@ describe("the reservation of a deleted network", () => {
       if (name !== "demo-val-0-0") return;
       for (const each of reservations()) put("TimeCoinKeyReservation", each);
     };
-    await bench.pass();
+    await bench.reconcile();
     expect(holders()).toEqual([holder("demo")]);
   });
 
@@ -260,6 +260,6 @@ it("follows validators that join and leave, and costs no request at rest", async
   await bench.converge();
   expect(holders()).toEqual([holder("demo")]);
   const before = bench.fake.seen.length;
-  await bench.pass();
+  await bench.reconcile();
   expect(bench.fake.seen.slice(before)).toEqual([]);
 });

@@ -29,7 +29,7 @@ describe("spec.suspend", () => {
     expect(reasons()).toEqual(["Suspended", "Suspended", "Suspended"]);
     expect(status()).toMatchObject({ quorum: { signing: 0, allowedDisruptions: 0 } });
     bench.applyNetwork();
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Ready")).toMatchObject({ status: "False", reason: "Resuming" });
     await bench.converge();
     expect(reasons()).toEqual(["Ready", "CommitsFresh", "Complete"]);

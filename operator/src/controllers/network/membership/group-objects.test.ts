@@ -40,7 +40,7 @@ it("follows the network's number while there is one, and hands it over as it is"
   expect(count()).toBe(0);
   await withGroup({});
   expect([count(), group()?.spec]).toEqual([1, { replicas: 1 }]);
-  expect(await bench.pass()).toBe(0);
+  expect(await bench.reconcile()).toBe(0);
 });
 
 it("keeps its members where the object or its labels are lost, and goes with its group", async () => {

@@ -113,7 +113,7 @@ it("gives the regions of the groups to latency and experiments", async () => {
   await settled({ groups: TWO });
   const network = networkOf({ spec: { validators: { replicas: 4, groups: TWO } } });
   let regions: unknown;
-  await bench.passOf(
+  await bench.reconcileWith(
     ({ reflectors }) =>
       async () => {
         regions = validatorsOf(reflectors, network).map(({ region }) => region);

@@ -39,7 +39,7 @@ describe("kubectl scale", () => {
     await started(4);
     const before = podUids();
     scaleTo(6);
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.condition("Progressing")).toMatchObject({ status: "True", reason: "Scaling" });
     await bench.settle();
     await bench.converge();
@@ -58,7 +58,7 @@ describe("kubectl scale", () => {
     expect(bench.cluster.stalls).toEqual([]);
     expect(reasons()).toEqual(expect.arrayContaining(["ValidatorAdded", "ValidatorBegins"]));
     expect(reasons()).not.toContain("ChainRefused");
-    for (let i = 0; i < 3; i++) expect(await bench.pass()).toBe(0);
+    for (let i = 0; i < 3; i++) expect(await bench.reconcile()).toBe(0);
   });
 
   it("lets the highest numbers leave, keeps their keys and claims, and never uses a number again", async () => {
@@ -177,7 +177,7 @@ describe("a network that is applied again", () => {
     await bench.settle();
     const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
     bench.reapplyNetwork({ spec: { validators: { replicas: 5 } } });
-    await bench.pass();
+    await bench.reconcile();
     await bench.collect(uid);
     expect(bench.names("StatefulSet")).toEqual([]);
     bench.restart();
@@ -244,7 +244,7 @@ it("nobody leaves on a ruling that a slow API server has made old", async () => 
   await started(5);
   bench.beforeGet = (name) => bench.elapse(name === "demo-treasury" ? 11_000 : 0);
   scaleTo(4);
-  for (let i = 0; i < 4; i++) await Promise.allSettled([bench.pass()]);
+  for (let i = 0; i < 4; i++) await Promise.allSettled([bench.reconcile()]);
   expect(reasons()).not.toContain("ValidatorLeaves");
   bench.beforeGet = () => undefined;
   await bench.settle();

@@ -51,7 +51,7 @@ describe("kubectl rollout restart", () => {
 
   it("of all members restarts them one after the other", async () => {
     for (const number of [0, 1, 2, 3]) await restart(`val-${number}`, NOON);
-    await bench.pass();
+    await bench.reconcile();
     expect(bench.cluster.evicted).toEqual([]);
     await bench.converge();
     expect(bench.cluster.evicted.toSorted()).toEqual(ALL);

@@ -32,7 +32,7 @@ async function upgrade(tag: string, atHeight: number, between = () => {}): Promi
   for (let i = 0; i < 300; i++) {
     bench.cluster.turn();
     between();
-    await bench.pass();
+    await bench.reconcile();
     const { status, reason, observedGeneration } = bench.condition("Progressing");
     const { generation } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
     if (status === "False" && observedGeneration === generation) return reason;
@@ -73,7 +73,7 @@ it("leaves a member that is behind the old image, and gives nobody another one m
           ...pod,
           status: { ...pod.status, conditions: [] },
         }));
-      await bench.pass();
+      await bench.reconcile();
     }
     expect(members().filter((pod) => !pod.image.endsWith("2.0.0"))).toMatchObject([
       { name: laggard, image: "registry.example/timed:1.4.0", stopHeight: last },
@@ -150,7 +150,7 @@ it("gets out of an image that runs and decides nothing, by a corrected one and a
       if (tags().includes("silent"))
         for (const { name } of members()) bench.cluster.lostStates.add(name);
       bench.cluster.turn();
-      await bench.pass();
+      await bench.reconcile();
     }
   };
   await apply("silent");

@@ -30,7 +30,7 @@ it("checks an image on every worker, without keys or data, and removes the check
   const specs = checks().map((name) => bench.object("Pod", name)?.spec);
   expect(new Set(specs.map((spec) => spec?.["nodeName"])).size).toBe(4);
   expect(JSON.stringify(specs)).not.toMatch(/secret|persistentVolumeClaim/);
-  expect(await bench.pass()).toBe(0);
+  expect(await bench.reconcile()).toBe(0);
   await upgradeTo("1.4.1");
   expect(status()).toMatchObject({ version: { current: "1.4.1" } });
   expect(checks()).toEqual([]);
@@ -95,7 +95,7 @@ describe("an image of one validator", () => {
   ])("that has failed is not written when the pod %s", async (_, mishap) => {
     await give("missing");
     mishap();
-    await bench.pass();
+    await bench.reconcile();
     await bench.converge();
     expect(JSON.stringify(bench.object("StatefulSet", "demo-val-0"))).not.toContain(":missing");
     expect(tags()[0]).toBe("1.4.0");
@@ -125,7 +125,8 @@ describe("an image of one validator", () => {
 
   it("is checked also where the validator has its permit already", async () => {
     bench.applyNetwork({ spec: { logLevel: "debug" } });
-    for (let i = 0; i < 9 && !JSON.stringify(status()).includes("podUID"); i++) await bench.pass();
+    for (let i = 0; i < 9 && !JSON.stringify(status()).includes("podUID"); i++)
+      await bench.reconcile();
     expect(status()).toMatchObject({ disruptions: [{ member: "val-0" }] });
     await give("missing");
     expect(bench.cluster.evicted).toEqual([]);
@@ -168,7 +169,7 @@ describe("what the check pods resolve", () => {
     async function loseStatus(): Promise<void> {
       bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} }));
       bench.restart();
-      for (let i = 0; i < 3; i++) await bench.pass();
+      for (let i = 0; i < 3; i++) await bench.reconcile();
     }
 
     beforeEach(async () => {

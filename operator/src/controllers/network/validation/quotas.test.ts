@@ -44,7 +44,7 @@ it("costs one request a try, and the network begins once the quota just fits", a
   await bench.converge();
   const before = bench.fake.seen.length;
   await bench.pauses.advance(2_000);
-  await bench.pass();
+  await bench.reconcile();
   expect(bench.fake.seen.length - before).toBe(1);
   putQuota({ hard: { secrets: "5", "requests.cpu": "1" } }, { "requests.cpu": "600m" });
   await bench.pauses.advance(240_000);
@@ -54,7 +54,7 @@ it("costs one request a try, and the network begins once the quota just fits", a
 
 it("does not count twice what an operator made before it was replaced", async () => {
   bench.applyNetwork();
-  await bench.pass();
+  await bench.reconcile();
   expect(made()).toHaveLength(8);
   const hard = { secrets: "5", persistentvolumeclaims: "4" };
   putQuota({ hard }, { ...hard, secrets: "4" });

@@ -48,7 +48,7 @@ function refuseHugeRequests(object: KubeObject): string | undefined {
 async function requestsInTenMinutes(): Promise<number> {
   const halfMinutes = async (count: number) => {
     for (let i = 0; i < count; i++) {
-      await bench.pass();
+      await bench.reconcile();
       await bench.pauses.advance(30_000);
     }
   };
@@ -150,10 +150,10 @@ describe("a spec that the API server would refuse", () => {
     const asked = () => bench.fake.seen.filter(({ url }) => url.includes("dryRun")).length;
     bench.fake.admission = refuseHugeRequests;
     bench.applyNetwork({ spec: withCpu("9", "1") });
-    for (let i = 0; i < 10; i++) await bench.pass();
+    for (let i = 0; i < 10; i++) await bench.reconcile();
     expect(asked()).toBe(1);
     await bench.pauses.advance(2_000);
-    for (let i = 0; i < 10; i++) await bench.pass();
+    for (let i = 0; i < 10; i++) await bench.reconcile();
     expect(asked()).toBe(2);
   });
 
