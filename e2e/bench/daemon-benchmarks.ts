@@ -3,7 +3,13 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 import { median } from "./comparison/trial.ts";
@@ -27,14 +33,14 @@ async function untilLinks(node: LocalNode, count: number): Promise<void> {
 }
 
 async function withLinkedNetwork<T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> {
-  const network = await LocalNetwork.create(4, NO_BLOCKS, { entry: compiledDaemon() });
-  try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => untilLinks(node, 3)));
-    return await use(network);
-  } finally {
-    await network.remove();
-  }
+  return await withNetwork(
+    { validators: 4, ...NO_BLOCKS, entry: compiledDaemon() },
+    async (network) => {
+      network.startAll();
+      await Promise.all(network.nodes.map((node) => untilLinks(node, 3)));
+      return await use(network);
+    },
+  );
 }
 
 const measureStart = (say: Say, scale: number): Promise<Measurement> =>

@@ -1,9 +1,14 @@
 // net.memory: how large four real daemons become: after 1,000 blocks, and while 40,000 payments that were
-// signed before are sent to them as fast as they take them. net.backlog: the same payments while the chain stands.
+// signed before are sent to them as fast as they take them. net.backlog: the same payments while the chain is halted.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  topHeight,
+  withNetwork,
+} from "../tools/processes/local-network.ts";
 import { type Part, SpreadCoins } from "../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 
@@ -24,26 +29,21 @@ const RETRY_MS = 500;
 const largest = (network: LocalNetwork): number =>
   Math.max(...network.nodes.map((node) => node.residentMiB()));
 
-async function withNetwork<T>(
+async function withRunningNetwork<T>(
   emptyBlockIntervalMs: number,
   use: (network: LocalNetwork) => Promise<T>,
 ): Promise<T> {
-  const network = await LocalNetwork.create(
-    VALIDATORS,
-    { emptyBlockIntervalMs },
-    { entry: compiledDaemon() },
+  return await withNetwork(
+    { validators: VALIDATORS, emptyBlockIntervalMs, entry: compiledDaemon() },
+    async (network) => {
+      await network.startAndReach(1, START_MS);
+      return await use(network);
+    },
   );
-  try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(1, START_MS)));
-    return await use(network);
-  } finally {
-    await network.remove();
-  }
 }
 
 async function afterBlocks(blocks: number): Promise<number> {
-  return await withNetwork(50, async (network) => {
+  return await withRunningNetwork(50, async (network) => {
     await network.node(0).waitForHeight(blocks, BLOCKS_MS);
     return largest(network);
   });
@@ -65,7 +65,7 @@ async function sendAll(network: LocalNetwork, coins: SpreadCoins, parts: Part[])
 }
 
 async function underPayments(payments: number, say: Say): Promise<number> {
-  return await withNetwork(INTERVAL_MS, async (network) => {
+  return await withRunningNetwork(INTERVAL_MS, async (network) => {
     const coins = new SpreadCoins(network);
     const splits = Math.max(1, Math.round((SPLITS * payments) / PAYMENTS));
     const first = await coins.split(coins.coin(0), splits);
@@ -85,16 +85,16 @@ async function underPayments(payments: number, say: Say): Promise<number> {
   });
 }
 
-/** Two validators are away while the payments come, so all wait that the pool has room for. Then the chain goes on. */
+/** Two validators are away while the payments come, so the mempool fills up. Then the chain goes on. */
 async function measureBacklog(say: Say, scale: number): Promise<Measurement> {
-  return await withNetwork(INTERVAL_MS, async (network) => {
+  return await withRunningNetwork(INTERVAL_MS, async (network) => {
     const coins = new SpreadCoins(network);
     const parts = await coins.many(Math.round(PAYMENTS * scale));
-    // Anew, so that the peak is not that of making the coins.
+    // Restart, so that the peak is not that of making the coins.
     await Promise.all(network.nodes.map((node) => node.end("SIGTERM")));
     const [present, away] = [network.nodes.slice(0, 2), network.nodes.slice(2)];
     for (const node of present) node.start();
-    await Promise.all(present.map((node) => node.waitForHeight(1, START_MS)));
+    await allReach(present, 1, START_MS);
     const signed = parts.map((part) => coins.spread(part, 1).tx);
     const client = async (): Promise<void> => {
       for (let tx = signed.pop(); tx !== undefined; tx = signed.pop()) {
@@ -140,7 +140,7 @@ export const MEMORY_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.backlog",
     target: `peak < ${PEAK_MIB} MiB`,
-    what: "resident memory of four daemons that get 40,000 payments while their chain stands",
+    what: "resident memory of four daemons that get 40,000 payments while their chain is halted",
     measure: measureBacklog,
   },
 ];

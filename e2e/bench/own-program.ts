@@ -31,3 +31,20 @@ export function runProgram(
     child.once("close", (code) => resolve({ code: code ?? 1, output }));
   });
 }
+
+/** Runs a program that must succeed, and parses the JSON that it prints. */
+export async function resultOf<T>(
+  args: readonly string[],
+  say: (line: string) => void,
+): Promise<T> {
+  const { code, output } = await runProgram(args, say);
+  if (code !== 0) throw new Error(`${args.join(" ")} exited with code ${code}`);
+  return JSON.parse(output || "null") as T;
+}
+
+/** Writes a chain into the data directories of a stopped network. parts/made-chain.ts describes the options. */
+export const writeChain = (
+  directory: string,
+  options: readonly string[],
+  say: (line: string) => void,
+): Promise<null> => resultOf(["e2e/bench/parts/made-chain.ts", directory, ...options], say);

@@ -16,7 +16,7 @@ const PAYMENT_PAUSE_MS = 500;
 const SAMPLE_BLOCKS = 2_000;
 const WARM_BLOCKS = 10_000;
 const GROWTH_BLOCKS = 10_000;
-const BAR_MIB = 0.5;
+const TARGET_MIB = 0.5;
 const WAIT_MS = 600_000;
 const HOUR_MS = 3_600_000;
 
@@ -50,11 +50,10 @@ async function soak({ isOver, say }: Soak): Promise<readonly Sample[]> {
   const times = { emptyBlockIntervalMs: FASTEST_MS, minBlockMs: FASTEST_MS };
   const options = { entry: compiledDaemon(), nodeFlags: INSPECT_FLAGS };
   const network = await LocalNetwork.create(VALIDATORS, times, options);
-  const payments = new Payments(network, () => network.nodes, PAYMENT_PAUSE_MS);
+  let payments: Payments | undefined;
   try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(1, WAIT_MS)));
-    payments.start();
+    await network.startAndReach(1, WAIT_MS);
+    payments = new Payments(network, () => network.nodes, PAYMENT_PAUSE_MS);
     const samples: Sample[] = [];
     for (let height = SAMPLE_BLOCKS; !isOver(height - SAMPLE_BLOCKS); height += SAMPLE_BLOCKS) {
       await network.node(0).waitForHeight(height, WAIT_MS);
@@ -66,7 +65,7 @@ async function soak({ isOver, say }: Soak): Promise<readonly Sample[]> {
     }
     return samples;
   } finally {
-    await payments.stop();
+    await payments?.stop();
     await network.remove();
   }
 }
@@ -84,7 +83,7 @@ async function measureSoak(say: Say, isOver: Soak["isOver"]): Promise<Measuremen
   const most = Math.max(...counted.map(({ mib }) => mib));
   return {
     figure: `${growth.toFixed(2)} MiB in ${GROWTH_BLOCKS} blocks, over ${top} blocks`,
-    pass: top >= BLOCKS && growth < BAR_MIB,
+    pass: top >= BLOCKS && growth < TARGET_MIB,
     detail: `heap and external after a forced collection, the largest of ${VALIDATORS} daemons, ${counted.length} samples: ${least.toFixed(1)} to ${most.toFixed(1)} MiB`,
   };
 }
@@ -92,7 +91,7 @@ async function measureSoak(say: Say, isOver: Soak["isOver"]): Promise<Measuremen
 export const SOAK_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.soak",
-    target: `heap and external grow < ${BAR_MIB} MiB in 10,000 blocks, over 86,400 blocks`,
+    target: `heap and external grow < ${TARGET_MIB} MiB in 10,000 blocks, over 86,400 blocks`,
     what: "memory of four daemons at the fastest interval, under payments",
     measure: (say, scale) => measureSoak(say, (height) => height >= BLOCKS * scale),
   },

@@ -2,17 +2,24 @@
 // unspent outputs.
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
+import { resultOf, writeChain } from "../own-program.ts";
 
 const SIGNED_A_SECOND = 5_000;
 const CHECKED_A_SECOND = 15_000;
 
 async function measureApply(say: Say, scale: number): Promise<Measurement> {
-  const { code, output } = await runProgram(["e2e/bench/parts/ledger-apply.ts"], say);
-  if (code !== 0) throw new Error(`the measurement ended with code ${code}`);
-  const us = JSON.parse(output) as Record<"signedUs" | "checkedUs" | "writeUs", number>;
+  const us = await resultOf<Record<"signedUs" | "checkedUs" | "writeUs", number>>(
+    ["e2e/bench/parts/ledger-apply.ts"],
+    say,
+  );
   const rateOf = (eachUs: number): number => Math.round(1_000_000 / eachUs);
   const [signed, checked] = [rateOf(us.signedUs), rateOf(us.checkedUs)];
   return {
@@ -44,33 +51,25 @@ async function untilIdle(node: LocalNode, from: number): Promise<void> {
 async function measureMemory(say: Say, scale: number): Promise<Measurement> {
   const outputs = Math.round(OUTPUTS * scale);
   const blocks = Math.ceil(outputs / OUTPUTS_A_BLOCK);
-  const network = await LocalNetwork.create(
-    1,
-    { emptyBlockIntervalMs: 1_000 },
-    { entry: compiledDaemon() },
+  return await withNetwork(
+    { validators: 1, emptyBlockIntervalMs: 1_000, entry: compiledDaemon() },
+    async (network) => {
+      say(`making ${outputs} outputs`);
+      const amounts = ["--blocks", `${blocks}`, "--outputs", `${outputs}`, "--nodes", "1"];
+      await writeChain(network.directory, amounts, say);
+      const node = network.node(0);
+      // Its key is in the certificates, of which its sign state knows nothing.
+      node.start("--keys-sign-above-height", `${blocks}`);
+      await node.waitForHeight(blocks + 1, WAIT_MS);
+      await untilIdle(node, blocks);
+      const peakMb = Math.round(node.peakResidentMiB() * MB_PER_MIB);
+      return {
+        figure: `${peakMb} MB at most, with ${outputs} outputs`,
+        pass: scale === 1 && peakMb > 0 && peakMb < MOST_MB,
+        detail: `one validator starts, reads all outputs and makes blocks, in ${seconds(node.cpuMs())} of CPU time; ${Math.round(node.residentMiB() * MB_PER_MIB)} MB at the end`,
+      };
+    },
   );
-  try {
-    say(`making ${outputs} outputs`);
-    const amounts = ["--blocks", `${blocks}`, "--outputs", `${outputs}`, "--nodes", "1"];
-    const made = await runProgram(
-      ["e2e/bench/parts/made-chain.ts", network.directory, ...amounts],
-      say,
-    );
-    if (made.code !== 0) throw new Error(`making the chain ended with code ${made.code}`);
-    const node = network.node(0);
-    // Its key is in the certificates, of which its sign state knows nothing.
-    node.start("--keys-sign-above-height", `${blocks}`);
-    await node.waitForHeight(blocks + 1, WAIT_MS);
-    await untilIdle(node, blocks);
-    const peakMb = Math.round(node.peakResidentMiB() * MB_PER_MIB);
-    return {
-      figure: `${peakMb} MB at most, with ${outputs} outputs`,
-      pass: scale === 1 && peakMb > 0 && peakMb < MOST_MB,
-      detail: `one validator starts, reads all outputs and makes blocks, in ${seconds(node.cpuMs())} of CPU time; ${Math.round(node.residentMiB() * MB_PER_MIB)} MB at the end`,
-    };
-  } finally {
-    await network.remove();
-  }
 }
 
 export const LEDGER_BENCHMARKS: readonly Benchmark[] = [

@@ -4,6 +4,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { partialLinksTrial } from "../../tools/processes/partial-links.ts";
 import { processTrial, type TrialReport } from "../../tools/processes/process-trial.ts";
@@ -53,8 +54,6 @@ const TRIALS = [
   { validators: 31, emptyBlockIntervalMs: 3_000, paymentPauseMs: 10_000 },
 ] as const;
 
-/** Until then the slowest check of a block is among the slowest twentieth, which timeouts follow. */
-const SETTLED_HEIGHT = 21;
 const BACK_MS = 10_000;
 const VIEW_CHANGE_MS = 1_000;
 
@@ -66,7 +65,7 @@ function failuresOf(report: TrialReport): readonly string[] {
     ...(forks.length === 0 ? [] : [`forks at ${forks.join(", ")}`]),
     ...(back < BACK_MS ? [] : [`back to signing after ${seconds(back)}`]),
     ...(view < VIEW_CHANGE_MS ? [] : [`view change of ${Math.round(view)} ms`]),
-    ...(viewChanges.length > 0 ? [] : ["no view change, though leaders stood still"]),
+    ...(viewChanges.length > 0 ? [] : ["no view change, though leaders were frozen"]),
     ...(report.blocksWithoutLeader > 0 ? [] : ["no block without the leader"]),
     ...(report.blocksWithoutFaulty > 0 ? [] : ["no block without f nodes"]),
     ...(report.paymentsFinal > 0 ? [] : ["no payment became final"]),
@@ -75,11 +74,10 @@ function failuresOf(report: TrialReport): readonly string[] {
 }
 
 function describeTrial(report: TrialReport): string {
-  const view = report.viewChanges.map(({ tookMs }) => tookMs).sort((a, b) => a - b);
-  const middle = view[Math.floor(view.length / 2)] ?? 0;
+  const view = report.viewChanges.map(({ tookMs }) => tookMs);
   return (
     `n=${report.validators}: ${report.heights} heights alike, back in max ${seconds(Math.max(...report.backMs))} of ${report.backMs.length} kills, ` +
-    `${view.length} view changes p50 ${Math.round(middle)} max ${Math.round(view.at(-1) ?? 0)} ms, ` +
+    `${view.length} view changes p50 ${Math.round(quantile(view, 0.5))} max ${Math.round(quantile(view, 1))} ms, ` +
     `${report.paymentsFinal} payments, largest ${Math.round(report.largestMiB)} MiB`
   );
 }
@@ -98,13 +96,7 @@ async function measureProcesses(say: Say, scale: number): Promise<Measurement> {
   const entry = compiledDaemon();
   const reports: TrialReport[] = [];
   for (const trial of trials) {
-    const report = await processTrial({
-      ...trial,
-      settledHeight: SETTLED_HEIGHT,
-      kills: trial.validators,
-      entry,
-      say,
-    });
+    const report = await processTrial({ ...trial, entry, say });
     say(describeTrial(report));
     reports.push(report);
   }
@@ -134,7 +126,7 @@ export const CONSENSUS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "consensus.processes",
     target: "0 forks, signs again < 10 s, view change < 1 s",
-    what: "4, 7, 15 and 31 daemons, killed and stopped; 20 with links cut for good, 6 of them killed",
+    what: "4, 7, 15 and 31 daemons, killed and stopped; 20 with links cut permanently, 6 of them killed",
     measure: measureProcesses,
   },
 ];

@@ -4,7 +4,7 @@
 import { availableParallelism } from "node:os";
 import type { CrashPointsReport } from "@timecoin/node/sim/modes/crash-points";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
+import { resultOf } from "../own-program.ts";
 import { onAllCores } from "./simulations.ts";
 import type { SimulationSpeed } from "./speed-part.ts";
 
@@ -22,9 +22,7 @@ async function measureCrashPoints(
   const reports: CrashPointsReport[] = [];
   await onAllCores(offsets, async (offset) => {
     const args = ["e2e/bench/consensus/crash-points-part.ts", `${stride}`, `${offset}`, script];
-    const { code, output } = await runProgram(args, say);
-    if (code !== 0) throw new Error(`the crash points from ${offset} on ended with code ${code}`);
-    reports.push(JSON.parse(output) as CrashPointsReport);
+    reports.push(await resultOf<CrashPointsReport>(args, say));
     say(`${reports.length} of ${parts} parts`);
   });
   const sum = (of: (report: CrashPointsReport) => number): number =>
@@ -49,15 +47,8 @@ const CPU_SECONDS = 6;
 
 async function measureSpeed(say: Say, scale: number): Promise<Measurement> {
   const seconds = Math.max(1, Math.round(CPU_SECONDS * scale));
-  const { code, output } = await runProgram(
-    ["e2e/bench/consensus/speed-part.ts", `${seconds}`],
-    say,
-  );
-  if (code !== 0) throw new Error(`the speed run ended with code ${code}`);
-  const { fast, whole } = JSON.parse(output) as {
-    readonly fast: SimulationSpeed;
-    readonly whole: SimulationSpeed;
-  };
+  const args = ["e2e/bench/consensus/speed-part.ts", `${seconds}`];
+  const { fast, whole } = await resultOf<Record<"fast" | "whole", SimulationSpeed>>(args, say);
   const [fastRuns, wholeRuns] = [fast.runsPerSecond, whole.runsPerSecond].map(Math.round);
   const failed = fast.failed + whole.failed;
   return {

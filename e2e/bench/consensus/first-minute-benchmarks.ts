@@ -6,6 +6,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { parseArgs } from "node:util";
 import { newRng } from "@timecoin/node/sim/world/rng";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import { endWithThisProcess } from "../../tools/child-processes.ts";
 import {
   type FirstMinutePlan,
@@ -81,21 +82,20 @@ function describeReport(report: SeedReport): string {
   const { startsAtMs, victim, killAtMs, killAfter } = plan;
   const what = `seed ${seed}, starts at ${startsAtMs.join(", ")} ms, node-${victim + 1} killed ${killAtMs} ms after the ${killAfter}, at height ${heightAtKill}`;
   return wentOnMs === undefined
-    ? `STANDS STILL: ${what}; ${survivors.join("; ")}`
+    ? `HALTED: ${what}; ${survivors.join("; ")}`
     : `goes on, five blocks in ${seconds(wentOnMs)}: ${what}`;
 }
 
 function verdictOf(reports: readonly SeedReport[], isWhole: boolean): Measurement {
   const still = reports.filter(({ wentOnMs }) => wentOnMs === undefined);
-  const took = reports.flatMap(({ wentOnMs }) => wentOnMs ?? []).sort((a, b) => a - b);
-  const middle = took[Math.floor(took.length / 2)] ?? 0;
+  const took = reports.flatMap(({ wentOnMs }) => wentOnMs ?? []);
   const kills = reports.map(({ heightAtKill }) => heightAtKill);
   return {
     figure: `${took.length} of ${reports.length} go on`,
     pass: isWhole && still.length === 0,
     detail: [
       ...still.map(describeReport),
-      `${SIDE_BY_SIDE} networks side by side and ${BUSY_LOOPS} busy loops; killed at heights ${Math.min(...kills)} to ${Math.max(...kills)}; from the kill to five more blocks on every survivor: median ${seconds(middle)}, at most ${seconds(took.at(-1) ?? 0)}`,
+      `${SIDE_BY_SIDE} networks side by side and ${BUSY_LOOPS} busy loops; killed at heights ${Math.min(...kills)} to ${Math.max(...kills)}; from the kill to five more blocks on every survivor: median ${seconds(quantile(took, 0.5))}, at most ${seconds(quantile(took, 1))}`,
     ].join("; "),
   };
 }

@@ -9,7 +9,16 @@ import { fromRoot } from "../../tools/network/product-images.ts";
 import type { SimulationCounts } from "./simulations.ts";
 
 /** Everything that decides how a simulated run goes. */
-const SOURCES = ["node/sim", "node/src"];
+const SOURCES = [
+  "node/sim",
+  "node/src",
+  "node/test",
+  "packages/protocol/src",
+  "packages/protocol/test",
+  "packages/runtime/src",
+  "packages/sdk/src",
+  "packages/chaos/src",
+];
 
 const folder = (): string => process.env["TIMECOIN_CACHE"] ?? join(homedir(), ".cache", "timecoin");
 

@@ -1,6 +1,5 @@
 // perf.cores: what a thread that verifies signatures gains for one daemon (docs/adr/0063). The same daemon does the
-// same work without a thread and with one, in turns, while the others have little to do. Alone, with fewer turns:
-// `node e2e/bench/network/cores-benchmarks.ts --pairs 1`.
+// same work without a thread and with one, in turns, while the others have little to do.
 
 import { execFileSync } from "node:child_process";
 import { cpSync, rmSync } from "node:fs";
@@ -12,9 +11,16 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { writeChain } from "../own-program.ts";
 
 const PAIRS = 3;
 /** Full blocks of payments with one input and two outputs. */
@@ -74,10 +80,9 @@ async function send(node: LocalNode, batches: readonly string[]): Promise<void> 
 }
 
 /** Gives three of four validators a chain of full blocks, and stops them. What it returns can be paid on it. */
-async function prepare(network: LocalNetwork): Promise<readonly string[]> {
+async function prepare(network: LocalNetwork, say: Say): Promise<readonly string[]> {
   const amounts = ["--blocks", `${BLOCKS + 1}`, "--payments", `${BLOCK_PAYMENTS}`];
-  const maker = fromRoot("e2e/bench/parts/made-chain.ts");
-  execFileSync(process.execPath, [maker, network.directory, ...amounts], { stdio: "inherit" });
+  await writeChain(network.directory, amounts, say);
   const servers = network.nodes.slice(0, 3);
   // Their keys are in the certificates, of which their sign states know nothing.
   for (const server of servers) server.start("--keys-sign-above-height", `${BLOCKS + 1}`);
@@ -112,10 +117,9 @@ async function turn(network: LocalNetwork, batches: readonly string[], threads: 
 }
 
 async function measureCores(say: Say, scale: number): Promise<Measurement> {
-  const network = await LocalNetwork.create(4, {}, { entry: compiledDaemon() });
   const runs: Run[] = [];
-  try {
-    const batches = await prepare(network);
+  await withNetwork({ validators: 4, entry: compiledDaemon() }, async (network) => {
+    const batches = await prepare(network, say);
     const data = network.paths.dataDirectory(network.node(3).plan.name);
     cpSync(data, `${data}-new`, { recursive: true });
     for (let pair = 0; pair < Math.round(PAIRS * scale); pair++) {
@@ -126,9 +130,7 @@ async function measureCores(say: Say, scale: number): Promise<Measurement> {
         for (const run of runs.slice(-2)) say(JSON.stringify(run));
       }
     }
-  } finally {
-    await network.remove();
-  }
+  });
   const msOf = (path: Path, threads: number): number =>
     runs.reduce((sum, run) => sum + (run.path === path && run.threads === threads ? run.ms : 0), 0);
   const gainOf = (path: Path): number => msOf(path, 0) / msOf(path, 1);
@@ -149,9 +151,3 @@ export const CORES_BENCHMARKS: readonly Benchmark[] = [
     measure: measureCores,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { pairs: { type: "string", default: `${PAIRS}` } } });
-  const say: Say = (line) => process.stdout.write(`${line}\n`);
-  say((await measureCores(say, Number(values.pairs) / PAIRS)).figure);
-}

@@ -1,6 +1,5 @@
 // net.double-spend: 10,000 pairs of payments that spend the same coin, sent to four real daemons while their links
 // are cut (double-spends.ts). Takes four minutes, and ends after twenty at most, as each wait in it has its bound.
-// Alone, with fewer pairs: `node e2e/bench/network/double-spend-benchmarks.ts --pairs 500`.
 
 import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
@@ -97,8 +96,7 @@ async function measurePairs(say: Say, scale: number): Promise<Measurement> {
   const network = await LocalNetwork.create(VALIDATORS, parameters, { entry: compiledDaemon() });
   const links = await CuttableLinks.open(network);
   try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(SETTLED_HEIGHT, START_MS)));
+    await network.startAndReach(SETTLED_HEIGHT, START_MS);
     const trial = await runPairs(network, links, count, say);
     const { outcome, forks } = trial;
     const isClean = outcome.twice === 0 && outcome.unequal === 0 && outcome.none.length === 0;
@@ -122,11 +120,3 @@ export const DOUBLE_SPEND_BENCHMARKS: readonly Benchmark[] = [
     measure: measurePairs,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { pairs: { type: "string", default: `${PAIRS}` } } });
-  const say: Say = (line) => process.stderr.write(`${line}\n`);
-  const { figure, detail, pass } = await measurePairs(say, Number(values.pairs) / PAIRS);
-  process.stdout.write(`${figure}; ${detail}\n`);
-  process.exitCode = pass ? 0 : 1;
-}

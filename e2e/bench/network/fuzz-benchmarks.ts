@@ -1,7 +1,7 @@
 // net.fuzz: ten million byte strings that nobody meant: frames, transactions and blocks with bytes changed, cut,
 // repeated, put together, or made up, and bodies of that kind to the RPC of a real daemon. Nothing may fail but in
 // the way that is meant (CodedError), and what is taken must encode to the very same bytes: two encodings of one
-// value would be two ids of one transaction. Alone: `node e2e/bench/network/fuzz-benchmarks.ts --inputs 100000`.
+// value would be two ids of one transaction.
 
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
@@ -18,8 +18,14 @@ import {
 import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { parseJson } from "@timecoin/sdk/http";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { LocalNetwork } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 
 const INPUTS = 10_000_000;
@@ -133,9 +139,8 @@ const CALLS = [
 
 /** Bodies to a real daemon; what it answered that is no JSON-RPC, and how large it became. */
 async function fuzzRpc(bodies: number, rng: Rng) {
-  const network = await LocalNetwork.create(1);
   const faults: string[] = [];
-  try {
+  return await withNetwork({ validators: 1 }, async (network) => {
     const node = network.node(0);
     node.start();
     await node.waitForHeight(1, START_MS);
@@ -145,25 +150,14 @@ async function fuzzRpc(bodies: number, rng: Rng) {
       const body = Uint8Array.from(changed(rng, samples));
       const response = await fetch(url, { method: "POST", body });
       const text = await response.text();
-      const isAnswer = text === "" || isJson(text);
+      const isAnswer = text === "" || parseJson(text) !== undefined;
       if (response.status >= 500 || !isAnswer)
         faults.push(`rpc: ${response.status} for ${toHex(body)}`);
     }
     const height = await node.rpc<number>("getblockcount");
-    if (height < 1) faults.push("rpc: the daemon stands still");
+    if (height < 1) faults.push("rpc: the daemon has no block");
     return { faults, residentMiB: node.residentMiB() };
-  } finally {
-    await network.remove();
-  }
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
+  });
 }
 
 /** What is in use, after everything that is not has been collected. */
@@ -205,10 +199,3 @@ export const FUZZ_BENCHMARKS: readonly Benchmark[] = [
     measure: measureFuzz,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { inputs: { type: "string", default: `${INPUTS}` } } });
-  const say: Say = (line) => process.stdout.write(`${line}\n`);
-  const { figure, detail } = await measureFuzz(say, Number(values.inputs) / INPUTS);
-  say(`${figure}; ${detail}`);
-}

@@ -4,11 +4,20 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { OfferedLoad } from "../comparison/offered-load.ts";
+import { signedPayments } from "../comparison/timecoin.ts";
 
 interface Load {
   readonly validators: number;
@@ -21,7 +30,7 @@ const LOADS: readonly Load[] = [
   { validators: 50, txPerSec: 50 },
 ];
 const BLOCK_MS = 1_000;
-const BAR_BYTES = 1_000_000;
+const TARGET_BYTES = 1_000_000;
 const MEASURE_MS = 30_000;
 const START_MS = 300_000;
 const SETTLED_HEIGHT = 3;
@@ -56,39 +65,6 @@ const sum = (all: readonly Traffic[]): Traffic => {
   return { byType, total: all.reduce((bytes, { total }) => bytes + total, 0) };
 };
 
-/** Sends them at an even rate to all nodes in turn; how many were taken. */
-async function pay(
-  network: LocalNetwork,
-  coins: SpreadCoins,
-  { txs, txPerSec }: { readonly txs: readonly Transaction[]; readonly txPerSec: number },
-): Promise<number> {
-  const startedAtMs = performance.now();
-  const open = new Set<Promise<void>>();
-  let taken = 0;
-  let next = 0;
-  while (next < txs.length) {
-    const due = Math.min(
-      txs.length,
-      Math.ceil(((performance.now() - startedAtMs) / 1_000) * txPerSec),
-    );
-    for (; next < due; next++) {
-      const tx = txs[next];
-      if (tx === undefined) break;
-      const sent: Promise<void> = coins
-        .send(tx, next % network.nodes.length)
-        .then(
-          () => void taken++,
-          () => undefined,
-        )
-        .finally(() => open.delete(sent));
-      open.add(sent);
-    }
-    await sleep(TURN_MS);
-  }
-  await Promise.all(open);
-  return taken;
-}
-
 interface Row {
   readonly validators: number;
   readonly txPerSec: number;
@@ -100,25 +76,23 @@ interface Row {
 
 async function measureLoad({ validators, txPerSec }: Load, entry: string, say: Say): Promise<Row> {
   const times = { emptyBlockIntervalMs: BLOCK_MS, minBlockMs: BLOCK_MS };
-  const network = await LocalNetwork.create(validators, times, { entry });
-  try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(SETTLED_HEIGHT, START_MS)));
-    const coins = new SpreadCoins(network);
+  return await withNetwork({ validators, ...times, entry }, async (network) => {
+    await network.startAndReach(SETTLED_HEIGHT, START_MS);
     const count = (txPerSec * MEASURE_MS) / 1_000;
-    const parts = await coins.many(count);
-    const txs = parts.map((part) => coins.spread(part, 1).tx);
-    say(`${validators} validators: ${txs.length} payments at ${txPerSec} a second`);
+    const rpcUrls = network.nodes.map(({ plan }) => rpcUrlOf(plan));
+    const load = new OfferedLoad({ rpcUrls }, await signedPayments(network, count));
+    say(`${validators} validators: ${count} payments at ${txPerSec} a second`);
     const node = network.node(0);
     const height = await node.rpc<number>("getblockcount");
     const before = await Promise.all(network.nodes.map(trafficOf));
     const startedAtMs = performance.now();
-    const taken = await pay(network, coins, { txs, txPerSec });
-    await coins.poolsEmpty();
+    await load.send({ txPerSec, seconds: MEASURE_MS / 1_000, inBatch: 1, turnMs: TURN_MS });
+    const taken = load.dueMs.length - load.refused;
+    await new SpreadCoins(network).poolsEmpty();
     const elapsedSec = (performance.now() - startedAtMs) / 1_000;
     const after = await Promise.all(network.nodes.map(trafficOf));
     const blocks = (await node.rpc<number>("getblockcount")) - height;
-    if (taken < txs.length) throw new Error(`only ${taken} of ${txs.length} payments were taken`);
+    if (taken < count) throw new Error(`only ${taken} of ${count} payments were accepted`);
     const perNode = after.map(({ total }, i) => (total - (before[i]?.total ?? 0)) / elapsedSec);
     const [all, old] = [sum(after), sum(before)];
     const byType = [...all.byType]
@@ -132,15 +106,13 @@ async function measureLoad({ validators, txPerSec }: Load, entry: string, say: S
     say(`${validators} validators: ${kB(mean)} a node, at most ${kB(worst)}, ${blocks} blocks`);
     return {
       validators,
-      txPerSec: Math.round(txs.length / elapsedSec),
+      txPerSec: Math.round(count / elapsedSec),
       blocks,
       worstBytesPerSec: Math.round(worst),
       meanBytesPerSec: Math.round(mean),
       byType,
     };
-  } finally {
-    await network.remove();
-  }
+  });
 }
 
 const kB = (bytesPerSec: number): string => `${Math.round(bytesPerSec / 1_000)} kB/s`;
@@ -158,7 +130,7 @@ async function measureOverhead(say: Say, loads: readonly Load[]): Promise<Measur
       .join(", "),
     pass:
       rows.length === LOADS.length &&
-      rows.every(({ worstBytesPerSec }) => worstBytesPerSec < BAR_BYTES),
+      rows.every(({ worstBytesPerSec }) => worstBytesPerSec < TARGET_BYTES),
     detail: rows
       .map(
         ({ validators, txPerSec, blocks, meanBytesPerSec, byType }) =>

@@ -1,10 +1,13 @@
 // net.partition: seven real daemons whose links are cut and healed (partition-trial.ts). Takes five minutes, and ends
-// after twenty at most, as each wait in it has its bound. Alone, with shorter cuts:
-// `node e2e/bench/network/partition-benchmarks.ts --share 0.5`.
+// after twenty at most, as each wait in it has its bound.
 
 import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { type CutReport, inWords, partitionTrial } from "../../tools/processes/partition-trial.ts";
+import {
+  type CutReport,
+  describeCut,
+  partitionTrial,
+} from "../../tools/processes/partition-trial.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 
 const LINKS_MS = 30_000;
@@ -21,7 +24,7 @@ async function measurePartition(say: Say, scale: number): Promise<Measurement> {
   return {
     figure: `${forks.length} forks, ${inTime.length} of ${cuts.length} cuts with progress in time, links back after ${seconds(linksMs)} at most`,
     pass: scale === 1 && holds,
-    detail: `${members} daemons, ${heights} heights compared; ${cuts.map(inWords).join("; ")}`,
+    detail: `${members} daemons, ${heights} heights compared; ${cuts.map(describeCut).join("; ")}`,
     tables: { cuts },
   };
 }
@@ -34,11 +37,3 @@ export const PARTITION_BENCHMARKS: readonly Benchmark[] = [
     measure: measurePartition,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { share: { type: "string", default: "1" } } });
-  const say: Say = (line) => process.stderr.write(`${line}\n`);
-  const { figure, pass } = await measurePartition(say, Number(values.share));
-  process.stdout.write(`${figure}\n`);
-  process.exitCode = pass ? 0 : 1;
-}

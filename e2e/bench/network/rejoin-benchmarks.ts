@@ -11,7 +11,13 @@ import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
 import { decodeBlock } from "@timecoin/protocol/codec/chain";
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
@@ -40,7 +46,7 @@ interface Comeback {
 
 const heightOf = (node: LocalNode): Promise<number> => node.rpc<number>("getblockcount");
 
-/** The validators' places whose precommits stand in the certificate of `height`: block `height` + 1 carries it. */
+/** Which validators signed the certificate of `height`: block `height` + 1 carries it. */
 async function signersOf(node: LocalNode, height: number): Promise<readonly boolean[]> {
   const hex = await node.rpc<string>("getblock", [height + 1, 0]);
   const { lastCommit } = decodeBlock(fromHex(hex));
@@ -53,8 +59,8 @@ class Trial {
   private readonly rng: Rng;
   private readonly say: Say;
   private readonly down = new Set<LocalNode>();
-  /** The keys in the order of the set: places in certificates. */
-  private places: readonly string[] = [];
+  /** The keys in the order of the set, as in certificates. */
+  private keys: readonly string[] = [];
 
   constructor(network: LocalNetwork, rng: Rng, say: Say) {
     this.network = network;
@@ -69,15 +75,13 @@ class Trial {
     const { validators } = await network
       .node(0)
       .rpc<{ validators: readonly { publicKey: string }[] }>("getconsensusinfo");
-    this.places = validators.map(({ publicKey }) => publicKey);
+    this.keys = validators.map(({ publicKey }) => publicKey);
     const running = () => network.nodes.filter((node) => !down.has(node));
     const payments = new Payments(network, running, PAYMENT_PAUSE_MS);
-    payments.start();
     const comebacks: Comeback[] = [];
     for (let i = 0; i < wipes; i++) comebacks.push(await this.wipe());
     await payments.stop();
-    const top = await heightOf(network.node(0));
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(top, WAIT_MS)));
+    const top = await network.settle(WAIT_MS);
     const statuses = await Promise.all(network.nodes.map((node) => node.status()));
     const ejected = statuses.reduce((sum, one) => sum + (one?.validators.ejected.length ?? 0), 0);
     return { comebacks, ejected, forks: await network.forks(top), top, paid: payments.final };
@@ -93,18 +97,12 @@ class Trial {
     down.add(node);
     await node.end("SIGKILL");
     const killedAt = await heightOf(witness);
-    rmSync(join(network.paths.nodeDirectory(node.plan.name), "data"), { recursive: true });
+    rmSync(network.paths.dataDirectory(node.plan.name), { recursive: true });
     const startedAt = await heightOf(witness);
     const startedAtMs = performance.now();
     node.start();
-    await waitFor(`${node.plan.name} signs again`, WAIT_MS, async () => {
-      const status = await node.status();
-      const signed = status?.self.lastSignedHeight ?? 0;
-      // Its old signatures stand in the blocks that it fetches.
-      return signed > killedAt + 1
-        ? { done: undefined }
-        : { waiting: status?.self.notSigning ?? `signed ${signed} last` };
-    });
+    // Its old signatures are in the blocks that it fetches.
+    await node.waitForSignature(killedAt + 1, WAIT_MS);
     const backMs = performance.now() - startedAtMs;
     down.delete(node);
     const signedFrom = await this.firstSigned(witness, publicKey, killedAt + 2);
@@ -116,41 +114,37 @@ class Trial {
   }
 
   private async firstSigned(from: LocalNode, publicKey: string, first: number): Promise<number> {
-    const place = this.places.indexOf(publicKey);
-    if (place < 0) throw new Error(`${publicKey} is no validator`);
+    const index = this.keys.indexOf(publicKey);
+    if (index < 0) throw new Error(`${publicKey} is no validator`);
     for (let height = first; ; height++) {
       await from.waitForHeight(height + 1, WAIT_MS);
-      if ((await signersOf(from, height))[place] === true) return height;
+      if ((await signersOf(from, height))[index] === true) return height;
     }
   }
 }
 
 async function measureRejoin(say: Say, wipes: number, seed: number): Promise<Measurement> {
-  const network = await LocalNetwork.create(
-    VALIDATORS,
-    { emptyBlockIntervalMs: INTERVAL_MS },
-    { entry: compiledDaemon() },
+  return await withNetwork(
+    { validators: VALIDATORS, emptyBlockIntervalMs: INTERVAL_MS, entry: compiledDaemon() },
+    async (network) => {
+      const { comebacks, ejected, forks, top, paid } = await new Trial(
+        network,
+        newRng(seed),
+        say,
+      ).run(wipes);
+      const held = comebacks.filter(
+        ({ startedAt, signedFrom }) => signedFrom > startedAt + HOLD_HEIGHTS,
+      );
+      const slowestMs = Math.max(...comebacks.map(({ backMs }) => backMs));
+      const least = Math.min(...comebacks.map(({ killedAt, signedFrom }) => signedFrom - killedAt));
+      return {
+        figure: `${held.length} of ${comebacks.length} signed nothing too early, ${ejected} ejected, ${forks.length} forks`,
+        pass:
+          wipes >= WIPES && held.length === comebacks.length && ejected === 0 && forks.length === 0,
+        detail: `seed ${seed}: at least ${least} heights after the kill, at most ${seconds(slowestMs)} after the start; ${top} blocks of ${INTERVAL_MS} ms, ${paid} payments final`,
+      };
+    },
   );
-  try {
-    const { comebacks, ejected, forks, top, paid } = await new Trial(
-      network,
-      newRng(seed),
-      say,
-    ).run(wipes);
-    const held = comebacks.filter(
-      ({ startedAt, signedFrom }) => signedFrom > startedAt + HOLD_HEIGHTS,
-    );
-    const slowestMs = Math.max(...comebacks.map(({ backMs }) => backMs));
-    const least = Math.min(...comebacks.map(({ killedAt, signedFrom }) => signedFrom - killedAt));
-    return {
-      figure: `${held.length} of ${comebacks.length} signed nothing too early, ${ejected} ejected, ${forks.length} forks`,
-      pass:
-        wipes >= WIPES && held.length === comebacks.length && ejected === 0 && forks.length === 0,
-      detail: `seed ${seed}: at least ${least} heights after the kill, at most ${seconds(slowestMs)} after the start; ${top} blocks of ${INTERVAL_MS} ms, ${paid} payments final`,
-    };
-  } finally {
-    await network.remove();
-  }
 }
 
 export const REJOIN_BENCHMARKS: readonly Benchmark[] = [

@@ -1,19 +1,25 @@
 // sync.snapshot: how long a fresh node takes from the start of its process to the head of a chain of 100,000
 // blocks with 100,000 unspent outputs, by snapshot. Three of four validators have the chain, which is made for
-// them (e2e/bench/parts/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'. Alone, with
-// fewer blocks: `node e2e/bench/network/snapshot-benchmarks.ts --blocks 5000`.
+// them (e2e/bench/parts/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'.
 
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { writeChain } from "../own-program.ts";
 
 const BLOCKS = 100_000;
-const BAR_MS = 15_000;
+const TARGET_MS = 15_000;
 const SERVERS = 3;
 /** Blocks that the servers make themselves before the one that is made a snapshot of. */
 const OWN_BLOCKS = 5;
@@ -39,14 +45,13 @@ async function serve(network: LocalNetwork, blocks: number, say: Say): Promise<v
   const made = blocks - OWN_BLOCKS;
   say(`making ${made} blocks`);
   const amounts = ["--blocks", `${made}`, "--outputs", `${blocks}`, "--nodes", `${SERVERS}`];
-  const maker = fromRoot("e2e/bench/parts/made-chain.ts");
-  execFileSync(process.execPath, [maker, network.directory, ...amounts], { stdio: "inherit" });
+  await writeChain(network.directory, amounts, say);
   say("starting three of four validators");
   const servers = network.nodes.slice(0, SERVERS);
   const every = ["--store-snapshot-every-blocks", `${blocks}`];
   // Their keys are in the certificates, of which their sign states know nothing.
   for (const server of servers) server.start("--keys-sign-above-height", `${made}`, ...every);
-  await Promise.all(servers.map((server) => server.waitForHeight(blocks + 1, WAIT_MS)));
+  await allReach(servers, blocks + 1, WAIT_MS);
   await waitFor("the snapshots", WAIT_MS, async () => {
     const ready = servers.filter((server) => server.log().includes(READY)).length;
     return ready === SERVERS ? { done: undefined } : { waiting: `${ready} of ${SERVERS}` };
@@ -59,28 +64,25 @@ async function rootAt(node: LocalNode, height: number): Promise<string> {
 }
 
 async function join(blocks: number, say: Say): Promise<Joined> {
-  const network = await LocalNetwork.create(SERVERS + 1, {}, { entry: compiledDaemon() });
-  try {
-    await serve(network, blocks, say);
-    const server = network.node(0);
-    const height = await server.rpc<number>("getblockcount");
-    const hash = await server.rpc<string>("getblockhash", [height]);
-    say("starting the fresh node");
-    const fresh = network.node(SERVERS);
-    const startedAtMs = performance.now();
-    fresh.start("--trust", `${height}:${hash}`);
-    while (((await fresh.status())?.height ?? 0) < height) {
-      if (performance.now() - startedAtMs > WAIT_MS) throw new Error("it does not join");
-      await sleep(POLL_MS);
-    }
-    const elapsedMs = performance.now() - startedAtMs;
-    const [cpuMs, residentMiB] = [fresh.cpuMs(), fresh.residentMiB()];
-    const { blocks: top, baseHeight } = await fresh.rpc<ChainInfo>("getblockchaininfo");
-    const rootsEqual = (await rootAt(fresh, top)) === (await rootAt(server, top));
-    return { elapsedMs, cpuMs, residentMiB, baseHeight, rootsEqual };
-  } finally {
-    await network.remove();
-  }
+  return await withNetwork(
+    { validators: SERVERS + 1, entry: compiledDaemon() },
+    async (network) => {
+      await serve(network, blocks, say);
+      const server = network.node(0);
+      const height = await server.rpc<number>("getblockcount");
+      const hash = await server.rpc<string>("getblockhash", [height]);
+      say("starting the fresh node");
+      const fresh = network.node(SERVERS);
+      const startedAtMs = performance.now();
+      fresh.start("--trust", `${height}:${hash}`);
+      await fresh.waitForHeight(height, WAIT_MS, POLL_MS);
+      const elapsedMs = performance.now() - startedAtMs;
+      const [cpuMs, residentMiB] = [fresh.cpuMs(), fresh.residentMiB()];
+      const { blocks: top, baseHeight } = await fresh.rpc<ChainInfo>("getblockchaininfo");
+      const rootsEqual = (await rootAt(fresh, top)) === (await rootAt(server, top));
+      return { elapsedMs, cpuMs, residentMiB, baseHeight, rootsEqual };
+    },
+  );
 }
 
 async function measureSnapshot(say: Say, scale: number): Promise<Measurement> {
@@ -89,7 +91,7 @@ async function measureSnapshot(say: Say, scale: number): Promise<Measurement> {
   const isJoined = rootsEqual && baseHeight > 1;
   return {
     figure: `${seconds(elapsedMs)}, state ${rootsEqual ? "equal" : "NOT equal"}`,
-    pass: scale >= 1 && isJoined && elapsedMs < BAR_MS,
+    pass: scale >= 1 && isJoined && elapsedMs < TARGET_MS,
     detail: `to the head of ${blocks} blocks with as many outputs, from the start of the process: ${seconds(elapsedMs)} (${seconds(cpuMs)} of CPU, ${Math.round(residentMiB)} MiB); blocks from ${baseHeight} on; state roots ${rootsEqual ? "equal" : "differ"}`,
   };
 }
@@ -102,10 +104,3 @@ export const SNAPSHOT_BENCHMARKS: readonly Benchmark[] = [
     measure: measureSnapshot,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { blocks: { type: "string", default: `${BLOCKS}` } } });
-  const say: Say = (line) => process.stdout.write(`${line}\n`);
-  const { detail } = await measureSnapshot(say, Number(values.blocks) / BLOCKS);
-  say(detail);
-}

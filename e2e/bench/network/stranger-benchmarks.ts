@@ -7,7 +7,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { startAttack } from "../../tools/processes/strangers/attackers.ts";
 import { ATTACKS, SYBIL_ATTACK } from "../../tools/processes/strangers/attacks.ts";
 import { fillBlocks } from "../../tools/processes/strangers/full-blocks.ts";
@@ -27,17 +32,11 @@ const PROBE_MS = 1_000;
 const RESIDENT_MIB = 300;
 const ECLIPSE_MS = 30_000;
 
-async function withNetwork<T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> {
-  const network = await LocalNetwork.create(VALIDATORS, {}, { entry: compiledDaemon() });
-  try {
-    network.startAll();
-    const settled = network.nodes.map((node) => node.waitForHeight(SETTLED_HEIGHT, START_MS));
-    await Promise.all(settled);
+const withSettledNetwork = <T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
+  withNetwork({ validators: VALIDATORS, entry: compiledDaemon() }, async (network) => {
+    await network.startAndReach(SETTLED_HEIGHT, START_MS);
     return await use(network);
-  } finally {
-    await network.remove();
-  }
-}
+  });
 
 /** What is proved to be a lie ends in bans; of load an honest peer may be guilty, too (docs/adr/0023). */
 const ENDS_IN_BANS: ReadonlySet<string> = new Set([
@@ -68,7 +67,7 @@ async function measureAttacks(
   forMs: number,
   only: readonly string[],
 ): Promise<Measurement> {
-  return await withNetwork(async (network) => {
+  return await withSettledNetwork(async (network) => {
     const fullBlocks = await fillBlocks(network);
     say(`from block ${fullBlocks.from} on, ${fullBlocks.count} are full`);
     const world = worldOf(network, fullBlocks);
@@ -94,7 +93,7 @@ async function measureAttacks(
 
 /** The victim is restarted in the middle of it. */
 async function measureEclipse(): Promise<Measurement> {
-  return await withNetwork(async (network) => {
+  return await withSettledNetwork(async (network) => {
     const stop = startAttack([SYBIL_ATTACK], worldOf(network, { from: 1, count: 0 }));
     try {
       await sleep(ECLIPSE_MS / 2);

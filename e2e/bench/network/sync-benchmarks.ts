@@ -1,15 +1,20 @@
 // sync.thousand: how long a fresh node takes from the start of its process to height 1,000, of empty blocks and
 // of blocks with 50 signed payments each. Three of four validators have the chain, which is made for them
-// (e2e/bench/parts/made-chain.ts), and go on with it; the fourth has nothing but its keys. Alone, with fewer blocks:
-// `node e2e/bench/network/sync-benchmarks.ts --blocks 200`.
+// (e2e/bench/parts/made-chain.ts), and go on with it; the fourth has nothing but its keys.
 
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { LocalNetwork } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { writeChain } from "../own-program.ts";
 
 const BLOCKS = 1_000;
 const PAYMENTS = 50;
@@ -27,29 +32,32 @@ interface Caught {
 }
 
 async function catchUp(blocks: number, payments: number, say: Say): Promise<Caught> {
-  const network = await LocalNetwork.create(SERVERS + 1, {}, { entry: compiledDaemon() });
-  try {
-    say(`making ${blocks} blocks of ${payments} payments`);
-    const amounts = ["--blocks", `${blocks}`, "--payments", `${payments}`, "--nodes", `${SERVERS}`];
-    const maker = fromRoot("e2e/bench/parts/made-chain.ts");
-    execFileSync(process.execPath, [maker, network.directory, ...amounts], { stdio: "inherit" });
-    const servers = network.nodes.slice(0, SERVERS);
-    // Their keys are in the certificates, of which their sign states know nothing.
-    for (const server of servers) server.start("--keys-sign-above-height", `${blocks}`);
-    await Promise.all(servers.map((server) => server.waitForHeight(blocks + 1, WAIT_MS)));
-    say("starting the fresh node");
-    const fresh = network.node(SERVERS);
-    const startedAtMs = performance.now();
-    fresh.start();
-    while (((await fresh.status())?.height ?? 0) < blocks) {
-      if (performance.now() - startedAtMs > WAIT_MS) throw new Error("it does not catch up");
-      await sleep(POLL_MS);
-    }
-    const elapsedMs = performance.now() - startedAtMs;
-    return { elapsedMs, cpuMs: fresh.cpuMs(), residentMiB: fresh.residentMiB() };
-  } finally {
-    await network.remove();
-  }
+  return await withNetwork(
+    { validators: SERVERS + 1, entry: compiledDaemon() },
+    async (network) => {
+      say(`making ${blocks} blocks of ${payments} payments`);
+      const amounts = [
+        "--blocks",
+        `${blocks}`,
+        "--payments",
+        `${payments}`,
+        "--nodes",
+        `${SERVERS}`,
+      ];
+      await writeChain(network.directory, amounts, say);
+      const servers = network.nodes.slice(0, SERVERS);
+      // Their keys are in the certificates, of which their sign states know nothing.
+      for (const server of servers) server.start("--keys-sign-above-height", `${blocks}`);
+      await allReach(servers, blocks + 1, WAIT_MS);
+      say("starting the fresh node");
+      const fresh = network.node(SERVERS);
+      const startedAtMs = performance.now();
+      fresh.start();
+      await fresh.waitForHeight(blocks, WAIT_MS, POLL_MS);
+      const elapsedMs = performance.now() - startedAtMs;
+      return { elapsedMs, cpuMs: fresh.cpuMs(), residentMiB: fresh.residentMiB() };
+    },
+  );
 }
 
 const inWords = ({ elapsedMs, cpuMs, residentMiB }: Caught): string =>
@@ -75,10 +83,3 @@ export const SYNC_BENCHMARKS: readonly Benchmark[] = [
     measure: measureThousand,
   },
 ];
-
-if (import.meta.main) {
-  const { values } = parseArgs({ options: { blocks: { type: "string", default: `${BLOCKS}` } } });
-  const say: Say = (line) => process.stdout.write(`${line}\n`);
-  const { detail } = await measureThousand(say, Number(values.blocks) / BLOCKS);
-  say(detail);
-}

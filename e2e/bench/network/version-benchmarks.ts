@@ -5,34 +5,15 @@ import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
+import { allReach, LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
 import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { checkOutBefore, linkDependencies } from "../earlier-checkout.ts";
 
 const WAIT_MS = 120_000;
 const PAYMENTS_A_STAGE = 50;
-
-/** Puts the node of before the last change of the protocol's version there; its commit. */
-async function checkOutBefore(folder: string): Promise<string> {
-  const git = async (...args: readonly string[]) =>
-    (await run("git", ["-C", fromRoot(), ...args], { timeoutMs: WAIT_MS })).stdout.trim();
-  const change = await git(
-    "log",
-    "-1",
-    "--format=%H",
-    "-Gconst PROTOCOL_VERSION =",
-    "--",
-    "node/src",
-  );
-  const commit = await git("rev-parse", "--short", `${change}^`);
-  const archive = join(folder, "checkout.tar");
-  await git("archive", "--output", archive, commit, "node");
-  await run("tar", ["-xf", archive, "-C", folder], { timeoutMs: WAIT_MS });
-  symlinkSync(fromRoot("node_modules"), join(folder, "node_modules"));
-  return commit;
-}
 
 /** Until so many more payments are final, and one certificate has the signatures of all. Gives its height. */
 async function allWork(network: LocalNetwork, payments: Payments): Promise<number> {
@@ -60,7 +41,6 @@ async function runMixed(network: LocalNetwork, entry: string, say: Say) {
       node.start("--init");
     }
     await network.node(0).waitForHeight(1, WAIT_MS);
-    payments.start();
     let height = await allWork(network, payments);
     say(`two old and two new: all sign at height ${height}`);
     for (const [i, node] of old.entries()) {
@@ -81,9 +61,11 @@ async function measureVersions(say: Say): Promise<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
   const network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 300 });
   try {
-    const commit = await checkOutBefore(folder);
+    const change = ["-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"];
+    const commit = await checkOutBefore(folder, ...change);
+    linkDependencies(folder);
     const { height, final } = await runMixed(network, join(folder, "node/src/timed.ts"), say);
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(height, WAIT_MS)));
+    await allReach(network.nodes, height, WAIT_MS);
     const forks = (await network.forks(height)).length;
     const banning = network.nodes.filter((node) => node.log().includes("PEER_BANNED")).length;
     return {

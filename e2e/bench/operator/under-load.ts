@@ -74,8 +74,7 @@ async function during(
     for (const { id, result } of answers) if (result !== undefined) taken.add(id);
     return payments.refusalsIn(text);
   };
-  const chain = { rpcUrls: [gateway.rpcUrl], waiting: () => Promise.resolve(0) };
-  const load = new OfferedLoad(chain, { ...payments, refusalsIn });
+  const load = new OfferedLoad({ rpcUrls: [gateway.rpcUrl] }, { ...payments, refusalsIn });
   const from = await gateway.rpc<number>("getblockcount");
   const startedMs = performance.now();
   const sending = load.send({ txPerSec, seconds: CHANGE_MS / 1_000, inBatch: txPerSec / 10 });

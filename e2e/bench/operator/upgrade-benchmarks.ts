@@ -15,22 +15,10 @@ import { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { checkOutBefore } from "../earlier-checkout.ts";
 import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
 
 const INTERVAL_MS = 10_000;
-const GIT_MS = 60_000;
-
-/** Puts the earlier checkout there; its commit. */
-async function checkOutBefore(folder: string): Promise<string> {
-  const git = async (...args: readonly string[]) =>
-    (await run("git", ["-C", fromRoot(), ...args], { timeoutMs: GIT_MS })).stdout.trim();
-  const change = await git("log", "-1", "--format=%H", "--", "operator/test/golden");
-  const commit = await git("rev-parse", "--short", `${change}^`);
-  const archive = join(folder, "checkout.tar");
-  await git("archive", "--output", archive, commit);
-  await run("tar", ["-xf", archive, "-C", folder], { timeoutMs: GIT_MS });
-  return commit;
-}
 
 /** Installs an operator, and waits until it has seen the network and has nothing left to do. Returns this checkout's node image. */
 export async function settleUnder(
@@ -55,7 +43,7 @@ export async function settleUnder(
 async function measureUpgrade(say: Say): Promise<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
   try {
-    const commit = await checkOutBefore(folder);
+    const commit = await checkOutBefore(folder, "--", "operator/test/golden");
     return await onOwnCluster("upgrade-figures", async (kube, product) => {
       const network = new SpreadNetwork(kube, "demo");
       await installOperator(kube.cluster, new Progress(), folder);

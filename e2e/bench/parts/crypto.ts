@@ -1,4 +1,4 @@
-// Rates of the crypto room, backend beside backend in one run: `node e2e/bench/parts/crypto.ts`. Counted in
+// Rates of the crypto module, backend beside backend in one run: `node e2e/bench/parts/crypto.ts`. Counted in
 // CPU time of the thread; the rounds of a group's candidates alternate and the median round counts, so
 // that another load on the machine hits all alike. The ratio to the group's first row is what travels.
 // docs/benchmarks/node.md#cryptography keeps one run.
@@ -19,6 +19,7 @@ import { isTorsionFree, signWithSeed, verifyPure } from "@timecoin/protocol/cryp
 import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { verifyByOpenSsl } from "@timecoin/protocol/test/crypto/verify-openssl";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 
 const ROUNDS = 7;
 const ROUND_MS = 120;
@@ -140,9 +141,6 @@ function ratePerSecond(run: () => unknown): number {
   return (calls * 1e6) / (now - start);
 }
 
-const median = (values: readonly number[]): number =>
-  values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
-
 console.log(`${verifyBackend()}, OpenSSL ${process.versions.openssl}, ${cpus()[0]?.model}\n`);
 console.log("| what | backend | calls a CPU second | µs a call | ratio |\n|---|---|---|---|---|");
 for (const [title, candidates] of GROUPS) {
@@ -151,7 +149,7 @@ for (const [title, candidates] of GROUPS) {
   for (let round = 0; round < ROUNDS; round++) {
     for (const [i, [, run]] of candidates.entries()) rates[i]?.push(ratePerSecond(run));
   }
-  const medians = rates.map(median);
+  const medians = rates.map((rounds) => quantile(rounds, 0.5));
   for (const [i, [name]] of candidates.entries()) {
     const rate = medians[i] ?? 0;
     const ratio = (rate / (medians[0] ?? 1)).toPrecision(2);

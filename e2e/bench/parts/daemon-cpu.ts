@@ -5,13 +5,13 @@
 // checkouts change places. With NODE_OPTIONS=--cpu-prof each daemon leaves its profile in the current directory.
 // ADR 0016 has the tables that this made. Linux only (/proc).
 
-import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { coinsOf, payCoin } from "@timecoin/chaos/load/signed-payment";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import {
   type DevnetPlan,
@@ -29,6 +29,8 @@ import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { LocalNode } from "../../tools/processes/local-network.ts";
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -50,29 +52,6 @@ const blockMs = Number(options.interval);
 const checkouts = (positionals.length > 0 ? positionals : ["."]).map((path) => resolve(path));
 const ACCOUNTS = 48;
 const WARM_UP_HEIGHT = 60;
-/** The kernel counts CPU time in hundredths of a second. */
-const MS_PER_TICK = 10;
-
-async function rpc<T>(node: NodePlan, method: string, params: readonly unknown[] = []): Promise<T> {
-  const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-  const response = await fetch(rpcUrlOf(node), { method: "POST", body });
-  const answer = (await response.json()) as { result?: T; error?: { message: string } };
-  if (answer.error !== undefined) throw new Error(`${method}: ${answer.error.message}`);
-  return answer.result as T;
-}
-
-function cpuMsOf({ pid }: ChildProcess): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]?.split(" ") ?? [];
-  return (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK;
-}
-
-async function waitForHeight(node: NodePlan, height: number): Promise<void> {
-  for (;;) {
-    const count = await rpc<number>(node, "getblockcount").catch(() => 0);
-    if (count >= height) return;
-    await sleep(100);
-  }
-}
 
 /** For each account a chain of payments to itself, signed beforehand: `[account][payment]` as hex. */
 function signedPayments(directory: string, plan: DevnetPlan, each: number): string[][] {
@@ -81,41 +60,32 @@ function signedPayments(directory: string, plan: DevnetPlan, each: number): stri
   if (!genesis.ok) throw new Error(genesis.reason);
   const genesisHash = genesisHashOf(genesis.value);
   return plan.accounts.map(({ name }) => {
-    const seed = loadSeed(readFileSync(paths.accountKey(name), "utf8"), name);
-    if (!seed.ok) throw new Error(seed.reason);
-    const address = keyHashOf(seed.value.publicKey);
-    const key = openSigningKey(seed.value.seed);
+    const { seed, publicKey } = readKeyFile(paths.accountKey(name));
+    const [address, key] = [keyHashOf(publicKey), openSigningKey(seed)];
     const coin = genesis.value.allocations.findIndex(
       ({ address: one }) => toHex(one) === toHex(address),
     );
-    let outPoint = { txid: genesisHash, index: coin };
-    let value = genesis.value.allocations[coin]?.amount ?? 0n;
+    let next = {
+      outPoint: { txid: genesisHash, index: coin },
+      value: genesis.value.allocations[coin]?.amount ?? 0n,
+    };
     return Array.from({ length: each }, () => {
-      value -= value / 500n + 1_000n;
-      const body = {
-        version: 1,
-        inputs: [outPoint],
-        outputs: [{ value, address }],
-        payload: new Uint8Array(),
-      };
-      const txid = txidOf(body);
-      const signature = key.sign(txSignBytes(genesisHash, txid));
-      outPoint = { txid, index: 0 };
-      return toHex(
-        encodeTransaction({ body, witnesses: [{ publicKey: key.publicKey, signature }] }),
-      );
+      const value = next.value - next.value / 500n - 1_000n;
+      const tx = payCoin(next, [{ value, address }], key, genesisHash);
+      next = coinsOf(tx)[0] ?? next;
+      return toHex(encodeTransaction(tx));
     });
   });
 }
 
 /** Sends payments at an even pace, each account's through one node; returns how many were taken. */
-async function pay(plan: DevnetPlan, chains: readonly string[][], durationMs: number) {
+async function pay(nodes: readonly LocalNode[], chains: readonly string[][], durationMs: number) {
   const startMs = performance.now();
   const isOver = () => performance.now() - startMs > durationMs;
   let taken = 0;
   await Promise.all(
     chains.map(async (chain, account) => {
-      const node = plan.nodes[account % plan.nodes.length];
+      const node = nodes[account % nodes.length];
       if (node === undefined) return;
       const pauseMs = durationMs / chain.length;
       for (const [i, payment] of chain.entries()) {
@@ -131,8 +101,8 @@ async function pay(plan: DevnetPlan, chains: readonly string[][], durationMs: nu
   return taken;
 }
 
-const isTaken = (node: NodePlan, payment: string): Promise<boolean> =>
-  rpc(node, "sendrawtransaction", [payment]).then(
+const isTaken = (node: LocalNode, payment: string): Promise<boolean> =>
+  node.rpc("sendrawtransaction", [payment]).then(
     () => true,
     () => false,
   );
@@ -153,39 +123,36 @@ async function measure(round: number): Promise<readonly number[]> {
   });
   const each = Math.ceil((paymentsPerSec * seconds) / ACCOUNTS);
   const chains = paymentsPerSec === 0 ? [] : signedPayments(directory, plan, each);
-  const placeOf = (node: number): number => (node + round) % checkouts.length;
-  const daemons = plan.nodes.map(({ name }, node) => {
-    const timed = join(checkouts[placeOf(node)] ?? ".", "node/src/timed.ts");
-    const args = [
-      ...memoryFlags(process.env),
-      timed,
-      "run",
-      "--config",
-      devnetPaths(directory).config(name),
-    ];
-    return spawn(process.execPath, args, { stdio: "ignore" });
+  const checkoutOf = (node: number): number => (node + round) % checkouts.length;
+  const daemons = plan.nodes.map((node, index) => {
+    const entry = join(checkouts[checkoutOf(index)] ?? ".", "node/src/timed.ts");
+    return new LocalNode(node, directory, { entry });
   });
-  const ended = daemons.map((child) => new Promise((done) => child.once("exit", done)));
+  for (const daemon of daemons) daemon.start();
   try {
-    const [first] = plan.nodes;
+    const [first] = daemons;
     if (first === undefined) throw new Error("a network has nodes");
-    await waitForHeight(first, WARM_UP_HEIGHT);
+    await first.waitForHeight(WARM_UP_HEIGHT, 600_000);
     const before = {
-      height: await rpc<number>(first, "getblockcount"),
-      cpuMs: daemons.map(cpuMsOf),
+      height: await first.rpc<number>("getblockcount"),
+      cpuMs: daemons.map((daemon) => daemon.cpuMs()),
     };
     const startMs = performance.now();
-    const [taken] = await Promise.all([pay(plan, chains, seconds * 1_000), sleep(seconds * 1_000)]);
-    const blocks = (await rpc<number>(first, "getblockcount")) - before.height;
+    const [taken] = await Promise.all([
+      pay(daemons, chains, seconds * 1_000),
+      sleep(seconds * 1_000),
+    ]);
+    const blocks = (await first.rpc<number>("getblockcount")) - before.height;
     const intervalMs = (performance.now() - startMs) / blocks;
     console.log(`round ${round}: a block each ${intervalMs.toFixed(1)} ms, ${taken} payments`);
     const cpuMs = daemons.map(
-      (child, node) => (cpuMsOf(child) - (before.cpuMs[node] ?? 0)) / blocks,
+      (child, node) => (child.cpuMs() - (before.cpuMs[node] ?? 0)) / blocks,
     );
-    return checkouts.map((_, place) => mean(cpuMs.filter((_cpu, node) => placeOf(node) === place)));
+    return checkouts.map((_, place) =>
+      mean(cpuMs.filter((_cpu, node) => checkoutOf(node) === place)),
+    );
   } finally {
-    for (const child of daemons) child.kill("SIGTERM");
-    await Promise.all(ended);
+    await Promise.all(daemons.map((daemon) => daemon.end("SIGTERM")));
     rmSync(directory, { recursive: true, force: true });
   }
 }

@@ -1,5 +1,7 @@
 // The blocks of a stretch of the chain as figures: how evenly they came, and how many took one round. Pure.
 
+import { quantile } from "@timecoin/runtime/pure/quantile";
+
 export interface BlockFacts {
   readonly timeMs: number;
   readonly nTx: number;
@@ -22,15 +24,14 @@ export function blockFigures(blocks: readonly BlockFacts[]): BlockFigures {
   const times = blocks.map(({ timeMs }) => timeMs);
   const intervals = times.slice(1).map((timeMs, i) => timeMs - (times[i] ?? 0));
   if (intervals.length === 0) throw new Error("there are no two blocks to measure between");
-  const sorted = intervals.toSorted((a, b) => a - b);
   const allMs = intervals.reduce((sum, each) => sum + each, 0);
   // Those of the first block were sent before the stretch began.
   const txs = blocks.slice(1).reduce((sum, { nTx }) => sum + nTx, 0);
   return {
     count: blocks.length,
     meanMs: allMs / intervals.length,
-    p99Ms: sorted[Math.ceil(0.99 * sorted.length) - 1] ?? 0,
-    longestMs: sorted.at(-1) ?? 0,
+    p99Ms: quantile(intervals, 0.99),
+    longestMs: quantile(intervals, 1),
     inFirstRound:
       blocks.filter(({ certificate }) => certificate.round === 0).length / blocks.length,
     txPerSec: txs / (allMs / 1_000),

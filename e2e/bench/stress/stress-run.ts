@@ -119,8 +119,7 @@ async function loadFor({ network, gateway, asked, say }: Scene, payer: Payer) {
   const from = await payingNetwork(network, gateway, payer);
   const transactions = await signedPayments(from, asked.txPerSec * seconds, COINS);
   say(`${asked.txPerSec} payments a second from now on`);
-  const chain = { rpcUrls: [gateway.rpcUrl], waiting: () => Promise.resolve(0) };
-  return new OfferedLoad(chain, transactions);
+  return new OfferedLoad({ rpcUrls: [gateway.rpcUrl] }, transactions);
 }
 
 /** The blocks from one height to the newest. */

@@ -1,18 +1,23 @@
-// The trial behind the benchmark net.convergence: mishaps at random, never more than f members away at a time,
-// but for one moment in which all are killed; one member joins late. Payments go on. At the end all members have
-// the same block at every height that they keep, and every payment that was called final.
+// The method of the benchmark net.convergence: random faults under payments, with at most f members down at a time,
+// except for one moment when all are killed. One member joins late. In the end all members must have the same block at
+// every height that they keep, and every payment that was reported as final.
 
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Rng } from "@timecoin/node/sim/world/rng";
 import { waitFor } from "../wait-for.ts";
-import { LocalNetwork, type LocalNode } from "./local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "./local-network.ts";
 import { MISHAPS } from "./mishaps.ts";
 import { Payments } from "./payments.ts";
 
 const WAIT_MS = 300_000;
 const PAYMENT_PAUSE_MS = 100;
-const MOST_QUIET_MS = 2_000;
+const MAX_QUIET_MS = 2_000;
 const SNAPSHOT_OPTIONS = ["--store-snapshot-every-blocks", "20"];
 const SETTLED_HEIGHT = 3;
 
@@ -32,10 +37,10 @@ export interface ConvergenceReport {
   /** Heights at which two members have different blocks. */
   readonly forks: readonly number[];
   readonly paid: number;
-  /** Payments that were called final and that a member with all blocks does not know as final. */
+  /** Payments that were reported as final and that a member with all blocks does not know as final. */
   readonly lost: readonly string[];
   readonly ejected: number;
-  /** How long the last member took to the head, after the last mishap. */
+  /** How long the last member took to reach the head, after the last mishap. */
   readonly settledMs: number;
 }
 
@@ -46,12 +51,8 @@ interface ChainInfo {
 
 export async function convergenceTrial(options: ConvergenceOptions): Promise<ConvergenceReport> {
   const { validators, emptyBlockIntervalMs, entry } = options;
-  const network = await LocalNetwork.create(validators, { emptyBlockIntervalMs }, { entry });
-  try {
-    return await new Trial(network, options).run();
-  } finally {
-    await network.remove();
-  }
+  const plan = { validators, emptyBlockIntervalMs, entry };
+  return await withNetwork(plan, (network) => new Trial(network, options).run());
 }
 
 class Trial {
@@ -66,7 +67,7 @@ class Trial {
   constructor(network: LocalNetwork, options: ConvergenceOptions) {
     this.network = network;
     this.options = options;
-    // Three validators tolerate none: there the chain waits while one is away.
+    // Three validators tolerate none: there the chain waits while one is down.
     this.faults = Math.max(1, Math.floor((options.validators - 1) / 3));
   }
 
@@ -78,10 +79,9 @@ class Trial {
     const first = validators > 3 ? network.nodes.slice(0, -1) : network.nodes;
     if (validators > 3) this.away.add(late);
     for (const node of first) node.start(...SNAPSHOT_OPTIONS);
-    await Promise.all(first.map((node) => node.waitForHeight(SETTLED_HEIGHT, WAIT_MS)));
+    await allReach(first, SETTLED_HEIGHT, WAIT_MS);
     const running = () => network.nodes.filter((node) => !this.away.has(node));
     const payments = new Payments(network, running, PAYMENT_PAUSE_MS);
-    payments.start();
     const beganMs = performance.now();
     const passedMs = () => performance.now() - beganMs;
     await this.mishapsUntil(() => passedMs() > forMs / 4);
@@ -95,7 +95,7 @@ class Trial {
     await this.mishapsUntil(() => passedMs() > forMs);
     const endedMs = performance.now();
     await payments.stop();
-    const heights = await this.settle();
+    const heights = await network.settle(WAIT_MS);
     const settledMs = performance.now() - endedMs;
     const statuses = await Promise.all(network.nodes.map((node) => node.status()));
     return {
@@ -110,12 +110,12 @@ class Trial {
     };
   }
 
-  /** One after the other, but as many at a time as may be away. */
+  /** Starts faults at random times, whenever fewer than f members are down. */
   private async mishapsUntil(isOver: () => boolean): Promise<void> {
     const { rng } = this.options;
     const open = new Set<Promise<void>>();
     while (!isOver()) {
-      await sleep(rng.int(MOST_QUIET_MS));
+      await sleep(rng.int(MAX_QUIET_MS));
       if (this.failures.length > 0) throw this.failures[0];
       if (this.away.size >= this.faults) continue;
       const done: Promise<void> = this.mishap()
@@ -131,28 +131,20 @@ class Trial {
     const { network, options } = this;
     const { rng, validators, say } = options;
     const node = rng.pick(network.nodes.filter((one) => !this.away.has(one)));
-    // Where nobody may be missing, a node that has forgotten the height in progress would wait for a block that cannot
-    // come.
+    // If every validator is needed, one that forgot the current height would wait for a block that cannot come.
     const mishap = rng.pick(MISHAPS.filter((one) => validators > 3 || !one.losesMemory));
     this.away.add(node);
     const witnesses = () => network.nodes.filter((one) => !this.away.has(one));
     this.mishaps[mishap.name] = (this.mishaps[mishap.name] ?? 0) + 1;
     say(`${node.plan.name} ${mishap.name}`);
-    const data = join(network.paths.nodeDirectory(node.plan.name), "data");
+    const data = network.paths.dataDirectory(node.plan.name);
     await mishap.happens({ node, data, rng, witnesses, options: SNAPSHOT_OPTIONS });
     await this.back(node);
   }
 
-  /** It signs again. */
+  /** Waits until the node signs again. */
   private async back(node: LocalNode): Promise<void> {
-    const before = (await this.topHeight()) + 1;
-    await waitFor(`${node.plan.name} signs above ${before}`, WAIT_MS, async () => {
-      const status = await node.status();
-      const signed = status?.self.lastSignedHeight ?? 0;
-      return signed > before
-        ? { done: undefined }
-        : { waiting: `signed ${signed} last; ${status?.self.notSigning ?? status?.sync.state}` };
-    });
+    await node.waitForSignature((await topHeight(this.network.nodes)) + 1, WAIT_MS);
     this.away.delete(node);
   }
 
@@ -164,18 +156,7 @@ class Trial {
     await Promise.all(this.network.nodes.map((node) => this.back(node)));
   }
 
-  private async topHeight(): Promise<number> {
-    const statuses = await Promise.all(this.network.nodes.map((node) => node.status()));
-    return Math.max(...statuses.map((status) => status?.height ?? 0));
-  }
-
-  private async settle(): Promise<number> {
-    const top = await this.topHeight();
-    await Promise.all(this.network.nodes.map((node) => node.waitForHeight(top, WAIT_MS)));
-    return top;
-  }
-
-  /** The hash of a block covers the state after it. Blocks that a disk has lost come back first. */
+  /** The hash of a block covers the state after it. Waits for blocks that a damaged store is fetching again. */
   private async forks(top: number): Promise<readonly number[]> {
     const { nodes } = this.network;
     const infos = await Promise.all(nodes.map((node) => node.rpc<ChainInfo>("getblockchaininfo")));

@@ -1,10 +1,22 @@
-// The shapes in which a network of daemons is cut, as lists of members: who no longer reaches whom. Pure.
+// Partitions of a network, as lists of who can no longer reach whom. Pure.
 
-/** One member, and one that its bytes no longer reach. */
+/** One direction of a link, by member index. */
 export interface CutWay {
   readonly from: number;
   readonly to: number;
 }
+
+export interface Shape {
+  readonly name: string;
+  readonly cuts: readonly CutWay[];
+  /** Connections are closed and refused. Otherwise packets are silently dropped, as by a firewall. */
+  readonly isClosed: boolean;
+}
+
+export const silentAndClosed = (name: string, cuts: readonly CutWay[]): readonly Shape[] => [
+  { name: `${name}, silent`, cuts, isClosed: false },
+  { name: `${name}, closed`, cuts, isClosed: true },
+];
 
 const bothWays = (from: number, to: number): readonly CutWay[] => [
   { from, to },
@@ -13,12 +25,12 @@ const bothWays = (from: number, to: number): readonly CutWay[] => [
 
 /** The first `few` of `members` send nothing to the others. */
 export function oneWay(members: number, few: number): readonly CutWay[] {
-  const first = Array.from({ length: few }, (_, place) => place);
-  const others = Array.from({ length: members - few }, (_, place) => few + place);
+  const first = Array.from({ length: few }, (_, index) => index);
+  const others = Array.from({ length: members - few }, (_, index) => few + index);
   return first.flatMap((from) => others.map((to) => ({ from, to })));
 }
 
-/** The first `few` of `members` and the others are apart. */
+/** The first `few` of `members` are separated from the others. */
 export function groups(members: number, few: number): readonly CutWay[] {
   return oneWay(members, few).flatMap(({ from, to }) => bothWays(from, to));
 }

@@ -1,9 +1,9 @@
-// A local network whose links can be cut and healed while its daemons run. Each daemon dials each other one through a
-// relay of that pair, and tells nobody its own address, so there is no way around the relays. Made before the daemons
-// start.
+// Links of a local network that can be cut and healed while its daemons run. Each daemon dials every other one through
+// a relay for that pair and advertises no address, so no link bypasses the relays. Open them before the daemons start.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
+import type { Shape } from "./cuts.ts";
 import { LinkRelay } from "./link-relay.ts";
 import type { LocalNetwork } from "./local-network.ts";
 
@@ -35,16 +35,16 @@ export class CuttableLinks {
     return new CuttableLinks(relays);
   }
 
-  /** What `from` sends does not reach `to`; the other way is as it was. */
-  hold(from: number, to: number): void {
-    this.#relay(from, to).hold("there");
-    this.#relay(to, from).hold("back");
-  }
-
-  /** Closes the links of the two and refuses new ones. */
-  break(one: number, other: number): void {
-    this.#relay(one, other).break();
-    this.#relay(other, one).break();
+  cut({ cuts, isClosed }: Shape): void {
+    for (const { from, to } of cuts) {
+      if (isClosed) {
+        this.#relay(from, to).break();
+        this.#relay(to, from).break();
+      } else {
+        this.#relay(from, to).hold("there");
+        this.#relay(to, from).hold("back");
+      }
+    }
   }
 
   heal(): void {

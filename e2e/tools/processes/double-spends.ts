@@ -1,6 +1,6 @@
-// The trial of double spends: pairs of payments that spend the same coin, the two of a pair sent to two daemons at the
-// same moment while links are cut, in another shape for each batch. At the end exactly one of each pair must be final,
-// the same everywhere, and the balances must be what those say.
+// Sends pairs of payments that spend the same coin. The two of a pair go to different daemons at the same moment, while
+// links are cut in a different shape for each batch. In the end exactly one of each pair must be final, the same one on
+// every node, with matching balances.
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,66 +8,56 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { waitFor } from "../wait-for.ts";
-import { type CutWay, groups, oneWay, ring } from "./cuts.ts";
+import { groups, oneWay, ring, type Shape, silentAndClosed } from "./cuts.ts";
 import type { CuttableLinks } from "./cuttable-links.ts";
-import { type LocalNetwork, RpcRefusal } from "./local-network.ts";
+import type { LocalNetwork } from "./local-network.ts";
 import type { Pair, Side } from "./pair-outcome.ts";
 import type { Part, SpreadCoins } from "./spread-coins.ts";
 
 const WAIT_MS = 180_000;
 const CLIENTS = 16;
-/** A cut lasts so long at least, and until its batch is sent; then all is healed for a while. */
+/** A cut lasts at least this long, and until its batch is sent. */
 const CUT_MS = 4_000;
 const HEALED_MS = 2_000;
 const RETRY_MS = 500;
-/** What a node says where it has seen the other payment of the pair first. */
+/** The errors of a node that has seen the other payment of the pair first. */
 const KNOWS_THE_OTHER: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_INPUT_MISSING"]);
 
 export interface Pairs {
   readonly pairs: readonly Pair[];
-  /** Who is paid by the first ones, and by the second ones. */
+  /** The payee of all first payments, and that of all second payments. */
   readonly payees: readonly [string, string];
 }
 
-/** One pair for each coin, signed; each sum is another one, so that balances tell which were final. */
+/** One pair per coin. Each pair has a different amount, so that balances reveal which payments are final. */
 export function signPairs(coins: SpreadCoins, parts: readonly Part[], nodes: number): Pairs {
   const keys = [0, 1].map(() => generateKeyPair(randomBytes(32)).publicKey);
   const [first, second] = keys;
   if (first === undefined || second === undefined) throw new Error("two keys");
-  const pairs = parts.map((part, place): Pair => {
-    const value = (part.value * 99n) / 100n - BigInt(place);
+  const pairs = parts.map((part, index): Pair => {
+    const value = (part.value * 99n) / 100n - BigInt(index);
     const side = (key: Uint8Array, node: number): Side => {
       const tx = coins.pay(part, [{ value, address: keyHashOf(key) }]);
       return { tx, txid: toHex(txidOf(tx.body)), node };
     };
     // All pairs of different nodes in turn.
-    const one = place % nodes;
-    const apart = 1 + (Math.floor(place / nodes) % (nodes - 1));
+    const one = index % nodes;
+    const apart = 1 + (Math.floor(index / nodes) % (nodes - 1));
     return { value, sides: [side(first, one), side(second, (one + apart) % nodes)] };
   });
   return { pairs, payees: [addressOf(first, "testnet"), addressOf(second, "testnet")] };
 }
 
-interface Shape {
-  readonly name: string;
-  readonly cuts: readonly CutWay[];
-  readonly isClosed: boolean;
-}
-
-/** Silently, as by a firewall that drops, and with closed links. */
 function shapesOf(members: number): readonly Shape[] {
   const few = Math.floor((members - 1) / 3);
   const half = Math.floor(members / 2);
-  const both = (name: string, cuts: readonly CutWay[]): readonly Shape[] => [
-    { name: `${name}, silent`, cuts, isClosed: false },
-    { name: `${name}, closed`, cuts, isClosed: true },
-  ];
   return [
-    ...both(`${few} | ${members - few}`, groups(members, few)),
-    ...both(`${half} | ${members - half}`, groups(members, half)),
+    ...silentAndClosed(`${few} | ${members - few}`, groups(members, few)),
+    ...silentAndClosed(`${half} | ${members - half}`, groups(members, half)),
     { name: `${half} unheard`, cuts: oneWay(members, half), isClosed: false },
-    ...both("ring", ring(members)),
+    ...silentAndClosed("ring", ring(members)),
   ];
 }
 
@@ -79,16 +69,15 @@ export async function sendUnderCuts(
 ): Promise<void> {
   const shapes = shapesOf(network.nodes.length);
   const size = Math.ceil(pairs.length / shapes.length);
-  for (const [turn, { name, cuts, isClosed }] of shapes.entries()) {
+  for (const [turn, shape] of shapes.entries()) {
     const batch = pairs.slice(turn * size, (turn + 1) * size);
-    for (const { from, to } of cuts) {
-      if (isClosed) links.break(from, to);
-      else links.hold(from, to);
-    }
+    links.cut(shape);
     await Promise.all([sendBatch(coins, batch), sleep(CUT_MS)]);
     links.heal();
     const taken = batch.filter(({ sides }) => sides.every(({ refusal }) => refusal === undefined));
-    say(`${name}: ${batch.length} pairs sent, ${taken.length} of them taken on both sides`);
+    say(
+      `${shape.name}: ${batch.length} pairs sent, ${taken.length} of them accepted on both sides`,
+    );
     await sleep(HEALED_MS);
   }
 }
@@ -102,18 +91,18 @@ async function sendBatch(coins: SpreadCoins, batch: readonly Pair[]): Promise<vo
   await Promise.all(Array.from({ length: CLIENTS }, client));
 }
 
-/** Until the node has taken it, or knows the other one. */
+/** Retries until the node accepts the payment or knows its rival. */
 async function send(coins: SpreadCoins, side: Side): Promise<void> {
   await waitFor(
-    `answer to ${side.txid}`,
+    `response to ${side.txid}`,
     WAIT_MS,
     async () => {
       try {
         await coins.send(side.tx, side.node);
         return { done: true };
       } catch (error) {
-        const code = error instanceof RpcRefusal ? error.code : String(error);
-        // A call whose answer was lost may have been taken.
+        const code = error instanceof RemoteError ? error.code : String(error);
+        // An earlier attempt may have been accepted although its response was lost.
         if (code === "TX_KNOWN") return { done: true };
         if (!KNOWS_THE_OTHER.has(code)) return { waiting: code };
         side.refusal = code;
@@ -124,7 +113,7 @@ async function send(coins: SpreadCoins, side: Side): Promise<void> {
   );
 }
 
-/** Until no payment waits anywhere, and the height that all have then. */
+/** Waits until all mempools are empty, and returns the common height. */
 export async function settled(network: LocalNetwork): Promise<number> {
   await waitFor("empty pools", WAIT_MS, async () => {
     const infos = await Promise.all(
@@ -135,10 +124,7 @@ export async function settled(network: LocalNetwork): Promise<number> {
       ? { done: undefined }
       : { waiting: `${sizes.join(", ")} wait` };
   });
-  const heights = await Promise.all(network.nodes.map((node) => node.rpc<number>("getblockcount")));
-  const height = Math.max(...heights);
-  await Promise.all(network.nodes.map((node) => node.waitForHeight(height, WAIT_MS)));
-  return height;
+  return await network.settle(WAIT_MS);
 }
 
 /** The ids of all transactions in the blocks of a node. */

@@ -1,9 +1,15 @@
-// One new network of real daemons in its first seconds: the members come up one after the other, one is killed for
-// good, and the others must go on.
+// The first seconds of a new network: members start one after another, one is killed permanently, and the others must
+// continue.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { waitFor } from "../wait-for.ts";
-import { LocalNetwork, type LocalNode } from "./local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  type LocalNode,
+  topHeight,
+  withNetwork,
+} from "./local-network.ts";
 
 /** Blocks that every survivor must commit above the highest one at the kill. */
 const BLOCKS_AFTER = 5;
@@ -21,16 +27,14 @@ export interface FirstMinutePlan {
 
 export interface FirstMinuteReport {
   readonly heightAtKill: number;
-  /** From the kill until all survivors stand BLOCKS_AFTER higher; undefined where they never did. */
+  /** From the kill until all survivors are BLOCKS_AFTER higher; undefined if they never did. */
   readonly wentOnMs: number | undefined;
-  /** Of a network that stood still: what its survivors said of themselves. */
+  /** The status of each survivor, if the chain halted. */
   readonly survivors: readonly string[];
 }
 
-/** Runs a network of its own, which is gone afterwards. */
 export async function firstMinute(plan: FirstMinutePlan): Promise<FirstMinuteReport> {
-  const network = await LocalNetwork.create(plan.startsAtMs.length);
-  try {
+  return await withNetwork({ validators: plan.startsAtMs.length }, async (network) => {
     const [heightAtKill] = await Promise.all([
       killVictim(network, plan),
       ...plan.startsAtMs.map(async (ms, i) => {
@@ -40,16 +44,17 @@ export async function firstMinute(plan: FirstMinutePlan): Promise<FirstMinuteRep
     ]);
     const killedMs = performance.now();
     const others = network.nodes.filter((_, i) => i !== plan.victim);
-    const wentOn = await goOn(others, heightAtKill + BLOCKS_AFTER);
+    const wentOn = await allReach(others, heightAtKill + BLOCKS_AFTER, GO_ON_MS).then(
+      () => true,
+      () => false,
+    );
     const wentOnMs = wentOn ? performance.now() - killedMs : undefined;
     const survivors = wentOn ? [] : await Promise.all(others.map(describe));
     return { heightAtKill, wentOnMs, survivors };
-  } finally {
-    await network.remove();
-  }
+  });
 }
 
-/** The highest height of the network at that moment. */
+/** Returns the network's height at the kill. */
 async function killVictim(network: LocalNetwork, plan: FirstMinutePlan): Promise<number> {
   const { victim, startsAtMs, killAtMs, killAfter } = plan;
   const beganMs = performance.now();
@@ -68,25 +73,9 @@ async function firstBlock(nodes: readonly LocalNode[]): Promise<void> {
   );
 }
 
-async function topHeight(nodes: readonly LocalNode[]): Promise<number> {
-  const statuses = await Promise.all(nodes.map((node) => node.status()));
-  return Math.max(...statuses.map((status) => status?.height ?? 0));
-}
-
-/** False where one of them does not reach the height in time. */
-async function goOn(nodes: readonly LocalNode[], height: number): Promise<boolean> {
-  const all = waitFor(`height ${height}`, GO_ON_MS, async () => {
-    const heights = await Promise.all(nodes.map(async (node) => (await node.status())?.height));
-    return heights.every((reached) => (reached ?? 0) >= height)
-      ? { done: true }
-      : { waiting: `heights ${heights.join(", ")}` };
-  });
-  return await all.catch(() => false);
-}
-
 async function describe(node: LocalNode): Promise<string> {
   const status = await node.status();
-  if (status === undefined) return `${node.plan.name} does not answer`;
+  if (status === undefined) return `${node.plan.name} does not respond`;
   const { height, self } = status;
   const why = self.notSigning ?? "it may sign";
   return `${node.plan.name} at height ${height}, sign state ${self.signState}: ${why}`;

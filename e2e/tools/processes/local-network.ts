@@ -1,5 +1,5 @@
-// Real daemons on loopback addresses, each its own process: what the process tests and benchmarks run. Uses
-// the devnet's own files, but starts and kills every node on its own.
+// A network of real daemons on loopback addresses, for process tests and benchmarks. It uses the devnet's files and
+// command lines, but each node is started and killed individually.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -16,38 +16,29 @@ import {
 } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { memoryFlags } from "@timecoin/node/devnet/memory-flags";
-import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import { nodeCommand } from "@timecoin/node/devnet/node-starter";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { type Fetch, send } from "@timecoin/sdk/http";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
+import { readStatus } from "@timecoin/sdk/ops-client";
+import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { fromRoot } from "../network/product-images.ts";
 import { waitFor } from "../wait-for.ts";
 import { DaemonProcess } from "./daemon-process.ts";
 
 export const TIMED = fromRoot("node/src/timed.ts");
 
-interface RpcError {
-  readonly message: string;
-  readonly data?: { readonly code: string };
-}
-
-/** The node's answer to a call was an error, with this code of the catalogue. */
-export class RpcRefusal extends Error {
-  override readonly name = "RpcRefusal";
-  readonly code: string;
-
-  constructor(method: string, { message, data }: RpcError) {
-    super(`${method}: ${message}`);
-    this.code = data?.code ?? "";
-  }
-}
-
-/** A connection that was kept may be closed by the node just when it is used again: once more on a new one. */
-async function fetchAgain(ask: () => Promise<Response>): Promise<Response> {
-  try {
-    return await ask();
-  } catch (error) {
+/** The node may close an idle connection just as it is reused, so a network error is retried once. */
+const fetchAgain: Fetch = (url, request) =>
+  fetch(url, request).catch((error: unknown) => {
     if (!(error instanceof TypeError)) throw error;
-    return await ask();
-  }
-}
+    return fetch(url, request);
+  });
+
+const HTTP = { fetch: fetchAgain, timeoutMs: 30_000 };
 
 export class LocalNode extends DaemonProcess {
   readonly plan: NodePlan;
@@ -55,10 +46,6 @@ export class LocalNode extends DaemonProcess {
   readonly #entry: string;
   readonly #nodeFlags: readonly string[];
 
-  /**
-   * @param entry the daemon's program: timed.ts, or what was compiled from it.
-   * @param nodeFlags more flags of Node's own.
-   */
   constructor(
     plan: NodePlan,
     directory: string,
@@ -71,60 +58,88 @@ export class LocalNode extends DaemonProcess {
     this.#nodeFlags = nodeFlags;
   }
 
-  /** @param options more options of `timed run`. */
+  /** @param options extra options for `timed run`. */
   start(...options: readonly string[]): void {
-    const config = devnetPaths(this.#directory).config(this.plan.name);
-    const run = [this.#entry, "run", "--config", config, ...options];
-    // Compiled code is kept, as the devnet keeps it: thirty starts share two cores.
-    const env = { NODE_COMPILE_CACHE: compileCacheDirectory(process.env) };
-    const args = [...memoryFlags(process.env), ...this.#nodeFlags, ...run];
-    this.run(process.execPath, args, env);
+    const program = { timedEntry: this.#entry, env: process.env };
+    const { args, env } = nodeCommand(this.#directory, this.plan.name, program);
+    this.run(process.execPath, [...this.#nodeFlags, ...args, ...options], env);
   }
 
-  /** What the node says of itself; undefined where it does not answer. */
-  async status(): Promise<NodeStatus | undefined> {
-    try {
-      const response = await fetch(`${opsUrlOf(this.plan)}/status`, {
-        signal: AbortSignal.timeout(2_000),
-      });
-      return NodeStatusSchema.parse(await response.json());
-    } catch {
-      return undefined;
-    }
+  /** Undefined if the node does not respond. */
+  status(): Promise<NodeStatus | undefined> {
+    return readStatus(opsUrlOf(this.plan), 2_000);
   }
 
-  /** The status of a node that runs. It is asked until it answers: one question may be late, or meet a closed connection. */
+  /** The status of a running node. Retries, because one request may time out or meet a closed connection. */
   async answer(): Promise<NodeStatus> {
-    return await waitFor(`${this.plan.name} answers`, 60_000, async () => {
+    return await waitFor(`${this.plan.name} responds`, 60_000, async () => {
       const status = await this.status();
       return status === undefined ? { waiting: "no status" } : { done: status };
     });
   }
 
-  /** Its metrics in the text format of Prometheus. */
   async metrics(): Promise<string> {
-    const url = `${opsUrlOf(this.plan)}/metrics`;
-    const response = await fetchAgain(() => fetch(url, { signal: AbortSignal.timeout(30_000) }));
-    return await response.text();
+    return (await send(`${opsUrlOf(this.plan)}/metrics`, HTTP)).text;
   }
 
+  /** @throws RemoteError with the node's error code. */
   async rpc<T>(method: string, params: readonly unknown[] = []): Promise<T> {
-    const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const response = await fetchAgain(() =>
-      fetch(rpcUrlOf(this.plan), { method: "POST", body, signal: AbortSignal.timeout(30_000) }),
-    );
-    const answer = (await response.json()) as { result?: T; error?: RpcError };
-    if (answer.error !== undefined) throw new RpcRefusal(method, answer.error);
-    return answer.result as T;
+    return (await createRpcClient(rpcUrlOf(this.plan), HTTP).call(method, params)) as T;
   }
 
-  async waitForHeight(height: number, timeoutMs: number): Promise<void> {
-    await waitFor(`${this.plan.name}: height ${height}`, timeoutMs, async () => {
+  async waitForHeight(height: number, timeoutMs: number, everyMs?: number): Promise<void> {
+    await waitFor(
+      `${this.plan.name}: height ${height}`,
+      timeoutMs,
+      async () => {
+        const status = await this.status();
+        return (status?.height ?? -1) >= height
+          ? { done: undefined }
+          : { waiting: `height ${status?.height ?? "unknown"}` };
+      },
+      everyMs,
+    );
+  }
+
+  /** Waits until a certificate above this height has the node's signature. Returns the last height that it signed. */
+  async waitForSignature(above: number, timeoutMs: number, everyMs?: number): Promise<number> {
+    const signed = async () => {
       const status = await this.status();
-      return (status?.height ?? -1) >= height
-        ? { done: undefined }
-        : { waiting: `height ${status?.height ?? "unknown"}` };
-    });
+      const last = status?.self.lastSignedHeight ?? 0;
+      const why = status?.self.notSigning ?? status?.sync.state;
+      return last > above ? { done: last } : { waiting: `last signed ${last}; ${why}` };
+    };
+    return await waitFor(`${this.plan.name} signs above ${above}`, timeoutMs, signed, everyMs);
+  }
+}
+
+/** The highest height among the nodes that respond. */
+export async function topHeight(nodes: readonly LocalNode[]): Promise<number> {
+  const statuses = await Promise.all(nodes.map((node) => node.status()));
+  return Math.max(...statuses.map((status) => status?.height ?? 0));
+}
+
+export async function allReach(
+  nodes: readonly LocalNode[],
+  height: number,
+  timeoutMs: number,
+): Promise<void> {
+  await Promise.all(nodes.map((node) => node.waitForHeight(height, timeoutMs)));
+}
+
+type GenesisParameters = NonNullable<GenesisFile["parameters"]>;
+
+/** Creates a network for the duration of `use`. No node is started. */
+export async function withNetwork<T>(
+  plan: LocalNetworkOptions & GenesisParameters & { readonly validators: number },
+  use: (network: LocalNetwork) => Promise<T>,
+): Promise<T> {
+  const { validators, logLevel = "info", entry, nodeFlags = [], ...parameters } = plan;
+  const network = await LocalNetwork.create(validators, parameters, { logLevel, entry, nodeFlags });
+  try {
+    return await use(network);
+  } finally {
+    await network.remove();
   }
 }
 
@@ -132,6 +147,7 @@ export interface LocalNetworkOptions {
   readonly logLevel?: "debug" | "info";
   /** The daemons' program; the sources if absent. */
   readonly entry?: string | undefined;
+  /** Extra flags for Node.js itself. */
   readonly nodeFlags?: readonly string[];
 }
 
@@ -153,18 +169,10 @@ export class LocalNetwork {
     this.nodes = plan.nodes.map((node) => new LocalNode(node, directory, options));
   }
 
-  /** Keys, genesis and configuration of `validators` nodes in a new directory; nothing runs yet. */
+  /** Writes keys, genesis and configuration to a new directory. No node is started. */
   static async create(
     validators: number,
-    parameters: {
-      emptyBlockIntervalMs?: number;
-      minBlockMs?: number;
-      setChangesPerEpoch?: number;
-      minValidators?: number;
-      faultInjection?: boolean;
-      rewardSlotMs?: number;
-      admissionKey?: string;
-    } = {},
+    parameters: GenesisParameters = {},
     options: LocalNetworkOptions = {},
   ): Promise<LocalNetwork> {
     const directory = mkdtempSync(join(tmpdir(), "timecoin-net-"));
@@ -190,7 +198,11 @@ export class LocalNetwork {
     return readFileSync(this.paths.genesis, "utf8");
   }
 
-  /** The key file of the account with the first coins. */
+  get genesis(): Genesis {
+    return orThrow(parseGenesis(this.genesisText));
+  }
+
+  /** The key file of the first funded account. */
   get payerKeyText(): string {
     return readFileSync(this.paths.accountKey("account-1"), "utf8");
   }
@@ -201,11 +213,27 @@ export class LocalNetwork {
     return node;
   }
 
+  nodeIdOf({ plan }: LocalNode): string {
+    return nodeIdOf(readKeyFile(this.paths.nodeKey(plan.name)).publicKey);
+  }
+
   startAll(): void {
     for (const node of this.nodes) node.start();
   }
 
-  /** Heights up to `top` at which not all of these nodes name the same block. */
+  async startAndReach(height: number, timeoutMs: number): Promise<void> {
+    this.startAll();
+    await allReach(this.nodes, height, timeoutMs);
+  }
+
+  /** Waits until all nodes have the height that the highest has now, and returns it. */
+  async settle(timeoutMs: number): Promise<number> {
+    const top = await topHeight(this.nodes);
+    await allReach(this.nodes, top, timeoutMs);
+    return top;
+  }
+
+  /** The heights up to `top` at which these nodes have different blocks. */
   async forks(top: number, nodes: readonly LocalNode[] = this.nodes): Promise<readonly number[]> {
     const forks: number[] = [];
     for (let height = 1; height <= top; height++) {
@@ -217,7 +245,7 @@ export class LocalNetwork {
     return forks;
   }
 
-  /** Ends every node that still runs and removes the directory. */
+  /** Kills every node and removes the directory. */
   async remove(): Promise<void> {
     for (const node of this.nodes) node.signal("SIGCONT");
     await Promise.all(this.nodes.map((node) => node.end("SIGKILL")));

@@ -1,5 +1,5 @@
-// What befalls daemons in the benchmark net.convergence: each mishap takes one of them away from the others for a
-// while. A new one is a row. None of them may lose a block or a payment that was final, or make a key sign twice.
+// The faults of the benchmark net.convergence. Each takes one daemon down for a while. None may lose a final block or
+// payment, or make a key sign twice.
 
 import { closeSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -21,34 +21,30 @@ export interface Victim {
 
 export interface Mishap {
   readonly name: string;
-  /** What it needs to sign the height in progress is lost, or may be: the others must decide that one. */
+  /** The node may lose what it needs to sign the current height, so the others must decide that height. */
   readonly losesMemory: boolean;
   readonly happens: (victim: Victim) => Promise<void>;
 }
 
-const MOST_DOWN_MS = 3_000;
+const MAX_DOWN_MS = 3_000;
 const WITNESS_MS = 60_000;
-/** A start on a damaged chain ends in this time, if it ends. */
+/** A node that refuses a damaged chain exits within this time. */
 const WATCHED_MS = 10_000;
 
 const killed = async ({ node, rng }: Victim): Promise<void> => {
   await node.end("SIGKILL");
-  await sleep(rng.int(MOST_DOWN_MS));
+  await sleep(rng.int(MAX_DOWN_MS));
 };
 
-/** A recent block, as HEIGHT:HASH, from whoever answers: a witness may be gone just now. */
+/** A recent block, as HEIGHT:HASH, from any witness that responds. */
 const recentBlock = ({ witnesses, rng }: Victim): Promise<string> =>
   waitFor("a witness", WITNESS_MS, async () => {
     const witness = rng.pick(witnesses());
-    try {
-      const height = await witness.rpc<number>("getblockcount");
-      return { done: `${height}:${await witness.rpc<string>("getblockhash", [height])}` };
-    } catch {
-      return { waiting: `${witness.plan.name} does not answer` };
-    }
+    const height = await witness.rpc<number>("getblockcount");
+    return { done: `${height}:${await witness.rpc<string>("getblockhash", [height])}` };
   });
 
-/** Some bytes of a table of the chain database. */
+/** Overwrites three bytes in a table of the chain database. */
 function flip(data: string, rng: Rng): void {
   const chain = join(data, "chain");
   const tables = readdirSync(chain).filter((name) => name.endsWith(".ldb"));
@@ -60,10 +56,7 @@ function flip(data: string, rng: Rng): void {
   closeSync(file);
 }
 
-/**
- * Starts it. Where it refuses its chain as damaged, or LevelDB aborts over it, it starts without that chain, as the
- * error's next step says.
- */
+/** If the node rejects its chain as damaged, or LevelDB aborts, it restarts without the chain, as the error advises. */
 async function startDamaged({ node, data, options }: Victim): Promise<void> {
   node.start(...options);
   const end = await Promise.race([node.ended(), sleep(WATCHED_MS, undefined, { ref: false })]);
@@ -96,7 +89,7 @@ export const MISHAPS: readonly Mishap[] = [
     losesMemory: false,
     happens: async ({ node, rng }) => {
       node.signal("SIGSTOP");
-      await sleep(rng.int(MOST_DOWN_MS));
+      await sleep(rng.int(MAX_DOWN_MS));
       node.signal("SIGCONT");
     },
   },

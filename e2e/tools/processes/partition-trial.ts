@@ -1,13 +1,13 @@
-// The trial of partitions: real daemons whose links are cut in one shape after the other, each silently (as by a
-// firewall that drops) and with closed connections, and healed. For each cut it says how soon those that had stood
-// still commit a new block, and how soon all links stand. At the end all blocks of all members are compared.
+// The method of the benchmark net.partition. The links of seven daemons are cut in one shape after another, and healed.
+// For each cut it measures how soon the halted members commit a new block, and how soon all links are back. Unlike the
+// partition scenarios, which drop frames inside the node, it cuts the TCP connections from outside.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { waitFor } from "../wait-for.ts";
-import { type CutWay, groups, oneWay, ring } from "./cuts.ts";
+import { groups, oneWay, ring, type Shape, silentAndClosed } from "./cuts.ts";
 import { CuttableLinks } from "./cuttable-links.ts";
-import { LocalNetwork } from "./local-network.ts";
+import { allReach, type LocalNetwork, withNetwork } from "./local-network.ts";
 import { type Commit, commitsOf } from "./round-log.ts";
 
 const MEMBERS = 7;
@@ -16,7 +16,7 @@ const INTERVAL_MS = 500;
 const START_MS = 120_000;
 const WAIT_MS = 60_000;
 const POLL_MS = 200;
-/** Links count as back when all of them have stood for so long. */
+/** Links count as restored once all have been connected for this long. */
 const STEADY_MS = 5_000;
 const CUT_MS = 20_000;
 const FLAPS = 6;
@@ -26,51 +26,26 @@ const FLAP_HEALED_MS = 1_000;
 const TIMEOUT_GROWTH = 1.2;
 const MAX_TIMEOUT_MS = 10_000;
 
-interface Phase {
-  readonly cutMs: number;
-  readonly healedMs: number;
-}
-
-interface Shape {
-  readonly name: string;
-  readonly cuts: readonly CutWay[];
-  readonly isClosed: boolean;
-  /** Each cut of the shape, one after the other; the last one is healed for good. */
-  readonly phases: readonly Phase[];
-}
-
-const LONG: readonly Phase[] = [{ cutMs: CUT_MS, healedMs: 0 }];
-const FLAPPING: readonly Phase[] = Array.from({ length: FLAPS }, () => ({
-  cutMs: FLAP_CUT_MS,
-  healedMs: FLAP_HEALED_MS,
-}));
-
-/** Silent and with closed links. */
-const both = (name: string, cuts: readonly CutWay[], phases = LONG): readonly Shape[] => [
-  { name: `${name}, silent`, cuts, phases, isClosed: false },
-  { name: `${name}, closed`, cuts, phases, isClosed: true },
+/** Of seven, 2 | 5 leaves a quorum on one side, and 3 | 4 leaves none. */
+const LASTING: readonly Shape[] = [
+  ...silentAndClosed("33/67 (2 | 5)", groups(MEMBERS, 2)),
+  ...silentAndClosed("50/50 (3 | 4)", groups(MEMBERS, 3)),
+  { name: "one-way (3 unheard)", cuts: oneWay(MEMBERS, 3), isClosed: false },
+  ...silentAndClosed("ring", ring(MEMBERS)),
 ];
-
-/** Of seven, 2 | 5 leaves a quorum on one side, 3 | 4 leaves none. */
-const SHAPES: readonly Shape[] = [
-  ...both("33/67 (2 | 5)", groups(MEMBERS, 2)),
-  ...both("50/50 (3 | 4)", groups(MEMBERS, 3)),
-  { name: "one-way (3 unheard)", cuts: oneWay(MEMBERS, 3), phases: LONG, isClosed: false },
-  ...both("ring", ring(MEMBERS)),
-  ...both("flapping (3 | 4)", groups(MEMBERS, 3), FLAPPING),
-];
+const FLAPPING = silentAndClosed("flapping (3 | 4)", groups(MEMBERS, 3));
 
 export interface CutReport {
   readonly cut: string;
-  /** Blocks that were committed somewhere while it was cut. */
+  /** Blocks that were committed anywhere during the cut. */
   readonly blocks: number;
   /** The number of pairs of members without a link when it was healed. */
   readonly pairsApart: number;
   /** Members that had committed nothing in the second half of the last cut. */
   readonly stoodStill: number;
-  /** From the healing to a new block at the member that was slowest by its bound; undefined where none stood still. */
+  /** From healing to a new block, at the member that came closest to its bound; undefined if none was halted. */
   readonly progressMs: number | undefined;
-  /** Twice T_propose + T_prevote + T_precommit of the round in which that member stood. */
+  /** Twice T_propose + T_prevote + T_precommit of that member's round. */
   readonly boundMs: number | undefined;
   readonly round: number | undefined;
   /** From the healing to the last moment without one of the links. */
@@ -84,147 +59,117 @@ export interface PartitionReport {
   readonly cuts: readonly CutReport[];
 }
 
-/** @param share of the time of each cut. */
+/** @param share scales the duration of each cut. */
 export async function partitionTrial(
   entry: string,
   share: number,
   say: (line: string) => void,
 ): Promise<PartitionReport> {
-  const parameters = { emptyBlockIntervalMs: INTERVAL_MS };
-  const network = await LocalNetwork.create(MEMBERS, parameters, { entry });
-  const links = await CuttableLinks.open(network);
-  try {
-    network.startAll();
-    await Promise.all(network.nodes.map((node) => node.waitForHeight(SETTLED_HEIGHT, START_MS)));
-    const trial = new Trial(network, links);
-    await trial.linksSteady();
-    const cuts: CutReport[] = [];
-    for (const shape of SHAPES) {
-      const report = await trial.run(shape, share);
-      say(inWords(report));
-      cuts.push(report);
+  const plan = { validators: MEMBERS, emptyBlockIntervalMs: INTERVAL_MS, entry };
+  return await withNetwork(plan, async (network) => {
+    const links = await CuttableLinks.open(network);
+    try {
+      await network.startAndReach(SETTLED_HEIGHT, START_MS);
+      await linksSteady(network);
+      const cuts: CutReport[] = [];
+      for (const shape of [...LASTING, ...FLAPPING]) {
+        const report = await cutAndHeal(network, links, shape, share);
+        say(describeCut(report));
+        cuts.push(report);
+      }
+      const heights = Math.min(...(await statusesOf(network)).map(({ height }) => height));
+      return { members: MEMBERS, heights, forks: await network.forks(heights), cuts };
+    } finally {
+      await links.close();
     }
-    const heights = Math.min(...(await trial.statuses()).map(({ height }) => height));
-    return { members: MEMBERS, heights, forks: await network.forks(heights), cuts };
-  } finally {
-    await network.remove();
-    await links.close();
-  }
+  });
 }
 
-export function inWords(report: CutReport): string {
+export function describeCut(report: CutReport): string {
   const { cut, blocks, pairsApart, stoodStill, progressMs, boundMs, round, linksMs } = report;
   const progress =
     progressMs === undefined
-      ? "nobody stood still"
-      : `${stoodStill} stood still, a new block after ${progressMs} ms (2 timeouts of round ${round}: ${boundMs} ms)`;
+      ? "no member halted"
+      : `${stoodStill} halted, a new block after ${progressMs} ms (2 timeouts of round ${round}: ${boundMs} ms)`;
   return `${cut}: ${blocks} blocks meanwhile, ${pairsApart} pairs without a link; ${progress}, all links after ${linksMs} ms`;
 }
 
-/** Twice the time that a whole round has, in the round where this member stands. */
+/** Twice the sum of the timeouts of the member's current round. */
 function twoTimeoutsMs({ round, timeouts }: NodeStatus): number {
   if (timeouts === undefined) throw new Error("a status without timeouts");
   const grown = (ms: number): number => Math.min(ms * TIMEOUT_GROWTH ** round, MAX_TIMEOUT_MS);
   return Math.round(2 * (grown(timeouts.proposeMs) + 2 * grown(timeouts.voteMs)));
 }
 
-class Trial {
-  private readonly network: LocalNetwork;
-  private readonly links: CuttableLinks;
+const commitsIn = ({ nodes }: LocalNetwork) => nodes.map((node) => commitsOf(node.log()));
 
-  constructor(network: LocalNetwork, links: CuttableLinks) {
-    this.network = network;
-    this.links = links;
+async function cutAndHeal(
+  network: LocalNetwork,
+  links: CuttableLinks,
+  shape: Shape,
+  share: number,
+): Promise<CutReport> {
+  const begunMs = Date.now();
+  const isFlapping = FLAPPING.includes(shape);
+  for (let flap = 1; isFlapping && flap < FLAPS; flap++) {
+    links.cut(shape);
+    await sleep(FLAP_CUT_MS * share);
+    links.heal();
+    await sleep(FLAP_HEALED_MS * share);
   }
+  const lastCutMs = Date.now();
+  links.cut(shape);
+  await sleep((isFlapping ? FLAP_CUT_MS : CUT_MS) * share);
+  const before = await statusesOf(network);
+  const healedMs = Date.now();
+  links.heal();
+  const linksMs = Math.max(0, Math.round((await linksSteady(network)) - healedMs));
+  const commits = commitsIn(network);
+  const top = Math.max(...commits.flat().map(({ height, atMs }) => (atMs < healedMs ? height : 0)));
+  await allReach(network.nodes, top + 2, WAIT_MS);
+  const secondHalfMs = (lastCutMs + healedMs) / 2;
+  const halted = commitsIn(network).flatMap((ofMember, index) => {
+    if (ofMember.some(({ atMs }) => atMs >= secondHalfMs && atMs < healedMs)) return [];
+    const status = before[index];
+    const next = ofMember.find(({ height, atMs }) => height > top && atMs >= healedMs);
+    if (status === undefined || next === undefined) throw new Error("a log without its commits");
+    return [
+      { progressMs: next.atMs - healedMs, boundMs: twoTimeoutsMs(status), round: status.round },
+    ];
+  });
+  const [slowest] = halted.toSorted(
+    (a, b) => b.progressMs - b.boundMs - (a.progressMs - a.boundMs),
+  );
+  const linked = before.reduce((sum, { peers }) => sum + peers.validators, 0);
+  return {
+    cut: shape.name,
+    blocks: blocksBetween(commits, begunMs, healedMs),
+    pairsApart: (MEMBERS * (MEMBERS - 1) - linked) / 2,
+    stoodStill: halted.length,
+    progressMs: slowest?.progressMs,
+    boundMs: slowest?.boundMs,
+    round: slowest?.round,
+    linksMs,
+  };
+}
 
-  async run(shape: Shape, share: number): Promise<CutReport> {
-    const begunMs = Date.now();
-    const lastCutMs = await this.cut(shape, share);
-    const before = await this.statuses();
-    const healedMs = Date.now();
-    this.links.heal();
-    const linksMs = Math.max(0, Math.round((await this.linksSteady()) - healedMs));
-    const commits = this.commits();
-    const top = Math.max(
-      ...commits.flat().map(({ height, atMs }) => (atMs < healedMs ? height : 0)),
-    );
-    await Promise.all(this.network.nodes.map((node) => node.waitForHeight(top + 2, WAIT_MS)));
-    const stillFromMs = (lastCutMs + healedMs) / 2;
-    const stood = this.commits().flatMap((ofMember, place) => {
-      const status = before[place];
-      const hasStood = !ofMember.some(({ atMs }) => atMs >= stillFromMs && atMs < healedMs);
-      const next = ofMember.find(({ height, atMs }) => height > top && atMs >= healedMs);
-      if (!hasStood) return [];
-      if (status === undefined || next === undefined) throw new Error("a log without its commits");
-      const boundMs = twoTimeoutsMs(status);
-      return [{ progressMs: next.atMs - healedMs, boundMs, round: status.round }];
-    });
-    const slowest = stood.toSorted(
-      (a, b) => b.progressMs - b.boundMs - (a.progressMs - a.boundMs),
-    )[0];
-    const linked = before.reduce((sum, { peers }) => sum + peers.validators, 0);
-    return {
-      cut: shape.name,
-      blocks: blocksBetween(commits, begunMs, healedMs),
-      pairsApart: (MEMBERS * (MEMBERS - 1) - linked) / 2,
-      stoodStill: stood.length,
-      progressMs: slowest?.progressMs,
-      boundMs: slowest?.boundMs,
-      round: slowest?.round,
-      linksMs,
-    };
-  }
+/** Waits until all links have been connected for STEADY_MS. Returns since when, in Unix ms. */
+async function linksSteady(network: LocalNetwork): Promise<number> {
+  let sinceMs: number | undefined;
+  const poll = async () => {
+    const counts = (await statusesOf(network)).map(({ peers }) => peers.validators);
+    sinceMs = counts.every((count) => count === MEMBERS - 1) ? (sinceMs ?? Date.now()) : undefined;
+    return sinceMs !== undefined && Date.now() - sinceMs >= STEADY_MS
+      ? { done: sinceMs }
+      : { waiting: `links ${counts.join(", ")}` };
+  };
+  return await waitFor("all links", WAIT_MS, poll, POLL_MS);
+}
 
-  /** Cuts as the shape says, and does not heal the last cut; answers when that began. */
-  private async cut({ cuts, isClosed, phases }: Shape, share: number): Promise<number> {
-    let lastCutMs = 0;
-    for (const [place, { cutMs, healedMs }] of phases.entries()) {
-      lastCutMs = Date.now();
-      for (const { from, to } of cuts) {
-        if (isClosed) this.links.break(from, to);
-        else this.links.hold(from, to);
-      }
-      await sleep(cutMs * share);
-      if (place === phases.length - 1) break;
-      this.links.heal();
-      await sleep(healedMs * share);
-    }
-    return lastCutMs;
-  }
-
-  /** Waits until all links have stood for a while; answers since when, in Unix ms. */
-  async linksSteady(): Promise<number> {
-    let sinceMs: number | undefined;
-    return await waitFor(
-      "all links",
-      WAIT_MS,
-      async () => {
-        const statuses = await this.statuses();
-        const isWhole = statuses.every(({ peers }) => peers.validators === MEMBERS - 1);
-        sinceMs = isWhole ? (sinceMs ?? Date.now()) : undefined;
-        const isSteady = sinceMs !== undefined && Date.now() - sinceMs >= STEADY_MS;
-        const counts = statuses.map(({ peers }) => peers.validators);
-        return isSteady && sinceMs !== undefined
-          ? { done: sinceMs }
-          : { waiting: `links ${counts.join(", ")}` };
-      },
-      POLL_MS,
-    );
-  }
-
-  async statuses(): Promise<readonly NodeStatus[]> {
-    return await Promise.all(
-      this.network.nodes.map(async (node) => {
-        const status = await node.status();
-        if (status === undefined) throw new Error(`${node.plan.name} does not answer`);
-        return status;
-      }),
-    );
-  }
-
-  private commits(): readonly (readonly Commit[])[] {
-    return this.network.nodes.map((node) => commitsOf(node.log()));
-  }
+async function statusesOf({ nodes }: LocalNetwork): Promise<readonly NodeStatus[]> {
+  const statuses = await Promise.all(nodes.map((node) => node.status()));
+  if (statuses.every((status) => status !== undefined)) return statuses;
+  throw new Error(`${nodes[statuses.indexOf(undefined)]?.plan.name} does not respond`);
 }
 
 /** Heights that were first committed in this time. */

@@ -1,116 +1,79 @@
-// Payments that keep flowing through a local network while its nodes come and go: one after the other
-// from each funded account, each to a node that runs, each waited for. What fails is tried again with
-// the next node; only what a node called final is counted.
+// Background payments on a local network whose nodes come and go. Each funded account behaves like a wallet: it pays a
+// new address, waits for finality, and pauses. So this is a closed loop, which never overloads a small machine. For a
+// constant rate, use the load generator in @timecoin/chaos.
 
 import { randomBytes } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { awaitFinal, coinsAt, submit } from "@timecoin/chaos/load/chain-calls";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
-import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { loadSeed } from "@timecoin/protocol/crypto/key-file";
-import { generateKeyPair, type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
+import { KEY_HASH_BYTES, type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import { readKeyFile } from "@timecoin/runtime/local-files";
 import { buildTransfer } from "@timecoin/sdk/build-transfer";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import type { LocalNetwork, LocalNode } from "./local-network.ts";
 
 const AMOUNT = 100_000_000n;
-const MAX_FEE = 1_000n * AMOUNT;
 const FINAL_MS = 20_000;
 
-interface Unspent {
-  readonly txid: string;
-  readonly vout: number;
-  readonly satoshi: string;
-  readonly spentByPending: boolean;
+/** Resolves with the txid once the node reports it as final. */
+async function pay(node: LocalNode | undefined, key: KeyPair, genesis: Genesis): Promise<string> {
+  if (node === undefined) throw new Error("no node is running");
+  const url = rpcUrlOf(node.plan);
+  const coins = await coinsAt(url, addressOf(key.publicKey, "testnet"));
+  const transfer = buildTransfer({
+    coins: coins.filter(({ isHeld }) => !isHeld),
+    to: randomBytes(KEY_HASH_BYTES),
+    changeTo: keyHashOf(key.publicKey),
+    amount: AMOUNT,
+    leastFee: 0n,
+    // After a while only large coins are left, and the fee is a share of their change too.
+    maxFee: 1_000n * AMOUNT,
+    rules: genesis.parameters,
+  });
+  const tx = signTransfer(orThrow(transfer).body, key, genesisHashOf(genesis));
+  const txid = await submit(url, toHex(encodeTransaction(tx)));
+  await awaitFinal(url, txid, FINAL_MS);
+  return txid;
 }
 
+/** Starts paying when it is constructed. */
 export class Payments {
-  /** Ids of the payments that a node called final. */
   readonly finalTxids: string[] = [];
-  /** Tries that ended otherwise: the node died or stood still, most of the time. */
+  /** Attempts that did not become final, usually because their node was killed or frozen. */
   failed = 0;
-  readonly #genesis: Genesis;
-  readonly #accounts: readonly KeyPair[];
-  readonly #nodes: () => readonly LocalNode[];
-  readonly #pauseMs: number;
+  readonly #loops: readonly Promise<void>[];
   #isStopped = false;
-  #loops: readonly Promise<void>[] = [];
-  #turn = 0;
 
   /**
-   * @param nodes those that take a payment now.
-   * @param pauseMs between two tries of one account.
+   * @param nodes the nodes that currently accept payments; they are used in turn.
+   * @param pauseMs between two attempts of one account.
    */
   constructor(network: LocalNetwork, nodes: () => readonly LocalNode[], pauseMs: number) {
-    this.#nodes = nodes;
-    this.#pauseMs = pauseMs;
-    const genesis = parseGenesis(readFileSync(network.paths.genesis, "utf8"));
-    if (!genesis.ok) throw new Error(genesis.reason);
-    this.#genesis = genesis.value;
-    this.#accounts = network.plan.accounts.map(({ name }) => keysOf(network, name));
+    const { genesis, plan, paths } = network;
+    let turn = 0;
+    this.#loops = plan.accounts.map(async ({ name }) => {
+      const key = readKeyFile(paths.accountKey(name));
+      while (!this.#isStopped) {
+        await pay(nodes()[turn++ % nodes().length], key, genesis).then(
+          (txid) => this.finalTxids.push(txid),
+          () => this.failed++,
+        );
+        await sleep(pauseMs);
+      }
+    });
   }
 
-  start(): void {
-    this.#loops = this.#accounts.map((account) => this.#pay(account));
+  get final(): number {
+    return this.finalTxids.length;
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.all(this.#loops);
   }
-
-  async #pay(account: KeyPair): Promise<void> {
-    while (!this.#isStopped) {
-      const nodes = this.#nodes();
-      const node = nodes[this.#turn++ % nodes.length];
-      const txid = node === undefined ? undefined : await this.#payOnce(node, account);
-      if (txid === undefined) this.failed++;
-      else this.finalTxids.push(txid);
-      await new Promise((resolve) => setTimeout(resolve, this.#pauseMs));
-    }
-  }
-
-  /** The number of payments that a node called final. */
-  get final(): number {
-    return this.finalTxids.length;
-  }
-
-  /** Its id; undefined where the node did not answer, or not in time. */
-  async #payOnce(node: LocalNode, account: KeyPair): Promise<string | undefined> {
-    try {
-      const from = addressOf(account.publicKey, "testnet");
-      const unspent = await node.rpc<readonly Unspent[]>("listunspent", [from]);
-      const transfer = buildTransfer({
-        coins: unspent
-          .filter((output) => !output.spentByPending)
-          .map(({ txid, vout, satoshi }) => ({
-            outPoint: { txid: fromHex(txid, 32), index: vout },
-            value: BigInt(satoshi),
-          })),
-        to: keyHashOf(generateKeyPair(randomBytes(32)).publicKey),
-        changeTo: keyHashOf(account.publicKey),
-        amount: AMOUNT,
-        leastFee: 0n,
-        // Only large coins are left after a while, and their change costs its share.
-        maxFee: MAX_FEE,
-        rules: this.#genesis.parameters,
-      });
-      if (!transfer.ok) return undefined;
-      const info = await node.rpc<{ genesisHash: string }>("getblockchaininfo");
-      const tx = signTransfer(transfer.value.body, account, fromHex(info.genesisHash, 32));
-      const txid = await node.rpc<string>("sendrawtransaction", [toHex(encodeTransaction(tx))]);
-      await node.rpc("waitfortransaction", [txid, FINAL_MS]);
-      return txid;
-    } catch {
-      return undefined;
-    }
-  }
-}
-
-function keysOf(network: LocalNetwork, account: string): KeyPair {
-  const path = network.paths.accountKey(account);
-  const seed = loadSeed(readFileSync(path, "utf8"), path);
-  if (!seed.ok) throw new Error(seed.reason);
-  return seed.value;
 }

@@ -1,5 +1,4 @@
-// Payments in number: coins of a network's first account, split into hundreds of parts, and payments from
-// each part. For benchmarks that fill blocks and pools.
+// Splits the coins of a network's first account into many parts, for benchmarks that fill blocks and mempools.
 
 import { type Coin, coinsOf, payCoin } from "@timecoin/chaos/load/signed-payment";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
@@ -11,6 +10,7 @@ import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys"
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { waitFor } from "../wait-for.ts";
 
 const WAIT_MS = 120_000;
@@ -44,14 +44,10 @@ export class SpreadCoins {
   readonly #key: SigningKey;
 
   constructor(network: PayingNetwork) {
-    const parsed = parseGenesis(network.genesisText);
-    if (!parsed.ok) throw new Error(parsed.reason);
-    const seed = loadSeed(network.payerKeyText, "the key of the first account");
-    if (!seed.ok) throw new Error(seed.reason);
     this.#network = network;
-    this.#genesis = parsed.value;
-    this.#genesisHash = genesisHashOf(parsed.value);
-    this.#key = openSigningKey(seed.value.seed);
+    this.#genesis = orThrow(parseGenesis(network.genesisText));
+    this.#genesisHash = genesisHashOf(this.#genesis);
+    this.#key = openSigningKey(orThrow(loadSeed(network.payerKeyText, "the payer's key")).seed);
   }
 
   /** The genesis' coins: the largest first. */
@@ -60,7 +56,7 @@ export class SpreadCoins {
     return { outPoint: { txid: this.#genesisHash, index }, value };
   }
 
-  /** A payment to itself with so many equal outputs; a hundredth is fee. */
+  /** A payment to the same account with equal outputs. The fee is 1 %. */
   spread(coin: Part, outputs: number): Spread {
     const address = keyHashOf(this.#key.publicKey);
     const value = (coin.value * 99n) / 100n / BigInt(outputs);
@@ -71,7 +67,7 @@ export class SpreadCoins {
     return { tx, parts: coinsOf(tx) };
   }
 
-  /** A payment of a coin; what these outputs leave of it is fee. */
+  /** Spends a coin. Whatever the outputs leave is the fee. */
   pay(coin: Part, outputs: readonly TxOutput[]): Transaction {
     return payCoin(coin, outputs, this.#key, this.#genesisHash);
   }
@@ -81,7 +77,7 @@ export class SpreadCoins {
     return addressOf(this.#key.publicKey, "testnet");
   }
 
-  /** So many coins, at most 50,000, made of the largest one, and final. */
+  /** Splits the largest coin into at most 50,000 final coins. */
   async many(count: number): Promise<readonly Part[]> {
     const first = await this.split(this.coin(0), Math.ceil(count / SPLIT));
     // All at once: they fit into a few blocks, and a node lets 256 calls wait.
@@ -109,7 +105,7 @@ export class SpreadCoins {
     await this.#network.node(node).rpc("sendrawtransaction", [toHex(encodeTransaction(tx))]);
   }
 
-  /** Until nothing waits at the first node. */
+  /** Waits until the first node's mempool is empty. */
   async poolsEmpty(): Promise<void> {
     await waitFor("empty pools", WAIT_MS, async () => {
       const { size } = await this.#network.node(0).rpc<{ size: number }>("getmempoolinfo");

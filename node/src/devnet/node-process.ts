@@ -1,9 +1,7 @@
-// One node of a devnet as a child process: its output goes to its log file, its end is an event that
-// somebody always hears. Each child leads a process group of its own, so that Ctrl-C reaches the
-// devnet alone and it decides the order; a child whose devnet was killed sees its channel close
-// and stops by itself.
+// Runs a daemon as a child process whose output goes to a log file. The devnet, its experiments and the end-to-end
+// tests all start their daemons here.
 
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 
 export interface NodeExit {
@@ -14,7 +12,7 @@ export interface NodeExit {
 export interface NodeProcess {
   readonly name: string;
   readonly logPath: string;
-  /** Undefined where the program could not be started. */
+  /** Undefined if the program could not be started. */
   readonly pid: number | undefined;
   readonly exited: Promise<NodeExit>;
   isRunning(): boolean;
@@ -24,25 +22,30 @@ export interface NodeProcess {
 export interface NodeProcessOptions {
   readonly name: string;
   readonly logPath: string;
-  /** Arguments of this very Node program. */
+  /** Default: the Node.js binary that runs this process. */
+  readonly command?: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string | undefined>>;
+  /**
+   * By default the child leads its own process group, so that Ctrl-C reaches only the parent, which then stops its
+   * nodes in order. If the parent is killed, the child sees its IPC channel close and stops. With `false` it has
+   * neither a group nor a channel, like a program started by a script.
+   */
+  readonly isSupervised?: boolean;
 }
 
-/** How a process ended, in words. */
 export const endOf = ({ code, signal }: NodeExit): string =>
   `ended with ${signal === null ? `exit code ${code ?? "unknown"}` : `signal ${signal}`}`;
 
-/** Starts a child. A program that cannot be started exits like one that ended at once. */
-export function startNode({ name, logPath, args, env }: NodeProcessOptions): NodeProcess {
+/** A program that cannot be started is reported like one that exited immediately. */
+export function startNode(options: NodeProcessOptions): NodeProcess & { child: ChildProcess } {
+  const { name, logPath, command = process.execPath, args, env, isSupervised = true } = options;
   const log = openSync(logPath, "a");
   let child: ChildProcess;
   try {
-    child = spawn(process.execPath, [...args], {
-      detached: true,
-      env: { ...env },
-      stdio: ["ignore", log, log, "ipc"],
-    });
+    const channel = isSupervised ? "ipc" : "ignore";
+    const stdio: StdioOptions = ["ignore", log, log, channel];
+    child = spawn(command, args, { detached: isSupervised, env, stdio });
   } finally {
     closeSync(log);
   }
@@ -58,6 +61,7 @@ export function startNode({ name, logPath, args, env }: NodeProcessOptions): Nod
   return {
     name,
     logPath,
+    child,
     pid: child.pid,
     exited,
     isRunning: () => isRunning,
@@ -73,7 +77,7 @@ export function onParentGone(stop: () => void): void {
 const TAIL_BYTES = 16 * 1024;
 const TAIL_COLUMNS = 400;
 
-/** The last lines of a log file; long ones are cut. */
+/** The last lines of a log file; long ones are truncated. */
 export function tailOf(path: string, lines: number): readonly string[] {
   const file = openSync(path, "r");
   try {

@@ -1,9 +1,9 @@
-// How the nodes of a devnet are started and ended, one by one or all together.
+// Starts and stops the nodes of a devnet.
 
 import { compileCacheDirectory } from "./compile-cache.ts";
 import { devnetPaths } from "./devnet-plan.ts";
 import { memoryFlags } from "./memory-flags.ts";
-import { type NodeProcess, startNode } from "./node-process.ts";
+import { type NodeProcess, type NodeProcessOptions, startNode } from "./node-process.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -13,40 +13,35 @@ export interface StarterOptions {
   readonly env: Environment;
 }
 
-/**
- * Without our variables: one that sets a port would set it for every node. With a compile cache, which
- * halves the processor time that a node's start takes (0.9 to 0.45 s measured).
- */
-function nodeEnvironment(env: Environment): Environment {
-  const kept = Object.entries(env).filter(([name]) => !name.startsWith("TIMECOIN_"));
-  return { NODE_COMPILE_CACHE: compileCacheDirectory(env), ...Object.fromEntries(kept) };
+/** How to run one node. TIMECOIN_* variables are removed: one that sets a port would set it for every node. */
+export function nodeCommand(
+  directory: string,
+  name: string,
+  { timedEntry, env }: StarterOptions,
+): NodeProcessOptions {
+  const paths = devnetPaths(directory);
+  const kept = Object.entries(env).filter(([variable]) => !variable.startsWith("TIMECOIN_"));
+  return {
+    name,
+    logPath: paths.log(name),
+    args: [...memoryFlags(env), timedEntry, "run", "--config", paths.config(name)],
+    env: { NODE_COMPILE_CACHE: compileCacheDirectory(env), ...Object.fromEntries(kept) },
+  };
 }
 
-/** Starts a node of the devnet in this directory by its name. */
-export function nodeStarter(
-  directory: string,
-  { timedEntry, env }: StarterOptions,
-): (name: string) => NodeProcess {
-  const paths = devnetPaths(directory);
-  const program = [...memoryFlags(env), timedEntry, "run", "--config"];
-  const ownEnv = nodeEnvironment(env);
-  return (name) =>
-    startNode({
-      name,
-      logPath: paths.log(name),
-      args: [...program, paths.config(name)],
-      env: ownEnv,
-    });
-}
+export const nodeStarter =
+  (directory: string, options: StarterOptions) =>
+  (name: string): NodeProcess =>
+    startNode(nodeCommand(directory, name, options));
 
 export interface StopOptions {
   readonly stopTimeoutMs: number;
-  /** Kills what is left at once. */
+  /** Kills the remaining nodes immediately. */
   readonly stopNow: AbortSignal;
   readonly out: (text: string) => void;
 }
 
-/** Ends all nodes: SIGTERM, then SIGKILL after the timeout or at the second stop signal. */
+/** Stops all nodes: SIGTERM, then SIGKILL after the timeout or at the second stop signal. */
 export async function stopNodes(
   nodes: readonly NodeProcess[],
   { stopTimeoutMs, stopNow, out }: StopOptions,

@@ -24,6 +24,8 @@ export type Fetch = (
 
 export interface HttpOptions {
   readonly timeoutMs: number;
+  /** Aborts the request before its timeout. */
+  readonly signal?: AbortSignal | undefined;
   /** Default: the global `fetch`, refusing redirects. */
   readonly fetch?: Fetch;
   /** A longer response is RPC_BAD_ANSWER. */
@@ -85,15 +87,17 @@ export interface HttpResponse {
  */
 export async function send(
   url: string,
-  { timeoutMs, fetch = fetchDirectly, maxAnswerBytes }: HttpOptions,
+  { timeoutMs, signal: stop, fetch = fetchDirectly, maxAnswerBytes }: HttpOptions,
   json?: string,
 ): Promise<HttpResponse> {
   const message =
     json === undefined
       ? { method: "GET", headers: {} }
       : { method: "POST", headers: { "content-type": "application/json" }, body: json };
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
   try {
-    const response = await fetch(url, { ...message, signal: AbortSignal.timeout(timeoutMs) });
+    const response = await fetch(url, { ...message, signal });
     return { status: response.status, text: await boundedText(response, url, maxAnswerBytes) };
   } catch (cause) {
     if (cause instanceof CodedError) throw cause;

@@ -12,7 +12,8 @@ export const probe = (url: string, options: HttpOptions): Promise<HttpResponse |
 export async function readStatus(
   opsUrl: string,
   timeoutMs: number,
+  signal?: AbortSignal,
 ): Promise<NodeStatus | undefined> {
-  const response = await probe(`${opsUrl}/status`, { timeoutMs });
+  const response = await probe(`${opsUrl}/status`, { timeoutMs, signal });
   return NodeStatusSchema.safeParse(parseJson(response?.text ?? "")).data;
 }

@@ -5,14 +5,15 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus, tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createMetrics } from "@timecoin/node/internal/adapters/metrics";
 import type { MeasuredCosts } from "@timecoin/node/sim/timed/costs";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
+import { withNetwork } from "../../../tools/processes/local-network.ts";
 import { measureDisks } from "./disks.ts";
 import { measureHandling } from "./handling.ts";
-import { measureIdleDaemon } from "./idle-daemon.ts";
 import { measureLinks } from "./links.ts";
 import { cpuUsOf, rounded } from "./stopwatch.ts";
 
@@ -43,6 +44,21 @@ function measureCounting(): Promise<number> {
   });
 }
 
+/** CPU time in µs per second of a validator that makes no blocks: the lowest of six windows. Linux only. */
+const measureIdleDaemon = (): Promise<number> =>
+  withNetwork({ validators: 1, emptyBlockIntervalMs: 3_600_000 }, async (network) => {
+    const [node, windowMs] = [network.node(0), 10_000];
+    node.start();
+    await Promise.all([node.answer(), sleep(25_000)]);
+    let leastMs = Infinity;
+    for (let window = 0; window < 6; window++) {
+      const fromMs = node.cpuMs();
+      await sleep(windowMs);
+      leastMs = Math.min(leastMs, node.cpuMs() - fromMs);
+    }
+    return Math.round((leastMs * 1_000_000) / windowMs);
+  });
+
 const directory = mkdtempSync(join(tmpdir(), "timecoin-costs-"));
 try {
   say("signatures");
@@ -53,7 +69,7 @@ try {
   say("disks");
   const disks = await measureDisks(directory, signatures.signUs);
   say("an idle daemon");
-  const upkeepUsPerSecond = await measureIdleDaemon(join(directory, "devnet"));
+  const upkeepUsPerSecond = await measureIdleDaemon();
   const handling = measureHandling(countingUs, say);
   const send = { ...links.send, baseUs: rounded(links.send.baseUs + countingUs) };
   const measured: MeasuredCosts = {

@@ -1,5 +1,5 @@
-// Four real daemons under the attacks of strangers: how far apart blocks are, how fast probes answer, whether a
-// validator that is restarted meanwhile signs again, how much memory it takes, and who is banned.
+// Measures four daemons under attack by untrusted peers: block intervals, probe latency, memory, bans, and whether a
+// validator that restarts meanwhile signs again.
 
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,8 +8,10 @@ import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { isInRange, parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { quantile } from "@timecoin/runtime/pure/quantile";
 import { waitFor } from "../../wait-for.ts";
-import type { LocalNetwork, LocalNode } from "../local-network.ts";
+import { type LocalNetwork, type LocalNode, topHeight } from "../local-network.ts";
 import { Payments } from "../payments.ts";
 import { startAttack } from "./attackers.ts";
 import type { Attack, World } from "./stranger-links.ts";
@@ -32,40 +34,33 @@ export interface AttackReport extends Strain {
   readonly attack: string;
   /** By the nodes that are not restarted: bans of node ids and ranges. */
   readonly bans: number;
-  /** Bans that stand at the end and keep a validator out, of any node. */
+  /** Bans on any node that are active at the end and exclude a validator. */
   readonly bansOfValidators: readonly string[];
-  /** From the start of a killed validator until it had signed; undefined where it never did. */
+  /** From the start of a killed validator until it had signed; undefined if it never did. */
   readonly signedAgainMs: number | undefined;
   /** Payments that became final meanwhile, and those that did not in their time. */
   readonly paid: number;
   readonly notPaid: number;
 }
 
-/** The network as strangers see it. */
+/** The network as the attackers see it. */
 export function worldOf(network: LocalNetwork, fullBlocks: World["fullBlocks"]): World {
-  const genesis = parseGenesis(readFileSync(network.paths.genesis, "utf8"));
-  if (!genesis.ok) throw new Error(genesis.reason);
-  const genesisHash = genesisHashOf(genesis.value);
-  const { chainId, validators, allocations } = genesis.value;
-  const targets = network.nodes.map(({ plan }) => {
-    const member = validators.find(({ name }) => name === plan.name);
-    if (member === undefined) throw new Error(`${plan.name} is no validator of the genesis`);
-    const nodeId = nodeIdOf(member.nodeKey);
-    return { nodeId, host: plan.host, port: plan.p2pPort, chainId, genesisHash };
+  const { chainId, allocations } = network.genesis;
+  const genesisHash = genesisHashOf(network.genesis);
+  const targets = network.nodes.map((node) => {
+    const { host, p2pPort } = node.plan;
+    return { nodeId: network.nodeIdOf(node), host, port: p2pPort, chainId, genesisHash };
   });
-  const path = network.paths.accountKey("account-2");
-  const key = loadSeed(readFileSync(path, "utf8"), path);
-  if (!key.ok) throw new Error(key.reason);
-  const owner = key.value.publicKey;
+  const owner = readKeyFile(network.paths.accountKey("account-2")).publicKey;
   // The second half is that of the second account.
   const half = allocations.length / 2;
   const coins = Array.from({ length: half }, (_, i) => ({ index: half + i, owner }));
   return { targets, coins, fullBlocks };
 }
 
-/** What the network does for so long. */
+/** Observes the network for a while. */
 async function strainOf(network: LocalNetwork, forMs: number): Promise<Strain> {
-  const from = await topHeight(network);
+  const from = await topHeight(network.nodes);
   const endMs = performance.now() + forMs;
   const cpuBeforeMs = network.node(0).cpuMs();
   let slowestProbeMs = 0;
@@ -79,14 +74,13 @@ async function strainOf(network: LocalNetwork, forMs: number): Promise<Strain> {
   });
   await Promise.all(probing);
   const cpuMsPerSec = (network.node(0).cpuMs() - cpuBeforeMs) / (forMs / 1_000);
-  const times = await blockTimes(network.node(0), from, await topHeight(network));
+  const times = await blockTimes(network.node(0), from, await topHeight(network.nodes));
   const intervals = times.slice(1).map((timeMs, i) => timeMs - (times[i] ?? 0));
-  intervals.sort((a, b) => a - b);
-  const intervalP99Ms = intervals[Math.ceil(intervals.length * 0.99) - 1] ?? Infinity;
+  const intervalP99Ms = intervals.length === 0 ? Infinity : quantile(intervals, 0.99);
   return { intervalP99Ms, blocks: intervals.length, slowestProbeMs, residentMiB, cpuMsPerSec };
 }
 
-/** What it does under attacks, which may be none, while the last validator is killed and started again after a third of the time. */
+/** Observes the network under attacks, which may be none. After a third of the time the last validator is restarted. */
 export async function underAttack(
   network: LocalNetwork,
   world: World,
@@ -95,7 +89,6 @@ export async function underAttack(
   const bansBefore = await bansOf(network);
   const stop = startAttack(attacks, world);
   const payments = new Payments(network, () => [network.node(0)], PAY_EVERY_MS);
-  payments.start();
   try {
     const [strain, signedAgainMs] = await Promise.all([
       strainOf(network, forMs),
@@ -116,11 +109,10 @@ export async function underAttack(
   }
 }
 
-/** All that the nodes have counted, but the last one, which loses its counters when it is restarted. */
+/** Excludes the last node, which loses its counters when it restarts. */
 async function bansOf({ nodes }: LocalNetwork): Promise<number> {
-  const counted = nodes.slice(0, -1).map(async ({ plan }) => {
-    const text = await (await fetch(`${opsUrlOf(plan)}/metrics`)).text();
-    const values = text.matchAll(/^timecoin_p2p_bans_total\S* (\S+)$/gm);
+  const counted = nodes.slice(0, -1).map(async (node) => {
+    const values = (await node.metrics()).matchAll(/^timecoin_p2p_bans_total\S* (\S+)$/gm);
     return Array.from(values, ([, value]) => Number(value)).reduce((sum, one) => sum + one, 0);
   });
   return (await Promise.all(counted)).reduce((sum, bans) => sum + bans, 0);
@@ -131,9 +123,7 @@ async function bansOfValidators(
   { nodes }: LocalNetwork,
   { targets }: World,
 ): Promise<readonly string[]> {
-  const lists = nodes.map((node) =>
-    again(() => node.rpc<readonly { target: string }[]>("listbanned")),
-  );
+  const lists = nodes.map((node) => node.rpc<readonly { target: string }[]>("listbanned"));
   const keepsOut = (target: string): boolean => {
     const range = parseIpRange(target);
     return targets.some(
@@ -149,14 +139,10 @@ async function bansOfValidators(
 async function restart(network: LocalNetwork): Promise<number | undefined> {
   const node = network.node(network.nodes.length - 1);
   await node.end("SIGKILL");
-  const from = await topHeight(network);
+  const from = await topHeight(network.nodes);
   const startMs = performance.now();
   node.start();
-  const signed = waitFor(`${node.plan.name} signs`, SIGNS_MS, async () => {
-    const last = (await node.status())?.self.lastSignedHeight ?? 0;
-    return last > from ? { done: true as const } : { waiting: `signed ${last} last` };
-  });
-  return await signed.then(
+  return await node.waitForSignature(from, SIGNS_MS).then(
     () => performance.now() - startMs,
     () => undefined,
   );
@@ -174,22 +160,11 @@ async function probeMs(node: LocalNode): Promise<number> {
   return performance.now() - startMs;
 }
 
-async function topHeight(network: LocalNetwork): Promise<number> {
-  const statuses = await Promise.all(network.nodes.map((node) => node.status()));
-  return Math.max(...statuses.map((status) => status?.height ?? 0));
-}
-
-/** When the blocks were proposed, by their own words. */
+/** The timestamps in the blocks' headers. */
 async function blockTimes(node: LocalNode, from: number, to: number): Promise<readonly number[]> {
   const times: number[] = [];
   for (let height = Math.max(1, from); height <= to; height++) {
-    const hash = await again(() => node.rpc<string>("getblockhash", [height]));
-    times.push((await again(() => node.rpc<{ timeMs: number }>("getblock", [hash]))).timeMs);
+    times.push((await node.rpc<{ timeMs: number }>("getblock", [height])).timeMs);
   }
   return times;
-}
-
-/** Once more where a kept connection was closed at that moment. */
-async function again<T>(ask: () => Promise<T>): Promise<T> {
-  return await ask().catch(ask);
 }

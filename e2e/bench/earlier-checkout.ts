@@ -1,0 +1,37 @@
+// An earlier commit of this repository, for benchmarks that run two versions side by side.
+
+import { existsSync, mkdirSync, readdirSync, readlinkSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { run } from "../tools/run-command.ts";
+
+const TIMEOUT = { timeoutMs: 120_000 };
+
+/** Extracts the parent of the last commit that these arguments of `git log` select, and returns its id. */
+export async function checkOutBefore(
+  folder: string,
+  ...selection: readonly string[]
+): Promise<string> {
+  const git = async (...args: readonly string[]) =>
+    (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();
+  const change = await git("log", "-1", "--format=%H", ...selection);
+  const commit = await git("rev-parse", "--short", `${change}^`);
+  const archive = join(folder, "checkout.tar");
+  await git("archive", "--output", archive, commit);
+  await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);
+  return commit;
+}
+
+/** Makes the node of an earlier checkout runnable, with its own workspace packages and today's other libraries. */
+export function linkDependencies(folder: string): void {
+  symlinkSync(fromRoot("node_modules"), join(folder, "node_modules"));
+  for (const parent of ["node", "packages"].filter((name) => existsSync(join(folder, name)))) {
+    const scope = join(folder, parent, "node_modules/@timecoin");
+    mkdirSync(scope, { recursive: true });
+    for (const name of readdirSync(fromRoot("node_modules/@timecoin")))
+      symlinkSync(
+        join("..", readlinkSync(fromRoot("node_modules/@timecoin", name))),
+        join(scope, name),
+      );
+  }
+}
