@@ -4,6 +4,8 @@
  * than the operator.
  */
 import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
+import { fetchWith, parseJson } from "@timecoin/sdk/http";
+import { probe } from "@timecoin/sdk/ops-client";
 import {
   boundedArray,
   createRpcClient,
@@ -52,7 +54,6 @@ export interface ProbeOptions {
   readonly budgetMs: number;
 }
 
-const MAX_RESPONSE_BYTES = 256 * 1024;
 /**
  * The largest honest response is `listunspent` with 10,000 coins of the treasury: 2.8 MB. `getvalidators` with 1,024
  * members has 0.7 MB. The operator asks for no block.
@@ -99,7 +100,7 @@ export async function askStatus(
 ): Promise<NodeResponse | undefined> {
   const response = await ask(target, "/status", options);
   if (response?.status !== 200) return undefined;
-  const parsed = StatusSchema.safeParse(parseJson(response.body));
+  const parsed = StatusSchema.safeParse(parseJson(response.text));
   if (!parsed.success) return undefined;
   const { genesisHash, height, blockHash, lastCommitAtMs, self, validators } = parsed.data;
   return {
@@ -128,7 +129,7 @@ export async function askSafeToStop(
   const response = await ask(target, "/safe-to-stop", options);
   if (response?.status === 200) return { safe: true, reason: "" };
   if (response?.status !== 409) return undefined;
-  const parsed = SafetySchema.safeParse(parseJson(response.body));
+  const parsed = SafetySchema.safeParse(parseJson(response.text));
   return { safe: false, reason: parsed.success ? parsed.data.reason : "no reason given" };
 }
 
@@ -139,7 +140,7 @@ export async function askFinality(
 ): Promise<FinalityFacts | undefined> {
   const response = await ask(target, "/metrics", options);
   if (response?.status !== 200) return undefined;
-  const valueOf = (part: string) => metricIn(response.body, `timecoin_finality_seconds_${part}`);
+  const valueOf = (part: string) => metricIn(response.text, `timecoin_finality_seconds_${part}`);
   const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
   return FinalitySchema.safeParse(counters).data;
 }
@@ -150,56 +151,16 @@ export const metricIn = (text: string, name: string): number =>
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 
-/** The global `fetch` would load a second HTTP client. Each call has a connection of its own. */
-const leanFetch: Fetch = async (url, { body, ...options }) => ({
-  body: await responseTo(request(url, { ...options, agent: false }), body),
-});
+const urlOf = ({ address, port }: ProbeTarget, path: string): string =>
+  `http://${address.includes(":") ? `[${address}]` : address}:${port}${path}`;
 
-/** A client for the JSON-RPC of a node. */
-export function rpcClientOf({ address, port }: ProbeTarget, timeoutMs: number): RpcClient {
-  const host = address.includes(":") ? `[${address}]` : address;
-  const options = { fetch: leanFetch, timeoutMs, maxAnswerBytes: MAX_RPC_BYTES };
-  return createRpcClient(`http://${host}:${port}/`, options);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined; // a truncated response counts as none
-  }
-}
-
-interface RawResponse {
-  readonly status: number;
-  readonly body: string;
-}
-
-async function ask(
-  { address, port }: ProbeTarget,
-  path: string,
-  { agent, budgetMs }: ProbeOptions,
-): Promise<RawResponse | undefined> {
-  const signal = AbortSignal.timeout(budgetMs);
-  const chunks: Buffer[] = [];
-  let sizeBytes = 0;
-  try {
-    const response = await responseTo(request({ host: address, port, path, agent, signal }));
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      sizeBytes += chunk.length;
-      if (sizeBytes > MAX_RESPONSE_BYTES) return undefined;
-      chunks.push(chunk);
-    }
-    return { status: response.statusCode ?? 0, body: Buffer.concat(chunks).toString("utf8") };
-  } catch {
-    return undefined;
-  }
-}
-
-/** Sends the request. After `101 Switching Protocols` Node emits only `close`, and heeds no signal any more. */
-const responseTo = (call: ClientRequest, body?: string): Promise<IncomingMessage> =>
-  new Promise((resolve, reject) => {
-    call.on("response", resolve).on("error", reject);
-    call.on("close", () => reject(new Error("closed without a response")));
-    call.end(body);
+/** The global `fetch` would load a second HTTP client. Each call has its own connection. */
+export const rpcClientOf = (target: ProbeTarget, timeoutMs: number): RpcClient =>
+  createRpcClient(urlOf(target, "/"), {
+    fetch: fetchWith(false),
+    timeoutMs,
+    maxAnswerBytes: MAX_RPC_BYTES,
   });
+
+const ask = (target: ProbeTarget, path: string, { agent, budgetMs }: ProbeOptions) =>
+  probe(urlOf(target, path), { fetch: fetchWith(agent), timeoutMs: budgetMs });
