@@ -4,10 +4,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
 import {
-  allReach,
   type LocalNetwork,
   type LocalNode,
-  topHeight,
   withNetwork,
 } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";

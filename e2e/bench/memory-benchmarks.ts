@@ -3,12 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  topHeight,
-  withNetwork,
-} from "../tools/processes/local-network.ts";
+import { allReach, type LocalNetwork, withNetwork } from "../tools/processes/local-network.ts";
 import { type Part, SpreadCoins } from "../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
 

@@ -2,13 +2,7 @@
 // unspent outputs.
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  type LocalNode,
-  topHeight,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { resultOf, writeChain } from "../own-program.ts";
 

@@ -1,21 +1,16 @@
 // perf.cores: what a thread that verifies signatures gains for one daemon (docs/adr/0063). The same daemon does the
 // same work without a thread and with one, in turns, while the others have little to do.
 
-import { execFileSync } from "node:child_process";
 import { cpSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Transaction } from "@timecoin/protocol/types/chain";
-import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {
-  allReach,
   type LocalNetwork,
   type LocalNode,
-  topHeight,
   withNetwork,
 } from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";

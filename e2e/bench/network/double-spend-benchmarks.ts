@@ -1,7 +1,6 @@
 // net.double-spend: 10,000 pairs of payments that spend the same coin, sent to four real daemons while their links
 // are cut (double-spends.ts). Takes four minutes, and ends after twenty at most, as each wait in it has its bound.
 
-import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { CuttableLinks } from "../../tools/processes/cuttable-links.ts";
 import {

@@ -4,7 +4,6 @@
 // value would be two ids of one transaction.
 
 import { readFileSync } from "node:fs";
-import { parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
@@ -20,12 +19,7 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { parseJson } from "@timecoin/sdk/http";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  topHeight,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { withNetwork } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 
 const INPUTS = 10_000_000;

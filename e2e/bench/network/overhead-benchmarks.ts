@@ -2,18 +2,10 @@
 // come at an even rate, by type of message. Counted by the daemons (p2p_bytes_total), with what TLS and WebSocket
 // add to each message. Payments are signed before. Alone: `node e2e/bench/network/overhead-benchmarks.ts --validators 4`.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import type { Transaction } from "@timecoin/protocol/types/chain";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  type LocalNode,
-  topHeight,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";

@@ -1,7 +1,6 @@
 // net.partition: seven real daemons whose links are cut and healed (partition-trial.ts). Takes five minutes, and ends
 // after twenty at most, as each wait in it has its bound.
 
-import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {
   type CutReport,

@@ -4,7 +4,6 @@
 // Alone: `node e2e/bench/network/rejoin-benchmarks.ts --wipes 3 --seed 7`.
 
 import { rmSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
@@ -12,14 +11,11 @@ import { decodeBlock } from "@timecoin/protocol/codec/chain";
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {
-  allReach,
   type LocalNetwork,
   type LocalNode,
-  topHeight,
   withNetwork,
 } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
-import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 
 const VALIDATORS = 4;

@@ -2,16 +2,11 @@
 // blocks with 100,000 unspent outputs, by snapshot. Three of four validators have the chain, which is made for
 // them (e2e/bench/parts/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'.
 
-import { execFileSync } from "node:child_process";
-import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
-import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {
   allReach,
   type LocalNetwork,
   type LocalNode,
-  topHeight,
   withNetwork,
 } from "../../tools/processes/local-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";

@@ -7,12 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  topHeight,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { type LocalNetwork, withNetwork } from "../../tools/processes/local-network.ts";
 import { startAttack } from "../../tools/processes/strangers/attackers.ts";
 import { ATTACKS, SYBIL_ATTACK } from "../../tools/processes/strangers/attacks.ts";
 import { fillBlocks } from "../../tools/processes/strangers/full-blocks.ts";

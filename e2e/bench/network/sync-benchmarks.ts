@@ -2,17 +2,8 @@
 // of blocks with 50 signed payments each. Three of four validators have the chain, which is made for them
 // (e2e/bench/parts/made-chain.ts), and go on with it; the fourth has nothing but its keys.
 
-import { execFileSync } from "node:child_process";
-import { setTimeout as sleep } from "node:timers/promises";
-import { parseArgs } from "node:util";
-import { fromRoot } from "../../tools/network/product-images.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import {
-  allReach,
-  type LocalNetwork,
-  topHeight,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { allReach, withNetwork } from "../../tools/processes/local-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { writeChain } from "../own-program.ts";
 

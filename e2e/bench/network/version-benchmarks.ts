@@ -1,13 +1,11 @@
 // net.versions: daemons of the last version of the peer protocol run beside today's, and are then upgraded on their
 // data. The older ones come from the history of this checkout, and use its libraries.
 
-import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fromRoot } from "../../tools/network/product-images.ts";
 import { allReach, LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
-import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { checkOutBefore, linkDependencies } from "../earlier-checkout.ts";

@@ -12,7 +12,6 @@ import {
 } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
-import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { checkOutBefore } from "../earlier-checkout.ts";

@@ -13,19 +13,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { coinsOf, payCoin } from "@timecoin/chaos/load/signed-payment";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
-import {
-  type DevnetPlan,
-  devnetPaths,
-  type NodePlan,
-  rpcUrlOf,
-} from "@timecoin/node/devnet/devnet-plan";
+import { type DevnetPlan, devnetPaths } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts } from "@timecoin/node/devnet/devnet-ports";
-import { memoryFlags } from "@timecoin/node/devnet/memory-flags";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";

@@ -5,7 +5,6 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compileCacheDirectory } from "@timecoin/node/devnet/compile-cache";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
 import {
   type DevnetPlan,
@@ -15,7 +14,6 @@ import {
   rpcUrlOf,
 } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
-import { memoryFlags } from "@timecoin/node/devnet/memory-flags";
 import { nodeCommand } from "@timecoin/node/devnet/node-starter";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, type GenesisFile, parseGenesis } from "@timecoin/protocol/genesis";

@@ -1,8 +1,6 @@
 // Daemons on a circle, each linked only to its neighbours. Up to f of them are killed, and the chain must continue.
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { parseGenesis } from "@timecoin/protocol/genesis";
 import { parse, stringify } from "yaml";
 import { allReach, type LocalNetwork, withNetwork } from "./local-network.ts";
 

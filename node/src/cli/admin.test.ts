@@ -15,15 +15,15 @@ const NODE_ID = nodeIdOf(NODE.publicKey);
 let listener: HttpListener;
 let directory: string;
 let seen: { line: string; authorization: string | undefined; body: string }[];
-let answer: object;
+let reply: object;
 let respond: (response: ServerResponse) => void;
 
 beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "timecoin-admin-"));
   writeFileSync(join(directory, "token"), `${TOKEN}\n`);
   seen = [];
-  answer = { ok: true };
-  respond = (response) => response.end(JSON.stringify(answer));
+  reply = { ok: true };
+  respond = (response) => response.end(JSON.stringify(reply));
   const identity = openNodeIdentity(Uint8Array.from(NODE.seed));
   listener = await listenHttp(
     (request, response) => {
@@ -102,7 +102,7 @@ it("sends the token to no other node, and to no other machine without a node id"
 });
 
 it("passes on the node's refusal, and shows the token nowhere", async () => {
-  answer = { error: { code: "ADMIN_UNAUTHORIZED", message: "no", action: "Send the token." } };
+  reply = { error: { code: "ADMIN_UNAUTHORIZED", message: "no", action: "Send the token." } };
   const { code, out, err } = await run("reload");
   expect([code, err]).toEqual([5, "error ADMIN_UNAUTHORIZED: no\nnext: Send the token.\n"]);
   expect(out + err).not.toContain(TOKEN);
@@ -113,7 +113,7 @@ it("gives up on a node that switches protocols", async () => {
   expect((await run("reload")).err).toMatch(/ADMIN_UNREACHABLE.*closed without a response/);
 });
 
-it("gives up on an answer that drips for ever", async () => {
+it("gives up on a response that never ends", async () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   respond = (response) => {

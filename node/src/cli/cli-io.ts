@@ -21,3 +21,14 @@ export interface GlobalOptions {
   readonly rpcUrl: string;
   readonly json: boolean;
 }
+
+/** Ends a command with a specific exit code, without printing anything. */
+export class CommandEnd extends Error {
+  readonly exitCode: number;
+
+  constructor(exitCode: number) {
+    super(`ended with exit code ${exitCode}`);
+    this.name = "CommandEnd";
+    this.exitCode = exitCode;
+  }
+}

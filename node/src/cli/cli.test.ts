@@ -46,9 +46,9 @@ let directory: string;
 let seed: number;
 let urls: string[];
 let monotonicMs: number;
-/** Replaces the node's answer text, to play a broken or lying node. */
+/** Replaces the node's response text, to play a broken or lying node. */
 let distort: (text: string, method: string) => string;
-/** Answers in place of the node. */
+/** Responds in place of the node. */
 let intercept: (method: string) => string | undefined;
 
 beforeEach(() => {
@@ -354,9 +354,9 @@ describe("send", () => {
     // Its only coin is on the way: there is nothing left to spend.
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
     expect(await failure(send)).toEqual([5, "FUNDS_INSUFFICIENT"]);
-    expect((await run(send)).err).not.toContain("gather small ones");
+    expect((await run(send)).err).not.toContain("merge small ones");
     for (let n = 0; n < 10_000; n++) node.fund(100 + n, 546n);
-    expect((await run(send)).err).toContain("gather small ones");
+    expect((await run(send)).err).toContain("merge small ones");
   });
 
   it("names the txid and says that it is pending when it is not final in time", async () => {
@@ -396,24 +396,24 @@ describe("send", () => {
       "stops",
       '{"jsonrpc":"2.0","id":1,"error":{"code":-28,"message":"","data":{"code":"RPC_STOPPING","action":"Ask"}}}',
     ],
-  ])("polls where the node %s, and reports no failure", async (_how, answer) => {
+  ])("polls if the node %s, and reports no failure", async (_how, response) => {
     let asked = 0;
     distort = (text, method) => {
       if (method === "gettransaction" && ++asked === 3) node.commit([submitted()]);
       return text;
     };
-    intercept = (method) => (method === "waitfortransaction" ? answer : undefined);
+    intercept = (method) => (method === "waitfortransaction" ? response : undefined);
     const paid = await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`);
     expect(paid).toMatchObject({ final: true, height: 1 });
     expect(asked).toBe(4);
   });
 
-  it("reports a payment as pending, not as failed, when the node is gone for good", async () => {
+  it("reports a payment as pending, not as failed, when the node is permanently gone", async () => {
     intercept = (method) => (/^(wait|gett)/.test(method) ? "<html>" : undefined);
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 1m1.5s`;
     const { code, err, out } = await run(send);
     expect([code, out.includes("txid:"), monotonicMs]).toEqual([7, true, 61_500]);
-    expect(err).toMatch(/PAYMENT_PENDING: .*the node does not answer.*ask another node/);
+    expect(err).toMatch(/PAYMENT_PENDING: .*the node does not respond.*ask another node/);
   });
 
   it("says once that the node has gone while it waits, and that it is back", async () => {
@@ -425,7 +425,7 @@ describe("send", () => {
       return undefined;
     };
     const { code, err } = await run(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`);
-    expect(err).toMatch(/^the node does not answer \(.*refused\).*\nthe node answers again\n$/);
+    expect(err).toMatch(/^the node does not respond \(.*refused\).*\nthe node responds again\n$/);
     expect(code).toBe(0);
   });
 
@@ -471,7 +471,7 @@ describe("send", () => {
     expect(node.pending.size).toBe(1);
   });
 
-  it("finds a payment whose answer was lost", async () => {
+  it("finds a payment whose response was lost", async () => {
     distort = (text, method) => {
       if (method !== "sendrawtransaction") return text;
       node.commit([submitted()]);
@@ -482,7 +482,7 @@ describe("send", () => {
     expect(err).toContain("looking for the payment");
   });
 
-  it("tells to look, not to repeat, when a lost payment is not found", async () => {
+  it("advises a lookup, not a second payment, if a lost payment is not found", async () => {
     node.submit = () => fail("RPC_INTERNAL", "the disk is slow");
     intercept = (method) => (method === "waitfortransaction" ? "" : undefined);
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 1`;
@@ -578,7 +578,7 @@ describe("send", () => {
 });
 
 describe("status", () => {
-  it("says in two lines where the node stands, and in a third who was ejected", async () => {
+  it("prints the state in two lines, and ejected validators in a third", async () => {
     node.commit([]);
     const { out } = await run("status");
     const [chain, power, ...rest] = out.split("\n");
@@ -602,7 +602,7 @@ describe("status", () => {
     });
   });
 
-  it("shows no control character of a node's answer, and no answer of another form", async () => {
+  it("shows no control character of a node's response, and no response of another form", async () => {
     distort = (text) => text.replace(/"step":"[^"]*"/, '"step":"\\u001b[2J"');
     const { out } = await run("status");
     expect(out).toContain("u{1b}");
@@ -625,10 +625,13 @@ describe("trusted-block", () => {
 });
 
 describe("queries", () => {
-  it("say that a balance is old where the node is behind, and show no password of a URL", async () => {
+  it("warn of a stale balance if the node is behind, and show no password of a URL", async () => {
     node.facts.isCaughtUp = () => false;
     const { code, err } = await run(`get-balance ${RICH_ADDRESS}`);
-    expect([code, err]).toEqual([0, expect.stringMatching(/^note: .* has blocks up to 0 only/)]);
+    expect([code, err]).toEqual([
+      0,
+      expect.stringMatching(/^note: .* is still catching up at block 0/),
+    ]);
     const secret = await run(`-r ftp://user:hunter2@host/ get-balance ${RICH_ADDRESS}`);
     expect([secret.code, secret.err.includes("hunter2")]).toEqual([2, false]);
   });
@@ -649,7 +652,7 @@ describe("queries", () => {
     }
   });
 
-  it("show answers for people and for programs", async () => {
+  it("print results for people and for programs", async () => {
     node.commit([]);
     expect((await run("get-block-count")).out).toBe("1\n");
     expect((await run("get-mempool-info")).out).toContain("minFeeSatoshi: 1000\n");
@@ -702,7 +705,7 @@ describe("program", () => {
     expect(help.out).toContain("--no-wait");
   });
 
-  it("takes nothing for an answer that is not the answer to its question", async () => {
+  it("rejects a response to another request", async () => {
     for (const text of [
       "{}",
       "[]",
@@ -846,8 +849,12 @@ describe("validator", () => {
     node.signer = { publicKey: readKeyFile(path("v.json")).publicKey, isLost: false, signsFrom: 1 };
     const list = await json("validator status");
     const members = [{ ...(list["members"] as object[])[0], nodeId: id ?? node.facts.nodeId }];
-    const answer = JSON.stringify({ jsonrpc: "2.0", id: 1, result: { ...list, height, members } });
-    intercept = (method) => (method === "getvalidators" ? answer : undefined);
+    const response = JSON.stringify({
+      jsonrpc: "2.0",
+      id: 1,
+      result: { ...list, height, members },
+    });
+    intercept = (method) => (method === "getvalidators" ? response : undefined);
     const keys = `--key ${path("rich.json")} --validator-key ${path("v.json")}`;
     expect((await run(`--json validator ready ${keys} --dry-run`)).err).toMatch(said);
   });
@@ -897,7 +904,7 @@ describe("validator", () => {
     const old = addressOf(VALIDATOR.publicKey, "testnet");
     const warned = { code: 0, err: expect.stringContaining(`keep going to ${old}`) };
     expect(await run(rotate)).toMatchObject(warned);
-    // As an older node answers.
+    // As an older node responds.
     distort = (text) => text.replace(`,"rewardsTo":"${old}"`, "");
     expect(await run(rotate)).toMatchObject(warned);
     distort = (text) => text.replace(`"rewardsTo":"${old}"`, `"rewardsTo":"${OTHER_ADDRESS}"`);
@@ -961,7 +968,7 @@ it("verify says so where the node has another genesis", async () => {
   expect(err).toMatch(new RegExp(`CLI_CHAIN_MISMATCH.*genesis hash is ${toHex(node.genesisHash)}`));
 });
 
-it("verify refuses what only the keys of long ago prove, unless it is told to take that risk", async () => {
+it("verify refuses an old trusted block without --old-trust", async () => {
   writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
   const validators = validatorSetOf(node.genesis);
   const timestampMs = node.genesis.timeMs + 1;

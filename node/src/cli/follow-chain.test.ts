@@ -49,8 +49,8 @@ it("follows validators that have all changed, in a few steps", async () => {
 });
 
 it("does not follow a chain that other keys have signed", async () => {
-  const liar = nodeWith((height) => blockAt(height, 60));
-  await expect(followChain(liar, blockAt(3), 200, rules)).rejects.toThrow(
+  const byzantine = nodeWith((height) => blockAt(height, 60));
+  await expect(followChain(byzantine, blockAt(3), 200, rules)).rejects.toThrow(
     "its validators are not those that the block before it names",
   );
 });
@@ -59,9 +59,9 @@ it.each([
   ["no hex", "0"],
   ["no light block", "00".repeat(100)],
   ["far too much", "00".repeat(30_000_000)],
-])("blames the node for an answer that is %s", async (_, hex) => {
-  const liar = { url: "http://node", call: async () => ({ hex }) };
-  await expect(followChain(liar, blockAt(3), 200, rules)).rejects.toThrow(
+])("blames the node for a response that is %s", async (_, hex) => {
+  const byzantine = { url: "http://node", call: async () => ({ hex }) };
+  await expect(followChain(byzantine, blockAt(3), 200, rules)).rejects.toThrow(
     expect.objectContaining({ code: "RPC_BAD_ANSWER" }),
   );
 });

@@ -16,10 +16,10 @@ import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 
-const Answer = z.object({ hex: z.string() });
+const Encoded = z.object({ hex: z.string() });
 
 /**
- * What the node shows as hex. Whoever asks need not trust the node, so the bytes can be anything.
+ * Decodes hex from an untrusted node.
  * @throws CodedError RPC_BAD_ANSWER
  */
 export function decodeShown<T>(
@@ -37,7 +37,7 @@ export function decodeShown<T>(
 
 /** The light block of `height` as the node shows it; nothing of it is proven yet. */
 export async function lightBlockAt(client: RpcClient, height: Height): Promise<LightBlock> {
-  const { hex } = await ask(client, "getlightblock", { height }, Answer);
+  const { hex } = await ask(client, "getlightblock", { height }, Encoded);
   const block = decodeShown(client, hex, decodeLightBlock);
   if (block.header.height === height) return block;
   throw new CodedError("RPC_BAD_ANSWER", `${client.url} shows another block than ${height}`);
@@ -49,7 +49,7 @@ export async function blockAt(client: RpcClient, height: Height): Promise<Block>
   return decodeShown(client, hex, decodeBlock);
 }
 
-/** Requests that are open at once on the way down. */
+/** Concurrent requests while following parent hashes. */
 const WINDOW = 4;
 
 /**
@@ -82,11 +82,11 @@ export async function followParents(
 
 export interface Followed {
   readonly block: LightBlock;
-  /** Blocks that were looked at on the way. */
+  /** Light blocks that were checked. */
   readonly steps: number;
 }
 
-/** @throws CodedError CHAIN_UNPROVEN where what the node shows is not the chain of the trusted block. */
+/** @throws CodedError CHAIN_UNPROVEN if the node's chain does not extend the trusted block. */
 export async function followChain(
   client: RpcClient,
   start: TrustedHeader,

@@ -7,20 +7,20 @@ import * as z from "zod";
 import type { CliIo } from "./cli-io.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
-const FinalPlace = z.object({ height: z.int(), blockhash: hash });
-const Final = z.object({ finality: FinalPlace });
+const Finality = z.object({ height: z.int(), blockhash: hash });
+const Final = z.object({ finality: Finality });
 const Found = z.discriminatedUnion("status", [
   z.object({ status: z.literal("pending") }),
-  z.object({ status: z.literal("final"), finality: FinalPlace }),
+  z.object({ status: z.literal("final"), finality: Finality }),
 ]);
 
 /** One waiting call; the node allows at most two minutes. */
 const WAIT_CALL_MS = 15_000;
 const PAUSE_MS = 1_000;
 
-export type FinalTransfer = z.output<typeof FinalPlace>;
+export type FinalTransfer = z.output<typeof Finality>;
 
-/** What was learned: where it is final, else whether the node has ever shown it. */
+/** The block that contains the payment; without one, whether the node has ever reported the payment. */
 export interface Followed {
   readonly final: FinalTransfer | undefined;
   readonly wasSeen: boolean;
@@ -42,7 +42,7 @@ function noResponse(error: unknown): CodedError | undefined {
   throw error;
 }
 
-/** Waits at the node, or looks where the node does not let it wait. */
+/** Long-polls, and falls back to a plain lookup if that fails. */
 async function pollOnce(client: RpcClient, txid: string, waitMs: number): Promise<Seen> {
   const params = { txid, timeoutMs: waitMs };
   const waited = await ask(client, "waitfortransaction", params, Final).catch(noResponse);

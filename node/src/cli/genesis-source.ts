@@ -1,6 +1,5 @@
-// Puts a genesis.json together from members, allocations and parameters: from flags, or from a YAML
-// file with the same fields. Members come as entries that `time-cli genesis member` wrote, each with
-// proofs of possession, so that no private key has to travel. Pure but for reading the named files.
+// Assembles a genesis.json from members, allocations and parameters, given as flags or in a YAML file. Members are
+// entries written by `time-cli genesis member`, with proofs of possession, so no private key has to be shared.
 
 import { dirname, resolve } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -7,7 +7,7 @@ import { EXIT_CODES, exitCodeOf } from "@timecoin/sdk/node/cli-exit-codes";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError } from "commander";
 import type { CliIo } from "./cli-io.ts";
-import { CommandEnd } from "./command-end.ts";
+import { CommandEnd } from "./cli-io.ts";
 import { addAdminCommands } from "./commands/admin-commands.ts";
 import { addChaosCommands } from "./commands/chaos-commands.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
@@ -79,7 +79,7 @@ function report(io: CliIo, failure: Failure, json: boolean): void {
   }
 }
 
-const said = (complaints: readonly string[], error: CommanderError): string =>
+const usageMessage = (complaints: readonly string[], error: CommanderError): string =>
   complaints.join("").trim() || error.message;
 
 /** Runs one command line (without the program's own name) and gives the exit code. */
@@ -96,9 +96,9 @@ export async function runCli(args: readonly string[], io: CliIo, version: string
     if (error instanceof CommandEnd) return error.exitCode;
     if (error instanceof CommanderError) {
       if (error.exitCode === 0) return EXIT_CODES.ok.number;
-      // Commander shows the help where the command is missing, and says no more.
+      // If the command is missing, commander prints only the help.
       const isMissing = error.code === "commander.help";
-      const message = isMissing ? "no command was given" : said(complaints, error);
+      const message = isMissing ? "no command was given" : usageMessage(complaints, error);
       const failure = { code: "CLI_USAGE", message, action: ERRORS.CLI_USAGE.action };
       if (isJson || isMissing) report(io, failure, isJson);
       else io.err(`next: ${failure.action}\n`);

@@ -23,7 +23,7 @@ interface CommandOptions {
 const STOP_TIMEOUT_MS = 10_000;
 const RESTART_AFTER_MS = 1_000;
 
-/** What is written when a devnet is made. */
+/** Options that apply only when a devnet is created. */
 const FOR_NEW: ReadonlySet<string> = new Set([
   "validators",
   "basePort",
@@ -72,18 +72,23 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
     .command("devnet")
     .description("run a complete network on this machine until Ctrl-C")
     .option("-n, --validators <count>", "validators", wholeNumber(1, 100), 4)
-    .option("--dir <path>", "keep everything here, or start what is kept here again")
+    .option("--dir <path>", "keep the devnet in this directory, or restart the one that is there")
     .option("--keep", "keep the temporary directory", false)
-    .option("--base-port <port>", "exactly these ports, from here up", wholeNumber(1, 64_000))
-    .option("--restart", "start a node that ends again; without it the devnet ends with it", false)
+    .option("--base-port <port>", "first port of the range to use", wholeNumber(1, 64_000))
+    .option("--restart", "restart a node that exits, instead of stopping the devnet", false)
     .option("--accounts <count>", "funded accounts", wholeNumber(0, 1000), 3)
-    .option("--amount <time>", "TIME of each account", "1000000")
+    .option("--amount <time>", "initial TIME of each account", "1000000")
     .option("--block-interval <ms>", "time between empty blocks", millisecondsOption(1, 3_600_000))
     .addOption(
-      new Option("--log-level <level>", "of the nodes' logs")
+      new Option("--log-level <level>", "log level of the nodes")
         .choices(["debug", "info", "warn", "error"])
         .default("info"),
     )
-    .option("--first-block-timeout <seconds>", "longest start", secondsOption(1, 3600), 60)
+    .option(
+      "--first-block-timeout <seconds>",
+      "maximum wait for the first block",
+      secondsOption(1, 3600),
+      60,
+    )
     .action((_options: CommandOptions, command: Command) => run(command, timedEntry));
 }

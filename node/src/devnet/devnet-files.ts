@@ -1,6 +1,6 @@
-// Writes everything a devnet needs into its directory: keys, genesis with funded accounts, one
-// configuration file and one sign state a node, and the plan last, so that a directory with a plan is
-// complete. The keys are new, so each sign state is begun here, as `timed init` does (docs/adr/0015).
+// Writes a devnet's directory: keys, a genesis with funded accounts, and each node's configuration and sign state. The
+// plan is written last, so a directory with a plan is complete. The keys are new, so their sign states are initialized
+// here, as `timed init` does (docs/adr/0015).
 
 import { mkdirSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
@@ -36,7 +36,7 @@ import {
   peersOf,
 } from "./devnet-plan.ts";
 
-/** A million TIME takes twenty. */
+/** Per account. The ladder for a million TIME has twenty coins. */
 const MAX_COINS = 32;
 const SECRET_MODE = 0o600;
 const PUBLIC_MODE = 0o644;
@@ -44,7 +44,7 @@ const PUBLIC_MODE = 0o644;
 export interface DevnetSpec {
   readonly directory: string;
   readonly nodes: readonly NodePlan[];
-  /** The nodes dial each other by this name, and not by address. It must lead to the host of all of them. */
+  /** The nodes dial each other by this name, and not by address. It must resolve to the host that they all share. */
   readonly peerName?: string | undefined;
   readonly accounts: number;
   /** TIME of each account, decimal. */
@@ -97,7 +97,7 @@ function allocationsOf(accounts: readonly AccountPlan[]): GenesisFile["allocatio
   });
 }
 
-/** The genesis in its file; its hash. */
+/** Returns the genesis hash. */
 function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Member[]): Uint8Array {
   const parsed = parseGenesis({
     chainId: plan.chainId,
@@ -164,8 +164,8 @@ export function writeDevnet(spec: DevnetSpec): DevnetPlan {
 }
 
 /**
- * The plan of a directory: undefined where it is empty or does not exist yet (it does afterwards).
- * @throws CodedError DEVNET_DIRECTORY where it holds anything but a devnet.
+ * The plan of a directory: undefined if it is empty. A missing directory is created.
+ * @throws CodedError DEVNET_DIRECTORY if it holds anything but a devnet.
  */
 export function readDevnet(directory: string): DevnetPlan | undefined {
   const refused = (reason: string): CodedError =>

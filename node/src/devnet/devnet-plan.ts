@@ -12,7 +12,7 @@ const RPC_OFFSET = 1;
 const OPS_OFFSET = 3;
 /** Beside the operations port, as by default. */
 const ADMIN_AFTER_OPS = 1;
-/** Between nodes, where all share one address. */
+/** Between nodes, if all share one address. */
 const PORT_STRIDE = 10;
 /** Peers in each node's configuration; it discovers the others. */
 const CONFIGURED_PEERS = 8;
@@ -71,7 +71,7 @@ export const adminUrlOf = (node: NodePlan): string => `https://${node.host}:${ad
 /** The nodes' dataDir, relative to their configuration. */
 export const DATA_FOLDER = "data";
 
-/** Where everything lies in the devnet's directory. */
+/** The layout of the devnet's directory. */
 export const devnetPaths = (directory: string) => ({
   plan: join(directory, "devnet.json"),
   genesis: join(directory, "genesis.json"),
@@ -80,7 +80,7 @@ export const devnetPaths = (directory: string) => ({
   config: (name: string) => join(directory, name, "config.yaml"),
   dataDirectory: (name: string) => join(directory, name, DATA_FOLDER),
   validatorKey: (name: string) => join(directory, name, "validator-key.json"),
-  /** Only where the genesis allows faults. */
+  /** Only if the genesis allows faults. */
   adminToken: (name: string) => join(directory, name, "admin-token"),
   nodeKey: (name: string) => join(directory, name, "node-key.json"),
   log: (name: string) => join(directory, name, "node.log"),

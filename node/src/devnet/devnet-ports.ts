@@ -12,7 +12,7 @@ const DEFAULT_BASE_PORT = DEFAULT_PORTS.Devnet.p2p;
 const BASE_PORT_STEP = 1000;
 const MAX_BASE_PORTS = 20;
 
-/** The error that listening there gives, or undefined where it works. */
+/** Undefined if listening succeeds. */
 function listenFailure(host: string, port: number): Promise<NodeJS.ErrnoException | undefined> {
   return new Promise((resolve) => {
     const server = createServer();

@@ -11,7 +11,7 @@ export interface ReportOptions {
   readonly cli: string;
   readonly firstBlockMs: number;
   readonly isKept: boolean;
-  /** Whether a node that ends is started again. */
+  /** Whether a node that exits is restarted. */
   readonly restarts: boolean;
 }
 
@@ -32,11 +32,11 @@ function nextSteps({ plan, directory, cli }: ReportOptions): string {
   const [node] = plan.nodes;
   const [from, to] = plan.accounts;
   if (node === undefined) return "";
-  const asked = `${cli} -r ${rpcUrlOf(node)}`;
-  const lines = [`${asked} get-blockchain-info`];
+  const command = `${cli} -r ${rpcUrlOf(node)}`;
+  const lines = [`${command} get-blockchain-info`];
   if (from !== undefined && to !== undefined) {
-    lines.push(`${asked} get-balance ${to.address}`);
-    lines.push(`${asked} send ${to.address} 12.5 --key ${paths.accountKey(from.name)}`);
+    lines.push(`${command} get-balance ${to.address}`);
+    lines.push(`${command} send ${to.address} 12.5 --key ${paths.accountKey(from.name)}`);
   }
   lines.push(`curl -s ${opsUrlOf(node)}/status`);
   return `${lines.join("\n")}\n`;
@@ -71,7 +71,7 @@ export function devnetReport(options: ReportOptions): string {
     indent(formatForPeople(accounts)),
     "\n  next:\n",
     indent(indent(nextSteps(options))),
-    `\n  Where one node ends, ${restarts ? "it is started again" : "all are stopped; --restart starts it again"}.\n`,
+    `\n  If a node exits, ${restarts ? "it is restarted" : "all are stopped; --restart restarts it instead"}.\n`,
     `  Ctrl-C stops it; ${directory} is then ${isKept ? "kept" : "removed"}.\n`,
   ].join("");
 }

@@ -53,7 +53,7 @@ export async function stopNodes(
     }
   };
   const seconds = stopTimeoutMs / 1000;
-  const tooSlow = `still ran ${seconds} s after SIGTERM (DEVNET_STOP)`;
+  const tooSlow = `still running ${seconds} s after SIGTERM (DEVNET_STOP)`;
   const timer = setTimeout(() => kill(tooSlow), stopTimeoutMs);
   const onNow = (): void => kill("stopped at once");
   stopNow.addEventListener("abort", onNow);

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { endOf, type NodeExit, type NodeProcess } from "./node-process.ts";
 
-/** An end that came sooner after the start counts as quick. */
+/** An exit within this time of the start counts as quick. */
 const QUICK_MS = 10_000;
 const MAX_QUICK_ENDS = 5;
 const HOPELESS: readonly (number | null)[] = [
@@ -15,14 +15,14 @@ const HOPELESS: readonly (number | null)[] = [
 
 export interface RestartOptions {
   readonly start: () => NodeProcess;
-  /** After the first end; twice as long after each further quick one. */
+  /** The wait after the first exit. It doubles after each quick exit. */
   readonly firstWaitMs: number;
   readonly out: (text: string) => void;
   /** After this signal, exits are expected. */
   readonly stop: AbortSignal;
 }
 
-/** The process that runs now, which changes. */
+/** The process changes with each restart. */
 export interface RestartedNode {
   readonly current: () => NodeProcess;
 }
@@ -40,16 +40,16 @@ export function restartedNode(options: RestartOptions): RestartedNode {
       const what = `==> ${node.name} ${endOf(exit)}`;
       if (isHopeless(exit, quickEnds))
         return out(
-          `${what}; it is not started again, the others go on. Its log: ${node.logPath}\n`,
+          `${what}; it is not restarted, and the others continue. Its log: ${node.logPath}\n`,
         );
-      out(`${what}; it is started again in ${waitMs / 1_000} s\n`);
+      out(`${what}; restarting it in ${waitMs / 1_000} s\n`);
       await sleep(waitMs, undefined, { signal: stop }).catch(() => undefined);
       if (stop.aborted) return;
       node = start();
     }
   };
   watch().catch((error: unknown) => {
-    out(`==> ${node.name} cannot be started again: ${String(error)}; the others go on\n`);
+    out(`==> ${node.name} cannot be restarted: ${String(error)}; the others continue\n`);
   });
   return { current: () => node };
 }

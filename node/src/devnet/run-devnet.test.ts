@@ -106,7 +106,7 @@ describe("runDevnet", () => {
     const forNew = ["--validators", "--amount"];
     await runDevnet(options({ forNew, onRunning: () => stop.abort() }));
     expect(output).toContain("2 nodes kept in");
-    expect(output).toContain("only a new devnet heeds --validators, --amount");
+    expect(output).toContain("only a new devnet uses --validators, --amount");
     expect(readFileSync(paths.genesis, "utf8")).toBe(text);
   });
 
@@ -128,11 +128,11 @@ describe("runDevnet", () => {
     // It ends at once, each time.
     const out = (more: string): void => {
       text += more;
-      if (more.includes("it is not started again")) stop.abort();
+      if (more.includes("it is not restarted")) stop.abort();
     };
     await runDevnet(options({ env, restartAfterMs: 10, out }));
-    expect(text).toContain("==> node-2 ended with exit code 3; it is started again in 0.01 s");
-    expect(text).toContain("node-2 ended with exit code 3; it is started again in 0.08 s");
+    expect(text).toContain("==> node-2 ended with exit code 3; restarting it in 0.01 s");
+    expect(text).toContain("node-2 ended with exit code 3; restarting it in 0.08 s");
     expect(text).not.toContain("node-1 ended");
   });
 
@@ -144,7 +144,9 @@ describe("runDevnet", () => {
       stop.abort();
     };
     await runDevnet(options({ directory: undefined, env, stopTimeoutMs: 1, onRunning }));
-    expect(output).toContain("==> node-1 killed: still ran 0.001 s after SIGTERM (DEVNET_STOP)");
+    expect(output).toContain(
+      "==> node-1 killed: still running 0.001 s after SIGTERM (DEVNET_STOP)",
+    );
     expect([where === "", existsSync(where)]).toEqual([false, false]);
   });
 

@@ -24,9 +24,9 @@ export interface DevnetOptions {
   readonly keep: boolean;
   /** Exactly these ports from here up; the first free ones if absent. */
   readonly basePort?: number | undefined;
-  /** A node that ends is started again after so long, and longer each time; if absent the devnet ends with it. */
+  /** The first delay before a node that exits is restarted. If absent, the devnet stops when a node exits. */
   readonly restartAfterMs?: number | undefined;
-  /** Options that the user gave and that a kept devnet does not heed. */
+  /** Options that the user gave and that an existing devnet ignores. */
   readonly forNew?: readonly string[];
   readonly accounts: number;
   /** TIME of each account. */
@@ -40,7 +40,7 @@ export interface DevnetOptions {
   readonly stopTimeoutMs: number;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly out: (text: string) => void;
-  /** Ends the devnet in order; the second one kills what is left at once. */
+  /** `stop` shuts the devnet down gracefully, and `stopNow` kills the remaining nodes. */
   readonly stop: AbortSignal;
   readonly stopNow: AbortSignal;
   /** Called once the report is out. */
@@ -61,7 +61,9 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
     options.out(`==> ${kept.chainId}: ${kept.nodes.length} nodes kept in ${directory}\n`);
     const ignored = options.forNew?.join(", ") ?? "";
     if (ignored !== "")
-      options.out(`==> note: it stays as it was made; only a new devnet heeds ${ignored}\n`);
+      options.out(
+        `==> note: the existing devnet is unchanged; only a new devnet uses ${ignored}\n`,
+      );
     return { plan: kept, claim };
   }
   const { validators, accounts, amount, logLevel, parameters, randomBytes } = options;
@@ -103,7 +105,7 @@ const firstDeath = (nodes: readonly NodeProcess[]): Promise<never> =>
     }),
   );
 
-/** A path as short as it can be typed here. */
+/** A relative path if it is below the working directory. */
 function typed(path: string): string {
   const short = relative(process.cwd(), path);
   return short.startsWith("..") ? path : short;
@@ -146,7 +148,7 @@ async function live(
 
 interface Started {
   readonly nodes: () => readonly NodeProcess[];
-  /** Rejects where the devnet ends with a node. */
+  /** Rejects if a node's exit stops the devnet. */
   readonly death: Promise<never>;
 }
 

@@ -3,15 +3,10 @@
  * yields undefined: for the plan that is a fact, not an error. Parsing is lenient, because nodes may be older or newer
  * than the operator.
  */
-import { type Agent, type ClientRequest, type IncomingMessage, request } from "node:http";
+import { type Agent } from "node:http";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
 import { probe } from "@timecoin/sdk/ops-client";
-import {
-  boundedArray,
-  createRpcClient,
-  type Fetch,
-  type RpcClient,
-} from "@timecoin/sdk/rpc-client";
+import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import { type FinalityFacts } from "../plan/facts.ts";
 

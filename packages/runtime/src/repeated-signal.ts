@@ -2,7 +2,7 @@
 // forwards it. So a signal right after the first is the same request, and only a later one means
 // "exit now".
 
-const SAME_WISH_MS = 500;
+const SAME_REQUEST_MS = 500;
 
 /** Call the returned function on each signal: true if it is a second request. */
 export function repeatedSignal(monotonicMs: () => number): () => boolean {
@@ -10,6 +10,6 @@ export function repeatedSignal(monotonicMs: () => number): () => boolean {
   return () => {
     const nowMs = monotonicMs();
     firstAtMs ??= nowMs;
-    return nowMs - firstAtMs > SAME_WISH_MS;
+    return nowMs - firstAtMs > SAME_REQUEST_MS;
   };
 }

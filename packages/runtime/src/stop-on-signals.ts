@@ -1,12 +1,12 @@
-// SIGINT, SIGTERM and SIGHUP as two abort signals: the first one ends things in order, a second one
-// at once. Output that nobody reads any more (`| head`, a closed terminal) counts as a first one.
+// SIGINT, SIGTERM and SIGHUP as two abort signals: the first requests a graceful stop, and a second an immediate one. A
+// closed standard output (`| head`, a closed terminal) counts as a first signal.
 
 import { repeatedSignal } from "./repeated-signal.ts";
 
 export interface StopSignals {
   readonly stop: AbortSignal;
   readonly now: AbortSignal;
-  /** Gives the signals back to the process. */
+  /** Removes the handlers. */
   release(): void;
 }
 

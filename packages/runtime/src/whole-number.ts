@@ -1,9 +1,7 @@
-// A whole number within bounds as the value of a command-line option, for commander. Used by the options of
-// all three programs: daemon, devnet and CLI.
+// A commander parser for a whole number within bounds.
 
 import { InvalidArgumentError } from "commander";
 
-/** A whole number in a range, as an option or argument. */
 export const wholeNumber =
   (least: number, most: number) =>
   (typed: string): number => {

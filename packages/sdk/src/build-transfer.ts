@@ -36,7 +36,7 @@ export interface TransferRequest {
   readonly locked?: Satoshi;
   /** Pay at least this much, above the rules' own minimum. */
   readonly leastFee: Satoshi;
-  /** Besides the fee, out of the change: makes two payments of one amount from the same coins differ. */
+  /** An extra fee, taken from the change, that makes two payments of one amount from the same coins differ. */
   readonly salt?: Satoshi;
   /** Refuse a fee above this; the usual limit if absent. */
   readonly maxFee?: Satoshi | undefined;
@@ -48,7 +48,7 @@ export interface Transfer {
   /** The coins spent, in the order of the inputs. */
   readonly coins: readonly Coin[];
   readonly fee: Satoshi;
-  /** 0 where there is no change output. */
+  /** 0 if there is no change output. */
   readonly change: Satoshi;
 }
 
@@ -87,7 +87,7 @@ function prune(coins: readonly Coin[], need: Satoshi): readonly Coin[] {
   return kept.toReversed();
 }
 
-/** Coins of at least `need` with a small sum, or undefined where MAX_COINS of them do not suffice. */
+/** Coins of at least `need` with a small sum, or undefined if MAX_COINS of them do not suffice. */
 function selectCoins(rising: readonly Coin[], need: Satoshi): readonly Coin[] | undefined {
   let sum = 0n;
   let start = 0;
@@ -112,7 +112,7 @@ export const usualFeeLimit = ({
 
 const feeLimit = (request: TransferRequest): Satoshi => request.maxFee ?? usualFeeLimit(request);
 
-/** What is left as change, less the salt where that leaves a change and a fee within the limit. */
+/** Subtracts the salt from the change, unless that would leave dust or exceed the fee limit. */
 function salted(left: Satoshi, spare: Satoshi, request: TransferRequest): Satoshi {
   const less = left - (request.salt ?? 0n);
   return less >= request.rules.dust && spare - less <= feeLimit(request) ? less : left;
@@ -155,7 +155,7 @@ export function buildTransfer(request: TransferRequest): Result<Transfer, Transf
     total - amount,
     request,
   );
-  // What is too little for an output of its own goes to the fee.
+  // Change below the dust limit goes to the fee.
   const change = left >= rules.dust ? left : 0n;
   const outputs = [{ value: amount, address: to }];
   if (change > 0n) outputs.push({ value: change, address: changeTo });

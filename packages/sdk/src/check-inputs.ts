@@ -19,7 +19,7 @@ const Found = z.object({ hex: z.string() });
 export interface InputTrust {
   readonly client: RpcClient;
   readonly genesisHash: Uint8Array;
-  /** 20 bytes: whose coins they are. */
+  /** The owner's 20-byte key hash. */
   readonly address: Uint8Array;
   /** If undefined, the node's values for genesis outputs are trusted. */
   readonly genesis: Genesis | undefined;
@@ -49,9 +49,9 @@ async function realValue(
   }
   const payoutId = payoutIdOf({ height, value, address: trust.address });
   if (equalBytes(txid, payoutId)) return value;
-  const answer = await makerOf(toHex(txid), trust);
-  if (answer === undefined) return value;
-  const parsed = Found.safeParse(answer);
+  const result = await makerOf(toHex(txid), trust);
+  if (result === undefined) return value;
+  const parsed = Found.safeParse(result);
   if (!parsed.success) return undefined;
   const { body } = decodeTransaction(fromHex(parsed.data.hex));
   return equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined;
@@ -65,7 +65,7 @@ export async function checkInputs(coins: readonly Coin[], trust: InputTrust): Pr
     const name = `${toHex(coin.outPoint.txid)}:${coin.outPoint.index}`;
     throw new CodedError(
       "RPC_BAD_ANSWER",
-      `${trust.client.url}: output ${name} is not worth what the node says; do not trust this node`,
+      `${trust.client.url}: output ${name} does not have the value that the node reports; do not trust this node`,
     );
   }
 }

@@ -47,10 +47,10 @@ const Unspent = boundedArray(
   MAX_UNSPENT,
 );
 
-/** What a transaction asks for besides paying, and what it locks for that. */
+/** A validator request that a payment carries, and the bond that it locks. */
 export interface Asking {
   readonly locked: Satoshi;
-  readonly payloadFor: (place: {
+  readonly payloadFor: (context: {
     readonly genesisHash: Uint8Array;
     readonly headHash: Uint8Array;
     readonly firstInput: OutPoint;
@@ -58,8 +58,8 @@ export interface Asking {
 }
 
 /**
- * What a request of a validator pays to whoever sends it: a transaction has an output. The one that locks a bond
- * makes a small coin for the later requests. From a large one they would cost a share of all its change.
+ * The amount that a validator request pays back to its sender, because a transaction needs an output. A registration
+ * creates a small coin for later requests: the fee for spending a large coin is a share of all its change.
  */
 export const backOf = ({ locked }: Asking): Satoshi => (locked > 0n ? 1_000_000n : 10_000n);
 
@@ -71,14 +71,14 @@ export interface SendRequest {
   readonly leastFee: Satoshi;
   /** Refuse to pay more; undefined for the usual limit (build-transfer.ts). */
   readonly maxFee: Satoshi | undefined;
-  /** Satoshi to leave as fee besides, where there is change: two equal payments become two transactions. */
+  /** An extra fee, taken from the change, so that two equal payments become two transactions. */
   readonly salt: Satoshi;
-  /** Pins the network, and the worth of genesis outputs. */
+  /** Pins the network, and the values of genesis outputs. */
   readonly genesis: Genesis | undefined;
   readonly asking?: Asking;
-  /** Only so many of the largest coins may be spent; 10,000 without it. */
+  /** Only this many of the largest coins are considered. Default: 10,000. */
   readonly mostCoins?: number;
-  /** Of coins whose transactions the node has dropped. */
+  /** Trust the node's values for coins whose transactions it has pruned. */
   readonly isNodeTrusted: boolean;
 }
 
@@ -90,12 +90,12 @@ export interface PreparedTransfer {
   readonly amount: string;
   readonly fee: string;
   readonly change: string;
-  /** Locked by the transaction, where it asks for that. */
+  /** The bond that the transaction locks, if any. */
   readonly bond?: string;
   readonly inputs: number;
 }
 
-/** What the address can spend, and what to say besides where it has more outputs than that. */
+/** The spendable coins, and a note for error messages if the list was truncated. */
 async function coinsOf(
   address: string,
   { client, mostCoins: limit = MAX_UNSPENT }: SendRequest,
@@ -108,7 +108,7 @@ async function coinsOf(
       value,
       height,
     }));
-  const unseen = ` (only the largest ${limit} of its outputs are looked at: gather small ones first by payments to it)`;
+  const unseen = ` (only the largest ${limit} of its outputs are considered: merge small ones first by paying this address)`;
   return { coins, unseen: unspent.length < limit ? "" : unseen };
 }
 
@@ -127,7 +127,7 @@ export async function prepareTransfer(request: SendRequest): Promise<PreparedTra
   if (!chain.caughtUp)
     throw new CodedError(
       "NODE_BEHIND",
-      `${client.url} has blocks up to ${chain.blocks} only so far`,
+      `${client.url} is still catching up at block ${chain.blocks}`,
     );
   const network = addressNetworkOf(chain.profile);
   const to = orThrow(decodeAddress(request.to, network), `address ${request.to} `);

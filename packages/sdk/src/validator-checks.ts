@@ -50,7 +50,7 @@ const Members = z.object({
   ),
 });
 
-/** A validator counts as running if one of so many blocks holds its signature. A certificate may omit a slow one. */
+/** A validator counts as running if one of this many recent blocks holds its signature. A certificate may omit a slow one. */
 const SIGNING_BLOCKS = 10;
 
 /** @throws CodedError VALIDATOR_NEEDED if the validators that stay and sign are no quorum of those that stay. */
@@ -58,7 +58,7 @@ export async function requireQuorumWithout(client: RpcClient, publicKey: string)
   const { height, members, minValidators } = await ask(client, "getvalidators", {}, Members);
   const voting = members.filter(({ state }) => state === "active" || state === "joining");
   const staying = voting.filter((member) => member.publicKey !== publicKey);
-  // The set does not change, or the ledger refuses the exit and says why.
+  // The set does not change, or the ledger rejects the exit with its own error.
   if (staying.length === voting.length || staying.length < minValidators) return;
   const silent = staying.filter(
     ({ lastSigned = -Infinity }) => lastSigned < height - SIGNING_BLOCKS,

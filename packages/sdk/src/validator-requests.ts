@@ -1,5 +1,4 @@
-// What a validator asks the chain for, as the part of a payment that send-transfer.ts signs. `time-cli validator` and
-// the wallet of a node (daemon/node-wallet.ts) both make their requests here.
+// A validator's requests to the chain, as payloads for the payments that send-transfer.ts signs.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
@@ -37,13 +36,13 @@ export const askToRegister = (
   { validatorBond, ...terms }: Terms,
 ): Asking => ({
   locked: bondOfTier(terms.tier, validatorBond),
-  payloadFor: (place) => registerPayload(validator, node, { ...place, ...terms }),
+  payloadFor: (context) => registerPayload(validator, node, { ...context, ...terms }),
 });
 
 export const askToVote = (validator: Signer): Asking => ({
   locked: 0n,
-  payloadFor: ({ headHash, ...place }) =>
-    readyPayload(validator, { ...place, blockHash: headHash }),
+  payloadFor: ({ headHash, ...context }) =>
+    readyPayload(validator, { ...context, blockHash: headHash }),
 });
 
 export const askToExit = (validator: Signer): Asking => ({

@@ -1,16 +1,12 @@
 // Measures four daemons under attack by untrusted peers: block intervals, probe latency, memory, bans, and whether a
 // validator that restarts meanwhile signs again.
 
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { loadSeed } from "@timecoin/protocol/crypto/key-file";
-import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { isInRange, parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { waitFor } from "../../wait-for.ts";
 import { type LocalNetwork, type LocalNode, topHeight } from "../local-network.ts";
 import { Payments } from "../payments.ts";
 import { startAttack } from "./attackers.ts";

@@ -36,7 +36,6 @@ function addBanCommands(program: Command, io: CliIo): void {
   }));
 }
 
-/** Adds `log-level`, `add-peer`, `drop-peer`, `set-ban`, `lift-ban`, `clear-bans`, `drain` and `reload`. */
 export function addAdminCommands(program: Command, io: CliIo): void {
   addAdminCommand(program, io, ["log-level", "show or set the log level"], (command) => {
     const level: unknown = command.processedArgs[0];

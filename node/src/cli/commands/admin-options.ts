@@ -15,7 +15,7 @@ interface AdminOptions {
   readonly nodeId?: string;
 }
 
-/** Adds them; without `isNeeded` the token may be left out. */
+/** Without `isNeeded`, the token is optional. */
 export function addAdminOptions(command: Command, { env }: CliIo, isNeeded: boolean): Command {
   const tokenFile = env.TIME_ADMIN_TOKEN_FILE || undefined;
   command
@@ -40,7 +40,7 @@ export function adminTargetOf(command: Command): AdminTarget | undefined {
   return tokenFile === undefined ? undefined : { url: adminUrl, tokenFile, nodeId };
 }
 
-/** A command of the admin API; `calls` makes the request of its arguments and options. */
+/** A command of the admin API; `calls` builds the request from its arguments and options. */
 export function addAdminCommand(
   program: Command,
   io: CliIo,

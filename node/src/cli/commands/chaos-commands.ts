@@ -1,5 +1,4 @@
-// `time-cli chaos run`: an experiment with a verdict. The exit code is the verdict, so that a pipeline needs no more
-// than the command. What it does is in packages/chaos/src, and is loaded when it is called.
+// `time-cli chaos run`: runs an experiment, and exits with its verdict. The implementation is imported lazily.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
@@ -7,7 +6,7 @@ import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { CommandEnd } from "../command-end.ts";
+import { CommandEnd } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
 
 const MAX_DEVNET_VALIDATORS = 100;
@@ -49,7 +48,6 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
   throw new CommandEnd(VERDICT_CODES[outcome]);
 }
 
-/** Adds `chaos run` and `chaos job`. */
 export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
   chaos
@@ -62,7 +60,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .requiredOption("--devnet", "on a new network of processes on this machine")
     .option(
       "-n, --validators <count>",
-      "members of that network",
+      "number of validators",
       wholeNumber(1, MAX_DEVNET_VALIDATORS),
       4,
     )
@@ -71,7 +69,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
   chaos
     .command("job")
-    .description("what the operator starts for a TimeCoinChaos object; not for use by hand")
+    .description("run a TimeCoinChaos object in a cluster; only the operator uses this")
     .argument("<folder>", "the files that the operator mounts")
     .action(async (folder: string) => {
       const { ClusterRunner } = await import("@timecoin/chaos/cluster/run-in-cluster");

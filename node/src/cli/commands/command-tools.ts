@@ -3,7 +3,7 @@
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
 import { refuseCredentials } from "@timecoin/sdk/refuse-credentials";
 import { createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError } from "commander";
@@ -49,3 +49,15 @@ export const oneOf =
 /** An amount in TIME, as satoshi. */
 export const amountOf = (text: string): Satoshi =>
   orThrow(parseTime(text), `amount ${JSON.stringify(text)} `);
+
+/** Warnings go to standard error, so that standard output holds only the result. */
+export function warn(io: CliIo, command: Command, message: string): void {
+  const line = isJson(command)
+    ? JSON.stringify({ warning: { message } })
+    : `warning: ${printable(message)}`;
+  io.err(`${line}\n`);
+}
+
+/** For a validator that is about to get the address of its own key as its owner. */
+export const OWNER_IS_VALIDATOR_KEY =
+  "its rewards, and its bond if it has one, will go to the address of this validator key, also after a change of the key. Name an address whose key is not on the node with --owner";

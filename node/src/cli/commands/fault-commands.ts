@@ -11,7 +11,7 @@ const HOUR_SECONDS = 3_600;
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** Of "name=value" each: `peers` is a list, digits and durations are numbers. The node knows which names there are. */
+/** Parses "name=value" pairs: `peers` is a list, digits and durations are numbers. The node validates the names. */
 function settingsOf(texts: readonly string[]): Settings {
   const settings = texts.map((text) => {
     const [, name = "", value = ""] = /^([A-Za-z]+)=(.+)$/.exec(text) ?? [];
@@ -26,7 +26,6 @@ function settingsOf(texts: readonly string[]): Settings {
 const pathOf = (name?: string): string =>
   name === undefined ? "/faults" : `/faults/${encodeURIComponent(name)}`;
 
-/** Adds `set-fault`, `end-faults`, `list-faults` and `measure-links`. */
 export function addFaultCommands(program: Command, io: CliIo): void {
   addAdminCommand(
     program,
@@ -39,7 +38,7 @@ export function addFaultCommands(program: Command, io: CliIo): void {
       return { method: "PUT", path: pathOf(name), body };
     },
   )
-    .argument("<name>", "of your choice; the same name again replaces the fault")
+    .argument("<name>", "any name; reusing it replaces the fault")
     .argument("<kind>", "network, partition, clock, disk, process, dns, stress or byzantine")
     .argument("[settings...]", "such as delayMs=250 direction=Egress")
     .option(

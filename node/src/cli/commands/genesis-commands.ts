@@ -22,8 +22,7 @@ import {
   readGenesisFile,
   readGenesisSource,
 } from "../genesis-source.ts";
-import { show } from "./command-tools.ts";
-import { OWNER_IS_VALIDATOR_KEY, warn } from "./warn.ts";
+import { OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 
 const PUBLIC_FILE_MODE = 0o644;
 const collect = (value: string, list: readonly string[]): readonly string[] => [...list, value];
@@ -113,7 +112,7 @@ function addCreate(genesis: Command, io: CliIo): void {
     .option("--chain-id <id>", "name of the chain")
     .option("--profile <profile>", "Mainnet, Testnet or Devnet", "Testnet")
     .option("--member <file>", "a member's entry (repeatable)", collect, [])
-    .option("--allocation <address=amount>", "first coins, in TIME (repeatable)", collect, [])
+    .option("--allocation <address=amount>", "initial coins, in TIME (repeatable)", collect, [])
     .requiredOption("--out <file>", "where to write")
     .action((options: CreateOptions, command: Command) => {
       const text = createGenesis(sourceOf(options), {
@@ -155,9 +154,8 @@ const summaryOf = (genesis: Genesis) => ({
   })),
 });
 
-/** Adds `genesis`. */
 export function addGenesisCommands(program: Command, io: CliIo): void {
-  const genesis = program.command("genesis").description("make and read genesis.json");
+  const genesis = program.command("genesis").description("create and inspect genesis.json");
   addMember(genesis, io);
   addCreate(genesis, io);
   genesis

@@ -32,7 +32,7 @@ function publicKeyOfArgument(source: string): Uint8Array {
 function addGenerate(keys: Command, io: CliIo): void {
   keys
     .command("generate <file>")
-    .description("make a new key and write it to a file (mode 0600; never over an existing one)")
+    .description("write a new key to a file with mode 0600; never overwrites a file")
     .action((file: string, _options: unknown, command: Command) => {
       const { seed, publicKey } = generateKeyPair(io.randomBytes(32));
       writeNewFile(file, formatSeed(seed), KEY_FILE_MODE);
@@ -44,7 +44,7 @@ function addGenerate(keys: Command, io: CliIo): void {
 function addShow(keys: Command, io: CliIo): void {
   keys
     .command("show <file>")
-    .description("show the public side of a key file")
+    .description("show the public key and addresses of a key file")
     .option("--field <name>", `only one of ${FIELDS.join(", ")}`, oneOf(FIELDS))
     .action((file: string, { field }: { field?: (typeof FIELDS)[number] }, command: Command) => {
       const facts = publicFacts(readKeyFile(file).publicKey);
@@ -55,7 +55,7 @@ function addShow(keys: Command, io: CliIo): void {
 function addInspect(keys: Command, io: CliIo): void {
   keys
     .command("inspect <file>")
-    .description("check a key file: format, that both keys belong together, permissions")
+    .description("check a key file: its format, that its keys match, and its permissions")
     .action((file: string, _options: unknown, command: Command) => {
       const { seed, publicKey } = readKeyFile(file);
       seed.fill(0);
@@ -66,9 +66,8 @@ function addInspect(keys: Command, io: CliIo): void {
     });
 }
 
-/** Adds `keys` and `address`. */
 export function addKeyCommands(program: Command, io: CliIo): void {
-  const keys = program.command("keys").description("make, show and check key files");
+  const keys = program.command("keys").description("create, show and check key files");
   addGenerate(keys, io);
   addShow(keys, io);
   addInspect(keys, io);

@@ -1,5 +1,4 @@
-// `time-cli load`: payments at an even rate, and how they fared. What it does is in packages/chaos/src, and is loaded when
-// it is called.
+// `time-cli load`: sends payments at a constant rate. The implementation in @timecoin/chaos is imported lazily.
 
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
@@ -64,7 +63,6 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
   }
 }
 
-/** Adds `load`. */
 export function addLoadCommand(program: Command, io: CliIo): void {
   program
     .command("load")
@@ -73,8 +71,8 @@ export function addLoadCommand(program: Command, io: CliIo): void {
       "--key <file>",
       "key file of a funded account; it pays the fees, and gets the rest back",
     )
-    .option("--rate <count>", "payments a second", wholeNumber(1, 2_000), 10)
-    .option("--seconds <count>", "how long", secondsOption(1, 86_400), 30)
+    .option("--rate <count>", "payments per second", wholeNumber(1, 2_000), 10)
+    .option("--seconds <count>", "duration of the load", secondsOption(1, 86_400), 30)
     .option("--accounts <count>", "accounts that pay each other", wholeNumber(2, 1_000), 20)
     .option(
       "--conflicting <permille>",
@@ -84,7 +82,7 @@ export function addLoadCommand(program: Command, io: CliIo): void {
     )
     .option("--invalid <permille>", "payments with an invalid signature", wholeNumber(0, 500), 0)
     .option("--burst <count>", "extra payments in each periodic burst", wholeNumber(1, 2_000))
-    .option("--burst-every <seconds>", "from one burst to the next", secondsOption(1, 3_600), 10)
+    .option("--burst-every <seconds>", "interval between bursts", secondsOption(1, 3_600), 10)
     .option("--drain <seconds>", "final wait for pending payments", secondsOption(0, 3_600), 30)
     .option(
       "--seed <number>",
@@ -92,10 +90,10 @@ export function addLoadCommand(program: Command, io: CliIo): void {
       wholeNumber(0, 2 ** 32),
       1,
     )
-    .option("--also <url...>", "RPC of more nodes that take payments", [])
+    .option("--also <url...>", "RPC URLs of further nodes to send payments to", [])
     .option("--max-fee <amount>", "refuse a load whose fees could exceed this, in TIME")
     .option("--allow-mainnet", "run on Mainnet, where the fees are real coins", false)
-    .option("--dry-run", "only state the cost")
+    .option("--dry-run", "only print the cost")
     .addOption(
       new Option("--recover", "only return the coins that a killed run has left").conflicts(
         "dryRun",

@@ -30,14 +30,14 @@ function hash(value: string): string {
   throw new InvalidArgumentError("expected 64 hex digits.");
 }
 
-/** A hash where it has 64 digits, else a height. */
+/** A hash if it has 64 hex digits, otherwise a height. */
 function heightOrHash(value: string): string | number {
   if (HASH.test(plainHex(value))) return plainHex(value);
   if (/^\d{1,15}$/.test(value.trim())) return Number(value);
   throw new InvalidArgumentError("expected a height, or a block hash of 64 hex digits.");
 }
 
-/** How an argument is read; any other one is a text without the space around it. */
+/** Any other argument is a trimmed string. */
 const PARSERS: Readonly<Record<string, (text: string) => string | number>> = {
   "<block>": heightOrHash,
   "<height>": number,
@@ -70,7 +70,7 @@ export const QUERIES: readonly QueryRow[] = [
   row("get-block-hash", "hash of the block at a height", "<height>"),
   row("get-balance", "balance of an address", "<address>"),
   row("list-unspent", "unspent outputs of an address", "<address>", "[limit]"),
-  row("validate-address", "whether a text is an address of this network", "<address>"),
+  row("validate-address", "check that an address is valid on this network", "<address>"),
   row("get-transaction", "a transaction, pending or final", "<txid>"),
   row("send-raw-transaction", "submit a signed transaction", "<hex>"),
   row(
@@ -83,16 +83,16 @@ export const QUERIES: readonly QueryRow[] = [
   row("get-mempool-info", "size and rules of the mempool"),
   row("get-peer-info", "the node's peers"),
   {
-    ...row("list-banned", "who is refused, since when, until when and why"),
+    ...row("list-banned", "the active bans, with their start, end and reason"),
     adminPath: "/bans",
   },
   row("get-network-info", "the node's version, id and links"),
   row("get-consensus-info", "the consensus state and the validators"),
-  row("get-validators", "who votes, joins or leaves, and the rules for that", "[publicKey]"),
-  row("get-commit", "who signed the block at a height, with the signatures", "<height>"),
-  row("get-light-block", "what `time-cli verify` checks of the block at a height", "<height>"),
-  row("get-bonds", "what validators have locked, and when it comes back", "[address]"),
-  row("get-evidence", "who was convicted of signing twice, with the proof", "[publicKey]"),
+  row("get-validators", "the validators, pending joins and exits, and their limits", "[publicKey]"),
+  row("get-commit", "the commit certificate of the block at a height", "<height>"),
+  row("get-light-block", "the light block at a height, which `time-cli verify` checks", "<height>"),
+  row("get-bonds", "the validators' bonds, and when they are released", "[address]"),
+  row("get-evidence", "evidence of double signing", "[publicKey]"),
   row("uptime", "seconds since the node started"),
 ];
 
@@ -103,7 +103,11 @@ const ChainInfo = z.object({ blocks: z.int(), caughtUp: z.boolean() });
 async function warnIfBehind(io: CliIo, command: Command, client: RpcClient): Promise<void> {
   const { blocks, caughtUp } = await ask(client, "getblockchaininfo", {}, ChainInfo);
   if (caughtUp) return;
-  printNote(io, command, `${client.url} has blocks up to ${blocks} only so far: this is old`);
+  printNote(
+    io,
+    command,
+    `${client.url} is still catching up at block ${blocks}: this result may be stale`,
+  );
 }
 
 function printNote(io: CliIo, command: Command, note: string): void {

@@ -32,7 +32,7 @@ export interface SendOptions {
 /** The node neither accepted nor rejected the payment. */
 type Unclear = CodedError | RemoteError;
 
-/** Codes of the node that leave open whether it took the transaction. Every other one refuses it. */
+/** These errors leave open whether the node accepted the transaction. Any other one is a rejection. */
 const isUnclear = (error: unknown): error is Unclear =>
   error instanceof CodedError ||
   (error instanceof RemoteError && /^RPC (?!-26$)|^RPC_INTERNAL$|^RPC_STOPPING$/.test(error.code));
@@ -64,7 +64,7 @@ async function submit(client: RpcClient, prepared: PreparedTransfer): Promise<Un
   }
 }
 
-/** Pays as the options say, and asks the network for something besides where `asking` is given. */
+/** With `asking`, the payment also carries a validator request. */
 export async function pay(
   io: CliIo,
   { to, amount, asking }: Pick<SendRequest, "to" | "amount" | "asking">,
@@ -97,7 +97,7 @@ export async function pay(
 const MAX_TRIES = 20;
 const BETWEEN_TRIES_MS = 100;
 
-/** Another payment has spent a coin: it waits, or is final since. */
+/** Another payment has spent a coin: it is pending or final. */
 const isTaken = (error: unknown): boolean =>
   error instanceof RemoteError && ["TX_CONFLICT", "TX_INPUT_MISSING"].includes(error.code);
 
@@ -156,16 +156,16 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
   const state =
     silence === undefined
       ? `it is not final after ${options.timeout} s`
-      : `now the node does not answer (${silence}). The payment may be final: ask another node with --rpc-url`;
-  throw new CodedError("PAYMENT_PENDING", `the node took payment ${txid}; ${state}`);
+      : `now the node does not respond (${silence}). The payment may be final: ask another node with --rpc-url`;
+  throw new CodedError("PAYMENT_PENDING", `the node accepted payment ${txid}; ${state}`);
 }
 
 /** Reports on standard error that the node stopped responding or, without a reason, responds again. */
 function reportSilence({ io, command, options }: Sent, reason: string | undefined): void {
   const message =
     reason === undefined
-      ? "the node answers again"
-      : `the node does not answer (${printable(reason)}). Do not pay again. It is asked until --timeout (${options.timeout} s) is over`;
+      ? "the node responds again"
+      : `the node does not respond (${printable(reason)}). Do not pay again. Retrying until --timeout (${options.timeout} s)`;
   const node = { answers: reason === undefined, reason };
   io.err(`${isJson(command) ? JSON.stringify({ node }) : message}\n`);
 }
@@ -194,7 +194,7 @@ const madeBefore = ({ txid, amount, to }: PreparedTransfer): CodedError =>
 
 /** A lost response says nothing about the payment: the user must check, not pay again. */
 function lost(unclear: Unclear, txid: string): CodedError {
-  const reason = `${unclear.message}; whether the node took payment ${txid} is not known`;
+  const reason = `${unclear.message}; whether the node accepted payment ${txid} is not known`;
   return new CodedError("PAYMENT_UNKNOWN", reason, { cause: unclear });
 }
 
@@ -217,7 +217,6 @@ export const addPayOptions = (command: Command): Command =>
     .option("--timeout <seconds>", "longest wait for finality", secondsOption(0, 86_400), 60)
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);
 
-/** Adds `send`. */
 export function addSendCommand(program: Command, io: CliIo): void {
   addPayOptions(
     program

@@ -36,7 +36,6 @@ async function status(io: CliIo, command: Command): Promise<void> {
 const describe = ({ publicKey, height, outFrom }: z.infer<typeof Ejected>): string =>
   `${publicKey} (evidence in block ${height}, out from ${outFrom})`;
 
-/** Adds `status`. */
 export function addStatusCommand(program: Command, io: CliIo): void {
   program
     .command("status")

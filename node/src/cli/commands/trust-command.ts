@@ -1,4 +1,4 @@
-// `time-cli trusted-block`: the node's newest block as --trust takes it. Whoever runs it vouches for that node.
+// `time-cli trusted-block`: the node's newest block, in the form that --trust takes. It proves nothing.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { ask } from "@timecoin/sdk/rpc-client";
@@ -13,7 +13,7 @@ export function addTrustCommand(program: Command, io: CliIo): void {
   const command = program
     .command("trusted-block")
     .description(
-      "HEIGHT:HASH of the newest block, for `timed run --trust`: ask a node of your own, or one that you trust as you trust the genesis",
+      "HEIGHT:HASH of the newest block, for `timed run --trust`: use your own node, or one that you trust as much as the genesis",
     );
   command.action(async () => {
     const client = clientOf(io, command);

@@ -27,9 +27,8 @@ import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
-import { clientOf, show } from "./command-tools.ts";
+import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 import { addPayOptions, pay, type SendOptions } from "./send-command.ts";
-import { OWNER_IS_VALIDATOR_KEY, warn } from "./warn.ts";
 
 const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]) });
 const Member = z.object({
@@ -270,7 +269,8 @@ async function status(io: CliIo, keyFile: string | undefined, command: Command):
   const found = await ask(clientOf(io, command), "getvalidators", params, Validators);
   const { height, setChanges, maxSetChanges, nextEpoch, minValidators, members } = found;
   const { validatorBond, admissionKey } = found;
-  const admitted = admissionKey === undefined ? "" : `, and needs the word of key ${admissionKey}`;
+  const admitted =
+    admissionKey === undefined ? "" : `, and needs an admission signed by key ${admissionKey}`;
   const lines = [
     `block ${height}; joins and exits in this epoch: ${setChanges} of ${maxSetChanges}; the next epoch begins at height ${nextEpoch}`,
     `a new validator locks ${validatorBond.amount} TIME${admitted}; no exit leaves fewer than ${minValidators} validators`,
@@ -287,7 +287,6 @@ const tierOption = (): Option =>
     .choices(TIERS)
     .default("Bronze");
 
-/** Adds `validator register`, `admit`, `ready`, `rotate`, `exit` and `status`. */
 export function addValidatorCommands(program: Command, io: CliIo): void {
   const validator = program
     .command("validator")
@@ -316,28 +315,30 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
     validator
       .command("ready")
       .description(
-        "let a registered validator vote; ask its own node, since a peer cannot check the key",
+        "let a registered validator vote; send this to its own node, since a peer cannot check the key",
       )
       .requiredOption(...VALIDATOR_KEY),
   ).action((options: RequestOptions, command: Command) => ready(io, options, command));
   addPayOptions(
     validator
       .command("rotate")
-      .description("give a validator another key; ask its own node, which must hold both keys")
+      .description(
+        "replace a validator's key; send this to its own node, which must hold both keys",
+      )
       .requiredOption(...VALIDATOR_KEY)
       .requiredOption("--new-key <file>", "the key file that it will sign with")
-      .option("--skip-node-check", "send it although the asked node does not hold both keys"),
+      .option("--skip-node-check", "send it even if the node does not hold both keys"),
   ).action((options: RotateOptions, command: Command) => rotate(io, options, command));
   addPayOptions(
     validator
       .command("exit")
-      .description("let a validator leave; keep its node running until it votes no more")
+      .description("let a validator leave; keep its node running until it stops voting")
       .requiredOption(...VALIDATOR_KEY)
-      .option("--force", "send it although too few of the remaining validators sign"),
+      .option("--force", "send it even if too few of the remaining validators sign"),
   ).action((options: ExitOptions, command: Command) => exit(io, options, command));
   validator
     .command("status")
-    .description("who votes, joins or leaves, and how many may")
+    .description("show the validators, pending joins and exits, and their limits")
     .option("--validator-key <file>", "only this validator")
     .action(({ validatorKey }: { validatorKey?: string }, command: Command) =>
       status(io, validatorKey, command),

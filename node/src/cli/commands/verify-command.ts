@@ -1,5 +1,5 @@
-// `time-cli verify`: proves a block, or that a transaction is final, without a word of the node that is asked. What
-// is trusted is the genesis file and, where given, one block (docs/reference/protocol.md#light-clients).
+// `time-cli verify`: proves a block, or that a transaction is final, without trusting the node. It trusts only the
+// genesis file and, if given, one block (docs/reference/protocol.md#light-clients).
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -98,7 +98,7 @@ function refuseOld(
     return;
   throw new CodedError(
     "TRUST_OLD",
-    `what is trusted is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${most.blocks} blocks later it proves nothing against validators that have left since`,
+    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${most.blocks} blocks later it proves nothing against validators that have left since`,
   );
 }
 
@@ -110,7 +110,7 @@ async function targetOf(client: RpcClient, txid: string | undefined): Promise<He
   throw new CodedError("PAYMENT_PENDING", `${txid} waits for a block at ${client.url}`);
 }
 
-/** @throws CodedError CHAIN_UNPROVEN where the proven block does not hold the transaction. */
+/** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
 async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<void> {
   const { transactions, ...block } = await blockAt(client, header.height);
   const isWhole =
@@ -187,12 +187,11 @@ async function verify(
   });
 }
 
-/** Adds `verify`. */
 export function addVerifyCommand(program: Command, io: CliIo): void {
   program
     .command("verify [txid]")
     .description(
-      "prove the newest block, or that a transaction is final, without trusting the node that is asked",
+      "prove the newest block, or that a transaction is final, without trusting the node",
     )
     .requiredOption("--genesis <file>", "genesis.json of the network")
     .option(

@@ -1,5 +1,5 @@
-// The nodes of a devnet as processes that an experiment kills, pauses and starts again. A node that ends although
-// nobody told it to is not started again: that is a finding.
+// The nodes of a devnet as processes that an experiment kills, pauses and restarts. A node that exits unexpectedly is
+// not restarted: the verdict reports it as a crash.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,11 +13,11 @@ import type { Absence } from "@timecoin/chaos/plan/experiment";
 import { endOf, type NodeProcess } from "../node-process.ts";
 import { type StopOptions, stopNodes } from "../node-starter.ts";
 
-interface Place {
+interface Slot {
   process: NodeProcess;
-  /** An experiment has ended it. */
+  /** The experiment stopped it. */
   isHeldDown: boolean;
-  /** Wakes it where this program is gone. */
+  /** Resumes a paused node even if this program dies. */
   waker?: ChildProcess | undefined;
 }
 
@@ -30,12 +30,12 @@ function wakeLater(pid: number, afterMs: number): ChildProcess {
 }
 
 export class DevnetMembers implements MemberHost {
-  /** How nodes ended by themselves. */
+  /** Unexpected exits. */
   readonly crashes: string[] = [];
   /** Nobody joins a devnet. */
   readonly guests = [];
   readonly #start: (name: string) => NodeProcess;
-  readonly #places = new Map<string, Place>();
+  readonly #slots = new Map<string, Slot>();
   #isStopping = false;
 
   constructor(start: (name: string) => NodeProcess) {
@@ -43,12 +43,12 @@ export class DevnetMembers implements MemberHost {
   }
 
   start(name: string): void {
-    const place: Place = { process: this.#start(name), isHeldDown: false };
-    this.#places.set(name, place);
-    const { process } = place;
+    const slot: Slot = { process: this.#start(name), isHeldDown: false };
+    this.#slots.set(name, slot);
+    const { process } = slot;
     process.exited.then(
       (exit) => {
-        if (place.isHeldDown || this.#isStopping) return;
+        if (slot.isHeldDown || this.#isStopping) return;
         this.crashes.push(`${name} ${endOf(exit)}; its log: ${process.logPath}`);
       },
       () => undefined,
@@ -57,26 +57,26 @@ export class DevnetMembers implements MemberHost {
 
   async takeAway(name: string, action: Absence, forMs: number): Promise<void> {
     if (action === "Pause") return this.#pause(name, forMs + TTL_MARGIN_MS);
-    const place = this.#place(name);
-    place.isHeldDown = true;
+    const slot = this.#slot(name);
+    slot.isHeldDown = true;
     if (action === "Crash") {
-      const ended = place.process.exited.then(() => true);
-      place.isHeldDown = await Promise.race([ended, sleep(CRASH_MS, false, { ref: false })]);
+      const ended = slot.process.exited.then(() => true);
+      slot.isHeldDown = await Promise.race([ended, sleep(CRASH_MS, false, { ref: false })]);
       return;
     }
-    place.process.kill(action === "Kill" ? "SIGKILL" : "SIGTERM");
-    await place.process.exited;
+    slot.process.kill(action === "Kill" ? "SIGKILL" : "SIGTERM");
+    await slot.process.exited;
   }
 
   bringBack(name: string): Promise<void> {
-    if (this.#place(name).isHeldDown) this.start(name);
+    if (this.#slot(name).isHeldDown) this.start(name);
     else this.#resume(name);
     return Promise.resolve();
   }
 
   /** A rollout: run-on-devnet.ts has refused the other changes. */
   beginChange(): Promise<HostedChange> {
-    const due = [...this.#places].filter(([, place]) => !place.isHeldDown).map(([name]) => name);
+    const due = [...this.#slots].filter(([, slot]) => !slot.isHeldDown).map(([name]) => name);
     const restarted: string[] = [];
     const goOn = async (): Promise<void> => {
       const name = due.shift();
@@ -88,34 +88,34 @@ export class DevnetMembers implements MemberHost {
     return Promise.resolve({ restarted: () => restarted, goOn, end: () => undefined });
   }
 
-  /** Stops a process; it goes on by itself after the time at the latest. */
+  /** Freezes a process for at most this long. */
   #pause(name: string, atMostMs: number): void {
-    const place = this.#place(name);
-    const { pid } = place.process;
+    const slot = this.#slot(name);
+    const { pid } = slot.process;
     if (pid === undefined) return;
-    place.waker = wakeLater(pid, atMostMs);
-    place.process.kill("SIGSTOP");
+    slot.waker = wakeLater(pid, atMostMs);
+    slot.process.kill("SIGSTOP");
   }
 
   #resume(name: string): void {
-    const place = this.#place(name);
-    place.process.kill("SIGCONT");
-    // With the shell, its `sleep`: they are a group of their own.
-    if (place.waker?.pid !== undefined && place.waker.exitCode === null)
-      process.kill(-place.waker.pid, "SIGTERM");
-    place.waker = undefined;
+    const slot = this.#slot(name);
+    slot.process.kill("SIGCONT");
+    // Signals the group, so that the shell's `sleep` ends too.
+    if (slot.waker?.pid !== undefined && slot.waker.exitCode === null)
+      process.kill(-slot.waker.pid, "SIGTERM");
+    slot.waker = undefined;
   }
 
   async stop(options: StopOptions): Promise<void> {
     this.#isStopping = true;
-    for (const [name, { waker }] of this.#places) if (waker !== undefined) this.#resume(name);
-    const processes = [...this.#places.values()].map(({ process }) => process);
+    for (const [name, { waker }] of this.#slots) if (waker !== undefined) this.#resume(name);
+    const processes = [...this.#slots.values()].map(({ process }) => process);
     await stopNodes(processes, options);
   }
 
-  #place(name: string): Place {
-    const place = this.#places.get(name);
-    if (place === undefined) throw new RangeError(`the devnet has no node ${name}`);
-    return place;
+  #slot(name: string): Slot {
+    const slot = this.#slots.get(name);
+    if (slot === undefined) throw new RangeError(`the devnet has no node ${name}`);
+    return slot;
   }
 }

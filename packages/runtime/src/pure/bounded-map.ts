@@ -1,18 +1,17 @@
-// A map of at most so many entries: where it is full, the one that was added first makes room. What it drops
-// may be asked for again, so nothing may depend on what is still there. Setting a known key keeps its place;
-// deleting it first moves it to the end. For a few thousand entries: a Map looks past what it has deleted at
-// its head, so a large one that drops with each entry takes lru-cache (crypto/verify/verified-cache.ts).
+// A map with a maximum size, which evicts the oldest entry when it is full. Setting an existing key keeps its position.
+// Use it for a few thousand entries at maxSize: a Map scans past deleted entries at its head, so a large cache that evicts
+// on every insert needs lru-cache.
 
 export class BoundedMap<K, V> extends Map<K, V> {
-  readonly #most: number;
+  readonly #maxSize: number;
 
-  constructor(most: number) {
+  constructor(maxSize: number) {
     super();
-    this.#most = most;
+    this.#maxSize = maxSize;
   }
 
   override set(key: K, value: V): this {
-    if (!this.has(key) && this.size >= this.#most) {
+    if (!this.has(key) && this.size >= this.#maxSize) {
       for (const oldest of this.keys()) {
         this.delete(oldest);
         break;

@@ -20,7 +20,7 @@ export const DURATION_EXAMPLES = "500ms, 1.5s, 1m30s or 1h";
 const ZERO = /^0 ?(ms|[hms])$/;
 const PART = /([0-9.]+) ?(ms|[hms])/g;
 
-/** The milliseconds of a duration, which may be 0 or negative; undefined if the text is none. */
+/** The milliseconds of a duration, which may be 0 or negative; undefined if the text is not a duration. */
 export function parseDuration(text: string): number | undefined {
   if (ZERO.test(text)) return 0;
   if (text.length > MAX_DURATION_LENGTH || !SIGNED_DURATION_PATTERN.test(text)) return undefined;

@@ -8,7 +8,7 @@ type Fields = Readonly<Record<string, unknown>>;
 const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Text as it is where it is harmless, else with its control characters escaped. */
+/** Escapes control characters. */
 export const printable = (text: string): string =>
   text.replace(/[\p{Cc}\p{Cf}]/gu, (c) => `\\u{${(c.codePointAt(0) ?? 0).toString(16)}}`);
 
@@ -49,6 +49,6 @@ function lines(value: unknown, leastWidth = 0): readonly string[] {
   });
 }
 
-/** `value` as text that ends with a newline; its names take `leastWidth` at least. */
+/** `value` as text that ends with a newline; names are padded to at least `leastWidth`. */
 export const formatForPeople = (value: unknown, leastWidth = 0): string =>
   `${lines(value, leastWidth).map(printable).join("\n")}\n`;

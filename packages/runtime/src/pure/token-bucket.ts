@@ -1,6 +1,5 @@
-// A budget that refills with time: what one peer may make this node receive (ws-transport/links/link.ts) or
-// send (driver/gossip/response-quota.ts), and what strangers may make it verify (driver/inbound/inbound.ts). With
-// take() it may run into debt, so a large frame passes and what follows waits. Pure; the caller brings the time.
+// A budget that refills with time. take() may run into debt, so that a large frame passes and later ones wait. Pure:
+// the caller passes the time in.
 
 export class TokenBucket {
   readonly #perSecond: number;
@@ -8,7 +7,7 @@ export class TokenBucket {
   #tokens: number;
   #atMs: number;
 
-  /** @param capacity what may come at once after a quiet time. */
+  /** @param capacity the largest burst. */
   constructor(perSecond: number, capacity: number, nowMs: number) {
     this.#perSecond = perSecond;
     this.#capacity = capacity;
@@ -16,14 +15,14 @@ export class TokenBucket {
     this.#atMs = nowMs;
   }
 
-  /** Takes `cost`; returns how long to wait until the debt is paid, 0 where there is none. */
+  /** Takes `cost`; returns how long to wait until the debt is paid, 0 if there is none. */
   take(cost: number, nowMs: number): number {
     this.#refill(nowMs);
     this.#tokens -= cost;
     return this.#tokens >= 0 ? 0 : Math.ceil((-this.#tokens / this.#perSecond) * 1000);
   }
 
-  /** Takes `cost` where it can be paid without debt; otherwise nothing. */
+  /** Takes `cost` only if it can be paid without debt. */
   affords(cost: number, nowMs: number): boolean {
     this.#refill(nowMs);
     if (this.#tokens < cost) return false;

@@ -7,8 +7,8 @@ export const EXIT_CODES = {
   failed: { number: 1, meaning: "An unexpected failure; please report it." },
   usage: { number: 2, meaning: "The command line, an address or an amount is not valid." },
   file: { number: 3, meaning: "A file cannot be read or written, or is damaged." },
-  unreachable: { number: 4, meaning: "The node does not answer, or not as a TimeCoin node." },
-  refused: { number: 5, meaning: "The node or the rules refuse what was asked." },
+  unreachable: { number: 4, meaning: "The node does not respond, or is not a TimeCoin node." },
+  refused: { number: 5, meaning: "The node or the ledger's rules reject the request." },
   notFound: { number: 6, meaning: "The node knows no such block, transaction, link or ban." },
   timeout: {
     number: 7,
@@ -51,6 +51,6 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   PAYMENT_UNKNOWN: "unreachable",
 };
 
-/** The exit code of an error; whatever is not listed was refused. */
+/** An error that is not listed counts as a rejection. */
 export const exitCodeOf = (code: string): number =>
   EXIT_CODES[NAMES[code as ErrorCode] ?? "refused"].number;
