@@ -1,11 +1,10 @@
-// What a benchmark is: a stated figure, and the program that measures it for real. `npm run benchmarks -- NAME`
-// runs one (main.ts). A new benchmark is a file and a row in all-benchmarks.ts.
+// A benchmark is a target and the code that measures it. To add one, write a file and add a row to all-benchmarks.ts.
 
 export interface Measurement {
   /** The measured figure with its unit, as people read it. */
   readonly figure: string;
   readonly pass: boolean;
-  /** What stands behind the figure: parts, counts, conditions. */
+  /** Supporting detail: parts, counts, conditions. */
   readonly detail: string;
   /** The cells of the table behind it, by the table's name. */
   readonly tables?: Readonly<Record<string, readonly object[]>>;
@@ -19,7 +18,7 @@ export interface Benchmark {
   /** The figure that must hold, as people read it. */
   readonly target: string;
   readonly what: string;
-  /** Measures all of it at scale 1; benchmarks that can be tried smaller do that share of it, and fail. */
+  /** At a scale below 1, a benchmark may do only that share of its work. It then does not pass. */
   readonly measure: (say: Say, scale: number) => Promise<Measurement>;
 }
 

@@ -17,7 +17,7 @@ import { onCluster } from "./on-cluster.ts";
 const QUORATE_MS = 60_000;
 const FINAL_MS = 3_000;
 const VALIDATORS = 4;
-const NAMESPACE = "bars";
+const NAMESPACE = "benchmarks";
 
 /** Runs `measure` on a fresh network. */
 const onFreshNetwork = <T>(
@@ -71,7 +71,7 @@ const NETWORKS = 10;
 const KILLED_WITHIN_MS = 15_000;
 const GOES_ON_MS = 180_000;
 
-/** A new network; a validator is killed for good within 15 s of the first one's start. How long until the others go on. */
+/** A new network; a validator is killed permanently within 15 s of the first one's start. How long until the others go on. */
 async function firstMinute(network: NetworkHandle, product: InstalledProduct, seed: number) {
   const rng = newRng(seed, "first-minute");
   await network.kube.apply(smallNetwork(network.name, product));

@@ -1,7 +1,7 @@
 // `npm run benchmarks -- NAME [--json] [--scale 0.01]` measures one benchmark and ends with its verdict; `-- list`
 // names them all. A scale below 1 is a quick try of a long benchmark: it says so, and never passes.
 // With --json the last line is {"name", "figure", "bar", "pass", "detail", "tables"} on standard output, and
-// what it does goes to standard error. Exit code 0 where the benchmark holds, 1 where not, 2 for a wrong name.
+// what it does goes to standard error. Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong name.
 
 import { parseArgs } from "node:util";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
@@ -20,7 +20,7 @@ npm run benchmarks -- list                           name them all
   --scale N   a quick try with a part of the work, above 0 and at most 1; it never passes
   --json      the result as one line of JSON on standard output
 
-Exit code 0 where the benchmark holds, 1 where not, 2 for a wrong command line.`;
+Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
 process.exitCode = await main();
 

@@ -1,4 +1,4 @@
-// Runs one of the project's own programs and gives what it printed; what it says on standard error is passed on.
+// Runs one of the project's programs, captures its standard output, and forwards its standard error.
 
 import { spawn } from "node:child_process";
 import { fromRoot } from "../tools/network/product-images.ts";

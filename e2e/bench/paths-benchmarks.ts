@@ -116,9 +116,9 @@ const measureMishaps = (say: Say): Promise<Measurement> =>
 /** Runs a start that must fail with this code and a next step. */
 async function refusedStart(machine: NewcomerMachine, say: Say, code: string): Promise<void> {
   const { stdout } = await machine.newcomer("! npm start 2>&1", LIMIT_MS);
-  const told = new RegExp(`^error ${code}: .*?^next: .*?$`, "ms").exec(stdout);
-  if (told === null) throw new Error(`no ${code} with a next step in:\n${stdout}`);
-  say(told[0]);
+  const reported = new RegExp(`^error ${code}: .*?^next: .*?$`, "ms").exec(stdout);
+  if (reported === null) throw new Error(`no ${code} with a next step in:\n${stdout}`);
+  say(reported[0]);
 }
 
 const OLD_TOOLS = `for tool in ${TOOLS.join(" ")}; do
@@ -151,7 +151,7 @@ const measureObstacles = (say: Say): Promise<Measurement> =>
     await machine.root(`kill $(pgrep -xf 'busybox httpd -p ${address} -h /tmp')`);
     await start(machine, say);
     const detail =
-      "each was told with its code and a next step, and the start after that step worked";
+      "each was reported with its code and a next step, and the start after that step worked";
     return { figure: "a final payment after 3 refusals", pass: true, detail };
   });
 
@@ -171,7 +171,7 @@ export const PATHS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "start.obstacles",
     target: "a final payment",
-    what: "the same with old tools on PATH, a full disk, a stranger's kind cluster, and a port that is taken",
+    what: "the same with old tools on PATH, a full disk, another user's kind cluster, and a port that is taken",
     measure: measureObstacles,
   },
 ];

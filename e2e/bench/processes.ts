@@ -47,7 +47,7 @@ export class RunningCommand {
     return this.#lines;
   }
 
-  /** Milliseconds from the start to the first line that matches; throws where the command ends first. */
+  /** Milliseconds from the start to the first line that matches; throws if the command ends first. */
   async lineAfterMs(pattern: RegExp): Promise<number> {
     const seen = this.#lines.find((line) => pattern.test(line));
     if (seen !== undefined) return performance.now() - this.startedAtMs;

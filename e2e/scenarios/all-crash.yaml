@@ -1,4 +1,4 @@
-# All members are killed at the same moment, as by a power cut. Nothing that was final may be gone afterwards.
+# All members are killed at once, as by a power cut. No final block may be lost.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: all-crash }

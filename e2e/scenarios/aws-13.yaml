@@ -1,4 +1,4 @@
-# The validators stand in up to 13 AWS regions, with the delays that were measured between those.
+# The validators are spread over up to 13 AWS regions, with the delays measured between them.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: aws-13 }

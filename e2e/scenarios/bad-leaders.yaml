@@ -1,4 +1,4 @@
-# As many members as may fail speak late, claim a false height, and at last propose invalid blocks.
+# The tolerated number of members send their messages late, then claim a false height, and then propose invalid blocks.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: bad-leaders }

@@ -1,4 +1,4 @@
-# All links lose packets, then repeat and reorder messages, then carry little.
+# All links lose packets, then duplicate and reorder messages, and then have little bandwidth.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: bad-links }

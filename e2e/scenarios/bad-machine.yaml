@@ -1,5 +1,5 @@
-# The machine of as many members as may fail is bad: first its clock is two seconds behind, then its disk takes 50 ms
-# longer for each write. Blocks must go on without it, and it must sign again once its clock is right.
+# The tolerated number of members run on a faulty machine: first its clock is two seconds behind, and then each disk
+# write takes 50 ms longer. The chain must continue without them, and they must sign again once the clock is right.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: bad-machine }

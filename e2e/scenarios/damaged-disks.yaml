@@ -1,5 +1,5 @@
-# As many members as may fail are killed, and start again with a bad block and a bad write-ahead log. They must notice
-# both, get the block from the others, and sign again. In a cluster it needs the policy AllowQuorumLoss.
+# The tolerated number of members are killed, and restart with a corrupt block and a corrupt write-ahead log. They must
+# detect both, fetch the block from their peers, and sign again. In a cluster it needs the policy AllowQuorumLoss.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: damaged-disks }

@@ -1,4 +1,4 @@
-# As many leaders as may fail show two different blocks. There must be no fork, and they must be ejected.
+# The tolerated number of leaders each propose two different blocks. The chain must not fork, and they must be ejected.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: equivocation }

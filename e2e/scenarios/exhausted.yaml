@@ -1,4 +1,5 @@
-# As many members as may fail lack CPU time and memory. Then their disk is full: they must end, and come back whole.
+# The tolerated number of members run short of CPU time and memory. Then their disk is full: they must exit, and restart
+# with intact data.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: exhausted }

@@ -1,4 +1,4 @@
-# The links of the leader go and come, six times.
+# The leader's links are cut and restored six times.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: flapping }

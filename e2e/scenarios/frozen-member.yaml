@@ -1,5 +1,5 @@
-# A member stands still without ending, as one does whose machine swaps or whose disk hangs. Its links stay open and say
-# nothing. Then it wakes up in the middle of old work.
+# A member freezes without exiting, as if its machine swapped or its disk hung. Its links stay open but silent. Then it
+# resumes in the middle of stale work.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: frozen-member }

@@ -1,5 +1,5 @@
-# The leader is killed just when it is to propose, three times. One of four may fail: blocks go on, and no payment is
-# lost. After each time the member comes back and signs again.
+# The leader is killed just before it proposes, three times. One of four may fail, so the chain continues and no payment
+# is lost. Each time the member restarts and signs again.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: leader-crash }

@@ -1,5 +1,5 @@
-# As many members as the network tolerates sign nothing; then as many vote for two blocks at once. Blocks must go on, the
-# evidence must reach the chain, and nobody honest may be accused.
+# The tolerated number of members sign nothing, and then as many vote for two blocks at once. The chain must continue,
+# the evidence must be committed, and no honest validator may be convicted.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: liars }

@@ -1,4 +1,5 @@
-# As many members as the network tolerates are cut off from the rest. The rest goes on; they catch up afterwards.
+# The tolerated number of members are partitioned from the rest. The rest continue, and the minority catches up
+# afterwards.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: minority-cut }

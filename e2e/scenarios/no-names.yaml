@@ -1,5 +1,5 @@
-# A member is killed, and the others cannot look up its name when they dial it again. The links that stand need no
-# names, so blocks must go on.
+# A member is killed, and the others cannot resolve its name when they redial. Established links need no DNS, so the
+# chain must continue.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: no-names }

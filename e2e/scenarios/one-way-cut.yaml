@@ -1,4 +1,4 @@
-# The others do not hear a member that hears them, as behind a firewall that is wrong in one direction.
+# A member receives its peers' messages, but they do not receive its own, as behind a misconfigured firewall.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: one-way-cut }

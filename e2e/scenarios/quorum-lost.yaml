@@ -1,5 +1,5 @@
-# One member more is killed than the network tolerates. The chain may stand still while they are away. It must neither
-# fork nor lose a payment, and it must go on once they are back.
+# One more member is killed than the network tolerates. The chain may halt while they are down. It must neither fork nor
+# lose a payment, and it must resume once they are back.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: quorum-lost }

@@ -6,7 +6,7 @@ import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { newRng, type Rng } from "@timecoin/node/sim/world/rng";
 
 const STEPS = 10;
-const MOST_SECONDS = 12;
+const MAX_SECONDS = 12;
 /** After a sudden delay some rounds fail until the timeouts have grown. A step without a block would prove nothing. */
 const ADAPT_SECONDS = 8;
 
@@ -34,7 +34,7 @@ export function experiment(seed: number): ExperimentInput {
   const load = { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 };
   const builder = new ExperimentBuilder({ seed, baseline: "3s", load });
   for (let step = 1; step <= STEPS; step++) {
-    const seconds = 3 + rng.int(MOST_SECONDS - 2);
+    const seconds = 3 + rng.int(MAX_SECONDS - 2);
     const faults = rng.pick(DRAWS)(rng);
     const isSlow = faults.some(({ network }) => network !== undefined);
     builder.step(`step-${step}`, `${seconds + (isSlow ? ADAPT_SECONDS : 0)}s`, faults);

@@ -1,4 +1,5 @@
-# A quarter of the validators stand in Sydney. First their way to Frankfurt is slow in one direction, then they are cut off.
+# A quarter of the validators are in Sydney. First their route to Frankfurt is slow in one direction, and then they are
+# partitioned.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: region-cut }

@@ -1,4 +1,4 @@
-# Each member keeps only its two neighbours. They must pass on what the others say.
+# Each member keeps only the links to its two neighbours, so members must forward each other's messages.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: ring }

@@ -1,4 +1,5 @@
-# As many members as the network tolerates are killed at once, others each time. The next are hit only when all are back.
+# The tolerated number of members are killed at once, different ones each time. The next round starts only when all are
+# back.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: rolling-crash }

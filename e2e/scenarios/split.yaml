@@ -1,5 +1,5 @@
-# The network is cut into two parts, neither of which has a quorum. Both must stand still: the one thing that must never
-# happen is that both go on. Healed, they are one chain again.
+# The network is split into two parts, neither of which has a quorum. Both must halt. After healing, they continue as
+# one chain.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: split }

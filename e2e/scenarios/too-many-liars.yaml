@@ -1,5 +1,5 @@
-# One member more than the network tolerates votes twice. The chain may stand still, and must not fork. The liars must
-# be ejected, for good: of four validators two are left. These must go on.
+# One more member than the network tolerates votes twice. The chain may halt, and must not fork. The Byzantine
+# validators must be ejected permanently, which leaves two of four. These must continue.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: too-many-liars }

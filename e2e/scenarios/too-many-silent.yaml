@@ -1,4 +1,4 @@
-# One member more than the network tolerates signs nothing. The chain may stand still, and must go on afterwards.
+# One more member than the network tolerates signs nothing. The chain may halt, and must resume afterwards.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: too-many-silent }

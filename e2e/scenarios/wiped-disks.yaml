@@ -1,5 +1,5 @@
-# As many members as may fail are killed, and start again with no blocks and no memory of what they have signed. They
-# must get the chain from the others, wait ten blocks, and sign again. In a cluster it needs the policy AllowQuorumLoss.
+# The tolerated number of members are killed, and restart without their blocks and sign state. They must sync from their
+# peers, wait ten blocks, and sign again. In a cluster it needs the policy AllowQuorumLoss.
 apiVersion: timecoin.dev/v1alpha1
 kind: TimeCoinChaos
 metadata: { name: wiped-disks }

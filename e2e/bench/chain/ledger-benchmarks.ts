@@ -26,7 +26,7 @@ async function measureApply(say: Say, scale: number): Promise<Measurement> {
 const OUTPUTS = 1_000_000;
 /** As made-chain.ts makes them. */
 const OUTPUTS_A_BLOCK = 500;
-const MOST_MB = 300;
+const MAX_MB = 300;
 const MB_PER_MIB = 1.048576;
 const WAIT_MS = 1_800_000;
 /** Below this share of a core, a daemon only makes empty blocks. */
@@ -59,7 +59,7 @@ async function measureMemory(say: Say, scale: number): Promise<Measurement> {
       const peakMb = Math.round(node.peakResidentMiB() * MB_PER_MIB);
       return {
         figure: `${peakMb} MB at most, with ${outputs} outputs`,
-        pass: scale === 1 && peakMb > 0 && peakMb < MOST_MB,
+        pass: scale === 1 && peakMb > 0 && peakMb < MAX_MB,
         detail: `one validator starts, reads all outputs and makes blocks, in ${seconds(node.cpuMs())} of CPU time; ${Math.round(node.residentMiB() * MB_PER_MIB)} MB at the end`,
       };
     },
@@ -75,7 +75,7 @@ export const LEDGER_BENCHMARKS: readonly Benchmark[] = [
   },
   {
     name: "ledger.memory",
-    target: `< ${MOST_MB} MB`,
+    target: `< ${MAX_MB} MB`,
     what: "resident memory of a daemon with a million unspent outputs",
     measure: measureMemory,
   },

@@ -129,7 +129,7 @@ type Lie = "Silent" | "Equivocate" | "DoubleVote";
 /** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/generated/consensus.md). */
 const VIEW_CHANGE_MS = 1_000;
 
-/** The proof is the evidence against all liars. One that equivocates must lead for that, so its step is longer. */
+/** The proof is the evidence against every Byzantine validator. One that equivocates must lead for that, so its step is longer. */
 async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Row> {
   const faults = [{ target: { size: "MaxTolerated" }, byzantine: { behaviour } } as const];
   const lengthSeconds = behaviour === "Equivocate" ? 4 * validators : Math.min(30, 4 * validators);
@@ -192,7 +192,7 @@ export const CHAOS_CLUSTER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "chaos.latency",
     target:
-      "Passed, no block later than 10 s, and the measured delay within 5 % of the injected one; the view change stands beside its bound",
+      "Passed, no block later than 10 s, and the measured delay within 5 % of the injected one; the view change is shown beside its bound",
     what: "50 validators with 100, 250 and 500 ms, as round trip and one way",
     measure: onNetworks((withNetwork, scale) =>
       withNetwork(validatorsAt(scale, FIFTY), (run) =>

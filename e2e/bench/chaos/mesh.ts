@@ -30,7 +30,7 @@ const experiment = (fault: Step["faults"][number], step: Partial<Step> = {}): Ex
   steps: [{ name: "hit", for: "8s", faults: [fault], ...step }],
 });
 
-/** `words` must stand in the reasons. */
+/** `words` must appear in the reasons. */
 function rowOf(name: string, ran: Ran, outcome: Ran["outcome"], words = ""): Row {
   const proofs = ran.steps
     .flatMap(({ injections }) => injections)

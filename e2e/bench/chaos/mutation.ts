@@ -1,5 +1,5 @@
-// chaos.mutation: can the verdict fail? Four real daemons run experiments. Where no node is told of its fault, none
-// may count as proved. With a liar that the experiment knows nothing of, and with each of mutations.ts, the run must be
+// chaos.mutation: can the verdict fail? Four real daemons run experiments. If no node receives its fault, none
+// may count as proved. With a Byzantine validator that the experiment does not know of, and with each of mutations.ts, the run must be
 // Failed by the check that is there for it.
 //
 // These rows try the runner and the judge, and not the nodes. A node that counts a fault's hits and does nothing is
@@ -133,7 +133,7 @@ async function noRollout(say: Say): Promise<readonly Row[]> {
   return [{ name: "a rollout, switched off", seen: verdict.outcome, misses }];
 }
 
-async function secretLiar(say: Say): Promise<readonly Row[]> {
+async function hiddenByzantine(say: Say): Promise<readonly Row[]> {
   const steps = [{ name: "slow", for: "5s", faults: at(1, [SLOW_DISK]) }];
   const { verdict } = await run(say, { steps, recovery: { within: "10s" } }, (network) => ({
     async inject(hit, forMs) {
@@ -203,10 +203,10 @@ async function mutated(say: Say): Promise<readonly Row[]> {
 export const CHAOS_MUTATION_BENCHMARK: Benchmark = {
   name: "chaos.mutation",
   target: "every verdict turns to Failed or Inconclusive under its mutation",
-  what: "the judge, on runs of four real daemons: faults that are never begun, a secret liar, false RPC answers, and edited records of a good run",
+  what: "the judge, on runs of four real daemons: faults that are never begun, a hidden Byzantine validator, false RPC responses, and edited records of a good run",
   async measure(say, scale) {
     const rows: Row[] = [];
-    for (const part of shareOf(scale, [mutated, secretLiar, noRollout, switchedOff]))
+    for (const part of shareOf(scale, [mutated, hiddenByzantine, noRollout, switchedOff]))
       rows.push(...(await part(say)));
     return measurementOf(rows, scale);
   },

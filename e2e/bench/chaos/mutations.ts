@@ -2,7 +2,7 @@
 
 import type { Observations, Payment, StepFacts } from "@timecoin/chaos/verdict/observations";
 
-/** The members answer questions of this method with another text, as a lying build would. */
+/** The members return a different response to this method, as a malicious build would. */
 export type RpcLie = readonly [
   check: string,
   what: string,
@@ -94,10 +94,10 @@ export const CHANGES: readonly Change[] = [
   ],
   ["FinalityP50", "payments are late", late],
   ["FinalityP99", "payments are late", late],
-  ["NoProgress", "the chain stands still", stalled],
+  ["NoProgress", "the chain is halted", stalled],
   [
     "BlockIntervalP99",
-    "the chain stands still",
+    "the chain is halted",
     (seen) => ({ ...stalled(seen), head: seen.head.slice(0, 2) }),
   ],
   ["Progress during crash", "no block comes in the step", afterTheEnd],

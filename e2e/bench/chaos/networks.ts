@@ -9,7 +9,7 @@ import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-vo
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import type { Say } from "../benchmark.ts";
 import { onCluster } from "../on-cluster.ts";
-import { requireRoom, roomOf } from "../stress/preflight.ts";
+import { capacityOf, requireCapacity } from "../stress/preflight.ts";
 
 const NAME = "chaos-bench";
 const START_MS = 1_200_000;
@@ -37,7 +37,7 @@ export const onChaosCluster = <T>(
     NAME,
     (kube, product) =>
       use(async (validators, useRun, network = NAME) => {
-        requireRoom(await roomOf(kube), { validators, fullNodes: 0 });
+        requireCapacity(await capacityOf(kube), { validators, fullNodes: 0 });
         const volumes =
           kube.cluster.isKind && validators > FEW
             ? await PreparedVolumes.make(kube, validators)

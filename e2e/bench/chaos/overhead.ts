@@ -21,11 +21,11 @@ const PAYMENTS = 8_000;
 const TX_PER_SEC = 400;
 const SETTLE_MS = 1_000;
 const LONGEST_SECONDS = 180;
-const LOOK_MS = 200;
+const POLL_MS = 200;
 
 const cpuMsOf = ({ nodes }: Chain): number => total(nodes.map((node) => node.cpuMs()));
 
-/** Payments for each second of CPU time. Throws where they do not all become final. */
+/** Payments for each second of CPU time. Throws if they do not all become final. */
 async function throughputOf(chain: Chain, transactions: Transactions): Promise<number> {
   const endMs = performance.now() + LONGEST_SECONDS * 1_000;
   let height = await chain.height();
@@ -37,7 +37,7 @@ async function throughputOf(chain: Chain, transactions: Transactions): Promise<n
     if (performance.now() > endMs)
       throw new Error(`only ${final} of ${transactions.count} payments became final`);
     if (height < (await chain.height())) final += (await transactions.placesIn(++height)).length;
-    else await sleep(LOOK_MS);
+    else await sleep(POLL_MS);
   }
   return final / ((cpuMsOf(chain) - beforeMs) / 1_000);
 }

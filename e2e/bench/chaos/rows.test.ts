@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { longestOf, measurementOf, missed } from "./rows.ts";
 
-it("passes only at full scale, and only where there are rows and all of them hold", () => {
+it("passes only at full scale, and only if there are rows and all of them hold", () => {
   const good = { name: "a", seen: "1 s", misses: missed({ "too slow": true }) };
   const bad = { ...good, misses: missed({ "too slow": false }) };
   const passes = [[good], [good, bad], []].map((rows) => measurementOf(rows, 1).pass);

@@ -40,7 +40,7 @@ const inPod = async (kube: KubeAccess, pod: string, ...command: string[]): Promi
 
 const addressOf = ({ status }: KubeJson): string => String(status?.["podIP"]);
 
-/** A denied packet is never answered. */
+/** A denied packet gets no reply. */
 const CONNECT = `
 const socket = require("node:net").connect({ host: process.argv[1], port: process.argv[2], timeout: 3000 });
 for (const event of ["connect", "timeout", "error"]) socket.on(event, () => { console.log(event); process.exit(); });

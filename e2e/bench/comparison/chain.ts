@@ -15,7 +15,7 @@ export interface ChainNode {
   signal(signal: NodeJS.Signals): void;
   /** Sends a signal that ends it, and waits for the end. */
   end(signal: NodeJS.Signals): Promise<unknown>;
-  /** CPU time so far; 0 where it does not run. */
+  /** CPU time so far; 0 if it does not run. */
   cpuMs(): number;
   residentMiB(): number;
   /** Does a certificate of a height above this one hold its signature? */
@@ -27,8 +27,8 @@ export interface Transactions {
   readonly count: number;
   /** The one at this place as a JSON-RPC request. */
   call(index: number): string;
-  /** How many of a batch this answer refuses. */
-  refusalsIn(answer: string): number;
+  /** How many of a batch this response rejects. */
+  refusalsIn(response: string): number;
   /** The places of those in a block. */
   placesIn(height: number): Promise<readonly number[]>;
 }
@@ -70,10 +70,10 @@ export interface Contender {
 const POLL_MS = 25;
 const ASKED_AT_ONCE = 8;
 
-/** Waits until the first node has this block; throws where that takes too long. */
+/** Waits until the first node has this block; throws if that takes too long. */
 export async function reach(chain: Chain, height: number, timeoutMs: number): Promise<void> {
   const endMs = performance.now() + timeoutMs;
-  // A node that starts does not answer yet.
+  // A node that starts does not respond yet.
   while ((await chain.height().catch(() => 0)) < height) {
     if (performance.now() > endMs) {
       throw new Error(`height ${height} was not reached in ${timeoutMs / 1_000} s`);

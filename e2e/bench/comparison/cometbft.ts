@@ -33,11 +33,11 @@ const TRANSACTION_BYTES = 182;
 const PLACE_DIGITS = 9;
 
 async function heightOf(node: CometbftNode): Promise<number> {
-  type Answer = { readonly sync_info: { readonly latest_block_height: string } };
-  return Number((await node.ask<Answer>("status")).sync_info.latest_block_height);
+  type Reply = { readonly sync_info: { readonly latest_block_height: string } };
+  return Number((await node.ask<Reply>("status")).sync_info.latest_block_height);
 }
 
-interface CommitAnswer {
+interface CommitResult {
   readonly signed_header: {
     readonly header: { readonly time: string };
     readonly commit: {
@@ -48,7 +48,7 @@ interface CommitAnswer {
 }
 
 const certificateOf = async (node: CometbftNode, height: number) =>
-  (await node.ask<CommitAnswer>(`commit?height=${height}`)).signed_header;
+  (await node.ask<CommitResult>(`commit?height=${height}`)).signed_header;
 
 async function blockOf(node: CometbftNode, height: number): Promise<DecidedBlock> {
   const { header, commit } = await certificateOf(node, height);
@@ -77,10 +77,10 @@ const keysToSet = (node: CometbftNode, count: number): Transactions => ({
     const params = { tx: Buffer.from(text).toString("base64") };
     return JSON.stringify({ jsonrpc: "2.0", id: index, method: "broadcast_tx_sync", params });
   },
-  refusalsIn: (answer) => answer.match(/"code":\s*[1-9]|"error":/g)?.length ?? 0,
+  refusalsIn: (response) => response.match(/"code":\s*[1-9]|"error":/g)?.length ?? 0,
   async placesIn(height) {
-    type Answer = { readonly block: { readonly data: { readonly txs: readonly string[] } } };
-    const { block } = await node.ask<Answer>(`block?height=${height}`);
+    type Reply = { readonly block: { readonly data: { readonly txs: readonly string[] } } };
+    const { block } = await node.ask<Reply>(`block?height=${height}`);
     // Nine bytes are twelve digits of base64.
     return block.data.txs.map((tx) => Number(Buffer.from(tx.slice(0, 12), "base64").toString()));
   },
@@ -109,7 +109,7 @@ async function chainOf(program: string, plan: CometbftPlan): Promise<Chain> {
   };
 }
 
-/** Heights whose interval tells how long CometBFT takes besides its pause. */
+/** Heights whose interval shows how long CometBFT takes besides its pause. */
 const CALIBRATED = { from: 3, to: 10 };
 
 /**

@@ -8,7 +8,7 @@ import { withChain } from "./with-chain.ts";
 
 const SETTLE_MS = 15_000;
 /** A node must not need a second round for more blocks than these. */
-const MOST_LATE_SHARE = 0.01;
+const MAX_LATE_SHARE = 0.01;
 
 interface Window {
   readonly seconds: number;
@@ -55,7 +55,7 @@ async function measureIdle(run: TrialRun): Promise<Readonly<Record<string, numbe
 async function measureFastest(run: TrialRun): Promise<Readonly<Record<string, number>>> {
   const { blocks } = await watched(run, 0);
   const late = blocks.filter(({ round }) => round > 0).length;
-  if (late > MOST_LATE_SHARE * blocks.length) {
+  if (late > MAX_LATE_SHARE * blocks.length) {
     throw new Error(`${late} of ${blocks.length} blocks needed more than one round`);
   }
   return { interval: intervalMsOf(blocks) };
@@ -69,14 +69,14 @@ export const EMPTY_BLOCK_TRIALS: readonly Trial[] = [
       cpu: {
         what: "CPU time of all nodes for an empty block, one a second",
         unit: "ms",
-        bars: { 4: 25, 16: 100, 31: 250, 50: 500 },
-        ratioBar: 0.25,
+        targets: { 4: 25, 16: 100, 31: 250, 50: 500 },
+        ratioTarget: 0.25,
       },
       pace: { what: "time between these blocks", unit: "ms" },
       idleMemory: {
         what: "resident memory of a node, a block a second",
         unit: "MiB",
-        bars: { 4: 90, 16: 90, 31: 90, 50: 110 },
+        targets: { 4: 90, 16: 90, 31: 90, 50: 110 },
       },
       sent: { what: "sent to peers by a node, a block a second", unit: "kB/s" },
     },
@@ -89,7 +89,7 @@ export const EMPTY_BLOCK_TRIALS: readonly Trial[] = [
       interval: {
         what: "time between empty blocks, as fast as they come",
         unit: "ms",
-        bars: { 4: 15, 16: 60, 50: 300 },
+        targets: { 4: 15, 16: 60, 50: 300 },
       },
     },
     measure: measureFastest,

@@ -11,7 +11,7 @@ import { withChain } from "./with-chain.ts";
 const SETTLE_MS = 5_000;
 const WAIT_MS = 120_000;
 const START_MS = 600_000;
-const LOOK_MS = 20;
+const POLL_MS = 20;
 /** Blocks that a validator misses before it is started again. */
 const MISSED = 10;
 const TX_PER_SEC = 200;
@@ -23,7 +23,7 @@ const TX_PER_SEC = 200;
 async function extraOf(chain: Chain, validators: number): Promise<number> {
   const from = await chain.height();
   const { blocksMs } = await watched(chain, async () => {
-    // The first node tells what happens.
+    // The first node is the observer.
     for (const node of chain.nodes.slice(1)) {
       const height = await chain.height();
       node.signal("SIGSTOP");
@@ -58,7 +58,7 @@ async function signs(node: ChainNode, above: number): Promise<void> {
   const endMs = performance.now() + WAIT_MS;
   while (!(await node.hasSigned(above))) {
     if (performance.now() > endMs) throw new Error(`it did not sign in ${WAIT_MS / 1_000} s`);
-    await sleep(LOOK_MS);
+    await sleep(POLL_MS);
   }
 }
 
@@ -108,7 +108,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       deadLeader: {
         what: "what a height takes longer without its leader, timeouts alike",
         unit: "ms",
-        ratioBar: 0.75,
+        ratioTarget: 0.75,
       },
     },
     measure: async (run) => ({
@@ -122,7 +122,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       deadLeaderDefaults: {
         what: "the same, each with its defaults",
         unit: "ms",
-        ratioBar: 0.15,
+        ratioTarget: 0.15,
       },
     },
     measure: async (run) => ({ deadLeaderDefaults: await deadLeader(run, {}) }),
@@ -134,7 +134,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       restart: {
         what: "a validator killed under load, from its start to its next signature",
         unit: "s",
-        ratioBar: 1,
+        ratioTarget: 1,
       },
     },
     measure: measureRestart,
@@ -146,7 +146,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       start: {
         what: "from the start of all processes to height 10, as fast as blocks come",
         unit: "s",
-        ratioBar: 1,
+        ratioTarget: 1,
       },
     },
     measure: async (run) => ({ start: await startSeconds(run, 0) }),
@@ -155,7 +155,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
     name: "start-defaults",
     validators: [50],
     figures: {
-      startDefaults: { what: "the same, each with its defaults", unit: "s", ratioBar: 0.4 },
+      startDefaults: { what: "the same, each with its defaults", unit: "s", ratioTarget: 0.4 },
     },
     measure: async (run) => ({ startDefaults: await startSeconds(run) }),
   },

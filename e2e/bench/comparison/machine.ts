@@ -32,7 +32,7 @@ export function conditions(cometbftVersion: string): Conditions {
 }
 
 const MS_PER_TICK = 10;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /** Time of all cores that was neither idle nor spent waiting for a disk. */
 function busyMs(): number {
@@ -47,6 +47,6 @@ function busyMs(): number {
 /** How many cores are busy now, over a second in which nothing of ours runs. */
 export async function busyCores(): Promise<number> {
   const [before, startMs] = [busyMs(), performance.now()];
-  await sleep(LOOK_MS);
+  await sleep(POLL_MS);
   return (busyMs() - before) / (performance.now() - startMs);
 }

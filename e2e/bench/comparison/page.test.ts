@@ -4,7 +4,7 @@ import type { Result } from "./results.ts";
 import type { Figure } from "./trial.ts";
 
 const FIGURES: Readonly<Record<string, Figure>> = {
-  cpu: { what: "cost of a block", unit: "ms", bars: { 4: 25 }, ratioBar: 0.25 },
+  cpu: { what: "cost of a block", unit: "ms", targets: { 4: 25 }, ratioTarget: 0.25 },
   sent: { what: "bytes sent", unit: "kB/s" },
 };
 

@@ -22,7 +22,7 @@ const VERDICTS = new Map([
 
 function rowOf(result: Result, figure: Figure, last: Result | undefined): readonly string[] {
   const ratio = ratioOf(result);
-  const { bar, holds } = verdictOf(result, figure);
+  const { target, holds } = verdictOf(result, figure);
   const change = changeOf(result, last);
   return [
     figure.what,
@@ -30,7 +30,7 @@ function rowOf(result: Result, figure: Figure, last: Result | undefined): readon
     valueOf(result.ours, figure.unit),
     valueOf(result.cometbft, figure.unit),
     ratio === undefined ? "" : `${shown(ratio)} ×`,
-    bar,
+    target,
     holds === undefined ? "" : (VERDICTS.get(holds) ?? ""),
     change === undefined ? "" : `${change > 0 ? "+" : "−"}${Math.round(100 * Math.abs(change))} %`,
   ];

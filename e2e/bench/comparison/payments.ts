@@ -12,7 +12,7 @@ import { withChain } from "./with-chain.ts";
 const SETTLE_MS = 2_000;
 /** Pools and blocks fill up before anything counts. */
 const RAMP_SECONDS = 5;
-const LOOK_MS = 50;
+const POLL_MS = 50;
 /** What is still waiting when the load ends has so long to become final. */
 const DRAIN_MS = 60_000;
 /** Offered a second, by validators: what CometBFT holds without effort. */
@@ -20,11 +20,11 @@ const RATES = new Map([
   [4, 2_000],
   [16, 210],
 ]);
-const LEAST_RATE = 100;
+const MIN_RATE = 100;
 
 async function drained(chain: Chain): Promise<void> {
   const endMs = performance.now() + DRAIN_MS;
-  while (performance.now() < endMs && (await chain.waiting()) > 0) await sleep(LOOK_MS);
+  while (performance.now() < endMs && (await chain.waiting()) > 0) await sleep(POLL_MS);
   // The last block leaves the pool before everybody can ask for it.
   await sleep(SETTLE_MS);
 }
@@ -43,7 +43,7 @@ async function finalTimes(
 
 async function measureFinality(run: TrialRun): Promise<Readonly<Record<string, number>>> {
   const { contender, validators } = run;
-  const txPerSec = run.txPerSec ?? RATES.get(validators) ?? LEAST_RATE;
+  const txPerSec = run.txPerSec ?? RATES.get(validators) ?? MIN_RATE;
   const uncounted = RAMP_SECONDS * txPerSec;
   const count = uncounted + run.seconds * txPerSec;
   return await withChain(contender, { validators, blockMs: 1_000 }, SETTLE_MS, async (chain) => {
@@ -100,17 +100,17 @@ export const PAYMENT_TRIALS: readonly Trial[] = [
       finality50: {
         what: "from sending a transaction to its finality, median",
         unit: "ms",
-        ratioBar: 0.5,
+        ratioTarget: 0.5,
       },
       finality99: {
         what: "the same, 99th percentile",
         unit: "ms",
-        ratioBar: 0.5,
+        ratioTarget: 0.5,
       },
       loadMemory: {
         what: "resident memory of the largest node under that load",
         unit: "MiB",
-        bars: { 4: 250 },
+        targets: { 4: 250 },
       },
     },
     measure: measureFinality,
@@ -123,7 +123,7 @@ export const PAYMENT_TRIALS: readonly Trial[] = [
         what: "final transactions a second, as many as it takes",
         unit: "tx/s",
         isMoreBetter: true,
-        ratioBar: { 4: 0.8, 16: 1, 50: 1.2 },
+        ratioTarget: { 4: 0.8, 16: 1, 50: 1.2 },
       },
     },
     measure: measureThroughput,

@@ -13,8 +13,8 @@ const result = (ours: readonly number[], cometbft: readonly number[] = []): Resu
   conditions: { date: "2026-01-01", commit: "abc", machine: "one", node: "v24", cometbft: "1" },
 });
 
-const COST: Figure = { what: "cost", unit: "ms", bars: { 4: 25 }, ratioBar: 0.25 };
-const GAIN: Figure = { what: "gain", unit: "tx/s", isMoreBetter: true, ratioBar: { 4: 0.8 } };
+const COST: Figure = { what: "cost", unit: "ms", targets: { 4: 25 }, ratioTarget: 0.25 };
+const GAIN: Figure = { what: "gain", unit: "tx/s", isMoreBetter: true, ratioTarget: { 4: 0.8 } };
 
 describe("results", () => {
   it("compare the medians of one run", () => {
@@ -23,22 +23,25 @@ describe("results", () => {
     expect(ratioOf(result([], [10]))).toBeUndefined();
   });
 
-  it("hold where every bar that can be judged is kept", () => {
-    expect(verdictOf(result([25], [100]), COST)).toEqual({ bar: "≤ 25 ms, ≤ 0.25 ×", holds: true });
+  it("hold if every applicable target is met", () => {
+    expect(verdictOf(result([25], [100]), COST)).toEqual({
+      target: "≤ 25 ms, ≤ 0.25 ×",
+      holds: true,
+    });
     expect(verdictOf(result([25], [99]), COST).holds).toBe(false);
     expect(verdictOf(result([26], [200]), COST).holds).toBe(false);
     expect(verdictOf(result([25]), COST).holds).toBe(true);
     expect(verdictOf(result([], [99]), COST).holds).toBe(false);
-    expect(verdictOf({ ...result([99], [100]), validators: 7 }, COST).bar).toBe("≤ 0.25 ×");
+    expect(verdictOf({ ...result([99], [100]), validators: 7 }, COST).target).toBe("≤ 0.25 ×");
   });
 
   it("hold where more is better and there is enough", () => {
-    expect(verdictOf(result([80], [100]), GAIN)).toEqual({ bar: "≥ 0.8 ×", holds: true });
+    expect(verdictOf(result([80], [100]), GAIN)).toEqual({ target: "≥ 0.8 ×", holds: true });
     expect(verdictOf(result([79], [100]), GAIN).holds).toBe(false);
-    expect(verdictOf({ ...result([79], [100]), validators: 7 }, GAIN)).toEqual({ bar: "" });
+    expect(verdictOf({ ...result([79], [100]), validators: 7 }, GAIN)).toEqual({ target: "" });
   });
 
-  it("tell a change of more than a tenth, of the ratio where there is one", () => {
+  it("report a change of more than a tenth, of the ratio if there is one", () => {
     expect(changeOf(result([12]), result([10]))).toBeCloseTo(0.2);
     expect(changeOf(result([10.9]), result([10]))).toBeUndefined();
     expect(changeOf(result([20], [200]), result([10], [100]))).toBeUndefined();

@@ -1,5 +1,5 @@
-// What was measured, and what follows from it: medians, ratios, whether a bar holds, and what changed since the last
-// record. Pure; called by main of `npm run bench` and by page.ts.
+// What was measured, and what follows from it: medians, ratios, whether a target holds, and what changed since the last
+// record. Pure.
 
 import type { Conditions } from "./machine.ts";
 import { type Figure, median } from "./trial.ts";
@@ -23,44 +23,44 @@ export interface Result {
 export const keyOf = ({ figure, validators }: Pick<Result, "figure" | "validators">): string =>
   `${figure} ${validators}`;
 
-/** Ours as a part of CometBFT's; undefined where one of them is missing. */
+/** Ours as a part of CometBFT's; undefined if one of them is missing. */
 export function ratioOf({ ours, cometbft }: Result): number | undefined {
   return ours.length === 0 || cometbft.length === 0 ? undefined : median(ours) / median(cometbft);
 }
 
-const boundOf = (bound: Figure["ratioBar"], validators: number): number | undefined =>
+const boundOf = (bound: Figure["ratioTarget"], validators: number): number | undefined =>
   typeof bound === "number" ? bound : bound?.[validators];
 
 export interface Verdict {
   /** The bounds as people read them; empty where there is none. */
-  readonly bar: string;
-  /** False where all of our runs failed; undefined where there is no bound, or nothing to compare with it. */
+  readonly target: string;
+  /** False where all of our runs failed; undefined if there is no bound, or nothing to compare with it. */
   readonly holds: boolean | undefined;
 }
 
 export function verdictOf(result: Result, figure: Figure): Verdict {
   const sign = figure.isMoreBetter === true ? "≥" : "≤";
-  const most = figure.bars?.[result.validators];
-  const mostRatio = boundOf(figure.ratioBar, result.validators);
+  const most = figure.targets?.[result.validators];
+  const mostRatio = boundOf(figure.ratioTarget, result.validators);
   const keeps = (value: number | undefined, bound: number | undefined): readonly boolean[] => {
     if (value === undefined || bound === undefined) return [];
     return [figure.isMoreBetter === true ? value >= bound : value <= bound];
   };
   const ours = result.ours.length === 0 ? undefined : median(result.ours);
   const kept = [...keeps(ours, most), ...keeps(ratioOf(result), mostRatio)];
-  const bars = [
+  const targets = [
     ...(most === undefined ? [] : [`${sign} ${most} ${figure.unit}`]),
     ...(mostRatio === undefined ? [] : [`${sign} ${mostRatio} ×`]),
   ];
-  const bar = bars.join(", ");
-  if (ours === undefined && bars.length > 0) return { bar, holds: false };
-  return { bar, holds: kept.length === 0 ? undefined : kept.every((one) => one) };
+  const target = targets.join(", ");
+  if (ours === undefined && targets.length > 0) return { target, holds: false };
+  return { target, holds: kept.length === 0 ? undefined : kept.every((one) => one) };
 }
 
 const WORTH_A_MARK = 0.1;
 
 /**
- * How far the figure moved since `last`, as a part of it; undefined where that is at most a tenth. The ratio to
+ * How far the figure moved since `last`, as a part of it; undefined if that is at most a tenth. The ratio to
  * CometBFT counts where both records have one: a slower machine slows both.
  */
 export function changeOf(result: Result, last: Result | undefined): number | undefined {

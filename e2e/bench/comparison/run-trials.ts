@@ -1,5 +1,5 @@
 // Runs trials: for each size the programs in turn, again and again, so that a machine that is slower for a while is
-// slower for both. A run that fails is told of and left out; the others go on.
+// slower for both. A run that fails is reported and left out; the others go on.
 
 import { reasonOf } from "../../tools/coded-error.ts";
 import type { Progress } from "../../tools/progress.ts";
@@ -58,8 +58,8 @@ async function measured(run: Run, extent: Extent, progress: Progress): Promise<S
     .step("bench", stepOf(run), () => trial.measure({ ...extent, contender, validators }))
     .catch(reasonOf);
   if (typeof values !== "string") {
-    const told = Object.entries(values).map(([name, value]) => `${name} ${value.toFixed(1)}`);
-    progress.log("bench", told.join(", "));
+    const reported = Object.entries(values).map(([name, value]) => `${name} ${value.toFixed(1)}`);
+    progress.log("bench", reported.join(", "));
     return { run, values, failure: undefined, busyCores: busy };
   }
   progress.log("bench", values);

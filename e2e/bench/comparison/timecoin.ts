@@ -11,14 +11,14 @@ import { counterOf, total } from "./counters.ts";
 /** More than may wait at once, so that a payment never spends what is still waiting. */
 const COINS = 20_000;
 
-interface BlockAnswer {
+interface BlockResult {
   readonly timeMs: number;
   readonly certificate: { readonly round: number };
   readonly tx: readonly string[];
 }
 
 async function blockOf(node: LocalNode, height: number): Promise<DecidedBlock> {
-  const { timeMs, certificate } = await node.rpc<BlockAnswer>("getblock", [height]);
+  const { timeMs, certificate } = await node.rpc<BlockResult>("getblock", [height]);
   return { timeMs, round: certificate.round };
 }
 
@@ -45,15 +45,15 @@ export async function signedPayments(
   return {
     count,
     call: (index) => calls[index] ?? "",
-    refusalsIn: (answer) => answer.match(/"error":/g)?.length ?? 0,
+    refusalsIn: (response) => response.match(/"error":/g)?.length ?? 0,
     async placesIn(height) {
-      const { tx } = await network.node(0).rpc<BlockAnswer>("getblock", [height]);
+      const { tx } = await network.node(0).rpc<BlockResult>("getblock", [height]);
       return tx.flatMap((txid) => places.get(txid) ?? []);
     },
   };
 }
 
-/** Its own word: the operator goes by it, too. */
+/** As the node reports it; the operator relies on the same field. */
 async function hasSigned(node: LocalNode, above: number): Promise<boolean> {
   return ((await node.status())?.self.lastSignedHeight ?? 0) > above;
 }

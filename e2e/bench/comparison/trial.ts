@@ -8,9 +8,9 @@ export interface Figure {
   /** Otherwise less is better. */
   readonly isMoreBetter?: boolean;
   /** The bound of our figure, by validators. */
-  readonly bars?: Readonly<Record<number, number>>;
+  readonly targets?: Readonly<Record<number, number>>;
   /** The bound of our figure as a part of CometBFT's: for all sizes, or by validators. */
-  readonly ratioBar?: number | Readonly<Record<number, number>>;
+  readonly ratioTarget?: number | Readonly<Record<number, number>>;
 }
 
 export interface TrialRun {

@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Chain } from "./chain.ts";
 
-const LOOK_MS = 10;
+const POLL_MS = 10;
 const MEMORY_MS = 500;
 
 export interface Seen {
@@ -24,8 +24,8 @@ export async function watched(chain: Chain, use: () => Promise<void>): Promise<S
   };
   let known = await chain.height();
   const follow = async (): Promise<void> => {
-    for (; !over.signal.aborted; await sleep(LOOK_MS)) {
-      // A node that is busy may not answer in time.
+    for (; !over.signal.aborted; await sleep(POLL_MS)) {
+      // A node that is busy may not respond in time.
       const height = await chain.height().catch(() => known);
       const nowMs = performance.now();
       for (; known < height; known++) blocksMs.set(known + 1, nowMs);

@@ -1,5 +1,5 @@
-// What a long benchmark found, kept under ~/.cache/timecoin so that a second benchmark can report from the very same
-// runs. The key is a hash of every source the runs depend on: after any change there is no record.
+// Caches the result of a long simulation under ~/.cache/timecoin, so that a second benchmark can report on the same
+// runs. The key is a hash of every source that the runs depend on.
 
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -14,7 +14,7 @@ const atScale = (scale: number): string => (scale === 1 ? "" : `, scale ${scale}
 async function plannedRuns(say: Say, scale: number): Promise<SimulationCounts> {
   const recorded = recordedRuns(scale);
   if (recorded !== undefined) {
-    say("these sources have done these runs: the record stands");
+    say("using the recorded runs of these sources");
     return recorded;
   }
   const counts = await runSimulations(scaledPlan(scale), say);
@@ -24,10 +24,10 @@ async function plannedRuns(say: Say, scale: number): Promise<SimulationCounts> {
 
 async function measureSafety(say: Say, scale: number): Promise<Measurement> {
   const beyond = await runSimulations(scaledPlan(scale, BEYOND_PLAN), say, "f+1");
-  say(`f + 1 faulty: ${beyond.forked} forks seen and told in ${beyond.runs} runs`);
+  say(`f + 1 faulty: ${beyond.forked} forks detected and reported in ${beyond.runs} runs`);
   const { runs, unsafe } = await plannedRuns(say, scale);
   return {
-    figure: `${unsafe} violations in ${runs} runs; f + 1 faulty: ${beyond.forked} forks, each seen and told, ${beyond.unsafe} of ${beyond.runs} runs with an honest one at fault${atScale(scale)}`,
+    figure: `${unsafe} violations in ${runs} runs; f + 1 faulty: ${beyond.forked} forks, each detected and reported, ${beyond.unsafe} of ${beyond.runs} runs with an honest one at fault${atScale(scale)}`,
     pass: scale === 1 && unsafe === 0 && beyond.unsafe === 0 && beyond.forked > 0,
     detail: `seeds ${describePlan(scaledPlan(scale))}`,
   };
@@ -54,7 +54,7 @@ async function timedTable<T>(
   return JSON.parse(output) as T;
 }
 
-/** What the issue asks of each cell; undefined: the cell only stands in the table. */
+/** Why a cell misses its target; undefined if it meets it or has none. */
 function failureOf(cell: Cell): string | undefined {
   const { adversary, placement, delayMs, p99Ms, maxMs, nodes } = cell;
   if (placement !== "drawn") return undefined;

@@ -66,7 +66,7 @@ interface Pace {
 
 const NO_PACE: Pace = { runs: 0, stuck: 0, unsafe: 0, virtualMs: 0, heights: 0 };
 
-/** The runs of one size, with links dead for good or with the same links all standing. */
+/** The runs of one size, with permanently dead links or with a full mesh. */
 async function paceOf(range: SeedRange, isMesh: boolean, say: Say): Promise<Pace> {
   let pace = NO_PACE;
   await onAllCores(jobsOf([range]), async ({ nodes, firstSeed, runs }) => {
@@ -125,7 +125,7 @@ export const SIM_COVER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sim.connectivity",
     target: "0 stuck",
-    what: "20,000 runs with links dead for good and up to f silent, n = 4 to 34",
+    what: "20,000 runs with permanently dead links and up to f silent, n = 4 to 34",
     measure: measureConnectivity,
   },
 ];

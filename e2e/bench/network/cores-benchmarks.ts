@@ -23,7 +23,7 @@ const BLOCKS = 6;
 const BLOCK_PAYMENTS = 4_500;
 const GOSSIPED = 10_000;
 const BATCH = 100;
-const LEAST_GAIN = 1.1;
+const MIN_GAIN = 1.1;
 const WAIT_MS = 60_000;
 const POLL_MS = 25;
 
@@ -69,8 +69,8 @@ function batchesOf(payments: readonly Transaction[]): readonly string[] {
 
 async function send(node: LocalNode, batches: readonly string[]): Promise<void> {
   for (const body of batches) {
-    const answer = await (await fetch(rpcUrlOf(node.plan), { method: "POST", body })).text();
-    if (answer.includes('"error"')) throw new Error(answer.slice(0, 300));
+    const response = await (await fetch(rpcUrlOf(node.plan), { method: "POST", body })).text();
+    if (response.includes('"error"')) throw new Error(response.slice(0, 300));
   }
 }
 
@@ -132,7 +132,7 @@ async function measureCores(say: Say, scale: number): Promise<Measurement> {
   const [blocks, gossip] = [gainOf("catch-up"), gainOf("gossip")];
   return {
     figure: `catch-up ${blocks.toFixed(2)} ×, gossip ${gossip.toFixed(2)} ×`,
-    pass: scale >= 1 && Math.min(blocks, gossip) >= LEAST_GAIN,
+    pass: scale >= 1 && Math.min(blocks, gossip) >= MIN_GAIN,
     detail: `${BLOCKS} blocks of ${BLOCK_PAYMENTS} payments from the start of the process; ${GOSSIPED} payments from a validator's pool`,
     tables: { runs },
   };
@@ -141,7 +141,7 @@ async function measureCores(say: Say, scale: number): Promise<Measurement> {
 export const CORES_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "perf.cores",
-    target: `>= ${LEAST_GAIN} × as fast as without`,
+    target: `>= ${MIN_GAIN} × as fast as without`,
     what: "one daemon with a thread that verifies signatures, in catch-up and gossip",
     measure: measureCores,
   },

@@ -1,7 +1,6 @@
-// net.fuzz: ten million byte strings that nobody meant: frames, transactions and blocks with bytes changed, cut,
-// repeated, put together, or made up, and bodies of that kind to the RPC of a real daemon. Nothing may fail but in
-// the way that is meant (CodedError), and what is taken must encode to the very same bytes: two encodings of one
-// value would be two ids of one transaction.
+// net.fuzz: ten million mutated frames, transactions and blocks, and mutated request bodies for a daemon's RPC. The
+// only allowed failure is a CodedError. Whatever decodes must encode to the same bytes, because two encodings of one
+// value would give one transaction two ids.
 
 import { readFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
@@ -131,7 +130,7 @@ const CALLS = [
   '[{"jsonrpc":"2.0","id":1,"method":"getmempoolinfo"},{"jsonrpc":"2.0","id":2,"method":"listunspent","params":["x",5]}]',
 ];
 
-/** Bodies to a real daemon; what it answered that is no JSON-RPC, and how large it became. */
+/** Bodies to a real daemon; returns its invalid responses and its memory. */
 async function fuzzRpc(bodies: number, rng: Rng) {
   const faults: string[] = [];
   return await withNetwork({ validators: 1 }, async (network) => {
@@ -144,8 +143,8 @@ async function fuzzRpc(bodies: number, rng: Rng) {
       const body = Uint8Array.from(changed(rng, samples));
       const response = await fetch(url, { method: "POST", body });
       const text = await response.text();
-      const isAnswer = text === "" || parseJson(text) !== undefined;
-      if (response.status >= 500 || !isAnswer)
+      const isValid = text === "" || parseJson(text) !== undefined;
+      if (response.status >= 500 || !isValid)
         faults.push(`rpc: ${response.status} for ${toHex(body)}`);
     }
     const height = await node.rpc<number>("getblockcount");

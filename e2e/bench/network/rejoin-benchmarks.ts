@@ -1,7 +1,7 @@
-// net.rejoin: validators lose their disks again and again, each at a random moment, and come back with their key
-// alone, while payments go on. What they signed is read from the certificates in the blocks: nothing from the kill
-// on until they are past the last height that they can have signed before it, and no evidence against anybody.
-// Alone: `node e2e/bench/network/rejoin-benchmarks.ts --wipes 3 --seed 7`.
+// net.rejoin: under payments, validators repeatedly lose their disks at random moments, and restart with only their
+// key. The certificates must show no signature of theirs until they are past the last height that they could have
+// signed before, and there must be no evidence. With other options: `node e2e/bench/network/rejoin-benchmarks.ts
+// --wipes 3 --seed 7`.
 
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -25,7 +25,7 @@ const INTERVAL_MS = 200;
 const PAYMENT_PAUSE_MS = 100;
 const SETTLED_HEIGHT = 10;
 const WAIT_MS = 120_000;
-const MOST_QUIET_MS = 3_000;
+const MAX_QUIET_MS = 3_000;
 /** By default (consensus.doubleSignCheckHeight). */
 const HOLD_HEIGHTS = 10;
 
@@ -85,7 +85,7 @@ class Trial {
 
   private async wipe(): Promise<Comeback> {
     const { network, rng, down, say } = this;
-    await sleep(rng.int(MOST_QUIET_MS));
+    await sleep(rng.int(MAX_QUIET_MS));
     const node = network.node(rng.int(network.nodes.length));
     const witness = network.nodes.find((other) => other !== node);
     const publicKey = (await node.status())?.self.publicKey ?? "";

@@ -1,6 +1,6 @@
-// sync.snapshot: how long a fresh node takes from the start of its process to the head of a chain of 100,000
-// blocks with 100,000 unspent outputs, by snapshot. Three of four validators have the chain, which is made for
-// them (e2e/bench/parts/made-chain.ts), go on with it and make the snapshot; the fourth has nothing but its keys and a block to trust. Its state must be the others'.
+// sync.snapshot: the time from the start of a fresh node to the head of a chain of 100,000 blocks with 100,000 unspent
+// outputs, by snapshot. Three of four validators get a generated chain (parts/made-chain.ts), continue it and create
+// the snapshot. The fourth has only its keys and a trusted block. Its state must equal theirs.
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import {

@@ -1,4 +1,4 @@
-// net.strangers: what strangers with fresh keys and a /16 of addresses do to four real daemons, each attack alone
+// net.strangers: what untrusted peers with fresh keys and a /16 of addresses do to four real daemons, each attack alone
 // and all at once, compared with the same network left alone. In each round a validator is killed and started
 // again, and payments go on. net.eclipse: a thousand of them want all the links of a validator that has just been
 // restarted. Attackers share the machine with the daemons, at the lowest priority. Alone, shorter:
@@ -33,7 +33,7 @@ const withSettledNetwork = <T>(use: (network: LocalNetwork) => Promise<T>): Prom
     return await use(network);
   });
 
-/** What is proved to be a lie ends in bans; of load an honest peer may be guilty, too (docs/adr/0023). */
+/** Provable misbehaviour ends in bans. Mere load does not, because an honest peer can cause it too (docs/adr/0023). */
 const ENDS_IN_BANS: ReadonlySet<string> = new Set([
   "bad transactions",
   "false ids",
@@ -104,7 +104,7 @@ async function measureEclipse(): Promise<Measurement> {
       return {
         figure: `${links} of ${VALIDATORS - 1} links to validators, quorum ${quorum}`,
         pass: links >= quorum && (status?.height ?? 0) >= (other?.height ?? Infinity) - 2,
-        detail: `beside ${strangers} links of strangers of one /16, height ${status?.height ?? 0} of ${other?.height ?? 0}, ${seconds(ECLIPSE_MS)} after its restart`,
+        detail: `beside ${strangers} links of untrusted peers from one /16, height ${status?.height ?? 0} of ${other?.height ?? 0}, ${seconds(ECLIPSE_MS)} after its restart`,
       };
     } finally {
       await stop();
@@ -116,7 +116,7 @@ export const STRANGER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "net.strangers",
     target:
-      "interval p99 < 2 × idle, signs < 10 s, probes < 1 s, < 300 MiB, liars end in bans, no validator banned",
+      "interval p99 < 2 × idle, signs < 10 s, probes < 1 s, < 300 MiB, provable misbehaviour ends in bans, no validator banned",
     what: "attacks on four daemons, each alone and all at once, 60 s each",
     measure: (say, scale) => measureAttacks(say, ATTACK_MS * scale, []),
   },

@@ -1,6 +1,6 @@
-// sync.thousand: how long a fresh node takes from the start of its process to height 1,000, of empty blocks and
-// of blocks with 50 signed payments each. Three of four validators have the chain, which is made for them
-// (e2e/bench/parts/made-chain.ts), and go on with it; the fourth has nothing but its keys.
+// sync.thousand: the time from the start of a fresh node to height 1,000, with empty blocks and with 50 payments per
+// block. Three of four validators get a generated chain (parts/made-chain.ts) and continue it. The fourth has only its
+// keys.
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { allReach, withNetwork } from "../../tools/processes/local-network.ts";

@@ -26,7 +26,7 @@ const CONTROL_PLANE = `${OWN_CLUSTER.name}-control-plane`;
 export const onNode = async (...command: readonly string[]): Promise<string> =>
   (await on(CONTROL_PLANE, command)).stdout;
 
-/** Does something while parts of the control plane do not run. Ends once the API server answers again. */
+/** Does something while parts of the control plane do not run. Ends once the API server responds again. */
 export async function withoutParts<T>(
   kube: KubeAccess,
   parts: readonly Part[],
@@ -43,7 +43,7 @@ export async function withoutParts<T>(
     return await act();
   } finally {
     for (const part of parts) await onNode("mv", `/root/${part}.yaml`, `${MANIFESTS}/`);
-    await waitFor("the API server answers", SETTLED_MS, async () => {
+    await waitFor("the API server responds", SETTLED_MS, async () => {
       const { exitCode } = await kube.run(["get", "--raw", "/readyz"], { allowFailure: true });
       return exitCode === 0 ? { done: undefined } : { waiting: "it does not" };
     });
@@ -51,7 +51,7 @@ export async function withoutParts<T>(
 }
 
 /**
- * Puts the state of etcd back to what it was before `meanwhile`. All parts of Kubernetes start anew with it, as its
+ * Puts the state of etcd back to what it was before `meanwhile`. All parts of Kubernetes start again with it, as its
  * guide for a restore says. The operator does not.
  */
 export async function restoreAfter(

@@ -1,5 +1,5 @@
 // operator.api-cost: what fifty real members cost the API server and the operator. operator.thousand-pods: how long a
-// pass takes with ten networks of a hundred pods on kwok's nodes. No process answers in those pods.
+// reconcile takes with ten networks of a hundred pods on kwok's nodes. No process runs in those pods.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -15,7 +15,7 @@ import { KWOK_TEMPLATE, kwokProgram, withKwokNodes } from "./kwok-nodes.ts";
 import {
   histogramBetween,
   operatorMetrics,
-  passesBetween,
+  reconcilesBetween,
   residentMbOf,
   sentBetween,
 } from "./operator-metrics.ts";
@@ -23,7 +23,7 @@ import {
 const MEMBERS = 50;
 const WRITES_A_MEMBER = 8;
 const READS_A_MEMBER_MINUTE = 0.2;
-const MOST_MB = 120;
+const MAX_MB = 120;
 const STARTED_MS = 1_800_000;
 const WATCHED_MS = 300_000;
 
@@ -50,10 +50,7 @@ async function measureCost(say: Say, scale: number): Promise<Measurement> {
       return {
         figure: `${writes.toFixed(1)} writes a member, ${reads.toFixed(2)} reads a member and minute, ${mb} MB`,
         pass:
-          scale === 1 &&
-          writes <= WRITES_A_MEMBER &&
-          reads < READS_A_MEMBER_MINUTE &&
-          mb <= MOST_MB,
+          scale === 1 && writes <= WRITES_A_MEMBER && reads < READS_A_MEMBER_MINUTE && mb <= MAX_MB,
         detail: `${members} members; all writes until Ready, with Events and dry runs; reads in the ${seconds(watchedMs)} after that`,
       };
     } finally {
@@ -65,7 +62,7 @@ async function measureCost(say: Say, scale: number): Promise<Measurement> {
 const PODS = 1_000;
 const PODS_A_NETWORK = 100;
 const PASS_MS = 500;
-/** So that passes have news to look at. */
+/** Gives each reconcile a change to process. */
 const DELETE_EVERY_MS = 5_000;
 
 async function runningPods(kube: KubeAccess): Promise<readonly string[]> {
@@ -112,12 +109,12 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
       const { made, watched } = await watchPods(kube, pods, { watchedMs: WATCHED_MS * scale, say });
       sentBetween(before, made, say);
       sentBetween(made, watched, say);
-      say(`passes: ${histogramBetween(made, watched)}`);
-      const { passes, p99Ms } = passesBetween(made, watched);
+      say(`reconciles: ${histogramBetween(made, watched)}`);
+      const { reconciles, p99Ms } = reconcilesBetween(made, watched);
       return {
-        figure: `99 % of ${passes} passes within ${p99Ms} ms`,
+        figure: `99 % of ${reconciles} reconciles within ${p99Ms} ms`,
         pass: scale === 1 && p99Ms <= PASS_MS,
-        detail: `${pods} pods, one deleted every ${seconds(DELETE_EVERY_MS)}; while they were made, within ${passesBetween(before, made).p99Ms} ms; the operator has ${residentMbOf(watched)} MB`,
+        detail: `${pods} pods, one deleted every ${seconds(DELETE_EVERY_MS)}; while they were made, within ${reconcilesBetween(before, made).p99Ms} ms; the operator has ${residentMbOf(watched)} MB`,
       };
     }),
   );
@@ -133,7 +130,7 @@ export const OPERATOR_COST_BENCHMARKS: readonly Benchmark[] = [
   },
   {
     name: "operator.thousand-pods",
-    target: "99 % of the passes within 500 ms",
+    target: "99 % of the reconciles within 500 ms",
     what: "ten networks of 100 pods on nodes that kwok plays",
     measure: measureThousand,
   },

@@ -18,8 +18,8 @@ const REFUSED_MS = 15_000;
 const CONFIG = "timecoin.dev/config";
 
 /**
- * Restarts the container of a member without its validator key. The operator is away meanwhile, else it would mend
- * that first. Afterwards all objects are as before, so nothing but the member's own answers tells that it signs nothing.
+ * Restarts the container of a member without its validator key. The operator is away meanwhile, else it would fix
+ * that first. Afterwards all objects are as before, so nothing but the member's own status shows that it signs nothing.
  */
 async function silence(network: SpreadNetwork, member: string): Promise<void> {
   const { kube } = network;
@@ -56,7 +56,7 @@ async function silence(network: SpreadNetwork, member: string): Promise<void> {
 
 /**
  * A worker with two of the four: the first finds no other node, because its volume is that worker's disk, and the
- * second has to stay. The guide tells the way out.
+ * second has to stay. The guide describes the way out.
  */
 async function emptyCrowded(network: SpreadNetwork, say: Say): Promise<void> {
   const [worker = ""] = await network.workersWith(2);
@@ -150,7 +150,7 @@ async function measureReplace(say: Say): Promise<Measurement> {
     const network = new SpreadNetwork(kube, "demo");
     await network.start(product);
     const [crowded = ""] = await network.workersWith(2);
-    const told = (type: string, words: string) =>
+    const reported = (type: string, words: string) =>
       waitFor(`${type} says "${words}"`, SETTLED_MS, async () => {
         const { message = "" } = (await network.condition(type)) ?? {};
         return message.includes(words) ? { done: say(message) } : { waiting: message };
@@ -160,7 +160,7 @@ async function measureReplace(say: Say): Promise<Measurement> {
       timeoutMs: SETTLED_MS,
     });
     if (await network.drain(crowded, 7_000)) throw new Error("two of four were drained");
-    await told("DisruptionBlocked", "finds no node");
+    await reported("DisruptionBlocked", "finds no node");
     await network.uncordon(crowded);
     await network.isWell();
     const guide = { page: "drain", member: "", timeoutMs: SETTLED_MS };
@@ -171,7 +171,7 @@ async function measureReplace(say: Say): Promise<Measurement> {
     const startedMs = performance.now();
     const [isDrained] = await Promise.all([
       network.drain(crowded, SETTLED_MS),
-      told("Progressing", "is replaced"),
+      reported("Progressing", "is replaced"),
     ]);
     const took = seconds(performance.now() - startedMs);
     await network.waitForRest(SETTLED_MS);

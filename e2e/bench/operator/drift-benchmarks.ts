@@ -1,6 +1,6 @@
 // operator.drift: everything that somebody can do to the parts of a running network with kubectl, one edit at a time,
 // first on a network at rest, then while its members are replaced. Each must be refused by the API server or put
-// back. Then come three losses that only a person can mend: each must be told, and is mended as the guide says.
+// back. Then come three losses that only a person can fix: each must be reported, and is fixed as the guide says.
 // Meanwhile a watcher looks for a network that says Ready beside a member that is not.
 
 import { setTimeout as delay } from "node:timers/promises";
@@ -23,7 +23,7 @@ const REFUSAL = /is invalid|denied request/;
 
 interface Outcome {
   readonly edit: string;
-  /** Until the part was as before; undefined where the API server refused the edit. */
+  /** Until the part was as before; undefined if the API server refused the edit. */
   readonly repairedAfterMs: number | undefined;
 }
 
@@ -111,9 +111,9 @@ interface Loss {
   readonly what: string;
   /** Arguments of kubectl, one call each. */
   readonly calls: (member: string) => readonly (readonly string[])[];
-  /** The condition and the reason that tell of it. */
-  readonly told: readonly [string, string];
-  readonly mend: (kube: KubeAccess, member: string) => Promise<unknown>;
+  /** The condition and the reason that report it. */
+  readonly reported: readonly [string, string];
+  readonly fix: (kube: KubeAccess, member: string) => Promise<unknown>;
 }
 
 const confirmedDeletion = (object: string) => [
@@ -128,14 +128,14 @@ const LOSSES: readonly Loss[] = [
   {
     what: "a key is deleted",
     calls: (member) => confirmedDeletion(`secret/demo-${member}-keys`),
-    told: ["Accepted", "KeyMissing"],
-    mend: byGuide("A key"),
+    reported: ["Accepted", "KeyMissing"],
+    fix: byGuide("A key"),
   },
   {
     what: "a claim is deleted",
     calls: (member) => confirmedDeletion(`pvc/demo-${member}-data`),
-    told: ["DisruptionBlocked", "DataAtRisk"],
-    mend: byGuide("A claim that is being deleted"),
+    reported: ["DisruptionBlocked", "DataAtRisk"],
+    fix: byGuide("A claim that is being deleted"),
   },
   {
     what: "an added field keeps a pod from every node",
@@ -143,23 +143,26 @@ const LOSSES: readonly Loss[] = [
       ["patch", `sts/demo-${member}`, "-p", NO_NODE],
       ["delete", `pod/demo-${member}-0`, "--wait=false"],
     ],
-    told: ["Ready", "MemberFailing"],
-    mend: (kube, member) => kube.run(["delete", `sts/demo-${member}`]),
+    reported: ["Ready", "MemberFailing"],
+    fix: (kube, member) => kube.run(["delete", `sts/demo-${member}`]),
   },
 ];
 
-/** How long it takes until the loss is told. It hits a member that holds no permit. */
-async function toldAfterMs(network: SpreadNetwork, { calls, told, mend }: Loss): Promise<number> {
+/** How long it takes until the loss is reported. It hits a member that holds no permit. */
+async function reportedAfterMs(
+  network: SpreadNetwork,
+  { calls, reported, fix }: Loss,
+): Promise<number> {
   const permits = JSON.stringify((await network.object())?.status?.["disruptions"]);
   const member = permits.includes("val-1") ? "val-3" : "val-1";
   const startedMs = performance.now();
   for (const call of calls(member)) await network.kube.run(call);
-  await waitFor(told.join(" says "), SETTLED_MS, async () => {
-    const { reason = "" } = (await network.condition(told[0])) ?? {};
-    return reason === told[1] ? { done: undefined } : { waiting: reason };
+  await waitFor(reported.join(" says "), SETTLED_MS, async () => {
+    const { reason = "" } = (await network.condition(reported[0])) ?? {};
+    return reason === reported[1] ? { done: undefined } : { waiting: reason };
   });
   const tookMs = performance.now() - startedMs;
-  await mend(network.kube, member);
+  await fix(network.kube, member);
   await network.isWell();
   return tookMs;
 }
@@ -169,8 +172,8 @@ async function tryLosses(network: SpreadNetwork, say: Say): Promise<readonly num
   for (const isRolling of [false, true]) {
     for (const loss of LOSSES) {
       if (isRolling) await keepRolling(network);
-      const ms = await toldAfterMs(network, loss);
-      say(`${isRolling ? "rolling, " : ""}${loss.what}: told after ${seconds(ms)}`);
+      const ms = await reportedAfterMs(network, loss);
+      say(`${isRolling ? "rolling, " : ""}${loss.what}: reported after ${seconds(ms)}`);
       times.push(ms);
     }
   }
@@ -206,29 +209,29 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
       await network.waitForCondition("Ready", "True", SETTLED_MS);
       await network.waitForCondition("Progressing", "False", SETTLED_MS);
     }
-    const toldMs = await tryLosses(network, say);
+    const reportedMs = await tryLosses(network, say);
     lies.end();
     await watching;
     if ((await network.treasures()) !== treasures)
       throw new Error("a key, claim or genesis is lost");
-    return verdictOf({ outcomes, toldMs, lies: lies.found }, scale);
+    return verdictOf({ outcomes, reportedMs, lies: lies.found }, scale);
   });
 }
 
 interface Findings {
   readonly outcomes: readonly Outcome[];
-  readonly toldMs: readonly number[];
+  readonly reportedMs: readonly number[];
   readonly lies: readonly string[];
 }
 
-function verdictOf({ outcomes, toldMs, lies }: Findings, scale: number): Measurement {
+function verdictOf({ outcomes, reportedMs, lies }: Findings, scale: number): Measurement {
   const times = outcomes.map(({ repairedAfterMs }) => repairedAfterMs ?? 0);
   const refused = outcomes.filter(({ repairedAfterMs }) => repairedAfterMs === undefined).length;
-  const worstMs = Math.max(...times, ...toldMs);
+  const worstMs = Math.max(...times, ...reportedMs);
   return {
     figure: `max ${seconds(worstMs)}`,
     pass: scale === 1 && worstMs <= LIMIT_MS && lies.length === 0,
-    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; ${toldMs.length} losses told; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
+    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; ${reportedMs.length} losses reported; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
   };
 }
 
@@ -236,7 +239,7 @@ export const OPERATOR_DRIFT_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.drift",
     target:
-      "each refused, put back or told within 60 s, never Ready beside a failing member, nothing lost",
+      "each refused, put back or reported within 60 s, never Ready beside a failing member, nothing lost",
     what: "edits and deletions of a network's parts, at rest and during rollouts",
     measure: measureDrift,
   },

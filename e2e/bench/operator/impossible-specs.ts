@@ -1,4 +1,4 @@
-// Forty specs that cannot work, each with a word of the field or the thing that its author must be told. Some are
+// Forty specs that cannot work, each with the field or object that the error must name. Some are
 // refused by the CRD, others by the chain's own rules, by a quota, a limit, or for what does not exist.
 
 import { Faucet } from "../../tools/network/faucet.ts";
@@ -7,10 +7,10 @@ export interface ImpossibleSpec {
   readonly what: string;
   /** Whole fields of the spec. */
   readonly changes: object;
-  readonly told: string;
+  readonly reported: string;
 }
 
-/** What the namespace allows: room for one small network. */
+/** What the namespace allows: capacity for one small network. */
 export const NAMESPACE_RULES: readonly object[] = [
   {
     apiVersion: "v1",
@@ -136,8 +136,10 @@ const ROWS: readonly (readonly [string, object, string])[] = [
   ["an annotation of the Service that is none", rpc({ annotations: { "a b": "c" } }), "a b"],
 ];
 
-export const IMPOSSIBLE_SPECS: readonly ImpossibleSpec[] = ROWS.map(([what, changes, told]) => ({
-  what,
-  changes,
-  told,
-}));
+export const IMPOSSIBLE_SPECS: readonly ImpossibleSpec[] = ROWS.map(
+  ([what, changes, reported]) => ({
+    what,
+    changes,
+    reported,
+  }),
+);

@@ -46,13 +46,13 @@ export async function kwokProgram(progress: Progress): Promise<string> {
 
 function nodeOf(index: number): object {
   const name = `kwok-${index}`;
-  const room = { cpu: "1000", memory: "1000Gi", pods: `${2 * PODS_A_NODE}` };
+  const capacity = { cpu: "1000", memory: "1000Gi", pods: `${2 * PODS_A_NODE}` };
   return {
     apiVersion: "v1",
     kind: "Node",
     metadata: { name, labels: { ...labels, "kubernetes.io/hostname": name } },
     spec: { taints: [{ key: MARK, effect: "NoSchedule" }] },
-    status: { capacity: room, allocatable: room },
+    status: { capacity: capacity, allocatable: capacity },
   };
 }
 

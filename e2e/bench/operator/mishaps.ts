@@ -1,4 +1,4 @@
-// The mishaps of operator.races, one function each. Each ends when its cause is gone; the network has to mend itself.
+// The mishaps of operator.races, one function each. Each ends when its cause is gone; the network has to fix itself.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
@@ -107,7 +107,7 @@ async function preemption(network: SpreadNetwork): Promise<void> {
   }
 }
 
-/** All CPU of a worker that no other pod has asked for, in thousandths: there is room for it without `pod` only. */
+/** All CPU of a worker that no other pod has asked for, in thousandths: it fits only without `pod`. */
 async function cpuBeside(kube: KubeAccess, worker: string, pod: KubeJson): Promise<number> {
   const node = await kube.find("node", worker);
   const { cpu = "0" } = (node?.status?.["allocatable"] ?? {}) as { readonly cpu?: string };
@@ -199,7 +199,7 @@ export const MISHAPS: readonly Mishap[] = [
   { what: "a drain, a rollout and a restart at once", happens: allAtOnce },
   { what: "a worker that nobody may stay on", happens: noExecute },
   { what: "a worker that is low on memory", happens: nodePressure },
-  { what: "a pod that must make room", happens: preemption },
+  { what: "a pod that is preempted", happens: preemption },
   { what: "a frozen worker", happens: frozenWorker },
   { what: "an image missing on one worker", happens: missingImage },
   { what: "a quota that refuses the fifth pod", happens: quota },

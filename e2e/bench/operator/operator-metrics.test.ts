@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { passesBetween, residentMbOf, sentBetween } from "./operator-metrics.ts";
+import { reconcilesBetween, residentMbOf, sentBetween } from "./operator-metrics.ts";
 
 const requests = (verb: string, resource: string, code: number, count: number): string =>
   `timecoin_operator_api_request_duration_seconds_count{verb="${verb}",resource="${resource}",code="${code}"} ${count}\n`;
 
-const passes = (...counts: readonly number[]): string =>
+const reconciles = (...counts: readonly number[]): string =>
   ["0.25", "0.5", "+Inf"]
     .map(
       (le, i) =>
@@ -12,7 +12,7 @@ const passes = (...counts: readonly number[]): string =>
     )
     .join("");
 
-it("counts new requests with any answer, and none for the Lease", () => {
+it("counts new requests with any status, and none for the Lease", () => {
   const before = requests("get", "secrets", 200, 5);
   const after =
     requests("get", "secrets", 200, 7) +
@@ -23,8 +23,9 @@ it("counts new requests with any answer, and none for the Lease", () => {
   expect(() => sentBetween(after, before, () => undefined)).toThrow("started again");
 });
 
-it("finds the bound that 99 of 100 new passes keep", () => {
-  const p99Of = (...counts: number[]) => passesBetween(passes(0, 0, 50), passes(...counts)).p99Ms;
+it("finds the bound that 99 of 100 new reconciles keep", () => {
+  const p99Of = (...counts: number[]) =>
+    reconcilesBetween(reconciles(0, 0, 50), reconciles(...counts)).p99Ms;
   expect([p99Of(99, 99, 150), p99Of(98, 99, 150), p99Of(98, 98, 150), p99Of(0, 0, 50)]).toEqual([
     250,
     500,

@@ -6,7 +6,7 @@ import type { Say } from "../benchmark.ts";
 
 const FETCH = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
 const REQUESTS = /api_request_duration_seconds_count{verb="(\w+)",resource="([\w/]+)",.*} (\d+)/g;
-const PASSES = /reconcile_duration_seconds_bucket{le="([^"]+)",controller="network"} (\d+)/g;
+const RECONCILES = /reconcile_duration_seconds_bucket{le="([^"]+)",controller="network"} (\d+)/g;
 
 export const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
 
@@ -48,23 +48,24 @@ export function sentBetween(before: string, after: string, say: Say): Sent {
   return { reads, writes: sum(sent) - reads };
 }
 
-/** The passes over networks, and the lowest bound of the histogram that 99 % of them keep; Infinity where none does. */
-export function passesBetween(
+/** The reconciles over networks, and the lowest bound of the histogram that 99 % of them meet; Infinity if there is none. */
+export function reconcilesBetween(
   before: string,
   after: string,
-): { readonly passes: number; readonly p99Ms: number } {
-  const buckets = growth(PASSES, before, after);
-  const [, passes = 0] = buckets.at(-1) ?? [];
-  const [bound = "+Inf"] = buckets.find(([, count]) => count > 0 && count >= 0.99 * passes) ?? [];
-  return { passes, p99Ms: bound === "+Inf" ? Infinity : 1_000 * Number(bound) };
+): { readonly reconciles: number; readonly p99Ms: number } {
+  const buckets = growth(RECONCILES, before, after);
+  const [, reconciles = 0] = buckets.at(-1) ?? [];
+  const [bound = "+Inf"] =
+    buckets.find(([, count]) => count > 0 && count >= 0.99 * reconciles) ?? [];
+  return { reconciles, p99Ms: bound === "+Inf" ? Infinity : 1_000 * Number(bound) };
 }
 
 /** Example: "90 within 0.1 s, 100 within 0.25 s, ...". */
 export const histogramBetween = (before: string, after: string): string =>
-  growth(PASSES, before, after)
+  growth(RECONCILES, before, after)
     .map(([bound, count]) => `${count} within ${bound} s`)
     .join(", ");
 
-/** Resident memory in millions of bytes; NaN where it is not told. */
+/** Resident memory in millions of bytes; NaN if it is not reported. */
 export const residentMbOf = (metrics: string): number =>
   Math.round(Number(/^process_resident_memory_bytes (\S+)/m.exec(metrics)?.[1]) / 1e6);

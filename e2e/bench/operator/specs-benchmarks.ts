@@ -1,4 +1,4 @@
-// operator.specs: what becomes of forty specs that cannot work. Each must be refused by the API server, or told in the
+// operator.specs: what becomes of forty specs that cannot work. Each must be refused by the API server, or reported in the
 // condition Accepted, with the field or the thing that is wrong. Nothing may be made for it, and corrected in place it
 // becomes a network.
 
@@ -10,15 +10,15 @@ import { type Benchmark, type Measurement, type Say, seconds } from "../benchmar
 import { IMPOSSIBLE_SPECS, type ImpossibleSpec, NAMESPACE_RULES } from "./impossible-specs.ts";
 import { onOwnCluster } from "./workers.ts";
 
-const TOLD_MS = 10_000;
+const REPORTED_MS = 10_000;
 const QUORATE_MS = 60_000;
 const GIVE_UP_MS = 180_000;
 const MADE = "secrets,configmaps,persistentvolumeclaims,statefulsets,services,timecoinnodes,pods";
 
 interface Outcome {
   readonly what: string;
-  readonly toldAfterMs: number;
-  /** Undefined where the API server took no such object. */
+  readonly reportedAfterMs: number;
+  /** Undefined if the API server took no such object. */
   readonly quorateAfterMs: number | undefined;
   /** What was not as it must be; empty where all was. */
   readonly fault: string;
@@ -34,7 +34,7 @@ async function trySpec(
   spec: ImpossibleSpec,
   i: number,
 ): Promise<Outcome> {
-  const { what, changes, told } = spec;
+  const { what, changes, reported } = spec;
   const name = `spec-${i}`;
   const network = new NetworkHandle(kube, name);
   const startedMs = performance.now();
@@ -42,16 +42,21 @@ async function trySpec(
   const apply = ["apply", "--server-side", "--validate=strict", "-f", "-"];
   const { exitCode, stderr } = await kube.run(apply, { input, allowFailure: true });
   if (exitCode !== 0) {
-    const fault = stderr.includes(told) ? "" : `said: ${stderr}`;
-    return { what, toldAfterMs: performance.now() - startedMs, quorateAfterMs: undefined, fault };
+    const fault = stderr.includes(reported) ? "" : `said: ${stderr}`;
+    return {
+      what,
+      reportedAfterMs: performance.now() - startedMs,
+      quorateAfterMs: undefined,
+      fault,
+    };
   }
   const accepted = await network
     .waitForCondition("Accepted", "False", GIVE_UP_MS)
     .catch(() => ({ message: "nothing, and took it" }));
-  const toldAfterMs = performance.now() - startedMs;
+  const reportedAfterMs = performance.now() - startedMs;
   const made = await kube.list(MADE, `timecoin.dev/network=${name}`);
   const faults = [
-    ...(accepted.message.includes(told) ? [] : [`said: ${accepted.message}`]),
+    ...(accepted.message.includes(reported) ? [] : [`said: ${accepted.message}`]),
     ...(made.length === 0 ? [] : [`made: ${made.map(({ metadata }) => metadata.name).join(", ")}`]),
   ];
   const correctedMs = performance.now();
@@ -62,11 +67,11 @@ async function trySpec(
   await kube.run(["delete", "pvc,secret,configmap", "-l", `timecoin.dev/network=${name}`], {
     timeoutMs: GIVE_UP_MS,
   });
-  return { what, toldAfterMs, quorateAfterMs, fault: faults.join("; ") };
+  return { what, reportedAfterMs, quorateAfterMs, fault: faults.join("; ") };
 }
 
-const isGood = ({ fault, toldAfterMs, quorateAfterMs = 0 }: Outcome): boolean =>
-  fault === "" && toldAfterMs <= TOLD_MS && quorateAfterMs <= QUORATE_MS;
+const isGood = ({ fault, reportedAfterMs, quorateAfterMs = 0 }: Outcome): boolean =>
+  fault === "" && reportedAfterMs <= REPORTED_MS && quorateAfterMs <= QUORATE_MS;
 
 async function measureSpecs(say: Say, scale: number): Promise<Measurement> {
   return await onOwnCluster("spec-figures", async (kube, product) => {
@@ -75,13 +80,13 @@ async function measureSpecs(say: Say, scale: number): Promise<Measurement> {
     for (const [i, spec] of IMPOSSIBLE_SPECS.entries()) {
       if (i % Math.round(1 / scale) !== 0) continue;
       const outcome = await trySpec({ kube, product }, spec, i);
-      const { what, toldAfterMs, quorateAfterMs, fault } = outcome;
+      const { what, reportedAfterMs, quorateAfterMs, fault } = outcome;
       const then =
         quorateAfterMs === undefined
           ? "refused"
           : `corrected: Quorate after ${seconds(quorateAfterMs)}`;
       say(
-        `${what}: told after ${seconds(toldAfterMs)}, ${then}${fault === "" ? "" : `; BUT ${fault}`}`,
+        `${what}: reported after ${seconds(reportedAfterMs)}, ${then}${fault === "" ? "" : `; BUT ${fault}`}`,
       );
       outcomes.push(outcome);
     }
@@ -91,7 +96,7 @@ async function measureSpecs(say: Say, scale: number): Promise<Measurement> {
     return {
       figure: `${good} of ${outcomes.length}`,
       pass: scale === 1 && good === outcomes.length,
-      detail: `${outcomes.length - stored.length} refused by the API server, ${stored.length} told after at most ${worst(stored.map(({ toldAfterMs }) => toldAfterMs))}, corrected in place and Quorate after at most ${worst(stored.map(({ quorateAfterMs = 0 }) => quorateAfterMs))}`,
+      detail: `${outcomes.length - stored.length} refused by the API server, ${stored.length} reported after at most ${worst(stored.map(({ reportedAfterMs }) => reportedAfterMs))}, corrected in place and Quorate after at most ${worst(stored.map(({ quorateAfterMs = 0 }) => quorateAfterMs))}`,
     };
   });
 }
@@ -100,7 +105,7 @@ export const OPERATOR_SPECS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.specs",
     target:
-      "all 40 told within 10 s with the field, nothing made, corrected in place and Quorate within 60 s",
+      "all 40 reported within 10 s with the field, nothing made, corrected in place and Quorate within 60 s",
     what: "specs that cannot work",
     measure: measureSpecs,
   },

@@ -70,8 +70,8 @@ async function during(
 ): Promise<LoadFigures> {
   const taken = new Set<number>();
   const refusalsIn = (text: string): number => {
-    const answers = JSON.parse(text) as readonly { id: number; result?: string }[];
-    for (const { id, result } of answers) if (result !== undefined) taken.add(id);
+    const responses = JSON.parse(text) as readonly { id: number; result?: string }[];
+    for (const { id, result } of responses) if (result !== undefined) taken.add(id);
     return payments.refusalsIn(text);
   };
   const load = new OfferedLoad({ rpcUrls: [gateway.rpcUrl] }, { ...payments, refusalsIn });

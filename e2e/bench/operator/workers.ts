@@ -25,8 +25,8 @@ const LONGEST_INTERVAL = `
 const [port, from] = process.argv.slice(1).map(Number);
 const ask = async (calls) => {
   const body = JSON.stringify(calls.map(([method, ...params], id) => ({ jsonrpc: "2.0", id, method, params })));
-  const answer = await fetch("http://127.0.0.1:" + port, { method: "POST", headers: { "content-type": "application/json" }, body });
-  return (await answer.json()).map(({ result }) => result);
+  const response = await fetch("http://127.0.0.1:" + port, { method: "POST", headers: { "content-type": "application/json" }, body });
+  return (await response.json()).map(({ result }) => result);
 };
 const [top] = await ask([["getblockcount"]]);
 const times = [];

@@ -59,7 +59,7 @@ function costNs(transport: Transport, inner: ReturnType<typeof sink>): number {
   return Math.round(((performance.now() - startMs) * 1e6) / FRAMES);
 }
 
-/** Answers pings, as the driver does. */
+/** Replies to pings, as the driver does. */
 const answering = (transport: Transport): TransportEvents => ({
   connected: nothing,
   disconnected: nothing,

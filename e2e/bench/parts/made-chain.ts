@@ -1,8 +1,7 @@
-// Gives stopped nodes of a devnet a chain that nobody had to wait for, with the certificates of all its validators:
-// `node e2e/bench/parts/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. The first `nodes` nodes get it.
-// Each payment spends one coin and makes two, as a wallet's does. With `--outputs N` instead the first blocks hold
-// payments of 500 outputs each, until there are N, and the rest is empty. The ledger builds the blocks and the store
-// takes them, so what comes out is a chain like any other.
+// Generates a chain for the first nodes of a stopped devnet, certified by all its validators: `node
+// e2e/bench/parts/made-chain.ts DIRECTORY --blocks 1000 --payments 50 --nodes 3`. Each payment spends one coin and
+// creates two, like a wallet's. With `--outputs N`, the first blocks instead hold payments of 500 outputs each until
+// there are N, and the rest are empty. The real ledger and store build it, so it is a valid chain.
 
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -28,7 +28,7 @@ const ROUNDS = Number(process.argv[2] ?? 5);
 const PAYMENTS = 5_000;
 /** Each is paid on in every round, when its last payment is final. */
 const COINS = PAYMENTS;
-const MOST_WAITING = 2_000;
+const MAX_WAITING = 2_000;
 const FEE = 20_000n;
 
 const genesis: Genesis = {
@@ -112,7 +112,7 @@ async function measure(nodes: readonly ConsensusNode[]): Promise<number> {
   const startHeight = nodes[0]?.chain.head.height ?? 0;
   for (const [index, bytes] of payments.entries()) {
     const node = nodes[index % nodes.length];
-    while ((node?.mempool.size ?? 0) >= MOST_WAITING) await turn();
+    while ((node?.mempool.size ?? 0) >= MAX_WAITING) await turn();
     const taken = node?.driver.submit(decodeTransaction(bytes));
     if (taken?.ok !== true) throw new Error(`payment ${index}: ${taken?.reason}`);
     if (index % 50 === 0) await turn();

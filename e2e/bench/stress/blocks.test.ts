@@ -3,7 +3,7 @@ import { blockFigures } from "./blocks.ts";
 
 const block = (timeMs: number, nTx: number, round = 0) => ({ timeMs, nTx, certificate: { round } });
 
-it("tells how blocks came", () => {
+it("summarizes block intervals", () => {
   const blocks = [block(1_000, 900), block(3_000, 100), block(5_000, 90), block(11_000, 310, 1)];
   expect(blockFigures(blocks)).toEqual({
     count: 4,

@@ -1,14 +1,14 @@
-// A machine that lacks something is told before anything starts.
+// Missing capacity is reported before anything starts.
 import { expect, it } from "vitest";
-import { lacksOf, machineOf, requireRoom, warningOf } from "./preflight.ts";
+import { lacksOf, machineOf, requireCapacity, warningOf } from "./preflight.ts";
 
 const FIFTY = { validators: 50, fullNodes: 0 };
 const machine = { cores: 2, memoryMiB: 20_000, inotifyInstances: 1_024, openFiles: 1_000_000 };
 
-it("lets fifty validators start where there is room", () => {
+it("lets fifty validators start if there is capacity", () => {
   expect(lacksOf({ pods: 280, machine }, FIFTY)).toEqual([]);
   expect(warningOf({ pods: 280, machine }, FIFTY)).toBeUndefined();
-  expect(() => requireRoom({ pods: 50 }, FIFTY)).not.toThrow();
+  expect(() => requireCapacity({ pods: 50 }, FIFTY)).not.toThrow();
 });
 
 it("names all that is missing, with both figures", () => {
@@ -19,7 +19,7 @@ it("names all that is missing, with both figures", () => {
     "200 inotify instances (sysctl fs.inotify.max_user_instances) are needed, and there are 128",
     "15000 open files (sysctl fs.file-max) are needed, and there are 1024",
   ]);
-  expect(() => requireRoom({ pods: 40 }, FIFTY)).toThrow(/STRESS_MACHINE.*there are 40/);
+  expect(() => requireCapacity({ pods: 40 }, FIFTY)).toThrow(/STRESS_MACHINE.*there are 40/);
 });
 
 it("only warns of too few cores", () => {

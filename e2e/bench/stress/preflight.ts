@@ -1,14 +1,14 @@
-// What a cluster must have for so many members, told before they start: a machine that lacks something shows it as
-// pods that hang, minutes later and in odd ways. Pure, but for the reader at the end; called by stress-run.ts.
+// What a cluster must have for so many members, reported before they start: a machine that lacks something shows it as
+// pods that hang, minutes later and in odd ways. Pure, except for the reader at the end.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 
-export interface Room {
+export interface Capacity {
   /** Pods that the nodes take beside those that run. */
   readonly pods: number;
-  /** The resources of the machine behind the nodes; undefined where it cannot be asked. */
+  /** The resources of the machine behind the nodes; undefined if it cannot be asked. */
   readonly machine?: {
     readonly cores: number;
     readonly memoryMiB: number;
@@ -32,7 +32,7 @@ const MEMBER_FILES = 300;
 const VALIDATORS_OF_CORE = 25;
 
 /** What is missing for these members, each as a sentence; without it they do not start. */
-export function lacksOf({ pods, machine }: Room, { validators, fullNodes }: Members): string[] {
+export function lacksOf({ pods, machine }: Capacity, { validators, fullNodes }: Members): string[] {
   const members = validators + fullNodes;
   const needs = [
     { what: "free places for pods", has: pods, needs: members },
@@ -57,16 +57,16 @@ export function lacksOf({ pods, machine }: Room, { validators, fullNodes }: Memb
     .map((each) => `${each.needs} ${each.what} are needed, and there are ${each.has}`);
 }
 
-/** What will be slow and works all the same; undefined where nothing is. */
-export function warningOf({ machine }: Room, { validators }: Members): string | undefined {
+/** What will be slow and works all the same; undefined if nothing is. */
+export function warningOf({ machine }: Capacity, { validators }: Members): string | undefined {
   const cores = Math.ceil(validators / VALIDATORS_OF_CORE);
   if (machine === undefined || machine.cores >= cores) return undefined;
   return `${validators} validators keep about ${cores} cores busy, and there are ${machine.cores}: blocks will come late`;
 }
 
 /** Throws STRESS_MACHINE where the members would not start. */
-export function requireRoom(room: Room, members: Members): void {
-  const lacks = lacksOf(room, members);
+export function requireCapacity(capacity: Capacity, members: Members): void {
+  const lacks = lacksOf(capacity, members);
   if (lacks.length === 0) return;
   throw new ToolingError({
     code: "STRESS_MACHINE",
@@ -76,8 +76,8 @@ export function requireRoom(room: Room, members: Members): void {
   });
 }
 
-/** The figures of a node's /proc, as `roomOf` reads them. */
-export function machineOf(text: string): NonNullable<Room["machine"]> {
+/** The figures of a node's /proc, as `capacityOf` reads them. */
+export function machineOf(text: string): NonNullable<Capacity["machine"]> {
   const [cores = 0, memoryKiB = 0, inotifyInstances = 0, openFiles = 0] = text
     .trim()
     .split(/\s+/)
@@ -94,7 +94,7 @@ cat /proc/sys/fs/inotify/max_user_instances /proc/sys/fs/file-max
 const allocatablePods = ({ status }: KubeJson): number =>
   Number(((status?.["allocatable"] ?? {}) as { pods?: string }).pods ?? 0);
 
-export async function roomOf(kube: KubeAccess): Promise<Room> {
+export async function capacityOf(kube: KubeAccess): Promise<Capacity> {
   const nodes = await kube.list("nodes");
   const running = JSON.parse((await kube.run(["get", "pods", "-A", "-o", "json"])).stdout) as {
     readonly items: readonly unknown[];

@@ -36,7 +36,7 @@ export interface Row {
 
 const BLOCK_MS = 2_000;
 /** A multiple of the interval that the genesis asks for. */
-const MOST_LATE = 1.1;
+const MAX_LATE = 1.1;
 const QUORATE_MS = 60_000;
 const READY_MS = 90_000;
 const ALL_READY_MS = 240_000;
@@ -60,7 +60,7 @@ export function rowsOf(found: StressReport, { fullNodes, txPerSec }: Asked): rea
   return [
     within("apply to Quorate", found.quorateMs, fullNodes === 0 ? QUORATE_MS : ALL_READY_MS),
     within("apply to all ready", found.readyMs, readyMs),
-    within("mean time between blocks", blocks.meanMs, BLOCK_MS * MOST_LATE),
+    within("mean time between blocks", blocks.meanMs, BLOCK_MS * MAX_LATE),
     {
       figure: "heights decided in their first round",
       value: percent(blocks.inFirstRound),
@@ -109,6 +109,6 @@ export function tableOf(rows: readonly Row[]): string {
   return [line(head), rule, ...rest.map(line)].join("\n");
 }
 
-/** What stands behind the table. */
+/** The conditions of the run. */
 export const conditionsOf = (asked: Asked, { blocks }: StressReport): string =>
   `${asked.validators} validators, ${asked.fullNodes} full nodes; ${blocks.count} blocks in ${asked.minutes} minutes with ${asked.txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}, longest ${seconds(blocks.longestMs)}`;

@@ -15,13 +15,13 @@ import { signedPayments } from "../comparison/timecoin.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, type BlockFigures, blockFigures } from "./blocks.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
-import { requireRoom, roomOf, warningOf } from "./preflight.ts";
+import { capacityOf, requireCapacity, warningOf } from "./preflight.ts";
 import type { Asked, StressReport } from "./report.ts";
 import { NAME, Payer, payingNetwork, stressNetwork } from "./stress-network.ts";
 
 const START_MS = 1_200_000;
 const BACK_MS = 600_000;
-const TELL_MS = 15_000;
+const REPORT_MS = 15_000;
 /** Each is paid on and on: at 50 payments a second again after 40 s, when its last payment is long final. */
 const COINS = 2_000;
 /** The API server passes on ten at the price of one. */
@@ -37,9 +37,9 @@ interface Scene {
 /** Runs all of it in a namespace of its own, which is removed at the end. */
 export const stress = (asked: Asked, say: Say): Promise<StressReport> =>
   onCluster(NAME, async (kube, product) => {
-    const room = await roomOf(kube);
-    requireRoom(room, asked);
-    const warning = warningOf(room, asked);
+    const capacity = await capacityOf(kube);
+    requireCapacity(capacity, asked);
+    const warning = warningOf(capacity, asked);
     if (warning !== undefined) say(warning);
     say(`if you stop this run, its network goes on until you delete the namespace ${NAME}`);
     if (!kube.cluster.isKind) return await measured(kube, product, { asked, say });
@@ -84,7 +84,7 @@ async function started(
   const over = new AbortController();
   const startedMs = performance.now();
   await network.kube.apply(object);
-  const telling = tellProgress(network, over.signal, (line) =>
+  const reporting = reportProgress(network, over.signal, (line) =>
     say(`${seconds(performance.now() - startedMs)}: ${line}`),
   );
   // A watch costs the API server nothing; asking again and again would take from those that start.
@@ -100,13 +100,17 @@ async function started(
     return { quorateMs, readyMs };
   } finally {
     over.abort();
-    await telling;
+    await reporting;
   }
 }
 
-async function tellProgress(network: NetworkHandle, signal: AbortSignal, say: Say): Promise<void> {
+async function reportProgress(
+  network: NetworkHandle,
+  signal: AbortSignal,
+  say: Say,
+): Promise<void> {
   while (!signal.aborted) {
-    await delay(TELL_MS, undefined, { signal }).catch(() => undefined);
+    await delay(REPORT_MS, undefined, { signal }).catch(() => undefined);
     if (signal.aborted) return;
     const { message = "no word of the operator yet" } = (await network.condition("Ready")) ?? {};
     say(message);

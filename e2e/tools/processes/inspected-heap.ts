@@ -1,5 +1,5 @@
-// The memory of a running daemon after its garbage is gone, asked of Node's inspector. The daemon is started with
-// INSPECT_FLAGS. For benchmarks that look for growth.
+// The memory of a running daemon after a forced garbage collection, read through Node's inspector. Start the daemon
+// with INSPECT_FLAGS.
 
 import type { LocalNode } from "./local-network.ts";
 
@@ -14,7 +14,7 @@ export interface InspectedHeap {
   readonly externalMiB: number;
 }
 
-interface Answer {
+interface Reply {
   readonly id?: number;
   readonly result?: { readonly result?: { readonly value?: string } };
 }
@@ -44,15 +44,15 @@ export async function inspectedHeap(node: LocalNode): Promise<InspectedHeap> {
   }
 }
 
-function call(socket: WebSocket, id: number, method: string, params = {}): Promise<Answer> {
+function call(socket: WebSocket, id: number, method: string, params = {}): Promise<Reply> {
   return new Promise((resolve, reject) => {
-    const late = setTimeout(() => reject(new Error(`${method} is not answered`)), WAIT_MS);
+    const late = setTimeout(() => reject(new Error(`${method} got no response`)), WAIT_MS);
     const heard = ({ data }: MessageEvent): void => {
-      const answer = JSON.parse(String(data)) as Answer;
-      if (answer.id !== id) return;
+      const response = JSON.parse(String(data)) as Reply;
+      if (response.id !== id) return;
       clearTimeout(late);
       socket.removeEventListener("message", heard);
-      resolve(answer);
+      resolve(response);
     };
     socket.addEventListener("message", heard);
     socket.send(JSON.stringify({ id, method, params }));

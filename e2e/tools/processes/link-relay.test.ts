@@ -72,7 +72,7 @@ describe("LinkRelay", () => {
     });
   }
 
-  /** A connection that stands, both ways proved. */
+  /** An open connection, verified in both directions. */
   async function pair(): Promise<{ dialler: End; listener: End }> {
     const dialler = dial();
     dialler.socket.write("a");
@@ -105,7 +105,7 @@ describe("LinkRelay", () => {
     await dialler.reads("zy");
   });
 
-  it("tells an end only where bytes pass, and after them", async () => {
+  it("forwards an end only in an open direction, and after them", async () => {
     const { dialler, listener } = await pair();
     relay.hold("there");
     dialler.socket.end("b");
@@ -138,7 +138,7 @@ describe("LinkRelay", () => {
     expect(accepted).toHaveLength(1);
   });
 
-  it("closes what stands and refuses dials while it is broken", async () => {
+  it("closes open connections and refuses dials while it is broken", async () => {
     const { dialler, listener } = await pair();
     relay.break();
     await dialler.ends();

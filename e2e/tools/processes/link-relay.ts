@@ -1,6 +1,6 @@
-// One way from a daemon to a peer, as a small TCP relay that can be cut while both run. A held direction stops as at a
-// firewall that drops: nobody is told, bytes and ends wait, and nobody can link. A broken one closes what stands and
-// refuses dials. No byte is lost or changed by a cut that is healed, so encrypted links go on.
+// A small TCP relay from a daemon to one peer, which can be cut while both run. A held direction acts like a firewall
+// that drops packets: neither side is notified, data waits, and new connections hang. A broken relay closes its
+// connections and refuses new ones. Healing loses and changes no byte, so TLS connections survive.
 
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";

@@ -1,5 +1,5 @@
 // Pairs of payments that spend the same coin, and the verdict on them: which of each became final at which node.
-// Pure. Made and sent by double-spends.ts.
+// Pure.
 
 import type { Transaction } from "@timecoin/protocol/types/chain";
 

@@ -1,4 +1,5 @@
-// Somebody who follows a guide outside Kubernetes: a folder, the two programs, and ports for one node.
+// The environment of a user who follows a guide outside Kubernetes: a directory, the two programs, and ports for one
+// node.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -40,7 +41,7 @@ export class Reader extends DaemonProcess {
     return (await run("bash", this.#script(commands), { timeoutMs: WAIT_MS })).stdout;
   }
 
-  /** Commands that end with `timed run`. It returns once that node has a block; the log begins anew. */
+  /** Commands that end with `timed run`. It returns once that node has a block; the log begins again. */
   async start(commands: string): Promise<void> {
     const { host, p2pPort, rpcPort, opsPort } = this.plan;
     const ports = Object.entries({ p2p: p2pPort, rpc: rpcPort, ops: opsPort })

@@ -13,7 +13,7 @@ const line = (height: number, round: number, second: number): string =>
   });
 
 describe("roundEntriesOf", () => {
-  it("reads rounds entered, and passes over all else, half a line included", () => {
+  it("reads rounds entered, and skips everything else, half a line included", () => {
     const log = [
       line(1, 0, 1),
       '{"message":"lock","height":1,"round":0,"reason":"newRound"}',

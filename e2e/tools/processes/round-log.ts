@@ -23,7 +23,7 @@ export interface Commit {
   readonly atMs: number;
 }
 
-/** The commits in one node's log, in its order; lines that are none are passed over. */
+/** The commits in one node's log, in its order; lines that are none are skipped. */
 export function commitsOf(log: string): readonly Commit[] {
   return log.split("\n").flatMap((line) => {
     if (!line.includes('"block committed"')) return [];
@@ -33,12 +33,12 @@ export function commitsOf(log: string): readonly Commit[] {
   });
 }
 
-/** When the node last wrote that it committed `height`, in Unix ms; undefined where it never did. */
+/** When the node last wrote that it committed `height`, in Unix ms; undefined if it never did. */
 export function committedAtMs(log: string, height: number): number | undefined {
   return commitsOf(log).findLast((commit) => commit.height === height)?.atMs;
 }
 
-/** The entries in one node's log, in its order; lines that are none are passed over. */
+/** The entries in one node's log, in its order; lines that are none are skipped. */
 export function roundEntriesOf(node: number, log: string): readonly RoundEntry[] {
   return log.split("\n").flatMap((line) => {
     if (!line.includes('"newRound"')) return [];

@@ -23,7 +23,7 @@ const WARM_UP_SHARE = 0.4;
 const TRIMMED_SHARE = 0.01;
 const ROUNDS = 3;
 /** A figure of fewer is chance. */
-const LEAST_SAMPLES = 8;
+const MIN_SAMPLES = 8;
 const PAYMENTS = 600;
 
 /** Messages that none of these runs sends are taken for others of their size. */
@@ -53,7 +53,7 @@ export function measureHandling(sendUs: number, say: (line: string) => void): Ha
       ...run({ nodes: 4, heights: 60, wallets: PAYMENTS, compactFromBytes: 1 }, sendUs),
     ];
   });
-  const points = pointsOf(rounds).filter(({ count }) => count >= LEAST_SAMPLES);
+  const points = pointsOf(rounds).filter(({ count }) => count >= MIN_SAMPLES);
   const empty = points.filter(({ txs }) => txs < 1);
   const lines = new Map(
     HANDLED.map((type) => [type, lineOf(empty.filter(of(type, "nothing")))] as const),

@@ -45,7 +45,7 @@ const cpuUs = (): number => {
   return user + system;
 };
 
-/** The second process: answers "cpu" with its CPU time and the frames received. */
+/** The second process: replies to "cpu" with its CPU time and the frames received. */
 async function receive(address: string): Promise<void> {
   let frames = 0;
   const events = { connected: nothing, disconnected: nothing, frame: () => void frames++ };
@@ -56,15 +56,15 @@ async function receive(address: string): Promise<void> {
   process.on("message", () => process.send?.({ cpuUs: cpuUs(), frames }));
 }
 
-type Answer = { readonly cpuUs: number; readonly frames: number };
+type Reply = { readonly cpuUs: number; readonly frames: number };
 
 export async function measureLinks(): Promise<Pick<Costs, "send" | "receive" | "handshakeUs">> {
   const { transport, address } = await open(1, []);
   transport.start({ connected: nothing, disconnected: nothing, frame: nothing });
   const child = fork(import.meta.filename, [address]);
-  const ask = (): Promise<Answer> =>
+  const ask = (): Promise<Reply> =>
     new Promise((resolve) => {
-      child.once("message", (answer) => resolve(answer as Answer));
+      child.once("message", (response) => resolve(response as Reply));
       child.send("cpu");
     });
   const before = cpuUs();
@@ -85,7 +85,7 @@ export async function measureLinks(): Promise<Pick<Costs, "send" | "receive" | "
 interface Broadcast {
   readonly transport: WsTransport;
   readonly sizeBytes: number;
-  readonly ask: () => Promise<Answer>;
+  readonly ask: () => Promise<Reply>;
 }
 
 interface FrameCost {

@@ -49,7 +49,7 @@ export class CometbftNode extends DaemonProcess {
     return (JSON.parse(key) as { readonly address: string }).address;
   }
 
-  /** The result of an RPC call, such as `commit?height=7`. Throws where it answers an error, or nothing. */
+  /** The result of an RPC call, such as `commit?height=7`. Throws on an error or no response. */
   async ask<T>(call: string): Promise<T> {
     const url = `${rpcUrlOf(this.plan)}/${call}`;
     const response = await fetch(url, { signal: AbortSignal.timeout(ANSWER_MS) });

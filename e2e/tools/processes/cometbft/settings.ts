@@ -3,7 +3,7 @@
 /** By section and key, such as `consensus.timeout_commit`; keys above all sections begin with a dot. */
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
-/** A new config.toml with these settings. Throws where it has no such key, as a typing error would go unseen. */
+/** A new config.toml with these settings. Throws if it has no such key, as a typing error would go unseen. */
 export function withSettings(toml: string, settings: Settings): string {
   const open = new Map(Object.entries(settings));
   let section = "";

@@ -1,5 +1,5 @@
-// Strangers in a process of their own: what they compute must not delay the probes of whoever measures. Started by
-// startAttack, ended by its signal. The world and the names of the attacks come as one JSON argument.
+// Runs attacks in a separate process, so that their work does not delay the measuring process. The network and the
+// names of the attacks are passed as one JSON argument.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -36,7 +36,7 @@ export function startAttack(attacks: readonly Attack[], world: World): () => Pro
     stdio: ["ignore", "ignore", "inherit"],
   });
   endWithThisProcess(child, "SIGKILL");
-  // Strangers have machines of their own: here they take the CPU that the daemons leave.
+  // Attackers have machines of their own: here they take the CPU that the daemons leave.
   if (child.pid !== undefined) setPriority(child.pid, LOW_PRIORITY);
   return async () => {
     const ended = child.exitCode === null ? once(child, "exit") : undefined;

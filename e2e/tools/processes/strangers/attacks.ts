@@ -1,11 +1,11 @@
-// What strangers do to a node's links, and the table of all attacks. Each goes on without end, with new keys and
-// addresses as often as the node throws the old ones out, bounded only by what this process can send.
+// Attacks on a node's links, and the table of all attacks. Each runs until it is killed, and takes new keys and
+// addresses whenever the node drops the old ones.
 
 import { randomBytes, randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { encodeFrame } from "@timecoin/protocol/codec/frames";
-import { halfOpen, link, newStranger, type StrangerLink } from "./stranger.ts";
+import { type AttackerLink, halfOpen, link, newIdentity } from "./stranger.ts";
 import {
   type Attack,
   anyAddress,
@@ -24,10 +24,10 @@ const SYBILS_SIDE_BY_SIDE = 64;
 const BATCH = 200;
 
 /** Sends one of the frames many times, and waits until the system has taken it. */
-async function flood({ ws, socket }: StrangerLink, frames: readonly Uint8Array[]): Promise<void> {
+async function flood({ ws, socket }: AttackerLink, frames: readonly Uint8Array[]): Promise<void> {
   for (let i = 0; i < BATCH; i++) ws.send(frames[i % frames.length] ?? new Uint8Array(1));
   if (!socket.writableNeedDrain) return;
-  // A link that is cut off while it waits is dialled anew.
+  // A link that is cut off while it waits is dialled again.
   await Promise.race([once(socket, "drain"), sleep(1_000)]).catch(() => undefined);
 }
 
@@ -70,12 +70,12 @@ async function sybils({ targets: [target] }: World): Promise<never> {
     for (;;) {
       const number = next++ % SYBILS;
       const address = `127.1.${number >> 2}.${1 + (number & 3)}`;
-      if ((await link(newStranger(), target, address)) === undefined) await sleep(RETRY_MS);
+      if ((await link(newIdentity(), target, address)) === undefined) await sleep(RETRY_MS);
     }
   });
 }
 
-const onLinks = (name: string, act: (one: StrangerLink) => Promise<void>): Attack =>
+const onLinks = (name: string, act: (one: AttackerLink) => Promise<void>): Attack =>
   linked({ name, sideBySide: SIDE_BY_SIDE, act });
 
 export const SYBIL_ATTACK: Attack = { name: "sybils", run: sybils };

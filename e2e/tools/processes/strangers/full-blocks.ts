@@ -1,4 +1,4 @@
-// Fills a few blocks of a local network, so that answers with blocks cost something: payments that split coins in
+// Fills a few blocks of a local network, so that responses with blocks cost something: payments that split coins in
 // hundreds of parts, then one payment from each part.
 
 import type { LocalNetwork } from "../local-network.ts";

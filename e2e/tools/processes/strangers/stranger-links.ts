@@ -1,10 +1,10 @@
-// Strangers that link with the nodes and do something for as long as they are let, from addresses of 127.1.0.0/16: one
-// provider's network. A stranger that is thrown out comes back with a new key and another address.
+// Attackers that connect from 127.1.0.0/16, which represents one provider's network. An attacker that is disconnected
+// returns with a new key and address.
 
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decodeFrame, frameTypeOf, type Message } from "@timecoin/protocol/codec/frames";
-import { link, newStranger, type StrangerLink, type Target } from "./stranger.ts";
+import { type AttackerLink, link, newIdentity, type Target } from "./stranger.ts";
 
 /** What attackers know of the network. */
 export interface World {
@@ -26,18 +26,18 @@ export interface Attack {
   readonly run: (world: World) => Promise<never>;
 }
 
-/** What a linked stranger does. */
-export interface Misdeed {
+/** What a linked attacker does. */
+export interface Behaviour {
   readonly name: string;
-  /** Strangers that are linked, or try to be, at one time. */
+  /** Attackers that are linked, or try to be, at one time. */
   readonly sideBySide: number;
   /** Once; it is called again until the link ends. */
-  readonly act: (one: StrangerLink, world: World) => Promise<void>;
-  /** What it does with the node's questions for transactions; without it, nothing is read. */
-  readonly asked?: (one: StrangerLink, message: Message) => void;
+  readonly act: (one: AttackerLink, world: World) => Promise<void>;
+  /** What it does with the node's requests for transactions; without it, nothing is read. */
+  readonly asked?: (one: AttackerLink, message: Message) => void;
 }
 
-/** Before a stranger that was refused tries again. */
+/** Before an attacker that was refused tries again. */
 export const RETRY_MS = 50;
 
 export const anyAddress = (): string => `127.1.${randomInt(0, 250)}.${randomInt(1, 250)}`;
@@ -52,30 +52,30 @@ export async function sideBySide(count: number, one: () => Promise<never>): Prom
   return await Promise.race(Array.from({ length: count }, one));
 }
 
-/** An attack by linked strangers. */
-export function linked(misdeed: Misdeed): Attack {
-  const { name } = misdeed;
-  return { name, run: (world) => sideBySide(misdeed.sideBySide, () => again(misdeed, world)) };
+/** An attack by linked attackers. */
+export function linked(behaviour: Behaviour): Attack {
+  const { name } = behaviour;
+  return { name, run: (world) => sideBySide(behaviour.sideBySide, () => again(behaviour, world)) };
 }
 
-async function again({ act, asked }: Misdeed, world: World): Promise<never> {
+async function again({ act, asked }: Behaviour, world: World): Promise<never> {
   for (;;) {
-    const stranger = await link(newStranger(), anyTarget(world.targets), anyAddress());
-    if (stranger === undefined) {
+    const attacker = await link(newIdentity(), anyTarget(world.targets), anyAddress());
+    if (attacker === undefined) {
       await sleep(RETRY_MS);
       continue;
     }
-    if (asked !== undefined) listen(stranger, asked);
-    while (stranger.ws.readyState === stranger.ws.OPEN) {
-      await act(stranger, world);
+    if (asked !== undefined) listen(attacker, asked);
+    while (attacker.ws.readyState === attacker.ws.OPEN) {
+      await act(attacker, world);
       await sleep(1);
     }
-    stranger.socket.destroy();
+    attacker.socket.destroy();
   }
 }
 
-function listen(stranger: StrangerLink, asked: NonNullable<Misdeed["asked"]>): void {
-  stranger.ws.on("message", (data: Buffer) => {
-    if (frameTypeOf(data) === "getTxs") asked(stranger, decodeFrame(new Uint8Array(data)));
+function listen(attacker: AttackerLink, asked: NonNullable<Behaviour["asked"]>): void {
+  attacker.ws.on("message", (data: Buffer) => {
+    if (frameTypeOf(data) === "getTxs") asked(attacker, decodeFrame(new Uint8Array(data)));
   });
 }

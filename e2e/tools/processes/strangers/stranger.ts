@@ -1,5 +1,5 @@
-// A peer with a key made a moment ago and an address of its own choice on loopback: what an attacker has. Uses the
-// node's own dial, so the handshake is the real one; what it sends afterwards is the attack's affair.
+// An untrusted peer with a fresh key and a loopback address of its choice. It uses the node's own dialler, so the
+// handshake is the real one.
 
 import { randomBytes } from "node:crypto";
 import { lookup } from "node:dns";
@@ -24,8 +24,8 @@ export interface Target {
   readonly genesisHash: Uint8Array;
 }
 
-/** A link that stands. */
-export type StrangerLink = Pick<Channel, "ws" | "socket">;
+/** An established link. */
+export type AttackerLink = Pick<Channel, "ws" | "socket">;
 
 const HANDSHAKE_MS = 15_000;
 const KEY_BYTES = 32;
@@ -40,9 +40,9 @@ const clock = {
   },
 };
 
-export const newStranger = (): NodeIdentity => openNodeIdentity(randomBytes(KEY_BYTES));
+export const newIdentity = (): NodeIdentity => openNodeIdentity(randomBytes(KEY_BYTES));
 
-/** TCP alone; undefined where it is refused. */
+/** TCP alone; undefined if it is refused. */
 export async function halfOpen(target: Target, localAddress: string): Promise<Socket | undefined> {
   const { host, port } = target;
   const socket = connect({ host, port, localAddress });
@@ -51,12 +51,12 @@ export async function halfOpen(target: Target, localAddress: string): Promise<So
   return socket.destroyed ? undefined : socket;
 }
 
-/** A link whose hellos are exchanged; undefined where the node does not take it. */
+/** A link whose hellos are exchanged; undefined if the node does not take it. */
 export function link(
   identity: NodeIdentity,
   target: Target,
   localAddress: string,
-): Promise<StrangerLink | undefined> {
+): Promise<AttackerLink | undefined> {
   const address = parsePeerAddress(`${target.nodeId}@${target.host}:${target.port}`);
   if (!address.ok) throw new Error(address.reason);
   const context = {

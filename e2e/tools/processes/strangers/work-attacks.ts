@@ -1,4 +1,4 @@
-// Strangers that make a node work in vain: each frame is well formed and costs the node far more than them.
+// Attackers that make a node do useless work: each frame is well formed and costs the node far more than them.
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -9,22 +9,22 @@ import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
-import type { StrangerLink } from "./stranger.ts";
-import { type Attack, linked, type Misdeed, type World } from "./stranger-links.ts";
+import type { AttackerLink } from "./stranger.ts";
+import { type Attack, type Behaviour, linked, type World } from "./stranger-links.ts";
 
 const SIDE_BY_SIDE = 8;
-/** More than this in the stranger's own socket: the node reads slower than the stranger sends. */
+/** More than this in the attacker's own socket: the node reads slower than the attacker sends. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 
 const random32 = (): Uint8Array => new Uint8Array(randomBytes(32));
 
-function send({ ws }: StrangerLink, frame: Uint8Array): void {
+function send({ ws }: AttackerLink, frame: Uint8Array): void {
   if (ws.readyState === ws.OPEN && ws.bufferedAmount < MAX_BUFFERED_BYTES) ws.send(frame);
 }
 
 /** Sends `count` messages every so many milliseconds. */
 const every =
-  (ms: number, count: number, message: (world: World, i: number) => Message): Misdeed["act"] =>
+  (ms: number, count: number, message: (world: World, i: number) => Message): Behaviour["act"] =>
   async (one, world) => {
     for (let i = 0; i < count; i++) send(one, encodeFrame(message(world, i)));
     await sleep(ms);
@@ -63,7 +63,7 @@ function announceBadTransactions(world: World): Message {
   return { type: "txIds", witnessIds };
 }
 
-function answerWithBodies(one: StrangerLink, message: Message): void {
+function answerWithBodies(one: AttackerLink, message: Message): void {
   if (message.type !== "getTxs") return;
   const transactions: Transaction[] = [];
   for (const id of message.witnessIds) {
@@ -85,7 +85,7 @@ function junkOf(world: World): Uint8Array {
   return junk;
 }
 
-const liarHeight = (): Message => ({
+const falseHeight = (): Message => ({
   type: "status",
   status: { height: 2 ** 40, baseHeight: 1, blockHash: random32() },
 });
@@ -132,7 +132,7 @@ export const WORK_ATTACKS: readonly Attack[] = (
         await sleep(100);
       },
     },
-    { name: "heights that do not exist", act: every(50, 20, liarHeight) },
+    { name: "heights that do not exist", act: every(50, 20, falseHeight) },
     { name: "forged certificates", act: every(50, 20, forgedCertificate) },
-  ] satisfies readonly Omit<Misdeed, "sideBySide">[]
-).map((misdeed) => linked({ ...misdeed, sideBySide: SIDE_BY_SIDE }));
+  ] satisfies readonly Omit<Behaviour, "sideBySide">[]
+).map((behaviour) => linked({ ...behaviour, sideBySide: SIDE_BY_SIDE }));
