@@ -6,64 +6,88 @@ import { runProgram } from "../own-program.ts";
 
 const STATES = 1_000_000;
 
-/** File of operator/src/plan, its text, and what takes its place. */
-const GUARDS = {
-  "enough others sign": ["arbiter.ts", "othersSigning < needed", "false"],
-  "the reserve": ["arbiter.ts", "health, wantedReserve(facts))", "health, 0)"],
-  "a silent member needs no reserve": ["arbiter.ts", "!isJoiner && isKnown", "false && isKnown"],
-  "a crashed member does not count": ["arbiter.ts", " && !isGoing(other)", ""],
-  "a stop waits for a task": ["arbiter.ts", "if (task !== undefined)", "if (false)"],
-  "a stop waits for an experiment": ["arbiter.ts", "if (experiment !== undefined)", "if (false)"],
-  "answers are fresh": ["health.ts", "answer.ageMs > maxAgeMs", "false"],
-  "a second ruling before the eviction": ["rollout.ts", "if (!ruling.allowed)", "if (false)"],
+/** A file of operator/src/plan, the text of a guard in it, and its replacement. */
+export const GUARDS = {
+  "enough others sign": ["permits/arbiter.ts", "othersSigning < needed", "false"],
+  "the reserve": ["permits/arbiter.ts", "health, wantedReserve(facts))", "health, 0)"],
+  "a silent member needs no reserve": [
+    "permits/arbiter.ts",
+    "!isJoiner && isKnown",
+    "false && isKnown",
+  ],
+  "a crashed member does not count": ["permits/arbiter.ts", " && !isGoing(other)", ""],
+  "a stop waits for a task": ["permits/holder.ts", '["Experiment", "Task"]', '["Experiment"]'],
+  "a stop waits for an experiment": ["permits/holder.ts", '["Experiment", "Task"]', '["Task"]'],
+  "responses are fresh": ["health/health.ts", "response.ageMs > maxAgeMs", "false"],
+  "a second ruling before the eviction": [
+    "permits/rollout.ts",
+    "if (!ruling.allowed)",
+    "if (false)",
+  ],
   "the controller has seen the template": [
-    "rollout.ts",
+    "permits/rollout.ts",
     "subject.workload?.observed !== true",
     "false",
   ],
-  "the member is back": ["rollout.ts", "if (hasReturned(facts, subject))", "if (true)"],
-  "its signature is new": ["rollout.ts", "hasSignedAnew(subject)", "true"],
-  "a permit gives way": ["rollout.ts", "if (givesWay(facts, subject, quorate))", "if (false)"],
-  "a pod that does not run goes first": ["rollout.ts", "base.evict !== undefined", "false"],
-  "the image is checked": ["preparation.ts", "network.spec.upgrade.prepare", "false"],
-  "a failing member goes first": ["upgrade.ts", "failing !== undefined && mayGive", "false"],
-  "a joiner gets time to sign": ["canary.ts", "chain?.lastJoinHeight ?? 0", "0"],
-  "a change of the set needs fresh answers": ["scaling.ts", "fresh < needed ?", "false ?"],
+  "the member is back": ["permits/rollout.ts", "if (hasReturned(facts, subject))", "if (true)"],
+  "its signature is new": ["permits/rollout.ts", "hasSignedSinceRestart(subject)", "true"],
+  "a permit gives way": [
+    "permits/rollout.ts",
+    "if (givesWay(facts, subject, quorate))",
+    "if (false)",
+  ],
+  "a pod that does not run goes first": ["permits/rollout.ts", "base.evict !== undefined", "false"],
+  "the image is checked": ["upgrade/preparation.ts", "network.spec.upgrade.prepare", "false"],
+  "a failing member goes first": [
+    "upgrade/upgrade.ts",
+    "failing !== undefined && mayGive",
+    "false",
+  ],
+  "a joiner gets time to sign": ["upgrade/canary.ts", "chain?.lastJoinHeight ?? 0", "0"],
+  "a change of the set needs fresh responses": [
+    "membership/scaling.ts",
+    "fresh < needed ?",
+    "false ?",
+  ],
   "a change of the set keeps the reserve": [
-    "scaling.ts",
+    "membership/scaling.ts",
     "total, wantedReserve(facts)",
     "total, 0",
   ],
-  "the changes of an epoch": ["scaling.ts", "chain.setChanges >= chain.maxSetChanges", "false"],
-  "scaling waits for a rollout": ["scaling.ts", "if (open !== undefined)", "if (false)"],
-  "scaling waits for an experiment": ["scaling.ts", "if (experiment !== undefined)", "if (false)"],
-  "only one that has left is removed": ["scaling.ts", '=== "Left"', '.startsWith("Le")'],
-  "the least size of the set": ["plan/membership/gap.ts", "total - 1 < least", "false"],
-  "a scale-down keeps the spec's reserve": ["plan/membership/gap.ts", "!isScaleDown ||", "true ||"],
-  "an exit may be on its way": [
-    "plan/membership/gap.ts",
-    "- exits, reserve) + exits",
-    ", reserve)",
-  ],
-  "a join may be on its way": [
-    "plan/membership/gap.ts",
-    'isOpen && standing === "Registered"',
+  "the changes of an epoch": [
+    "membership/scaling.ts",
+    "chain.setChanges >= chain.maxSetChanges",
     "false",
   ],
-  "the budget keeps the quorum": ["budget.ts", "rule.needed - othersSigning", "0"],
-  "the budget keeps the reserve": ["budget.ts", "health, health.reserve)", "health, 0)"],
-  "ready is not signing": ["budget.ts", "!signs(each) &&", "false &&"],
-  "the budget takes no old signature": ["budget.ts", "<= RECENT_MS", "<= 60_000"],
-  "a task asks the arbiter": ["plan/permits/tasks.ts", "if (ruling.allowed)", "if (true)"],
+  "scaling waits for a rollout": ["permits/holder.ts", '"Task", "Rollout"]', '"Task"]'],
+  "scaling waits for an experiment": [
+    "permits/holder.ts",
+    '"Experiment", "Task", "Rollout"]',
+    '"Task", "Rollout"]',
+  ],
+  "only one that has left is removed": ["membership/scaling.ts", '=== "Left"', '.startsWith("Le")'],
+  "the least size of the set": ["membership/gap.ts", "total - 1 < least", "false"],
+  "a scale-down keeps the spec's reserve": ["membership/gap.ts", "!isScaleDown ||", "true ||"],
+  "an exit may be on its way": ["membership/gap.ts", "- exits, reserve) + exits", ", reserve)"],
+  "a join may be on its way": [
+    "membership/gap.ts",
+    'isOpen && chainState === "Registered"',
+    "false",
+  ],
+  "the budget keeps the quorum": ["drain/budget.ts", "rule.needed - othersSigning", "0"],
+  "the budget keeps the reserve": ["drain/budget.ts", "health, health.reserve)", "health, 0)"],
+  "ready is not signing": ["drain/budget.ts", "!signs(each) &&", "false &&"],
+  "the budget takes no old signature": ["drain/budget.ts", "<= RECENT_MS", "<= 60_000"],
+  "a task asks the arbiter": ["permits/tasks.ts", "if (ruling.allowed)", "if (true)"],
   "a second ruling before a task's stop": [
-    "plan/permits/tasks.ts",
+    "permits/tasks.ts",
     "holder !== undefined &&",
     "true ||",
   ],
-  "a task has the whole budget": ["plan/permits/tasks.ts", ", needed: decision.budget.active", ""],
-  "no member starts beside a worker": ["plan/permits/tasks.ts", "isWorked ? open :", ""],
-  "an experiment has the whole budget": ["experiments.ts", "needed: budget.active, ", ""],
-  "all sign before an experiment": ["experiments.ts", " && signing.has(member.name)", ""],
+  "a task has the whole budget": ["permits/tasks.ts", ", needed: decision.budget.active", ""],
+  "no member starts beside a worker": ["permits/tasks.ts", "isWorked ? open :", ""],
+  "an experiment has the whole budget": ["permits/experiments.ts", "needed: budget.active, ", ""],
+  "all sign before an experiment": ["permits/experiments.ts", " && signing.has(member.name)", ""],
 } as const;
 
 interface Trial {
@@ -103,8 +127,8 @@ export const OPERATOR_PLANNER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.planner",
     target:
-      "1,000,000 states: never below quorum and reserve by an act of ours, every safe request ends, each missing guard is noticed",
-    what: "the plan against a model, with rollouts, scaling, drains, tasks, experiments, crashes, late answers and an operator that dies",
+      "1,000,000 states: never below quorum and reserve by the operator's action, every safe request ends, each missing guard is noticed",
+    what: "the plan against a model, with rollouts, scaling, drains, tasks, experiments, crashes, late responses and an operator that dies",
     measure: measurePlanner,
   },
 ];

@@ -1,0 +1,11 @@
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { GUARDS } from "./planner-benchmarks.ts";
+
+it("removes only guards that are in the operator's source", () => {
+  const stale = Object.values(GUARDS).filter(
+    ([file, guard]) => !readFileSync(fromRoot("operator/src/plan", file), "utf8").includes(guard),
+  );
+  expect(stale).toEqual([]);
+});
