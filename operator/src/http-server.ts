@@ -13,7 +13,7 @@ export interface HttpSources {
 /** Listens on all addresses; rejects if the port is in use. */
 export async function startHttpServer(sources: HttpSources): Promise<Server> {
   const server = createServer((request, response) => {
-    answer(sources, request, response).catch((error: unknown) => response.destroy(error as Error));
+    respond(sources, request, response).catch((error: unknown) => response.destroy(error as Error));
   });
   server.requestTimeout = 10_000;
   await new Promise<void>((resolve, reject) => {
@@ -23,7 +23,7 @@ export async function startHttpServer(sources: HttpSources): Promise<Server> {
   return server;
 }
 
-async function answer(
+async function respond(
   sources: HttpSources,
   request: IncomingMessage,
   response: ServerResponse,

@@ -231,9 +231,9 @@ async function run(options: Running, signal: AbortSignal): Promise<void> {
   const caches = Object.values(options.reflectors).map((each) => each.run(background.signal));
   const campaign = options.config.leaderElection ? campaignOf(options, election.signal) : undefined;
   const others = [options.collector.run(background.signal), options.events.run(background.signal)];
-  const standing = AbortSignal.any([signal, options.standbyEnd.signal]);
-  const standby = options.standby.run(standing);
-  if (!standing.aborted) await once(standing, "abort");
+  const standbySignal = AbortSignal.any([signal, options.standbyEnd.signal]);
+  const standby = options.standby.run(standbySignal);
+  if (!standbySignal.aborted) await once(standbySignal, "abort");
   options.standbyEnd.abort();
   options.collector.forgetOutdated();
   await Promise.all(options.controllers.map((each) => each.run(signal)));

@@ -8,7 +8,6 @@ import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
-import { LRUCache } from "lru-cache";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { durationMs } from "../api/quantity.ts";
@@ -20,6 +19,7 @@ import { firstRoster, parseRoster } from "../desired/roster.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { GenesisState } from "../plan/facts.ts";
 import { isShared } from "../plan/keys/external-validators.ts";
+import { lruCache } from "./lru.ts";
 import { claimFactsOf } from "./object-facts.ts";
 
 const MAX_KEPT = 200;
@@ -148,9 +148,9 @@ type PossessionCheck = Parameters<typeof parseGenesis>[1];
 
 export class GenesisReader {
   readonly #isPossessed: PossessionCheck;
-  readonly #kept = new LRUCache<string, Parsed>({ max: MAX_KEPT });
+  readonly #kept = lruCache<Parsed>(MAX_KEPT);
 
-  readonly #last = new LRUCache<string, SeenGenesis>({ max: MAX_KEPT });
+  readonly #last = lruCache<SeenGenesis>(MAX_KEPT);
 
   constructor(isPossessed?: PossessionCheck) {
     this.#isPossessed = isPossessed;

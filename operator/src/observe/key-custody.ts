@@ -7,7 +7,6 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
-import { LRUCache } from "lru-cache";
 import type { Identity } from "../desired/context.ts";
 import { type KeyFiles, NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
 import { keysName, type Member } from "../desired/names.ts";
@@ -18,6 +17,7 @@ import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { IdentityFacts } from "../plan/facts.ts";
 import { YOUNG_KEY_MS } from "./key-age.ts";
+import { lruCache } from "./lru.ts";
 import { isLeftover } from "./object-facts.ts";
 
 export interface KeyCustodyOptions {
@@ -30,7 +30,7 @@ export interface MemberSeeds {
   readonly nodeSeed: Uint8Array;
 }
 
-type Place = { readonly name: string; readonly namespace: string; readonly uid: string };
+type NetworkRef = { readonly name: string; readonly namespace: string; readonly uid: string };
 type Loaded =
   | {
       readonly ok: true;
@@ -44,10 +44,11 @@ const MAX_REMEMBERED = 10_000;
 
 export class KeyCustody {
   readonly #options: KeyCustodyOptions;
-  readonly #remembered = new LRUCache<
-    string,
-    { readonly facts: IdentityFacts; readonly readMs: number; readonly version: string }
-  >({ max: MAX_REMEMBERED });
+  readonly #remembered = lruCache<{
+    readonly facts: IdentityFacts;
+    readonly readMs: number;
+    readonly version: string;
+  }>(MAX_REMEMBERED);
 
   constructor(options: KeyCustodyOptions) {
     this.#options = options;
@@ -55,7 +56,7 @@ export class KeyCustody {
 
   /** The member's identity by its Secret; at most `maxAgeMs` old. */
   async identityOf(
-    network: Place,
+    network: NetworkRef,
     member: Member,
     maxAgeMs = YOUNG_KEY_MS,
   ): Promise<IdentityFacts> {
@@ -91,13 +92,13 @@ export class KeyCustody {
   }
 
   /** The member's seeds, read now. The caller wipes them. Undefined if missing or damaged. */
-  async seedsOf(network: Place, member: Member): Promise<MemberSeeds | undefined> {
+  async seedsOf(network: NetworkRef, member: Member): Promise<MemberSeeds | undefined> {
     const secret = await this.#read(network, member);
     const loaded = secret && loadedFrom(secret, { network, member });
     return loaded?.ok === true ? loaded.seeds : undefined;
   }
 
-  async #read(network: Place, member: Member) {
+  async #read(network: NetworkRef, member: Member) {
     const name = keysName(network.name, member);
     const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
     return await readIfThere(this.#options.http, ref);
@@ -117,38 +118,34 @@ export function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
   };
 }
 
-export function identityOfSeeds({ validatorSeed, nodeSeed }: MemberSeeds): Identity {
-  const nodeKey = generateKeyPair(nodeSeed).publicKey;
-  if (validatorSeed === undefined) {
-    return { publicKey: undefined, keyHash: toHex(keyHashOf(nodeKey)), nodeID: nodeIdOf(nodeKey) };
-  }
-  const { publicKey } = generateKeyPair(validatorSeed);
-  return {
-    publicKey: toHex(publicKey),
-    keyHash: toHex(keyHashOf(publicKey)),
-    nodeID: nodeIdOf(nodeKey),
-  };
-}
+export const identityOfSeeds = ({ validatorSeed, nodeSeed }: MemberSeeds): Identity =>
+  identityOfKeys(
+    generateKeyPair(nodeSeed).publicKey,
+    validatorSeed && generateKeyPair(validatorSeed).publicKey,
+  );
+
+const identityOfKeys = (nodeKey: Uint8Array, validatorKey?: Uint8Array): Identity => ({
+  publicKey: validatorKey && toHex(validatorKey),
+  keyHash: toHex(keyHashOf(validatorKey ?? nodeKey)),
+  nodeID: nodeIdOf(nodeKey),
+});
 
 function loadedFrom(
   secret: KubeObject,
-  { network, member }: { readonly network: Place; readonly member: Member },
+  { network, member }: { readonly network: NetworkRef; readonly member: Member },
 ): Loaded {
   const deleting = secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network);
   const node = fileIn(secret, NODE_KEY_FILE);
   if (!node.ok) return node;
-  if (member.role === "FullNode") {
-    const seeds = { validatorSeed: undefined, nodeSeed: node.seed };
-    return { ok: true, seeds, identity: identityOfSeeds(seeds), deleting };
-  }
-  const validator = fileIn(secret, VALIDATOR_KEY_FILE);
-  if (!validator.ok) return validator;
-  const seeds = { validatorSeed: validator.seed, nodeSeed: node.seed };
-  return { ok: true, seeds, identity: identityOfSeeds(seeds), deleting };
+  const validator = member.role === "FullNode" ? undefined : fileIn(secret, VALIDATOR_KEY_FILE);
+  if (validator?.ok === false) return validator;
+  const seeds = { validatorSeed: validator?.seed, nodeSeed: node.seed };
+  const identity = identityOfKeys(node.publicKey, validator?.publicKey);
+  return { ok: true, seeds, identity, deleting };
 }
 
 type LoadedFile =
-  | { readonly ok: true; readonly seed: Uint8Array }
+  | { readonly ok: true; readonly seed: Uint8Array; readonly publicKey: Uint8Array }
   | { readonly ok: false; readonly reason: string };
 
 /** The key file of this name in a Secret. */
@@ -160,5 +157,5 @@ export function fileIn(secret: KubeObject, file: string): LoadedFile {
   if (encodingOf(bytes) !== "utf-8")
     return { ok: false, reason: `${file}: is UTF-16; save it as UTF-8` };
   const parsed = loadSeed(decodeText(bytes), file);
-  return parsed.ok ? { ok: true, seed: parsed.value.seed } : { ok: false, reason: parsed.reason };
+  return parsed.ok ? { ok: true, ...parsed.value } : { ok: false, reason: parsed.reason };
 }

@@ -2,18 +2,19 @@
  * Tracks the children that someone else deleted, so that recreating one can be reported as such. In memory only: an
  * object deleted while no operator ran is recreated with just a log line. Bound: 10,000 objects.
  */
-import { LRUCache } from "lru-cache";
+
 import { NETWORK_LABEL } from "../desired/labels.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { lruCache } from "./lru.ts";
 import { CHILD_KINDS, type Reflectors } from "./stores.ts";
 
 const MAX_REMEMBERED = 10_000;
 
 export class Losses {
   /** UIDs of what has left the stores, by namespace, the network's UID, kind and name. */
-  readonly #gone = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  readonly #gone = lruCache<string>(MAX_REMEMBERED);
   /** UIDs of what the operator deletes itself. */
-  readonly #meant = new LRUCache<string, true>({ max: MAX_REMEMBERED });
+  readonly #meant = lruCache<true>(MAX_REMEMBERED);
 
   constructor(reflectors: Reflectors) {
     for (const kind of CHILD_KINDS.filter((each) => each !== "Pod")) {

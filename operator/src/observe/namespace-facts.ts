@@ -3,7 +3,7 @@
  * that restrict egress. A network whose members run as the default user keeps it, and costs no request. Bound: 1,000
  * namespaces.
  */
-import { LRUCache } from "lru-cache";
+
 import { z } from "zod";
 import { LabelRequirement } from "../api/affinity.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
@@ -17,6 +17,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { lruCache } from "./lru.ts";
 import { objectIn } from "./object-facts.ts";
 import { childrenOf, type Reflectors } from "./stores.ts";
 
@@ -38,7 +39,7 @@ interface Assignment {
 
 export class NamespaceReader {
   readonly #options: NamespaceReaderOptions;
-  readonly #assignments = new LRUCache<string, Assignment>({ max: MAX_REMEMBERED });
+  readonly #assignments = lruCache<Assignment>(MAX_REMEMBERED);
 
   constructor(options: NamespaceReaderOptions) {
     this.#options = options;

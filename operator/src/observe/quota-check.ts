@@ -3,7 +3,7 @@
  * (plan/validation/quota.ts). Scoped quotas are left to the API server, as are all quotas if the operator may not list
  * them. Bound: 1,000 networks.
  */
-import { LRUCache } from "lru-cache";
+
 import { z } from "zod";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
 import { chaosSecretName, keysName, treasuryName } from "../desired/names.ts";
@@ -16,6 +16,7 @@ import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Facts } from "../plan/facts.ts";
 import { type Quota, quotaFault } from "../plan/validation/quota.ts";
+import { lruCache } from "./lru.ts";
 
 const MAX_REMEMBERED = 1_000;
 const PARALLEL_READS = 8;
@@ -33,7 +34,7 @@ const UnscopedQuota = z.object({
 export class QuotaCheck {
   readonly #http: Pick<KubeHttp, "get" | "list">;
   /** How many Secrets a network lacked. While spec and quotas are the same, they are not read one by one again. */
-  readonly #lacked = new LRUCache<string, number>({ max: MAX_REMEMBERED });
+  readonly #lacked = lruCache<number>(MAX_REMEMBERED);
 
   constructor(http: Pick<KubeHttp, "get" | "list">) {
     this.#http = http;

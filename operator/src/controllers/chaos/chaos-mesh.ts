@@ -22,9 +22,9 @@ import { NETWORK_CHAOS as kind } from "../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import { apiVersionOf, type KubeObject } from "../../kube/types.ts";
 import { ownedBy, runnerName } from "./manifests.ts";
-import type { ChaosOptions, Run } from "./runner.ts";
+import type { ChaosOptions, Run } from "./run.ts";
 
-/** Beyond its step: the wait for its start, and the time to measure it. Then Chaos Mesh ends it by itself. */
+/** Added to a fault's duration for its start and its measurement. After that Chaos Mesh ends the fault itself. */
 const MARGIN_MS = MESH_WAIT_MS + 30_000;
 
 const usesMesh = (spec: ExperimentSpec | undefined): boolean =>
@@ -32,7 +32,7 @@ const usesMesh = (spec: ExperimentSpec | undefined): boolean =>
 
 const nameOf = (chaos: TimeCoinChaos, serial: number): string => `${runnerName(chaos)}-${serial}`;
 
-/** Those that the run has now, also those that are being deleted. */
+/** The run's NetworkChaos objects, including those being deleted. */
 export async function meshObjects(
   { http }: ChaosOptions,
   { spec, namespace, uid }: TimeCoinChaos,
@@ -41,18 +41,18 @@ export async function meshObjects(
   return (await http.list({ kind, namespace, labelSelector: `${RUNNER_LABEL}=${uid}` })).items;
 }
 
-/** Why this experiment cannot have Chaos Mesh; undefined where it can, or needs none. */
+/** Why this experiment cannot use Chaos Mesh; undefined if it can, or does not need it. */
 export async function meshRefusal(
   options: ChaosOptions,
   chaos: TimeCoinChaos,
 ): Promise<Pick<ConditionState, "reason" | "message"> | undefined> {
   try {
-    const act = { what: `look for Chaos Mesh in ${chaos.namespace}`, intent: chaos.uid };
-    await options.backoff.run(act, () => meshObjects(options, chaos));
+    const action = { what: `look for Chaos Mesh in ${chaos.namespace}`, intent: chaos.uid };
+    await options.backoff.run(action, () => meshObjects(options, chaos));
     return undefined;
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    let why = `Chaos Mesh cannot be asked: ${error.message}. Mend that`;
+    let why = `Chaos Mesh cannot be queried: ${error.message}. Fix that`;
     if (isNotFound(error)) why = "Chaos Mesh is not installed in this cluster. Install it";
     else if (error instanceof KubeError && error.code === "Forbidden")
       why = "the operator may not use Chaos Mesh. Set chaosMesh: true in the operator's chart";
@@ -60,15 +60,15 @@ export async function meshRefusal(
   }
 }
 
-const Said = z.object({
+const MeshEntry = z.object({
   type: z.string(),
   status: z.string().optional(),
   message: z.string().optional(),
 });
 const MeshStatus = z.object({
-  conditions: z.array(Said).catch([]),
+  conditions: z.array(MeshEntry).catch([]),
   experiment: z
-    .object({ containerRecords: z.array(z.object({ events: z.array(Said).catch([]) })) })
+    .object({ containerRecords: z.array(z.object({ events: z.array(MeshEntry).catch([]) })) })
     .catch({ containerRecords: [] }),
 });
 
@@ -84,7 +84,7 @@ export function meshStateOf({ metadata: { name = "" }, status = {} }: KubeObject
   };
 }
 
-/** @throws TerminalError where the wish is for more than spec and permit allow. */
+/** @throws TerminalError if the runner requests more than the spec and the permit allow. */
 function networkChaos(
   { chaos, spec, network }: Run,
   { serial, place, members }: MeshWish,
@@ -92,7 +92,7 @@ function networkChaos(
   const planned = meshFaultsOf(spec)[place];
   const permitted = network.status.experiment?.members ?? [];
   const { delay, jitter = 0 } = planned?.fault.network ?? {};
-  // Only what goes to members is delayed: probes, clients and the runner feel nothing.
+  // Only traffic to members is delayed: probes, clients and the runner are not affected.
   const peers = permitted.filter((name) => delay !== undefined || !members.includes(name));
   // Chaos Mesh may read a selector without pods as one for all pods.
   const hasBothSides = members.length > 0 && peers.length > 0;
@@ -135,14 +135,14 @@ async function remove({ http }: ChaosOptions, objects: readonly KubeObject[]): P
   }
 }
 
-/** Makes the objects that are wished, and deletes the others. A refusal is thrown, and ends the run. */
+/** Creates the requested objects and deletes the others. A refusal is thrown, and ends the run. */
 export async function keepMeshObjects(
   options: ChaosOptions,
   run: Run,
   found: readonly KubeObject[],
-  wishes: readonly MeshWish[] = [],
+  requests: readonly MeshWish[] = [],
 ): Promise<void> {
-  const wanted = wishes.map((wish) => networkChaos(run, wish));
+  const wanted = requests.map((request) => networkChaos(run, request));
   const notIn = (others: readonly KubeObject[]) => (one: KubeObject) =>
     others.every(({ metadata }) => metadata.name !== one.metadata.name);
   try {
@@ -151,12 +151,12 @@ export async function keepMeshObjects(
   } catch (error) {
     if (isAlreadyExists(error)) return;
     if (isRefusal(error) || !(error instanceof KubeError)) throw error;
-    // The webhook of Chaos Mesh may be away. The next pass tries again, until the runner gives up.
+    // The webhook of Chaos Mesh may be unavailable. Each reconcile retries until the runner gives up.
     warn(options, run.chaos, describeRefusal(error));
   }
 }
 
-/** After the verdict. What cannot be listed or deleted ends by its duration. */
+/** Deletes the faults after the verdict. One that cannot be listed or deleted ends when its duration expires. */
 export async function endMeshFaults(options: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
   if (chaos.status.startTime === undefined) return;
   let found: readonly KubeObject[] = [];
@@ -166,7 +166,11 @@ export async function endMeshFaults(options: ChaosOptions, chaos: TimeCoinChaos)
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (found.length > 0)
-      warn(options, chaos, `a fault may go on. Delete its NetworkChaos by hand: ${error.message}`);
+      warn(
+        options,
+        chaos,
+        `a fault may still be active. Delete its NetworkChaos manually: ${error.message}`,
+      );
   }
 }
 

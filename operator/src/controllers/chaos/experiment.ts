@@ -1,5 +1,5 @@
 /**
- * One pass over one TimeCoinChaos object: find its network, refuse it or wait for the permit, follow its runner, and
+ * One reconcile of a TimeCoinChaos object: find its network, refuse it or wait for the permit, follow its runner, and
  * write the status. A verdict is written once, under a resourceVersion precondition, and never changed.
  */
 
@@ -23,7 +23,8 @@ import { keepFinalStatus } from "../shared/final-status.ts";
 import { keepRecord } from "../shared/run-record.ts";
 import { endMeshFaults, meshRefusal } from "./chaos-mesh.ts";
 import { endRestoredExperiment } from "./restored.ts";
-import { type ChaosOptions, endRunner, followRunner, type Run, startRunner } from "./runner.ts";
+import type { ChaosOptions, Run } from "./run.ts";
+import { endRunner, followRunner, startRunner } from "./runner.ts";
 import { scheduleState } from "./schedule.ts";
 import {
   experimentKstatus,
@@ -33,7 +34,7 @@ import {
   statusOf,
   unfinished,
   whyNoPermit,
-  withVerdicts,
+  withConditions,
 } from "./states.ts";
 
 const FOLLOW_MS = 1_000;
@@ -47,7 +48,7 @@ export const experimentSources = (reflectors: Reflectors): Source[] => [
     keysOf: ({ metadata: { namespace, labels } }) =>
       labels?.[EXPERIMENT_LABEL] === undefined ? [] : [`${namespace}/${labels[EXPERIMENT_LABEL]}`],
   },
-  // No pass before this cache is filled: a run would seem to have lost its network.
+  // Reconciles wait until this cache has synced: a run would otherwise seem to have lost its network.
   { reflector: reflectors.TimeCoinNetwork, keysOf: () => [] },
 ];
 
@@ -60,7 +61,7 @@ export function experimentReconcile(options: ChaosOptions): Reconcile {
     const isForeign = ({ network }: ParsedNetwork) =>
       network?.spec.operatorClass !== options.operatorClass;
     if (networks.length > 0 && networks.every(isForeign)) return {};
-    // A schedule goes on after a restore.
+    // A schedule continues after a restore.
     const isRun = stored.spec?.["schedule"] === undefined;
     if (isRun && isRestored(stored)) {
       await endRestoredExperiment(options, chaos, stored);
@@ -85,13 +86,13 @@ export function experimentReconcile(options: ChaosOptions): Reconcile {
         metadata,
         status,
       });
-      announce(options, object, chaos.status, state);
+      recordEvents(options, object, chaos.status, state);
     }
     return { requeueAfterMs: chaos.spec?.schedule === undefined ? FOLLOW_MS : SCHEDULE_MS };
   };
 }
 
-/** The status is final, so an Event tells of a runner that cannot be ended. */
+/** The status is final, so a runner that cannot be stopped is reported by an Event. */
 async function afterVerdict(
   options: ChaosOptions,
   chaos: TimeCoinChaos,
@@ -103,14 +104,14 @@ async function afterVerdict(
     return {};
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    const note = `Job ${chaos.status.job} cannot be deleted, so its faults may go on. Delete it by hand: ${describeRefusal(error)}`;
+    const note = `Job ${chaos.status.job} cannot be deleted, so its faults may still be active. Delete it manually: ${describeRefusal(error)}`;
     const event = { type: "Warning", reason: "RunnerNotEnded", action: "EndRunner" } as const;
     options.events.record({ regarding, note, ...event });
     return { requeueAfterMs: END_AGAIN_MS };
   }
 }
 
-/** The network that it names; where it names none, all of its namespace. */
+/** The network that the experiment names, or else all networks of its namespace. */
 function networksFor(reflectors: Reflectors, chaos: TimeCoinChaos): readonly ParsedNetwork[] {
   const name = chaos.status.network ?? chaos.spec?.networkRef?.name;
   return reflectors.TimeCoinNetwork.store
@@ -142,7 +143,7 @@ async function nextState(
         ? `namespace ${namespace} has no TimeCoinNetwork ${spec.networkRef?.name ?? "to run on"}`
         : `network ${parsed.network?.name} cannot be read: ${parsed.reason}`;
     const Accepted = { status: "Unknown", reason: "NetworkMissing", message } as const;
-    return withVerdicts(withoutPermit(options, chaos, spec, message), { Accepted });
+    return withConditions(withoutPermit(options, chaos, spec, message), { Accepted });
   }
   const { network } = parsed;
   const state = await stateOn(options, { chaos, spec, network });
@@ -158,7 +159,7 @@ async function stateOn(options: ChaosOptions, run: Run): Promise<RunState> {
   if (refusal !== undefined)
     return hasStarted ? inconclusive("PermitLost", refusal.message) : refused(refusal);
   if (network.status.experiment?.uid !== chaos.uid || (spec.abort && !hasStarted)) {
-    const lost = `network ${network.name} took its permit back: its time was over, it was paused, suspended, fenced or changed, or a member's data is at risk`;
+    const lost = `network ${network.name} revoked the permit: the permit expired, the network was paused, suspended, fenced or changed, or a member's data is at risk`;
     return withoutPermit(options, chaos, spec, hasStarted ? lost : whyNoPermit(network));
   }
   try {
@@ -186,16 +187,16 @@ function withoutPermit(
     : unfinished("Waiting", why);
 }
 
-function announce(
+function recordEvents(
   { events }: ChaosOptions,
   regarding: KubeObject,
   before: ChaosStatus,
-  { fields, verdicts }: RunState,
+  { fields, conditions }: RunState,
 ): void {
   const { startTime, step, resolved = [], verdict } = fields;
   const event = { regarding, type: "Normal", action: "RunExperiment" } as const;
   if (startTime !== undefined)
-    events.record({ ...event, reason: "Started", note: verdicts.Complete.message });
+    events.record({ ...event, reason: "Started", note: conditions.Complete.message });
   if (step !== undefined && !isDeepStrictEqual(step, before.step)) {
     const faults = resolved
       .filter((row) => row.step === step.name && row.repetition === step.repetition)
@@ -205,6 +206,6 @@ function announce(
   }
   if (verdict === undefined) return;
   const type = verdict === "Passed" ? "Normal" : "Warning";
-  const reason = verdicts.Accepted.status === "False" ? "Refused" : verdict;
-  events.record({ ...event, type, reason, note: verdicts.Passed.message });
+  const reason = conditions.Accepted.status === "False" ? "Refused" : verdict;
+  events.record({ ...event, type, reason, note: conditions.Passed.message });
 }

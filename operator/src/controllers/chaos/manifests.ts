@@ -1,6 +1,6 @@
 /**
  * The runner's Job and NetworkPolicy. Both are deleted with the experiment. The pod does not carry the network's label:
- * Services and policies would take it for a member.
+ * Services and policies would mistake it for a member.
  */
 import { type Assignment, RUNNER_FILES, RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";
 import { CHAOS_KIND, type TimeCoinChaos } from "../../api/chaos.ts";
@@ -27,7 +27,7 @@ import { adminPortOf, portsOf } from "../../desired/ports.ts";
 
 const ASSIGNMENT_ANNOTATION = "timecoin.dev/assignment";
 
-/** With a part of the UID: an experiment that is applied again must not meet the Job of the deleted one. */
+/** Includes part of the UID, so that a recreated experiment does not find the Job of the deleted one. */
 export const runnerName = ({ name, uid }: TimeCoinChaos): string => `${name}-${uid.slice(0, 8)}`;
 
 export const ownedBy = ({ name, namespace, uid }: TimeCoinChaos, child: string): ManifestMeta => ({

@@ -13,7 +13,7 @@ import { ownedBy, runnerName } from "./manifests.ts";
 /** A ConfigMap holds 1 MiB. */
 const MAX_REPORT_BYTES = 900 * 1024;
 
-/** The files in their order, as far as they fit. A file that does not fit leaves a note. */
+/** Adds the files in order. One that does not fit is replaced by a note. */
 function contentOf(files: RunResult["files"]) {
   const data: Record<string, string> = {};
   const binaryData: Record<string, string> = {};
@@ -34,7 +34,7 @@ function contentOf(files: RunResult["files"]) {
   return { data, binaryData };
 }
 
-/** Returns the name of the ConfigMap: NAME-report, unless that is somebody else's. */
+/** Returns the name of the ConfigMap: NAME-report, unless that one has another owner. */
 export async function storeReport(
   http: KubeHttp,
   chaos: TimeCoinChaos,

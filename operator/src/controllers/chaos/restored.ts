@@ -10,7 +10,7 @@ import { readIfThere } from "../../kube/read-if-there.ts";
 import type { KubeObject, ResourceKind } from "../../kube/types.ts";
 import { endRestored, RESTORED_WITHOUT_RESULT, recordedStatus } from "../shared/run-record.ts";
 import { ownedBy } from "./manifests.ts";
-import type { ChaosOptions } from "./runner.ts";
+import type { ChaosOptions } from "./run.ts";
 import { inconclusive, statusOf } from "./states.ts";
 
 export async function endRestoredExperiment(

@@ -1,10 +1,10 @@
 /**
- * The runner of one experiment: started once, asked every second, ended after the verdict. It begins only when it is
- * first asked, and that is after its start stands in the status. So no crash of the operator runs an experiment twice.
+ * The runner of one experiment: started once, polled every second, and stopped after the verdict. It begins only at the
+ * first poll, which follows the write of its start time to the status. So an operator crash never runs an experiment
+ * twice.
  */
 
 import { timesOf } from "@timecoin/chaos/plan/changes";
-import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import {
   MAX_ANSWER_BYTES,
   RUNNER_PORT,
@@ -13,7 +13,6 @@ import {
 } from "@timecoin/chaos/plan/runner-protocol";
 import { boundedText } from "@timecoin/sdk/rpc-client";
 import type { TimeCoinChaos } from "../../api/chaos.ts";
-import type { TimeCoinNetwork } from "../../api/network.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { RUNNER_LABEL } from "../../desired/labels.ts";
 import { isAlreadyExists, isNotFound } from "../../kube/errors.ts";
@@ -23,39 +22,17 @@ import type { KubeObject } from "../../kube/types.ts";
 import { podAddressOf, podFactsOf } from "../../observe/object-facts.ts";
 import { permitMsOf } from "../../plan/permits/experiments.ts";
 import { endsOf, hostOf, memberPods, withoutReplica } from "../shared/member-pods.ts";
-import type { ReconcileOptions } from "../shared/options.ts";
 import { fullNodesOf, validatorsOf } from "../shared/validators.ts";
 import { keepMeshObjects, meshObjects, meshStateOf } from "./chaos-mesh.ts";
 import { runnerJob, runnerName, runnerPolicy } from "./manifests.ts";
 import { storeReport } from "./report.ts";
+import type { ChaosOptions, Run } from "./run.ts";
 import { finished, inconclusive, type RunState, refused, unfinished } from "./states.ts";
 
-const ASK_MS = 5_000;
+const POLL_TIMEOUT_MS = 5_000;
 const START_MS = 180_000;
 
-export interface ChaosOptions
-  extends Pick<
-    ReconcileOptions,
-    | "http"
-    | "backoff"
-    | "reflectors"
-    | "events"
-    | "clock"
-    | "operator"
-    | "operatorClass"
-    | "namespaces"
-  > {
-  readonly askRunner: typeof askRunner;
-}
-
-/** An experiment that holds the permit of its network. */
-export interface Run {
-  readonly chaos: TimeCoinChaos;
-  readonly spec: ExperimentSpec;
-  readonly network: TimeCoinNetwork;
-}
-
-/** Undefined where the runner gives no answer that can be read. */
+/** Undefined if the runner gives no valid response. */
 export async function askRunner(
   address: string,
   request: RunnerRequest,
@@ -65,7 +42,7 @@ export async function askRunner(
       method: "POST",
       body: JSON.stringify(request),
       redirect: "error",
-      signal: AbortSignal.timeout(ASK_MS),
+      signal: AbortSignal.timeout(POLL_TIMEOUT_MS),
     });
     // Content-Length is no bound: fetch unpacks a compressed body.
     return RunnerAnswer.parse(JSON.parse(await boundedText(response, address, MAX_ANSWER_BYTES)));
@@ -74,7 +51,7 @@ export async function askRunner(
   }
 }
 
-const actOf = (what: string, { namespace, name, uid }: TimeCoinChaos) => ({
+const actionOf = (what: string, { namespace, name, uid }: TimeCoinChaos) => ({
   what: `${what} of experiment ${namespace}/${name}`,
   intent: uid,
 });
@@ -93,16 +70,16 @@ export async function startRunner(
       `a TimeCoinNode of network ${network.name} does not show its keys yet`,
     );
   const context = { network: await options.namespaces.withFacts(network), operator };
-  const unlessThere = (error: unknown): void => {
+  const ignoreExisting = (error: unknown): void => {
     if (!isAlreadyExists(error)) throw error;
   };
   const job = runnerJob(context, chaos, { members, limitMs: permitMsOf(spec) });
-  await options.backoff.run(actOf("start the runner", chaos), async () => {
-    await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(unlessThere);
-    await http.create(KINDS.Job, job).catch(unlessThere);
+  await options.backoff.run(actionOf("start the runner", chaos), async () => {
+    await http.create(KINDS.NetworkPolicy, runnerPolicy(context, chaos)).catch(ignoreExisting);
+    await http.create(KINDS.Job, job).catch(ignoreExisting);
   });
   const { name } = job.metadata;
-  return unfinished("Starting", `Job ${name} was made`, {
+  return unfinished("Starting", `Job ${name} was created`, {
     job: name,
     startTime: rfc3339(clock.epochMs()),
   });
@@ -129,27 +106,31 @@ export async function followRunner(options: ChaosOptions, run: Run): Promise<Run
     validators,
     mesh,
   };
-  const answer = address === undefined ? undefined : await options.askRunner(address, request);
-  if (answer === undefined) return withoutAnswer(run, pod, options.clock.epochMs());
-  await keepMeshObjects(options, run, objects, answer.mesh);
-  const { progress, down, changes, result, error } = answer;
+  const response = address === undefined ? undefined : await options.askRunner(address, request);
+  if (response === undefined) return withoutResponse(run, pod, options.clock.epochMs());
+  await keepMeshObjects(options, run, objects, response.mesh);
+  const { progress, down, changes, result, error } = response;
   if (error?.isRefusal === true)
     return refused({ reason: "InvalidExperiment", message: error.message });
   if (error !== undefined) return inconclusive("RunnerFailed", error.message);
   if (result === undefined)
-    return unfinished("Running", "the runner answers", {
+    return unfinished("Running", "the runner responds", {
       ...progress,
       down,
       ...(changes && { changes }),
     });
-  const configMap = await options.backoff.run(actOf("store the report", chaos), () =>
+  const configMap = await options.backoff.run(actionOf("store the report", chaos), () =>
     storeReport(options.http, chaos, result),
   );
   const reportRef = { configMap };
   return finished(spec.abort ? "Aborted" : "Finished", result, { ...progress, reportRef });
 }
 
-function withoutAnswer({ chaos, spec }: Run, pod: KubeObject | undefined, nowMs: number): RunState {
+function withoutResponse(
+  { chaos, spec }: Run,
+  pod: KubeObject | undefined,
+  nowMs: number,
+): RunState {
   const { job, startTime = "", resolved } = chaos.status;
   const failed = (what: string) => inconclusive("RunnerFailed", `the runner ${what}`);
   if (pod !== undefined && hasEnded(pod))
@@ -157,15 +138,15 @@ function withoutAnswer({ chaos, spec }: Run, pod: KubeObject | undefined, nowMs:
       `${endsOf(pod, "runner").lastEnd} before its verdict. See kubectl logs job/${job}`,
     );
   if (spec.abort)
-    return inconclusive("Aborted", "spec.abort was set, and the runner does not answer");
+    return inconclusive("Aborted", "spec.abort was set, and the runner does not respond");
   const hasResponded = resolved !== undefined;
   if (hasResponded) {
     return pod === undefined
       ? failed("was deleted before its verdict")
-      : unfinished("Running", "the runner does not answer");
+      : unfinished("Running", "the runner does not respond");
   }
   const facts = pod && podFactsOf(pod);
-  const why = facts === undefined ? "no pod" : facts.noNode || facts.waiting || "no answer";
+  const why = facts === undefined ? "no pod" : facts.noNode || facts.waiting || "no response";
   return nowMs - Date.parse(startTime) > START_MS
     ? failed(`did not start (${why}). See the Events of Job ${job}`)
     : unfinished("Starting", `the runner starts (${why})`);
@@ -175,13 +156,13 @@ const hasEnded = (pod: KubeObject): boolean =>
   pod.status?.["phase"] === "Failed" || endsOf(pod, "runner").ends > 0;
 
 /**
- * After the verdict. A runner that has a result exits, and its Job stays for the log. Any other is deleted with its
- * Job: on SIGTERM it ends its faults.
+ * Stops the runner after the verdict. A runner that has a result exits, and its Job stays for the log. Any other is
+ * deleted with its Job, and ends its faults on SIGTERM.
  */
 export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
   const pod = podOf(options, chaos);
   const { job, resolved } = chaos.status;
-  // A Job whose pod was refused would go on trying.
+  // A Job whose pod was refused would keep retrying.
   const isOver = pod === undefined ? job === undefined || resolved !== undefined : hasEnded(pod);
   if (isOver) return;
   const address = pod && podAddressOf(pod);
@@ -190,7 +171,7 @@ export async function endRunner(options: ChaosOptions, chaos: TimeCoinChaos): Pr
     return;
   }
   const ref = { kind: KINDS.Job, namespace: chaos.namespace, name: runnerName(chaos) };
-  await options.backoff.run(actOf("end the runner", chaos), async () => {
+  await options.backoff.run(actionOf("end the runner", chaos), async () => {
     const uid = (await readIfThere(options.http, ref))?.metadata.uid;
     if (uid === undefined) return;
     await options.http.delete(ref, { uid, propagation: "Background" }).catch((error: unknown) => {

@@ -1,6 +1,6 @@
 /**
- * One pass over a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
- * and tell the last verdict. A run is named after its minute, so a pass that is repeated creates no second one.
+ * One reconcile of a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
+ * and report the last verdict. A run is named after its minute, so a repeated reconcile creates no duplicate.
  */
 
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
@@ -15,11 +15,11 @@ import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 import { ownedBy } from "./manifests.ts";
 import { adopt } from "./restored.ts";
-import type { ChaosOptions } from "./runner.ts";
-import { type RunState, refused, unfinished, withVerdicts } from "./states.ts";
+import type { ChaosOptions } from "./run.ts";
+import { type RunState, refused, unfinished, withConditions } from "./states.ts";
 
 const MINUTE_MS = 60_000;
-/** A run that is later than this is left out: nobody expects faults at that time any more. */
+/** A run that is later than this is skipped, because nobody expects faults by then. */
 const MAX_LATE_MINUTES = 5;
 /** A dash and the minutes since 1970. */
 const SUFFIX_LENGTH = 9;
@@ -35,9 +35,9 @@ export async function scheduleState(
   scheduled: Scheduled,
 ): Promise<RunState> {
   const { chaos, spec, schedule } = scheduled;
-  const most = MAX_CHAOS_NAME - SUFFIX_LENGTH;
-  if (chaos.name.length > most) {
-    const message = `the name of a schedule must have at most ${most} characters`;
+  const maxLength = MAX_CHAOS_NAME - SUFFIX_LENGTH;
+  if (chaos.name.length > maxLength) {
+    const message = `the name of a schedule must have at most ${maxLength} characters`;
     return refused({ reason: "InvalidExperiment", message });
   }
   const runs = runsOf(options, chaos);
@@ -52,20 +52,24 @@ export async function scheduleState(
     if (!isRefusal(error)) throw error;
     const message = `its runs cannot be created or deleted: ${describeRefusal(error)}`;
     const Accepted = { status: "False", reason: "Refused", message } as const;
-    return withVerdicts(unfinished("Scheduled", message), { Accepted, ...lastVerdict(runs) });
+    return withConditions(unfinished("Scheduled", message), { Accepted, ...lastVerdict(runs) });
   }
   const next = spec.abort
-    ? "spec.abort is set, so it makes no runs"
-    : `it makes a run at "${schedule.cron}", in UTC`;
-  const message = open === undefined ? next : `${next}; ${open.name} is not over`;
+    ? "spec.abort is set, so it creates no runs"
+    : `it creates a run at "${schedule.cron}", in UTC`;
+  const message = open === undefined ? next : `${next}; ${open.name} has not finished`;
   const fields = minute === undefined ? {} : { lastScheduleTime: rfc3339(minute * MINUTE_MS) };
-  return withVerdicts(unfinished("Scheduled", message, fields), {
-    Accepted: { status: "True", reason: "Valid", message: "each run is checked when it is made" },
+  return withConditions(unfinished("Scheduled", message, fields), {
+    Accepted: {
+      status: "True",
+      reason: "Valid",
+      message: "each run is checked when it is created",
+    },
     ...lastVerdict(runs),
   });
 }
 
-/** A restore removes owners. The next reconcile finds these runs, and the history limit holds for them again. */
+/** A restore removes owner references. Once adopted, these runs count toward the history limit again. */
 async function adoptRuns({ http, reflectors }: ChaosOptions, chaos: TimeCoinChaos): Promise<void> {
   const isOrphan = ({ metadata: { name = "", namespace, labels, ownerReferences } }: KubeObject) =>
     namespace === chaos.namespace &&
@@ -89,7 +93,7 @@ const runsOf = (
     .flatMap((object) => parseChaos(object) ?? [])
     .toSorted((a, b) => b.name.localeCompare(a.name));
 
-/** The last minute of the schedule that has had no turn yet, in minutes since 1970. */
+/** The latest scheduled minute that has had no run yet, in minutes since 1970. */
 function dueMinute({ chaos, schedule }: Scheduled, nowMs: number): number | undefined {
   const { lastScheduleTime } = chaos.status;
   const afterMs = lastScheduleTime === undefined ? chaos.createdAtMs : Date.parse(lastScheduleTime);
@@ -119,7 +123,7 @@ async function createRun(
   });
 }
 
-/** Each verdict is counted by itself: runs that were Passed must not push out the report of one that Failed. */
+/** The limit applies to each verdict separately, so that passed runs do not push out the report of a failed one. */
 async function deleteOld(
   { http }: ChaosOptions,
   runs: readonly TimeCoinChaos[],
@@ -136,12 +140,14 @@ async function deleteOld(
   }
 }
 
-function lastVerdict(runs: readonly TimeCoinChaos[]): Partial<RunState["verdicts"]> {
+function lastVerdict(runs: readonly TimeCoinChaos[]): Partial<RunState["conditions"]> {
   const last = runs.find(({ status }) => status.verdict !== undefined);
-  const told = last?.status.conditions?.find(({ type }) => type === "Passed");
+  const passed = last?.status.conditions?.find(({ type }) => type === "Passed");
   const reason = last?.status.verdict;
   if (reason === undefined)
-    return { Passed: { status: "Unknown", reason: "NoVerdict", message: "no run is over yet" } };
+    return {
+      Passed: { status: "Unknown", reason: "NoVerdict", message: "no run has finished yet" },
+    };
   const status = reason === "Passed" ? "True" : "False";
-  return { Passed: { status, reason, message: `${last?.name}: ${told?.message}` } };
+  return { Passed: { status, reason, message: `${last?.name}: ${passed?.message}` } };
 }

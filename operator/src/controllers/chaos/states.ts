@@ -12,13 +12,15 @@ import {
 } from "../../api/kstatus.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 
-type Laws = typeof CHAOS_CONDITIONS;
-type CompleteReason = keyof Laws["Complete"]["reasons"];
+type ChaosConditions = typeof CHAOS_CONDITIONS;
+type CompleteReason = keyof ChaosConditions["Complete"]["reasons"];
 
 export interface RunState {
   /** What changes in the status. */
   readonly fields: ChaosStatus;
-  readonly verdicts: Readonly<Record<Exclude<keyof Laws, KstatusType>, ConditionState>>;
+  readonly conditions: Readonly<
+    Record<Exclude<keyof ChaosConditions, KstatusType>, ConditionState>
+  >;
 }
 
 export const unfinished = (
@@ -27,7 +29,7 @@ export const unfinished = (
   fields: ChaosStatus = {},
 ): RunState => ({
   fields,
-  verdicts: {
+  conditions: {
     Accepted: { status: "True", reason: "Valid", message: "the network allows it" },
     Injected: {
       status: "Unknown",
@@ -35,20 +37,20 @@ export const unfinished = (
       message: "the runner has given no result",
     },
     Complete: { status: "False", reason, message },
-    Passed: { status: "Unknown", reason: "NoVerdict", message: "the run is not over" },
+    Passed: { status: "Unknown", reason: "NoVerdict", message: "the run has not finished" },
   },
 });
 
-export const withVerdicts = (
+export const withConditions = (
   state: RunState,
-  verdicts: Partial<RunState["verdicts"]>,
+  conditions: Partial<RunState["conditions"]>,
 ): RunState => ({
   ...state,
-  verdicts: { ...state.verdicts, ...verdicts },
+  conditions: { ...state.conditions, ...conditions },
 });
 
 export const inconclusive = (reason: CompleteReason, message: string): RunState =>
-  withVerdicts(unfinished(reason, message, { verdict: "Inconclusive" }), {
+  withConditions(unfinished(reason, message, { verdict: "Inconclusive" }), {
     Complete: { status: "True", reason, message },
     Passed: { status: "False", reason: "Inconclusive", message },
   });
@@ -57,7 +59,7 @@ export const refused = ({
   reason,
   message,
 }: Pick<ConditionState, "reason" | "message">): RunState =>
-  withVerdicts(inconclusive("Refused", message), {
+  withConditions(inconclusive("Refused", message), {
     Accepted: { status: "False", reason, message },
   });
 
@@ -72,7 +74,7 @@ export function finished(reason: CompleteReason, result: RunResult, fields: Chao
   const { verdict, checks, reasons, injected } = result;
   const isPassed = verdict === "Passed";
   const message = isPassed ? `all ${checks.length} checks held` : reasons.join("; ");
-  return withVerdicts(unfinished(reason, message, { ...fields, verdict, checks }), {
+  return withConditions(unfinished(reason, message, { ...fields, verdict, checks }), {
     Injected: {
       status: INJECTED[injected],
       reason: injected,
@@ -97,7 +99,7 @@ export function whyNoPermit({ name, spec, status }: TimeCoinNetwork): string {
   if (status.upgrade?.target !== undefined)
     return `the upgrade of network ${name} to ${status.upgrade.target} is not finished`;
   if (quorum?.total !== validators?.active)
-    return `the chain of network ${name} has validators that are no members of it`;
+    return `the chain of network ${name} has validators that are not its members`;
   return `all validators of network ${name} must be seen to sign`;
 }
 
@@ -116,18 +118,18 @@ export function experimentKstatus(conditions: readonly Condition[]): Kstatus {
 
 export function statusOf(
   { status, generation }: Pick<TimeCoinChaos, "status" | "generation">,
-  { fields, verdicts }: RunState,
+  { fields, conditions }: RunState,
   now: string,
 ): ChaosStatus {
   const context = { previous: status.conditions ?? [], generation, now };
-  const conditionsOf = (all: RunState["verdicts"] | Kstatus): Condition[] =>
-    Object.entries(all).map(([type, verdict]) => conditionOf(type, verdict, context));
-  const conditions = conditionsOf(verdicts);
+  const conditionsOf = (all: RunState["conditions"] | Kstatus): Condition[] =>
+    Object.entries(all).map(([type, state]) => conditionOf(type, state, context));
+  const own = conditionsOf(conditions);
   return {
     ...status,
     ...fields,
     ...(fields.verdict === undefined ? {} : { completionTime: now, down: [] }),
     observedGeneration: generation,
-    conditions: [...conditions, ...conditionsOf(experimentKstatus(conditions))],
+    conditions: [...own, ...conditionsOf(experimentKstatus(own))],
   };
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps `spec.latency` in the validators (docs/adr/0042). It is a controller of its own, so that a member that does
- * not answer holds up no pass over its network.
+ * Applies `spec.latency` to the validators (docs/adr/0042). It is a separate controller, so that an unresponsive member
+ * does not delay the reconcile of its network.
  */
 
 import { MAX_FAULT_MS } from "@timecoin/chaos/plan/fault-spec";
@@ -29,10 +29,13 @@ import { validatorsOf } from "../shared/validators.ts";
 import { endLeftoverFaults } from "./leftover-faults.ts";
 
 const PREFIX = "latency-";
-const LOOK_MS = 3_000;
+const CHECK_INTERVAL_MS = 3_000;
 const PARALLEL = 8;
 
-/** What brings a member from the faults that it lists to these rules. Old rules go first: delays would add up. */
+/**
+ * The calls that replace a member's listed faults with these rules. Old rules are deleted first, or delays would add
+ * up.
+ */
 export function latencyCalls(
   rules: readonly object[],
   listed: NonNullable<NodeResponse["faults"]>,
@@ -56,14 +59,14 @@ export function latencyCalls(
   ];
 }
 
-/** The validators that answer and do not have their rules. */
+/** The responding validators that lack their rules. */
 function workOf(
   { reflectors, collector, clock }: ReconcileOptions,
   key: string,
   network: TimeCoinNetwork,
 ) {
   const { latency, chain } = network.spec;
-  // The condition Accepted says what is wrong. The members keep what they have.
+  // The Accepted condition reports the fault. The members keep their current rules.
   if (latencyFault(network.spec) !== undefined) return [];
   const validators = validatorsOf(reflectors, network);
   const pods = memberPods(reflectors, network);
@@ -87,8 +90,8 @@ export function latencyReconcile(options: ReconcileOptions): Reconcile {
     } catch (error) {
       if (!(error instanceof TerminalError)) throw error;
       options.latencyFailures.note(key, error.message);
-      // The other members keep their pace.
-      return { requeueAfterMs: LOOK_MS };
+      // Not rethrown, so that the other members are still checked at the usual interval.
+      return { requeueAfterMs: CHECK_INTERVAL_MS };
     }
   };
 }
@@ -102,7 +105,7 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
   if (network.spec.operatorClass !== options.operatorClass || network.spec.paused) return {};
   await endLeftoverFaults(options, key, network);
   const work = workOf(options, key, network);
-  if (work.length === 0) return { requeueAfterMs: LOOK_MS };
+  if (work.length === 0) return { requeueAfterMs: CHECK_INTERVAL_MS };
   const secret = {
     kind: KINDS.Secret,
     namespace: network.namespace,
@@ -114,10 +117,10 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
       read ??= options.http.get(secret);
       const token = atob((await read).data?.[RUNNER_FILES.token] ?? "");
       for (const one of calls) await callAdmin({ url, nodeId, token }, one);
-      const reason = region === undefined ? "the spec has no latency" : `it stands in ${region}`;
+      const reason = region === undefined ? "the spec has no latency" : `it is in ${region}`;
       options.actionLog.did("set the latency of a member", { network: key, member: name, reason });
     } catch (error) {
-      const note = `${name} did not take spec.latency: ${reasonOf(error)}; tried again later`;
+      const note = `${name} did not take spec.latency: ${reasonOf(error)}; it will be retried`;
       options.events.record({
         regarding,
         type: "Warning",
@@ -133,5 +136,5 @@ async function keepLatency(options: ReconcileOptions, key: string): Promise<Reco
     const intent = `${member.uid}/${network.generation}`;
     return options.backoff.run({ what, intent }, () => setLatency(member));
   });
-  return { requeueAfterMs: LOOK_MS };
+  return { requeueAfterMs: CHECK_INTERVAL_MS };
 }

@@ -1,7 +1,6 @@
 /**
- * Ends the faults that a dead runner has left inside the members. They would end by themselves, but only after their
- * step. Until then the network is not at rest, so no experiment or rollout could begin. Called by latency.ts, whose
- * controller looks at the members' faults anyway.
+ * Ends the faults that a dead runner has left in the members. They would expire after their step, but until then the
+ * network is not at rest, so no experiment or rollout could start.
  */
 
 import { isOfExperiment, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
@@ -34,7 +33,7 @@ export async function endLeftoverFaults(
     const left =
       collector.responseOf(key, member, uid)?.status?.faults?.filter(isOfExperiment) ?? [];
     if (address === undefined || left.length === 0) return;
-    // The token is shown only to a node that proves this key.
+    // The token is sent only to a node that proves this identity.
     const members = [...validatorsOf(reflectors, network), ...fullNodesOf(reflectors, network)];
     const nodeId = members.find((one) => one.name === member)?.nodeId;
     if (nodeId === undefined) return;
@@ -50,8 +49,8 @@ export async function endLeftoverFaults(
       }
       actionLog.did("ended a fault", { network: key, member, reason: "its experiment is over" });
     };
-    const act = { what: `end the faults of ${member} of network ${key}`, intent: uid };
-    // `attempts` logs a failure, and pauses the next try.
-    await backoff.run(act, end).catch(() => undefined);
+    const action = { what: `end the faults of ${member} of network ${key}`, intent: uid };
+    // The backoff logs a failure, and delays the next attempt.
+    await backoff.run(action, end).catch(() => undefined);
   });
 }

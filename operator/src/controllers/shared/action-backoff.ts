@@ -6,12 +6,12 @@
  * actions.
  */
 
-import { LRUCache } from "lru-cache";
 import type { Logger } from "pino";
 import { backoffMs } from "../../kube/backoff.ts";
 import type { Clock } from "../../kube/clock.ts";
 import { isConflict, KubeError } from "../../kube/errors.ts";
 import { isRefusal } from "../../kube/refusal.ts";
+import { lruCache } from "../../observe/lru.ts";
 import { Streaks } from "./streaks.ts";
 
 export interface Action {
@@ -39,7 +39,7 @@ const MAX_REMEMBERED = 10_000;
 export class ActionBackoff {
   readonly #clock: Clock;
   readonly #logger: Pick<Logger, "warn">;
-  readonly #refusals = new LRUCache<string, Refusal>({ max: MAX_REMEMBERED });
+  readonly #refusals = lruCache<Refusal>(MAX_REMEMBERED);
   readonly #streaks: Streaks;
 
   constructor(options: { readonly clock: Clock; readonly logger: Pick<Logger, "warn"> }) {

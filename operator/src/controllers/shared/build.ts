@@ -3,7 +3,6 @@
  * objects differ from them. It sends no request.
  */
 
-import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
 import type { BuildContext, GenesisFacts, OperatorSettings } from "../../desired/context.ts";
@@ -17,6 +16,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import { driftOf, hasEditedImage } from "../../observe/drift.ts";
 import { sha256Of } from "../../observe/genesis-reader.ts";
 import { nextKeyHashOf } from "../../observe/identities.ts";
+import { lruCache } from "../../observe/lru.ts";
 import {
   lacksTrust,
   nodeContainerIn,
@@ -119,9 +119,7 @@ const MAX_CACHED = 2_000;
  */
 export class WorkloadCache {
   /** The last workload of each member, with a hash of all inputs of its builder. */
-  readonly #built = new LRUCache<string, { readonly hash: string; readonly workload: Workload }>({
-    max: MAX_CACHED,
-  });
+  readonly #built = lruCache<{ readonly hash: string; readonly workload: Workload }>(MAX_CACHED);
   /** By live object, the intent that it last matched. A store replaces objects and never mutates them. */
   readonly #matched = new WeakMap<KubeObject, Manifest>();
 

@@ -5,7 +5,6 @@
  * change of the spec. Bound: 1,000 networks.
  */
 
-import { LRUCache } from "lru-cache";
 import type { Manifest } from "../../api/manifest.ts";
 import { intentHash, intentOf } from "../../desired/intent-hash.ts";
 import { templateOf } from "../../desired/member-template.ts";
@@ -17,6 +16,7 @@ import { KINDS } from "../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import { refuseUnowned } from "../../observe/by-name.ts";
 import { driftOf, FIELD_MANAGER, hasEditor } from "../../observe/drift.ts";
+import { lruCache } from "../../observe/lru.ts";
 import { QuotaCheck } from "../../observe/quota-check.ts";
 import type { WatchedKind } from "../../observe/stores.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
@@ -39,9 +39,9 @@ export class DryRun {
   readonly #options: DryRunOptions;
   readonly #quotas: QuotaCheck;
   /** By network: the intents that the server last accepted. */
-  readonly #taken = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  readonly #taken = lruCache<string>(MAX_REMEMBERED);
   /** By network: the last subject that was tried. If it was refused, it is tried first next time. */
-  readonly #asked = new LRUCache<string, string>({ max: MAX_REMEMBERED });
+  readonly #asked = lruCache<string>(MAX_REMEMBERED);
 
   constructor(options: DryRunOptions) {
     this.#options = options;

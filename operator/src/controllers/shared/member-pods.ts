@@ -1,6 +1,6 @@
 /**
- * What the runner is told of the members' pods. It gets addresses and no names: the cluster's DNS keeps an old answer
- * for half a minute, and the verdict would count that as the member's time to come back.
+ * The members' pods, as they are reported to the runner. It gets addresses and not names: the cluster's DNS caches an
+ * old record for half a minute, and the verdict would count that as the member's recovery time.
  */
 import { isIPv6 } from "node:net";
 import type { MemberPod, RunnerRequest } from "@timecoin/chaos/plan/runner-protocol";
@@ -22,7 +22,7 @@ const Containers = z
   .array(z.object({ name: z.string(), restartCount: z.int(), state: State, lastState: State }))
   .catch([]);
 
-/** How often a container of the pod has ended, and how it did the last time. */
+/** How often a container of the pod has terminated, and how it did the last time. */
 export function endsOf(pod: KubeObject, container: string): Pick<MemberPod, "ends" | "lastEnd"> {
   const status = Containers.parse(pod.status?.["containerStatuses"]).find(
     ({ name }) => name === container,
@@ -30,7 +30,7 @@ export function endsOf(pod: KubeObject, container: string): Pick<MemberPod, "end
   const end = status?.state.terminated ?? status?.lastState.terminated;
   if (status === undefined || end === undefined)
     return { ends: status?.restartCount ?? 0, lastEnd: "ended" };
-  // The kubelet counts an end only at the next start. The end of a pod that is being deleted is no crash.
+  // The kubelet counts a termination only at the next start. Terminating in a pod that is being deleted is not a crash.
   const isUncounted =
     status.state.running === undefined && pod.metadata.deletionTimestamp === undefined;
   const lastEnd = `ended with exit code ${end.exitCode} (${end.reason})`;

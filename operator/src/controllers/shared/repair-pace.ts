@@ -2,8 +2,9 @@
  * Rate-limits repairs, because another controller, a webhook or a script may fight over a field. An object is repaired
  * at once, and then at most every 30 s. In memory only, so a restarted operator may repair once too early.
  */
-import { LRUCache } from "lru-cache";
+
 import type { Clock } from "../../kube/clock.ts";
+import { lruCache } from "../../observe/lru.ts";
 
 const PAUSE_MS = 30_000;
 const MAX_OBJECTS = 10_000;
@@ -11,7 +12,7 @@ const MAX_OBJECTS = 10_000;
 export class RepairPace {
   readonly #clock: Pick<Clock, "monotonicMs">;
   /** When an object was repaired last, by UID. */
-  readonly #repaired = new LRUCache<string, number>({ max: MAX_OBJECTS });
+  readonly #repaired = lruCache<number>(MAX_OBJECTS);
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;

@@ -2,8 +2,9 @@
  * Distinguishes persistent failures from transient ones. A failure is persistent once it has occurred three times over
  * half a minute, with no success in between. In memory only. Bound: 10,000 subjects.
  */
-import { LRUCache } from "lru-cache";
+
 import type { Clock } from "../../kube/clock.ts";
+import { lruCache } from "../../observe/lru.ts";
 
 interface Streak {
   readonly times: number;
@@ -18,7 +19,7 @@ const MAX_REMEMBERED = 10_000;
 
 export class Streaks {
   readonly #clock: Pick<Clock, "monotonicMs">;
-  readonly #streaks = new LRUCache<string, Streak>({ max: MAX_REMEMBERED });
+  readonly #streaks = lruCache<Streak>(MAX_REMEMBERED);
 
   constructor(clock: Pick<Clock, "monotonicMs">) {
     this.#clock = clock;

@@ -1,4 +1,4 @@
-/** Does the one act that steps.ts has chosen. Each may be done again: what is there already counts as done. */
+/** Performs the action that steps.ts has chosen. Each is idempotent: what already exists counts as done. */
 
 import { reservationName } from "../../api/reservation.ts";
 import type { TimeCoinTask } from "../../api/task.ts";
@@ -19,21 +19,21 @@ import { createMemberKeys } from "../shared/member-keys.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { openTreasury } from "../shared/treasury.ts";
-import type { Act } from "./steps.ts";
+import type { TaskAction } from "./steps.ts";
 import { backupClaim, workerPod } from "./worker-pod.ts";
 
 const unless =
-  (...passing: readonly ((error: unknown) => boolean)[]) =>
+  (...ignored: readonly ((error: unknown) => boolean)[]) =>
   (error: unknown): undefined => {
-    if (!passing.some((is) => is(error))) throw error;
+    if (!ignored.some((is) => is(error))) throw error;
   };
 
-/** Returns what is worth an Event. */
+/** Returns the note for an Event, if there is one. */
 export async function perform(
   options: ReconcileOptions,
   view: NetworkView,
   task: TimeCoinTask,
-  act: Act,
+  act: TaskAction,
 ): Promise<string | undefined> {
   const { http } = options;
   const context = contextOf(options, view);
@@ -43,7 +43,7 @@ export async function perform(
     await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
     return undefined;
   }
-  if (act.kind === "NoteHash") return await noteHash(options, task, act.lastHash);
+  if (act.kind === "NoteHash") return await recordHash(options, task, act.lastHash);
   const { member } = act.subject;
   const name = claimName(network, member.name);
   switch (act.kind) {
@@ -51,19 +51,19 @@ export async function perform(
       const next = withNextKey(member);
       const seeds = await options.custody.seedsOf(context.network, member);
       seeds?.validatorSeed?.fill(0);
-      const isMade = seeds && (await createMemberKeys(options, context, next, seeds.nodeSeed));
-      return isMade === true
-        ? `made Secret ${keysName(network, next)} with the new key`
+      const isCreated = seeds && (await createMemberKeys(options, context, next, seeds.nodeSeed));
+      return isCreated === true
+        ? `created Secret ${keysName(network, next)} with the new key`
         : undefined;
     }
     case "Rotate":
       return await rotate(options, view, act.subject);
     case "MakeBackupClaim": {
       const claim = backupClaim(context, task, member);
-      const made = await http
+      const created = await http
         .create(KINDS.PersistentVolumeClaim, claim)
         .catch(unless(isAlreadyExists));
-      return made && `made claim ${claim.metadata.name} for the backup`;
+      return created && `created claim ${claim.metadata.name} for the backup`;
     }
     case "DeleteClaim":
       refuseStaleDecision(options, view, member.name);
@@ -72,7 +72,7 @@ export async function perform(
     case "MakeClaim": {
       const { claim } = memberManifests(context, member, "");
       await http.apply(KINDS.PersistentVolumeClaim, claim, { fieldManager: FIELD_MANAGER });
-      return `made claim ${name}, empty`;
+      return `created claim ${name}, empty`;
     }
     case "CheckBackup":
     case "StartWorker": {
@@ -82,21 +82,21 @@ export async function perform(
       const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
       const isCheck = act.kind === "CheckBackup";
       const pod = workerPod(context, task, { ...act, member, config, publicKey, isCheck });
-      const made = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
-      return made && `started pod ${pod.metadata.name}`;
+      const created = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
+      return created && `started pod ${pod.metadata.name}`;
     }
   }
 }
 
-async function noteHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: string) {
+async function recordHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: string) {
   const { namespace, spec } = task;
   const name = spec.backup?.claimName ?? "";
   const metadata = { annotations: { [LAST_HASH_ANNOTATION]: hash } };
   await http.mergePatch({ kind: KINDS.PersistentVolumeClaim, namespace, name }, { metadata });
-  return `noted on claim ${name} that the last block of its backup has the hash ${hash}`;
+  return `recorded on claim ${name} that the last block of its backup has the hash ${hash}`;
 }
 
-/** The new key is read back from its Secret before the chain hears of it, so the chain never has a key that is nowhere. */
+/** The new key is read back from its Secret before it is sent, so the chain never gets a key that is not stored. */
 async function rotate(
   options: ReconcileOptions,
   view: NetworkView,
@@ -115,14 +115,14 @@ async function rotate(
   const key = { genesisHash: genesis.genesis.hash, fingerprint: known.identity.keyHash };
   if (options.reflectors.TimeCoinKeyReservation.store.get(reservationName(key)) !== undefined)
     throw new TerminalError(
-      `somebody else has the key in Secret ${keysName(network.name, next)}: kubectl get tckey ${reservationName(key)}`,
+      `another member has reserved the key in Secret ${keysName(network.name, next)}: kubectl get tckey ${reservationName(key)}`,
     );
   const treasury = await openTreasury(options, context);
   const seeds = await Promise.all([member, next].map((each) => custody.seedsOf(network, each)));
   try {
     const [old, fresh] = seeds;
     if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
-    // The reads above take time. What has become of the Secret meanwhile, the next pass says.
+    // The reads above take time. If the Secret changed meanwhile, the next reconcile reports it.
     const now = await custody.identityOf(network, next, 0);
     const isSame = now.state === "Present" && now.identity.keyHash === key.fingerprint;
     if (!isSame || nextKeyFault(view.facts, subject, now) !== undefined) return undefined;
@@ -134,7 +134,7 @@ async function rotate(
       treasury,
       genesis: genesis.genesis,
     });
-    return txid && `told the chain of the new key of ${member.name}: transaction ${txid}`;
+    return txid && `sent the new key of ${member.name} to the chain: transaction ${txid}`;
   } finally {
     for (const each of seeds) if (each !== undefined) wipe(each);
     treasury.key.seed.fill(0);

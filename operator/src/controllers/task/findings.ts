@@ -1,4 +1,4 @@
-/** What a task must know beside the facts of its network: of its backup's claim, and of the chain. Nothing is written. */
+/** Reads what a task needs besides the facts of its network: the backup's claim, and data of the chain. */
 
 import { ask } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
@@ -18,23 +18,23 @@ import type { ReconcileOptions } from "../shared/options.ts";
 import { whyNoTreasury } from "../shared/treasury.ts";
 
 export interface Findings {
-  /** The claim that spec.backup names. NoClass: it is missing, and so is the StorageClass to make it from. */
+  /** The claim that spec.backup names. NoClass: both it and its StorageClass are missing. */
   readonly backup?: "Missing" | "NoClass" | "Usable" | "OfMember" | "Foreign";
-  /** The hash of the backup's last block, as it is noted on that claim. */
+  /** The hash of the backup's last block, from an annotation of that claim. */
   readonly lastHash?: string | undefined;
   /** The chain's entry of the member; absent while it is not known. */
   readonly listed?: ListedValidator | undefined;
   /** The Secret of a rotation's new key. */
   readonly nextKey?: IdentityFacts;
-  /** What the member of a rotation says of itself; absent while it does not answer. */
+  /** The status of the rotation's member; absent while it does not respond. */
   readonly own?: Pick<NodeResponse, "nextKey"> | undefined;
-  /** Why the key of the treasury cannot be read. Asked until a rotation begins. */
+  /** Why the treasury's key cannot be read. Checked only until a rotation starts. */
   readonly treasuryFault?: string | undefined;
-  /** How many other members have every block from the first to the newest. Asked until a Restore begins. */
+  /** How many other members have every block. Checked only until a Restore starts. */
   readonly othersWithAllBlocks?: number;
 }
 
-/** Members are not asked in the same instant, so their heights differ by some blocks. */
+/** Members are probed at different times, so their heights differ by a few blocks. */
 const NEAR_BLOCKS = 10;
 
 export async function findingsOf(
@@ -65,13 +65,15 @@ export async function findingsOf(
   };
 }
 
-/** A pod changes the owner of every file on a volume that it mounts. So a task mounts no claim that is not meant for it. */
+/**
+ * A pod changes the owner of every file on a volume that it mounts, so a task mounts only claims labelled as backups.
+ */
 async function backupOf(
   { http }: ReconcileOptions,
   { spec, namespace }: TimeCoinTask,
 ): Promise<Pick<Findings, "backup" | "lastHash">> {
   const { claimName: name = "", storageClassName } = spec.backup ?? {};
-  // By its name, because a network would take such a claim for the one that a member has lost.
+  // Checked by name, because a network would mistake such a claim for one that a member has lost.
   if (/-\d+-data$/.test(name)) return { backup: "OfMember" };
   const claim = await readIfThere(http, { kind: KINDS.PersistentVolumeClaim, namespace, name });
   if (claim !== undefined && claim.metadata.deletionTimestamp === undefined) {
@@ -84,7 +86,7 @@ async function backupOf(
   return { backup: found === undefined ? "NoClass" : "Missing" };
 }
 
-/** Why the task may not use the claim that it names; undefined where it may. */
+/** Why the task may not use the claim that it names; undefined if it may. */
 export function backupFault({ backup, networkRef }: TaskSpec, findings: Findings) {
   const claim = `claim ${backup?.claimName}`;
   if (findings.backup === "OfMember") return `${claim} is named like a member's. Name another one`;
@@ -109,7 +111,7 @@ async function countWholeChains(
   { key, facts }: NetworkView,
   subject: string,
 ): Promise<number> {
-  // One liar cannot raise the first. The second is lower where decided blocks are lost.
+  // One Byzantine validator cannot raise the first height. The second is lower if decided blocks are lost.
   const top = Math.min(provenOf(facts).decidedHeight ?? 0, healthOf(facts).height ?? 0);
   const current = facts.members
     .filter(({ member, pod }) => member.name !== subject && pod?.ready === true)

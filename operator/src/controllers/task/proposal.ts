@@ -1,4 +1,8 @@
-/** The plan of a task that has not begun, in the words that a person approves; or why it has none. Pure. */
+/**
+ * The plan of a task that has not started, as the text that the user approves, or the reason why there is none. Pure.
+ *
+ * The plan's steps and risks are part of its hash: rewording them invalidates approvals that users have given.
+ */
 
 import { tierOfGroup } from "../../api/group-spec.ts";
 import type { TaskPlan, TaskSpec } from "../../api/task.ts";
@@ -16,12 +20,12 @@ import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
 
 /**
- * A network at rest is asked so often. A plan must not change only because the answers grow older meanwhile.
- * Before data is deleted, `whyNotStop` judges the chain again without this patience.
+ * The probe interval of a network at rest. A plan must not change only because the responses have aged. Before data is
+ * deleted, `whyNotStop` checks the chain again without this allowance.
  */
 const ROUND_MS = 5_000;
 
-interface Scene {
+interface ProposalInput {
   readonly facts: Facts;
   readonly spec: TaskSpec;
   readonly findings: Findings;
@@ -45,7 +49,7 @@ export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Pr
   return propose({ facts, spec, findings, subject });
 }
 
-/** Whether the chain would miss the member while the task holds it. */
+/** Whether the chain loses a vote while the task holds the member. */
 function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): boolean {
   if (!isVoter(subject) || subject.response?.isStateLost === true || isMeantDown(facts, subject))
     return false;
@@ -53,13 +57,13 @@ function takesVote(facts: Facts, { action }: TaskSpec, subject: MemberFacts): bo
   return subject.pod?.running === true && !(action === "Restore" && isReportedHalted(facts));
 }
 
-function rotationOf({ facts, findings, subject }: Scene): Proposal {
+function rotationOf({ facts, findings, subject }: ProposalInput): Proposal {
   const { listed, own, treasuryFault } = findings;
   const { member, chainState, identity } = subject;
   const { name } = member;
   if (!isValidator(subject)) return refused(`${name} is a full node, and has no validator key`);
   if (chainState === "Unknown") return waiting("too few members report the validator set");
-  if (chainState !== "Voting") return refused(`${name} does not vote, or leaves`);
+  if (chainState !== "Voting") return refused(`${name} does not vote, or is leaving`);
   if (listed === undefined || identity.state !== "Present")
     return waiting(`the key of ${name} is not known`);
   if (listed.formerKey !== undefined) return refused(rotatedBefore(name));
@@ -67,8 +71,8 @@ function rotationOf({ facts, findings, subject }: Scene): Proposal {
   const before = keysName(facts.network.name, member);
   const after = keysName(facts.network.name, next);
   const { keys, membership } = facts.network.spec.validators;
-  if (keys.source === "Import" || membership.mode === "Manual") return refused(byHand(after));
-  if (own === undefined) return waiting(`${name} must answer first`);
+  if (keys.source === "Import" || membership.mode === "Manual") return refused(manualSteps(after));
+  if (own === undefined) return waiting(`${name} must respond first`);
   if (own.nextKey === undefined)
     return refused(`the image of ${name} is too old to hold two keys. Upgrade the network first`);
   if (treasuryFault !== undefined)
@@ -98,13 +102,18 @@ function rewardRisks({ network }: Facts, { member: { name, group } }: MemberFact
   ];
 }
 
-const byHand = (secret: string) =>
-  `the operator makes no key under Import, and sends no request under Manual. Make Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate --skip-node-check. The operator gives the member its new key`;
+const manualSteps = (secret: string) =>
+  `the operator creates no key under Import, and sends no request under Manual. Create Secret ${secret} with a new validator.json and the same node.json. Then run time-cli validator rotate --skip-node-check. The operator gives the member its new key`;
 
 const rotatedBefore = (name: string) =>
-  `${name} has changed its key before. The chain allows the next change once evidence against the old key counts no more`;
+  `${name} has changed its key before. The chain allows the next change once evidence against the old key has expired`;
 
-function snapshotOf({ facts, spec, findings, subject: { member, claim } }: Scene): Proposal {
+function snapshotOf({
+  facts,
+  spec,
+  findings,
+  subject: { member, claim },
+}: ProposalInput): Proposal {
   const { name } = member;
   if (findings.lastHash !== undefined)
     return refused(
@@ -124,13 +133,13 @@ function snapshotOf({ facts, spec, findings, subject: { member, claim } }: Scene
   };
 }
 
-function restoreOf(scene: Scene): Proposal {
-  const { facts, spec, findings, subject } = scene;
+function restoreOf(input: ProposalInput): Proposal {
+  const { facts, spec, findings, subject } = input;
   const { member, claim } = subject;
   const { name } = member;
   const { source = "Peers", backup } = spec;
   const { othersWithAllBlocks: copies = 0 } = findings;
-  if (findings.backup === "Missing") return waiting(`claim ${backup?.claimName} is not there`);
+  if (findings.backup === "Missing") return waiting(`claim ${backup?.claimName} does not exist`);
   if (source !== "Backup" && copies === 0)
     return unsafe(
       `no other member that is ready has shown all blocks, so the old ones might be lost. Start such a member, or restore ${name} from a backup`,
@@ -138,7 +147,7 @@ function restoreOf(scene: Scene): Proposal {
   if (source === "PeerSnapshot" && facts.network.status.chain?.trustedBlock === undefined)
     return waiting("too few validators agree on a recent block");
   const health = healthOf(facts);
-  // So many that one of them is honest.
+  // Enough that at least one of them is honest.
   const needed = toleratedFaults(health.total) + 1;
   const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
   if (deletesClaim !== undefined && copies < needed)
@@ -153,11 +162,11 @@ function restoreOf(scene: Scene): Proposal {
     ...(isEmpty ? { isEmpty } : {}),
     ...(keepsClaim && !isEmpty && !isSpare ? { keepsOldChain: true } : {}),
   };
-  return { members: [name], ...fields, ...restoreWords(scene, fields) };
+  return { members: [name], ...fields, ...restoreText(input, fields) };
 }
 
-function restoreWords(
-  { facts, spec: { source = "Peers", backup }, subject, findings }: Scene,
+function restoreText(
+  { facts, spec: { source = "Peers", backup }, subject, findings }: ProposalInput,
   { deletesClaim, isEmpty, keepsOldChain }: Partial<TaskPlan>,
 ): Pick<TaskPlan, "steps" | "risks"> {
   const { member, claim } = subject;

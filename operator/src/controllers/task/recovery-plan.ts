@@ -1,6 +1,7 @@
 /**
- * The plan for a chain that stands because too many validators have lost their sign states (docs/adr/0051). It ends the
- * wait of as few of them as a quorum needs. There is no plan while anybody may know a block that the others lack. Pure.
+ * The plan for a chain that is halted because too many validators have lost their sign states (docs/adr/0051). It lets
+ * as few of them sign again as a quorum needs. There is no plan while any node may have a block that the others lack.
+ * Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
  */
 
 import type { TaskPlan } from "../../api/task.ts";
@@ -11,8 +12,8 @@ import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
-/** Three rounds of questions to a large network. */
-const ANSWER_MS = 15_000;
+/** Three probe rounds of a large network. */
+const MAX_RESPONSE_AGE_MS = 15_000;
 
 const namesOf = (members: readonly MemberFacts[]) => members.map(({ member }) => member.name);
 
@@ -20,11 +21,11 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
   const { members, chain } = facts;
   const health = healthOf(facts);
   const responseOf = (each: MemberFacts) =>
-    each.pod?.running === true ? validResponse(facts, each, ANSWER_MS) : undefined;
+    each.pod?.running === true ? validResponse(facts, each, MAX_RESPONSE_AGE_MS) : undefined;
   const silent = members.filter((each) => responseOf(each) === undefined);
   if (silent.length > 0) {
     return unsafe(
-      `no answer from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. Where a claim is lost for good, run a Restore task for it first`,
+      `no response from ${namesOf(silent).join(", ")}, which may know more blocks or votes. Start each with its data. If a claim is permanently lost, run a Restore task for it first`,
     );
   }
   const voters = members.filter(isVoter);
@@ -37,13 +38,13 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
   if (chain === undefined) return waiting("too few members report the validator set");
   if (chain.others > 0)
     return unsafe(
-      `the chain has ${counted(chain.others, "external validator")}, whose votes nobody here can ask for`,
+      `the chain has ${counted(chain.others, "external validator")}, whose votes the operator cannot read`,
     );
   const top = Math.max(...members.map((each) => responseOf(each)?.height ?? 0));
   const { decidedHeight: decided = 0 } = provenOf(facts);
   if (decided > top) {
     return unsafe(
-      `block ${decided} was decided, and the members have blocks only up to ${top}. To go on would rewrite the chain. Bring back a claim or a backup with that block, or begin a new chain`,
+      `block ${decided} was decided, and the members have blocks only up to ${top}. Continuing would rewrite the chain. Restore a claim or a backup with that block, or start a new chain`,
     );
   }
   const behind = voters.filter((each) => responseOf(each)?.height !== top);

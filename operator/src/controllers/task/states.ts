@@ -20,9 +20,9 @@ export const running = (message: string, fields: TaskStatus = {}): TaskState => 
   fields,
 });
 
-/** For a task that has changed no data. Its pods are removed, its member starts again, and then it is refused. */
-export const givenUp = (failure: string): TaskState =>
-  running(`it gives up: ${failure}`, { step: "Starting", failure: failure.slice(0, 2048) });
+/** Aborts a task that has changed no data. Its pods are removed, its member restarts, and the task ends as Refused. */
+export const aborted = (failure: string): TaskState =>
+  running(`aborting: ${failure}`, { step: "Starting", failure: failure.slice(0, 2048) });
 
 export const isOver = ({ reason }: TaskState): boolean => reason === "Done" || reason === "Refused";
 
@@ -34,7 +34,7 @@ export function taskKstatus(complete: Pick<Condition, "reason" | "message">): Ks
     : reconciling(complete);
 }
 
-/** Until a task has begun, each pass makes its plan anew. So a plan that holds no more cannot be approved. */
+/** Until a task has started, each reconcile recomputes its plan, so an outdated plan cannot be approved. */
 export function statusOf(
   { status, generation }: Pick<TimeCoinTask, "status" | "generation">,
   state: TaskState,
@@ -44,7 +44,7 @@ export function statusOf(
   const context = { previous: status.conditions ?? [], generation, now };
   const succeeded: ConditionState = isOver(state)
     ? { status: reason === "Done" ? "True" : "False", reason, message }
-    : { status: "Unknown", reason: "NotOver", message: "the task is not over" };
+    : { status: "Unknown", reason: "NotOver", message: "the task has not finished" };
   const kstatus = taskKstatus(state);
   return {
     ...(status.startTime === undefined ? {} : status),

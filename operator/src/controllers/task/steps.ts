@@ -1,6 +1,6 @@
 /**
- * The next step of a task that has begun and holds the permit. It follows from the saved plan and from what is there,
- * so the next pass goes on from whatever came of the last one. One act a pass at most. Pure.
+ * The next step of a started task that holds the permit. It follows from the saved plan and the observed state, so a
+ * reconcile may be interrupted anywhere. At most one action for each reconcile. Pure.
  */
 import type { TaskPlan, TimeCoinTask } from "../../api/task.ts";
 import { claimName, keysName } from "../../desired/names.ts";
@@ -23,10 +23,10 @@ import {
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
 import { backupFault, type Findings } from "./findings.ts";
-import { givenUp, refused, running, type TaskState } from "./states.ts";
+import { aborted, refused, running, type TaskState } from "./states.ts";
 import { checkerName, workerName } from "./worker-pod.ts";
 
-export type Act =
+export type TaskAction =
   | {
       readonly kind: "MakeKey" | "Rotate" | "MakeBackupClaim" | "DeleteClaim" | "MakeClaim";
       readonly subject: MemberFacts;
@@ -40,53 +40,54 @@ export type Act =
   | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
 
 export interface Step extends TaskState {
-  readonly act?: Act;
+  readonly act?: TaskAction;
 }
 
-export interface Scene {
+export interface TaskInput {
   readonly facts: Facts;
   readonly task: TimeCoinTask;
   readonly plan: TaskPlan;
   readonly findings: Findings;
 }
 
-/** How long a pod may wait for a node, a volume or its image, where its task can give up. */
+/** How long a pod may wait for a node, a volume or its image before a task that can abort does so. */
 const START_MS = 300_000;
 
-export function nextStep(scene: Scene): Step {
-  const { facts, task, plan } = scene;
-  if (task.status.failure !== undefined) return ended(scene, refused(task.status.failure));
+export function nextStep(input: TaskInput): Step {
+  const { facts, task, plan } = input;
+  if (task.status.failure !== undefined) return ended(input, refused(task.status.failure));
   const subjects = subjectsOf(facts, task);
   const [subject] = subjects;
   if (subject === undefined || subjects.length < plan.members.length)
-    return ended(scene, refused(`${plan.members.join(", ")}: a member was removed`));
-  if (task.status.step === "Rotating") return rotating(scene, subject);
+    return ended(input, refused(`${plan.members.join(", ")}: a member was removed`));
+  if (task.status.step === "Rotating") return rotating(input, subject);
   if (task.status.step === "Preparing")
-    return (task.spec.action === "RotateKey" ? makingKey : preparing)(scene, subject);
-  // No pod starts without a Secret that it mounts. The end of the task lets the member run with its old key.
-  const fault = nextKeyFault(facts, subject, scene.findings.nextKey);
-  if (fault !== undefined) return refused(`${fault}. The chain was not told. Make a new task`);
-  if (task.status.step === "Starting") return starting(scene, subjects);
-  const hopeless = task.spec.action === "Snapshot" ? whyNoBackup(scene, subject) : undefined;
-  if (hopeless !== undefined) return givenUp(hopeless);
+    return (task.spec.action === "RotateKey" ? creatingKey : preparing)(input, subject);
+  // A pod cannot start without a Secret that it mounts. Ending the task lets the member run with its old key.
+  const fault = nextKeyFault(facts, subject, input.findings.nextKey);
+  if (fault !== undefined)
+    return refused(`${fault}. The key was not sent to the chain. Create a new task`);
+  if (task.status.step === "Starting") return starting(input, subjects);
+  const obstacle = task.spec.action === "Snapshot" ? whyNoBackup(input, subject) : undefined;
+  if (obstacle !== undefined) return aborted(obstacle);
   const { height = 0 } = healthOf(facts);
   if (plan.signedUpTo !== undefined && height > plan.signedUpTo)
-    return ended(scene, refused(`a member has block ${height} now, so the plan holds no more`));
+    return ended(input, refused(`a member has block ${height} now, so the plan is outdated`));
   const up = subjects.find((each) => !isDown(facts, each));
-  if (up !== undefined) return running(whyUp(scene, up));
+  if (up !== undefined) return running(whyUp(input, up));
   if (task.spec.action === "RotateKey")
     return running(`${subject.member.name} starts with both keys`, { step: "Starting" });
-  if (task.status.step === "Stopping") return running("the work begins", { step: "Working" });
-  return claimStep(scene, subject) ?? working(scene, subjects);
+  if (task.status.step === "Stopping") return running("the work starts", { step: "Working" });
+  return claimStep(input, subject) ?? working(input, subjects);
 }
 
-/** What is done while the member still runs: a backup gets its claim, or is checked before it is restored. */
-function preparing({ facts, task, findings }: Scene, subject: MemberFacts): Step {
+/** The steps before the member stops: a Snapshot creates its claim, and a Restore checks its backup. */
+function preparing({ facts, task, findings }: TaskInput, subject: MemberFacts): Step {
   const stops = running(`${subject.member.name} stops`, { step: "Stopping" });
   if (task.spec.action === "Snapshot" && findings.backup === "Missing")
-    return { ...running("the backup gets its claim"), act: { kind: "MakeBackupClaim", subject } };
+    return { ...running("creating the backup's claim"), act: { kind: "MakeBackupClaim", subject } };
   const fault = whyNoClaim(task, findings);
-  if (fault !== undefined) return givenUp(fault);
+  if (fault !== undefined) return aborted(fault);
   if (task.spec.action === "Snapshot") return stops;
   const name = checkerName(task);
   const checker = facts.workers.find((each) => each.name === name);
@@ -96,51 +97,54 @@ function preparing({ facts, task, findings }: Scene, subject: MemberFacts): Step
       act: { kind: "CheckBackup", subject, lastHash: findings.lastHash },
     };
   if (checker.hasPassed) return stops;
-  const failure = whyNoEnd(facts, checker);
-  return failure === undefined ? running(doing(checker)) : givenUp(failure);
+  const failure = workerFailure(facts, checker);
+  return failure === undefined ? running(describeWorker(checker)) : aborted(failure);
 }
 
 const whyNoClaim = ({ spec }: TimeCoinTask, findings: Findings): string | undefined =>
   findings.backup === undefined || findings.backup === "Usable"
     ? undefined
-    : (backupFault(spec, findings) ?? `claim ${spec.backup?.claimName} is not there`);
+    : (backupFault(spec, findings) ?? `claim ${spec.backup?.claimName} does not exist`);
 
-function whyNoEnd({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
+function workerFailure({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
   const { name, words, hasFailed, createdAtMs } = worker;
   if (hasFailed) return `pod ${name} has failed: ${words}`;
   const isStuck = words !== "" && nowMs - createdAtMs > START_MS;
   return isStuck ? `pod ${name} did not start: ${words}` : undefined;
 }
 
-/** A backup changes nothing of its member. So it does not keep the member down in vain, or while the chain needs it. */
-function whyNoBackup({ facts, task, findings }: Scene, subject: MemberFacts): string | undefined {
+/** A backup does not change its member, so it aborts if it cannot succeed or if the chain needs the member. */
+function whyNoBackup(
+  { facts, task, findings }: TaskInput,
+  subject: MemberFacts,
+): string | undefined {
   const worker = facts.workers.find((each) => each.task === task.uid);
   if (worker?.hasPassed === true) return undefined;
   const { status, message } = reportedQuorate(facts, healthOf(facts));
   if (isVoter(subject) && !isMeantDown(facts, subject) && status !== "True")
     return `the chain needs ${subject.member.name}: ${message}`;
-  return whyNoClaim(task, findings) ?? (worker && whyNoEnd(facts, worker));
+  return whyNoClaim(task, findings) ?? (worker && workerFailure(facts, worker));
 }
 
-const doing = ({ name, words }: WorkerFacts): string =>
+const describeWorker = ({ name, words }: WorkerFacts): string =>
   `pod ${name} ${words === "" ? "works" : `waits: ${words}`}`;
 
-/** The Secret of the next key must be there and whole before a pod mounts it. */
-function makingKey({ facts, plan, findings }: Scene, subject: MemberFacts): Step {
+/** The Secret of the next key must exist and be valid before a pod mounts it. */
+function creatingKey({ facts, plan, findings }: TaskInput, subject: MemberFacts): Step {
   const { nextKey = { state: "Unknown" } } = findings;
   const { member, identity } = subject;
   const secret = keysName(facts.network.name, { ...member, keyNumber: plan.keyNumber });
   if (nextKey.state === "Unknown" || identity.state !== "Present")
     return running(`the key of ${member.name} is not known`);
   if (nextKey.state === "Missing")
-    return { ...running(`Secret ${secret} is made`), act: { kind: "MakeKey", subject } };
+    return { ...running(`creating Secret ${secret}`), act: { kind: "MakeKey", subject } };
   const fault = nextKeyFault(facts, subject, nextKey);
   if (fault === undefined) return running(`${member.name} stops`, { step: "Stopping" });
   return { reason: "Failed", message: `${fault}. Delete it` };
 }
 
-/** The chain is told only of a key that is both in its Secret and in the running node (docs/adr/0061). */
-function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step {
+/** A key is sent to the chain only if it is both in its Secret and in the running node (docs/adr/0061). */
+function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFacts): Step {
   const { listed, own, nextKey = { state: "Unknown" } } = findings;
   const { name, keyNumber } = subject.member;
   const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
@@ -151,13 +155,13 @@ function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts):
   if (subject.chainState === "Ejected") return refused(`evidence has ejected ${name}`);
   const saved = nextKey.state === "Present" ? nextKey.identity.publicKey : undefined;
   if (listed?.formerKey !== undefined) {
-    const told = `the chain has key ${listed.publicKey} for ${name}`;
+    const onChain = `the chain has key ${listed.publicKey} for ${name}`;
     if (saved !== listed.publicKey && nextKey.state !== "Unknown")
       return refused(
-        `${told}, and Secret ${secret} does not hold it. If that Secret was lost, put it back: the pod of ${name} may have the last copy (docs/operations/recovery.md). Else somebody who knew the old key has changed it, and has the vote of ${name} now`,
+        `${onChain}, and Secret ${secret} does not hold it. If that Secret was lost, restore it: the pod of ${name} may have the last copy (docs/operations/recovery.md). Otherwise someone who knew the old key has changed it, and has the vote of ${name} now`,
       );
     return running(
-      `${told}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it gets the new key all the same`,
+      `${onChain}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it still gets the new key`,
     );
   }
   const fault = nextKeyFault(facts, subject, nextKey);
@@ -166,19 +170,19 @@ function rotating({ facts, task, plan, findings }: Scene, subject: MemberFacts):
       `${fault}. The change may be on its way to the chain, so save the key from the pod of ${name} (docs/operations/recovery.md)`,
     );
   if (subject.pod?.ready !== true || own === undefined)
-    return running(`the change of the key waits: ${name} is not ready, or does not answer`);
+    return running(`the change of the key waits: ${name} is not ready, or does not respond`);
   if (saved === undefined || own.nextKey !== saved)
-    return refused(`${name} does not hold the key in Secret ${secret}. Make a new task`);
+    return refused(`${name} does not hold the key in Secret ${secret}. Create a new task`);
   // With this mark the member keeps both keys for a while, if the task is deleted.
   if (facts.network.status.task?.isRotating !== true) return running("the key is changed next");
-  return { ...running("the chain is told of the new key"), act: { kind: "Rotate", subject } };
+  return { ...running("sending the new key to the chain"), act: { kind: "Rotate", subject } };
 }
 
-/** It has no pod, and Kubernetes knows that it must make none. */
+/** The member has no pod, and the StatefulSet controller has seen that it must not create one. */
 const isDown = (facts: Facts, subject: MemberFacts): boolean =>
   isGoingDown(facts, subject) && subject.workload?.observed !== false && subject.pod === undefined;
 
-function whyUp({ facts, task }: Scene, subject: MemberFacts): string {
+function whyUp({ facts, task }: TaskInput, subject: MemberFacts): string {
   const { member, pod } = subject;
   if (pod?.deleting === true)
     return `pod ${pod.name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
@@ -188,26 +192,29 @@ function whyUp({ facts, task }: Scene, subject: MemberFacts): string {
 }
 
 /** What must be done to a claim before the worker starts. */
-function claimStep({ facts, task, plan, findings }: Scene, subject: MemberFacts): Step | undefined {
+function claimStep(
+  { facts, task, plan, findings }: TaskInput,
+  subject: MemberFacts,
+): Step | undefined {
   const { claim, member } = subject;
   if (task.spec.action !== "Restore") return undefined;
   const name = claimName(facts.network.name, member.name);
   const fault = whyNoClaim(task, findings);
   if (fault !== undefined) return failed(fault, task);
   if (claim === undefined)
-    return { ...running(`claim ${name} is made`), act: { kind: "MakeClaim", subject } };
+    return { ...running(`creating claim ${name}`), act: { kind: "MakeClaim", subject } };
   if (claim.deleting)
     return running(`claim ${name} is being deleted. If it stays, look at its finalizers`);
-  const hasBegun = facts.workers.some((each) => each.task === task.uid && each.isOnClaim);
-  // A claim without a mark has no data yet. Data is given up only while the others decide blocks.
-  const losesData = claim.uid === plan.deletesClaim || (claim.signsFor !== "" && !hasBegun);
+  const hasStarted = facts.workers.some((each) => each.task === task.uid && each.isOnClaim);
+  // A claim without a mark has no data yet. Data is deleted only while the others decide blocks.
+  const losesData = claim.uid === plan.deletesClaim || (claim.signsFor !== "" && !hasStarted);
   const why = losesData ? whyNotStop(facts, task, subject) : undefined;
   if (why !== undefined) return running(why);
   if (claim.uid !== plan.deletesClaim) return undefined;
-  return { ...running(`claim ${name} is deleted`), act: { kind: "DeleteClaim", subject } };
+  return { ...running(`deleting claim ${name}`), act: { kind: "DeleteClaim", subject } };
 }
 
-function working({ facts, task, findings }: Scene, subjects: readonly MemberFacts[]): Step {
+function working({ facts, task, findings }: TaskInput, subjects: readonly MemberFacts[]): Step {
   const reports: string[] = [];
   for (const subject of subjects) {
     const name = workerName(task, subject.member);
@@ -219,7 +226,8 @@ function working({ facts, task, findings }: Scene, subjects: readonly MemberFact
       };
     if (worker.hasFailed)
       return failed(`pod ${name} has failed: ${worker.words}. To try again, delete that pod`, task);
-    if (!worker.hasPassed) return running(`${doing(worker)}. To give up, delete task ${task.name}`);
+    if (!worker.hasPassed)
+      return running(`${describeWorker(worker)}. To give up, delete task ${task.name}`);
     reports.push(worker.words);
   }
   const { plan } = task.status;
@@ -235,45 +243,45 @@ const failed = (message: string, { name, status }: TimeCoinTask): Step => ({
   message: `${message}. Until then ${status.plan?.members.join(", ")} stays stopped. To give up and let it start, delete task ${name}`,
 });
 
-/** `last`, once no pod of the task is left. A pod that has ended still keeps its claims from being deleted. */
-function ended({ facts, task }: Scene, last: Step): Step {
+/** Returns `last` once the task's pods are gone. Even a finished pod keeps its claims from being deleted. */
+function ended({ facts, task }: TaskInput, last: Step): Step {
   const workers = facts.workers.filter((each) => each.task === task.uid);
   if (workers.length === 0) return last;
   const worker = workers.find(({ deleting }) => !deleting);
   return {
-    ...running("its pods are removed"),
+    ...running("removing the task's pods"),
     ...(worker && { act: { kind: "RemoveWorker", worker } }),
   };
 }
 
-/** The hash is kept outside of the volume. So whoever edits a backup cannot make the hash fit. */
-function notingHash({ task: { spec, status }, findings }: Scene): Step | undefined {
+/** The hash is stored outside the volume, so someone who edits a backup cannot adjust it. */
+function recordingHash({ task: { spec, status }, findings }: TaskInput): Step | undefined {
   if (spec.action !== "Snapshot" || findings.backup !== "Usable") return undefined;
   const lastHash = /has the hash ([0-9a-f]{64})/.exec(status.result ?? "")?.[1];
   if (lastHash === undefined || lastHash === findings.lastHash) return undefined;
-  return { ...running("the backup's last hash is noted"), act: { kind: "NoteHash", lastHash } };
+  return { ...running("recording the backup's last hash"), act: { kind: "NoteHash", lastHash } };
 }
 
-function starting(scene: Scene, subjects: readonly MemberFacts[]): Step {
-  const { task } = scene;
-  const noting = notingHash(scene);
-  if (noting !== undefined) return ended(scene, noting);
-  const away = subjects.find((each) => !isBack(scene, each));
+function starting(input: TaskInput, subjects: readonly MemberFacts[]): Step {
+  const { task } = input;
+  const recording = recordingHash(input);
+  if (recording !== undefined) return ended(input, recording);
+  const away = subjects.find((each) => !isBack(input, each));
   if (away === undefined && task.spec.action === "RotateKey")
     return running("the key is changed next", { step: "Rotating" });
   if (away === undefined)
-    return ended(scene, { reason: "Done", message: task.status.result ?? "" });
+    return ended(input, { reason: "Done", message: task.status.result ?? "" });
   const why = away.pod?.noNode || away.pod?.waiting || "it starts or catches up";
-  const message = `${away.member.name} does not take part yet (${why}). If it never does, read its log; deleting the task lets other changes go on`;
-  return ended(scene, running(message));
+  const message = `${away.member.name} does not take part yet (${why}). If it never does, read its log; deleting the task lets other changes continue`;
+  return ended(input, running(message));
 }
 
-function isBack({ facts, task }: Scene, subject: MemberFacts): boolean {
+function isBack({ facts, task }: TaskInput, subject: MemberFacts): boolean {
   if (facts.network.spec.suspend || isStopped(facts, subject)) return true;
   if (validResponse(facts, subject, FRESH_MS) === undefined) return false;
-  // Where the chain stands nobody signs, and the next task may be what mends that.
-  const stands = quorateState(facts, healthOf(facts)).status !== "True";
-  if (stands && task.spec.action !== "RecoverQuorum") return true;
+  // Nobody signs while the chain is halted, and the next task may be the one that fixes that.
+  const isHalted = quorateState(facts, healthOf(facts)).status !== "True";
+  if (isHalted && task.spec.action !== "RecoverQuorum") return true;
   if (subject.pod?.ready !== true) return false;
   if (!isVoter(subject)) return true;
   return hasSignedSinceRestart(subject) && signingMembers(facts, FRESH_MS).has(subject.member.name);

@@ -1,7 +1,7 @@
 /**
- * One pass over one TimeCoinTask (docs/adr/0050). Before it begins: make its plan, and wait for the approval and for
- * the network's permit. Then save the plan. Only in later passes: take the next step. The task and its network are
- * read from the API server, because a step that a cache has not seen yet must not be taken again.
+ * One reconcile of a TimeCoinTask (docs/adr/0050). Before the task starts, it computes the plan, waits for the approval
+ * and the network's permit, and saves the plan. Each later reconcile takes one step. The task and its network are read
+ * from the API server, because a stale cache would cause a step to be repeated.
  */
 
 import { isDeepStrictEqual } from "node:util";
@@ -41,7 +41,7 @@ import { type Findings, findingsOf } from "./findings.ts";
 import { proposalOf } from "./proposal.ts";
 import { endRestoredTask } from "./restored.ts";
 import {
-  givenUp,
+  aborted,
   isOver,
   refused,
   running,
@@ -50,15 +50,15 @@ import {
   taskKstatus,
   waiting,
 } from "./states.ts";
-import { nextStep, type Scene } from "./steps.ts";
+import { nextStep, type TaskInput } from "./steps.ts";
 
 const FOLLOW_MS = 1_000;
-/** A person may take days to approve. The approval itself brings a pass at once. */
-const UNBEGUN_MS = 3_000;
-/** Somebody who has mended what a step was refused for does not wait longer than this. */
+/** An approval may take days, and triggers a reconcile at once. */
+const PENDING_MS = 3_000;
+/** The longest wait between fixing the cause of a refusal and the retry. */
 const RETRY_MS = 20_000;
 
-/** No pass before the caches are filled: a member would seem to have no pod. */
+/** Reconciles wait until the caches have synced: a member would otherwise seem to have no pod. */
 export const taskSources = (reflectors: Reflectors): Source[] =>
   neededCaches(reflectors).map((reflector) => ({
     reflector,
@@ -66,7 +66,7 @@ export const taskSources = (reflectors: Reflectors): Source[] =>
   }));
 
 export function taskReconcile(given: ReconcileOptions): Reconcile {
-  // As for the standby: what this reader remembers of a genesis is never restored.
+  // A separate reader, as for the standby, so that a genesis that it has cached is never restored.
   const options = { ...given, genesisReader: new GenesisReader(given.isPossessed) };
   const { http, reflectors, clock } = options;
   return async (key) => {
@@ -90,16 +90,16 @@ export function taskReconcile(given: ReconcileOptions): Reconcile {
       "spec" in task
         ? await stateOf(options, task, object)
         : refused(`this operator cannot read ${task.faults}`);
-    if (state === undefined) return { requeueAfterMs: UNBEGUN_MS };
+    if (state === undefined) return { requeueAfterMs: PENDING_MS };
     const status = statusOf(task, state, rfc3339(clock.epochMs()));
     if (!isDeepStrictEqual(status, task.status)) {
       const metadata = { name, namespace, resourceVersion: object.metadata.resourceVersion ?? "" };
       const intent = { apiVersion: API_VERSION, kind: TASK_KIND, metadata, status };
       await applyStatus(http, KINDS.TimeCoinTask, intent);
-      announce(options, object, task.status, state);
+      recordEvent(options, object, task.status, state);
     }
     if (isOver(state)) return {};
-    return { requeueAfterMs: status.startTime === undefined ? UNBEGUN_MS : FOLLOW_MS };
+    return { requeueAfterMs: status.startTime === undefined ? PENDING_MS : FOLLOW_MS };
   };
 }
 
@@ -111,7 +111,7 @@ async function afterEnd(options: ReconcileOptions, object: KubeObject): Promise<
   await keepFinalStatus(options, { kind: KINDS.TimeCoinTask, object, status, kstatus });
 }
 
-/** Undefined where this operator has nothing to say now. */
+/** Undefined if this operator must leave the status as it is. */
 async function stateOf(
   options: ReconcileOptions,
   task: TimeCoinTask,
@@ -127,7 +127,7 @@ async function stateOf(
     return waits(`namespace ${namespace} has no TimeCoinNetwork ${name}`);
   if (parsed.network.spec.operatorClass !== options.operatorClass) return undefined;
   if (!parsed.ok) return waits(`network ${name} cannot be read: ${parsed.reason}`);
-  // A new operator asks the members before it judges.
+  // A newly started operator probes the members first.
   if (!options.collector.hasAsked(`${namespace}/${name}`)) return undefined;
   const network = withLastingSuspension(parsed.network);
   const view = build(options, await observe(options, network, "Everything"));
@@ -137,7 +137,7 @@ async function stateOf(
   const findings = await findingsOf(options, view, task);
   const { plan, startTime } = status;
   if (startTime === undefined || plan === undefined)
-    return beginning(facts, task, { findings, genesisHash });
+    return stateBeforeStart(facts, task, { findings, genesisHash });
   if (plan.genesisHash !== genesisHash) return refused(`network ${name} runs another chain now`);
   if (!hasPermit(facts.network, task) || facts.network.spec.paused)
     return running(`it waits for its permit: ${whyNoPermit(facts, task)}`);
@@ -147,17 +147,17 @@ async function stateOf(
 const hasPermit = ({ status }: TimeCoinNetwork, { uid }: TimeCoinTask) => status.task?.uid === uid;
 
 function whyNoPermit(facts: Facts, task: TimeCoinTask): string {
-  const told = (type: string) =>
+  const reported = (type: string) =>
     facts.network.status.conditions?.find((each) => each.type === type) ??
     ({ status: "Unknown", reason: "", message: "it has no status yet" } as const);
-  const conditions = { Accepted: told("Accepted"), Progressing: told("Progressing") };
+  const conditions = { Accepted: reported("Accepted"), Progressing: reported("Progressing") };
   return (
     whyNotAdopted(facts, task, conditions) ??
     `network ${facts.network.name} is about to give this task the permit to stop members`
   );
 }
 
-function beginning(
+function stateBeforeStart(
   facts: Facts,
   task: TimeCoinTask,
   { findings, genesisHash }: { readonly findings: Findings; readonly genesisHash: string },
@@ -165,7 +165,7 @@ function beginning(
   const proposal = proposalOf(facts, task.spec, findings);
   if ("reason" in proposal) return proposal;
   const plan = { genesisHash, ...proposal };
-  // With the UID: an approval that is copied into another task approves nothing.
+  // The UID is included, so that an approval copied to another task is invalid.
   const planHash = intentHash([task.uid, plan]);
   const fields = { plan, planHash };
   if (!isApproved(task.spec, planHash)) {
@@ -189,12 +189,12 @@ const firstStep = ({ action, backup }: TaskSpec) =>
 async function takeStep(
   options: ReconcileOptions,
   view: NetworkView,
-  scene: Scene,
+  input: TaskInput,
   regarding: KubeObject,
 ): Promise<TaskState> {
-  const { act, ...state } = nextStep(scene);
+  const { act, ...state } = nextStep(input);
   if (act === undefined) return state;
-  const { task } = scene;
+  const { task } = input;
   const what = `${act.kind} of task ${task.namespace}/${task.name}`;
   try {
     const note = await options.backoff.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>
@@ -212,21 +212,21 @@ async function takeStep(
   } catch (error) {
     if (!isRefusal(error)) throw error;
     if (task.spec.action === "Snapshot" && act.kind === "StartWorker")
-      return givenUp(describeRefusal(error));
-    const message = `${describeRefusal(error)}. It is tried again. To give up, delete task ${task.name}`;
+      return aborted(describeRefusal(error));
+    const message = `${describeRefusal(error)}. It will be retried. To give up, delete task ${task.name}`;
     return { reason: "Failed", message };
   }
 }
 
-const BAD_NEWS: ReadonlySet<string> = new Set(["Unsafe", "Failed", "Refused"]);
+const WARNING_REASONS: ReadonlySet<string> = new Set(["Unsafe", "Failed", "Refused"]);
 
-function announce(
+function recordEvent(
   { events }: ReconcileOptions,
   regarding: KubeObject,
   { conditions = [] }: TaskStatus,
   { reason, message: note }: TaskState,
 ): void {
   if (conditions.some((each) => each.type === "Complete" && each.reason === reason)) return;
-  const type = BAD_NEWS.has(reason) ? "Warning" : "Normal";
+  const type = WARNING_REASONS.has(reason) ? "Warning" : "Normal";
   events.record({ regarding, type, reason, action: "RunTask", note });
 }

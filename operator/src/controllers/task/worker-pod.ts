@@ -28,10 +28,10 @@ import { pruneProtected } from "../../desired/prune-protection.ts";
 import { schedulingOf } from "../../desired/scheduling.ts";
 
 const BACKUP_FOLDER = "/backup";
-/** The kubelet puts what is written there into the pod's status. */
+/** The kubelet copies this file into the pod's status. */
 const REPORT_FILE = "/dev/termination-log";
 
-/** With a part of the UID: a task that is applied again must not meet the pod of the deleted one. */
+/** Includes part of the UID, so that a recreated task does not find the pod of the deleted one. */
 export const workerName = ({ name, uid }: TimeCoinTask, member: Member): string =>
   `${name}-${uid.slice(0, 8)}-${member.name}`;
 
@@ -44,9 +44,9 @@ interface Work {
   readonly config: string;
   /** Of its validator key, as hex; undefined for a full node. */
   readonly publicKey: string | undefined;
-  /** The pod only checks the backup. It has an empty folder in the place of the member's claim. */
+  /** The pod only checks the backup, and mounts an empty folder instead of the member's claim. */
   readonly isCheck: boolean;
-  /** What is noted on the claim of the backup. */
+  /** The last hash recorded on the backup's claim. */
   readonly lastHash: string | undefined;
 }
 
@@ -63,7 +63,7 @@ function argsOf({ spec: { action, backup }, status }: TimeCoinTask, { isCheck, p
   return ["chain", command, ...folders, ...copy, ...keep, ...key];
 }
 
-/** A variable and no flag, because an older image would refuse a flag that it does not know. */
+/** An environment variable, because an older image would refuse an unknown flag. */
 const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonObject =>
   spec.action === "Restore" && value !== undefined
     ? { env: [{ name: "TIMED_LAST_HASH", value }] }
@@ -95,9 +95,9 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
   const { name, uid, spec } = task;
   const template = templateOf(network.spec, member);
   const metadata = jobMetadata(network.spec, template.metadata, NO_SIDECAR);
-  // A new volume may be made where a worker runs, and the member must be able to follow.
+  // A new volume may be bound to this pod's node, so the member must be able to run there too.
   const scheduling = schedulingOf(network.name, member, template);
-  // A check runs while the member does, so rules that keep members apart could leave it no node.
+  // A check runs beside the member, so anti-affinity rules could leave it no node.
   const { affinity: _, topologySpreadConstraints: __, ...anywhere } = scheduling;
   const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
   return {
