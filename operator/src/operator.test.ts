@@ -91,7 +91,7 @@ function startOperator() {
   return {
     seen,
     stop,
-    holdAnswers() {
+    holdResponses() {
       isHolding = true;
     },
     async end() {
@@ -103,10 +103,10 @@ function startOperator() {
 }
 
 describe("two operators", () => {
-  it("the one that stops frees the Lease while its members have not answered", async () => {
+  it("the one that stops frees the Lease while its members have not responded", async () => {
     const leader = startOperator();
     await bringUp();
-    leader.holdAnswers();
+    leader.holdResponses();
     await expect.poll(() => leader.seen.held, PATIENT).toBeGreaterThan(0);
     leader.stop.abort();
     await expect.poll(leaseHolder, PATIENT).toBeUndefined();
@@ -118,7 +118,7 @@ describe("two operators", () => {
     await bringUp();
     const standby = startOperator();
     await expect.poll(() => standby.seen.lists, PATIENT).toBeGreaterThan(0);
-    standby.holdAnswers();
+    standby.holdResponses();
     await leader.end();
     const budget = () => fake.table.row(KINDS.PodDisruptionBudget, "chain", "demo-validators");
     fake.table.remove(budget() ?? expect.unreachable());
@@ -126,7 +126,7 @@ describe("two operators", () => {
     await standby.end();
   });
 
-  it("the standby writes nothing, also where something is to be repaired", async () => {
+  it("the standby writes nothing, also if something is to be repaired", async () => {
     const leader = startOperator();
     await bringUp();
     await leader.end();
@@ -192,8 +192,9 @@ describe("the whole operator", () => {
     const operator = operatorOf(cluster, pino({}, { write: (line: string) => lines.push(line) }));
     const stop = new AbortController();
     const done = operator.run(stop.signal);
-    const told = () => lines.filter((line) => line.includes("CRD timecointasks.timecoin.dev is"));
-    await expect.poll(() => told().length, PATIENT).toBeGreaterThan(1);
+    const reported = () =>
+      lines.filter((line) => line.includes("CRD timecointasks.timecoin.dev is"));
+    await expect.poll(() => reported().length, PATIENT).toBeGreaterThan(1);
     expect([operator.isReady(), leaseHolder()]).toEqual([false, undefined]);
     fake.faults.clear();
     await expect.poll(leaseHolder, PATIENT).toBeDefined();
@@ -201,7 +202,7 @@ describe("the whole operator", () => {
     await done;
   });
 
-  it("ends at once where it is told to before it leads", async () => {
+  it("ends at once if it is stopped before it leads", async () => {
     const stop = new AbortController();
     stop.abort();
     await operatorOf().run(stop.signal);

@@ -18,7 +18,7 @@ const listOf = (members: KnownList["members"]): KnownList => ({
 });
 
 const keyOf = publicKeyOf;
-const stranger = "aa".repeat(32);
+const foreign = "aa".repeat(32);
 
 it("reports the state of each validator", () => {
   const list = listOf([
@@ -43,11 +43,11 @@ it("reports from which height the newest validator votes", () => {
   expect(chainFactsOf(genesis, list, () => [])?.lastJoinHeight).toBe(51);
 });
 
-it("counts validators of others, who sign where more than a third of the members say so", () => {
+it("counts validators of others, who sign if more than a third of the members say so", () => {
   const own = [0, 1, 2].map((i) => ({ publicKey: keyOf(i), from: 1 }));
   const rotated = { publicKey: "bb".repeat(32), formerKey: keyOf(3), from: 1 };
-  const list = listOf([...own, rotated, { publicKey: stranger, from: 1 }]);
-  const seen = (times: number) => () => [0, 1, 2, 3].map((i) => (i < times ? [stranger] : []));
+  const list = listOf([...own, rotated, { publicKey: foreign, from: 1 }]);
+  const seen = (times: number) => () => [0, 1, 2, 3].map((i) => (i < times ? [foreign] : []));
   expect(chainFactsOf(genesis, list, seen(2))).toMatchObject({ others: 1, othersSigning: 1 });
   expect(chainFactsOf(genesis, list, seen(1))).toMatchObject({ others: 1, othersSigning: 0 });
 });

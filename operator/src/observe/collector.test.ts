@@ -7,7 +7,7 @@ import { FRESH_MS } from "../plan/facts.ts";
 import { NodeCollector, type NodeProbe } from "./collector.ts";
 import type { NodeResponse } from "./node-probe.ts";
 
-const ANSWER: NodeResponse = {
+const RESPONSE: NodeResponse = {
   genesisHash: "9f",
   height: 1,
   lastCommitAtMs: undefined,
@@ -25,21 +25,21 @@ const targets = (count: number) =>
   }));
 
 function bench(probe: Partial<NodeProbe> = {}, clock: Clock = systemClock) {
-  const news: string[] = [];
+  const changes: string[] = [];
   const collector = new NodeCollector({
     clock,
     probe: {
-      status: async () => ANSWER,
+      status: async () => RESPONSE,
       safety: async () => undefined,
       finality: () => Promise.resolve(undefined),
       rpc: () => {
-        throw new Error("no status tells of a list");
+        throw new Error("no status has a list hash");
       },
       ...probe,
     },
-    onChange: (key) => news.push(key),
+    onChange: (key) => changes.push(key),
   });
-  return { collector, news };
+  return { collector, changes };
 }
 
 describe("NodeCollector", () => {
@@ -51,24 +51,26 @@ describe("NodeCollector", () => {
         most = Math.max(most, ++running);
         await Promise.resolve();
         running--;
-        return ANSWER;
+        return RESPONSE;
       },
     });
     collector.track("n", targets(50));
     await collector.askRound("n");
     expect(most).toBe(32);
-    expect(collector.responseOf("n", "val-49", "uid-49")?.status).toEqual(ANSWER);
+    expect(collector.responseOf("n", "val-49", "uid-49")?.status).toEqual(RESPONSE);
   });
 
   it("asks a network while the members of another one hang", async () => {
     const hanging = Promise.withResolvers<undefined>();
     let asked = 0;
-    const { collector } = bench({ status: async () => (++asked <= 32 ? hanging.promise : ANSWER) });
+    const { collector } = bench({
+      status: async () => (++asked <= 32 ? hanging.promise : RESPONSE),
+    });
     collector.track("silent", targets(32));
     collector.track("n", targets(4));
     const silent = collector.askRound("silent");
     await collector.askRound("n");
-    expect(collector.responseOf("n", "val-3", "uid-3")?.status).toEqual(ANSWER);
+    expect(collector.responseOf("n", "val-3", "uid-3")?.status).toEqual(RESPONSE);
     hanging.resolve(undefined);
     await silent;
   });
@@ -76,7 +78,10 @@ describe("NodeCollector", () => {
   it("keeps the chain's height at the first response of a pod that is behind", async () => {
     const heights = [50, 50, 9_999, 7];
     const { collector } = bench({
-      status: async ({ address }) => ({ ...ANSWER, height: heights[Number(address.at(-1))] ?? 0 }),
+      status: async ({ address }) => ({
+        ...RESPONSE,
+        height: heights[Number(address.at(-1))] ?? 0,
+      }),
     });
     collector.track("n", targets(4));
     await collector.askRound("n");
@@ -94,16 +99,16 @@ describe("NodeCollector", () => {
       [500, 499, 9_999, 20],
       [["now"], ["now"], ["now"], []],
     ],
-  ])("takes no word on who signs from a member that is behind: %j", async (heights, told) => {
+  ])("ignores the signers reported by a member that is behind: %j", async (heights, reported) => {
     const { collector } = bench({
       status: async ({ address }) => {
         const height = heights[Number(address.at(-1))] ?? 0;
-        return { ...ANSWER, height, signedRecently: [height === 20 ? "long ago" : "now"] };
+        return { ...RESPONSE, height, signedRecently: [height === 20 ? "long ago" : "now"] };
       },
     });
     collector.track("n", targets(heights.length));
     await collector.askRound("n");
-    expect(collector.signedRecently("n", Number.POSITIVE_INFINITY)).toEqual(told);
+    expect(collector.signedRecently("n", Number.POSITIVE_INFINITY)).toEqual(reported);
   });
 
   it("keeps a list for a new leader only while members confirm it", async () => {
@@ -120,7 +125,8 @@ describe("NodeCollector", () => {
     let isReached = true;
     const { collector } = bench(
       {
-        status: async () => (isReached ? { ...ANSWER, membersHash: membersDigest([]) } : undefined),
+        status: async () =>
+          isReached ? { ...RESPONSE, membersHash: membersDigest([]) } : undefined,
         rpc: (): RpcClient => ({ url: "", call: async () => list }),
       },
       clock,
@@ -153,7 +159,7 @@ describe("NodeCollector", () => {
     expect(collector.hasAsked("empty")).toBe(true);
   });
 
-  it("asks for the safety of a stop only where the arbiter needs it", async () => {
+  it("asks for the safety of a stop only if the arbiter needs it", async () => {
     let asked = 0;
     const { collector } = bench({
       safety: async () => {
@@ -171,20 +177,20 @@ describe("NodeCollector", () => {
 
   it("at rest reports only first responses, and every round when attentive", async () => {
     let response: NodeResponse | undefined;
-    const { collector, news } = bench({ status: async () => response });
+    const { collector, changes } = bench({ status: async () => response });
     collector.track("n", targets(1));
     await collector.askRound("n");
     collector.attend("n", "Relaxed");
     await collector.askRound("n");
-    expect(news).toHaveLength(1);
-    response = ANSWER;
+    expect(changes).toHaveLength(1);
+    response = RESPONSE;
     await collector.askRound("n");
     await collector.askRound("n");
-    expect(news).toHaveLength(2);
+    expect(changes).toHaveLength(2);
   });
 
   it("keeps the last response of a pod that misses a request, with the time of that one", async () => {
-    let response: NodeResponse | undefined = ANSWER;
+    let response: NodeResponse | undefined = RESPONSE;
     const { collector } = bench({ status: async () => response });
     collector.track("n", targets(1));
     await collector.askRound("n");
@@ -196,14 +202,14 @@ describe("NodeCollector", () => {
 
   it("remembers when a pod signed with the others, however fast the chain is", async () => {
     const nowMs = Date.now();
-    const answers: Record<string, Partial<NodeResponse>> = {
+    const responses: Record<string, Partial<NodeResponse>> = {
       "10.0.0.0": { height: 900, lastSignedHeight: 900, lastCommitAtMs: nowMs },
       "10.0.0.1": { height: 700, lastSignedHeight: 700, lastCommitAtMs: nowMs - 500 },
       "10.0.0.2": { height: 900, lastSignedHeight: 700, lastCommitAtMs: nowMs },
       "10.0.0.3": { height: 700, lastSignedHeight: 700, lastCommitAtMs: nowMs - 60_000 },
     };
     const { collector } = bench({
-      status: async ({ address }) => ({ ...ANSWER, ...answers[address] }),
+      status: async ({ address }) => ({ ...RESPONSE, ...responses[address] }),
     });
     collector.track("n", targets(4));
     await collector.askRound("n");
@@ -216,7 +222,7 @@ describe("NodeCollector", () => {
   it("has young responses for the arbiter, although one member hangs", async () => {
     let nowMs = 0;
     const status: NodeProbe["status"] = async ({ address }, budgetMs) => {
-      if (!address.endsWith(".3")) return ANSWER;
+      if (!address.endsWith(".3")) return RESPONSE;
       nowMs += budgetMs;
       return undefined;
     };

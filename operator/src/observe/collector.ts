@@ -33,7 +33,7 @@ export interface CollectedResponse {
   readonly podUID: string;
   /** Monotonic: when the request was sent. */
   readonly askedAtMs: number;
-  /** Epoch: when the response came. */
+  /** Epoch: when the response arrived. */
   readonly receivedAtMs: number;
   readonly status: NodeResponse | undefined;
   readonly safety: SafetyResponse | undefined;
@@ -46,7 +46,7 @@ export interface CollectedResponse {
   readonly finality: FinalityFacts | undefined;
 }
 
-/** How the collector speaks to nodes; tests give their own. */
+/** How the collector probes nodes. Tests replace it. */
 export interface NodeProbe {
   status(target: ProbeTarget, budgetMs: number): Promise<NodeResponse | undefined>;
   safety(target: ProbeTarget, budgetMs: number): Promise<SafetyResponse | undefined>;
@@ -89,7 +89,7 @@ const PERIOD_MS: Readonly<Record<Attention, number>> = {
  */
 const ATTENTIVE_MS_PER_MEMBER = 80;
 
-/** Example: an attentive network of 12 is asked every second, one of 50 every four seconds. */
+/** Example: an attentive network of 12 is probed every second, one of 50 every four seconds. */
 function periodMsOf({ attention, targets }: Tracked): number {
   const bySizeMs = attention === "Attentive" ? ATTENTIVE_MS_PER_MEMBER * targets.length : 0;
   return Math.min(PERIOD_MS.Relaxed, Math.max(PERIOD_MS[attention], bySizeMs));
@@ -130,7 +130,7 @@ export class NodeCollector {
     this.#options = options;
   }
 
-  /** The pods to ask from now on, for a network. */
+  /** Sets the pods of a network that are probed. */
   track(networkKey: string, targets: readonly CollectorTarget[]): void {
     const known = this.#networks.get(networkKey);
     if (known !== undefined) {
@@ -148,7 +148,7 @@ export class NodeCollector {
     });
   }
 
-  /** False for a network whose running members this process has not asked yet. */
+  /** False if this process has not probed the network's running members yet. */
   hasAsked(networkKey: string): boolean {
     const known = this.#networks.get(networkKey);
     return known !== undefined && (known.hasAsked || known.targets.length === 0);
@@ -178,7 +178,7 @@ export class NodeCollector {
     }
   }
 
-  /** The last response of a member's pod; undefined if that very pod was not asked yet. */
+  /** The last response of a member's pod; undefined if that pod has not been probed yet. */
   responseOf(networkKey: string, member: string, podUID: string): CollectedResponse | undefined {
     const response = this.#networks.get(networkKey)?.responses.get(member);
     return response?.podUID === podUID ? response : undefined;
@@ -208,7 +208,7 @@ export class NodeCollector {
     return new Map(targets.map((target) => [target.member, this.#options.probe.rpc(target)]));
   }
 
-  /** Asks until `signal` aborts. Never rejects. */
+  /** Probes until `signal` aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const rounds = new Set<Promise<void>>();
@@ -225,7 +225,7 @@ export class NodeCollector {
     await Promise.all(rounds);
   }
 
-  /** Asks all members of a network once. */
+  /** Probes all members of a network once. */
   async askRound(key: string): Promise<void> {
     const tracked = this.#networks.get(key);
     if (tracked === undefined || tracked.asking) return;
@@ -247,7 +247,7 @@ export class NodeCollector {
     tracked.asking = false;
     tracked.hasAsked = true;
     if (attention !== "Relaxed" || first.includes(true)) this.#options.onChange(key);
-    // The next round does not wait for it: the arbiter needs young responses.
+    // The next round does not wait for it: the arbiter needs fresh responses.
     if (!isFirst) await this.#readList(tracked);
   }
 
@@ -260,7 +260,11 @@ export class NodeCollector {
     tracked.list = (await readList(this.#options.probe.rpc(source.target), source)) ?? tracked.list;
   }
 
-  async #ask(target: CollectorTarget, attention: Attention, witness?: string): Promise<Answer> {
+  async #ask(
+    target: CollectorTarget,
+    attention: Attention,
+    witness?: string,
+  ): Promise<ProbeResult> {
     const { clock, probe } = this.#options;
     const askedAtMs = clock.monotonicMs();
     const budgetMs = BUDGET_MS[attention];
@@ -288,7 +292,7 @@ const agreeingIn = ({ targets, responses }: Tracked, sinceMs = Number.NEGATIVE_I
       : undefined;
   });
 
-type Answer = Omit<CollectedResponse, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
+type ProbeResult = Omit<CollectedResponse, "signedAtMs" | "firstHeight" | "aloneSinceMs">;
 
 /**
  * Stores a response; a pod that did not respond keeps its last one. True for a pod's first response, which should
@@ -297,7 +301,7 @@ type Answer = Omit<CollectedResponse, "signedAtMs" | "firstHeight" | "aloneSince
 function keep(
   responses: Map<string, CollectedResponse>,
   member: string,
-  response: Answer,
+  response: ProbeResult,
 ): boolean {
   const last = responses.get(member);
   const known = last?.podUID === response.podUID ? last : undefined;

@@ -115,8 +115,6 @@ const toleratesCordon = (pod: KubeObject | undefined): boolean =>
       ["", "NoSchedule"].includes(textIn(each, "effect")),
   );
 
-// Whether a volume is a disk of a worker whose Node was deleted. It asks the API server.
-
 /** The volume fits a worker that meets all requirements of one term. */
 export function termsOf(volume: KubeObject | undefined): readonly (readonly JsonObject[])[] {
   const required = objectIn(objectIn(volume?.spec, "nodeAffinity"), "required");
@@ -132,7 +130,7 @@ export const isWorker = async (http: KubeHttp, name: string): Promise<boolean> =
 /** Keys that name one worker. A zone without workers may get new ones, so its volumes are not lost. */
 const WORKER_KEY = /(hostname|node|nodename|^metadata\.name)$/i;
 
-/** The name of the only worker that fits the volume, where no Node has that name or that label. */
+/** The name of the only worker that fits the volume, if the API server has no Node with that name or label. */
 export async function deletedWorkerOf(
   http: KubeHttp,
   volume: KubeObject | undefined,

@@ -79,7 +79,7 @@ const live = (...managedFields: object[]): KubeObject => ({
 const { "f:image": _, ...withoutImage } = container;
 
 describe("drift", () => {
-  it("is none where we have all that we applied, whatever others added", () => {
+  it("is none if we have all that we applied, whatever others added", () => {
     const ours = entry("timecoin-operator", "Apply", owned());
     expect(driftOf(intent, live(ours))).toEqual([]);
     const sidecar = {
@@ -137,7 +137,7 @@ describe("drift", () => {
     ]);
   });
 
-  it("has nobody's name where a field was removed, and no field where all is someone else's", () => {
+  it("has nobody's name if a field was removed, and no field if all is someone else's", () => {
     const ours = entry("timecoin-operator", "Apply", owned({ container: { ".": {} } }));
     const fields = driftOf(intent, live(ours)).map(({ field }) => field);
     expect(fields).toContain("spec.template.spec.containers[timed].image");

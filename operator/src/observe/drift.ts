@@ -270,10 +270,11 @@ export const hasEditedImage = ({ metadata }: KubeObject): boolean =>
     return "f:image" in owned && !("f:args" in owned);
   });
 
-// Fields that the operator leaves unset, and that undo its own if someone adds them. An apply does not remove another
-// manager's field, and the API server refuses most of these next to ours. So they count as drift, and are removed
-// before the apply.
-
+/**
+ * Fields that the operator leaves unset, and that undo its own if someone adds them. An apply does not remove another
+ * manager's field, and the API server refuses most of these next to ours. So they count as drift, and are removed
+ * before the apply.
+ */
 const RIVALS: Readonly<Record<string, readonly Path[]>> = {
   PodDisruptionBudget: [
     ["spec", "minAvailable"],

@@ -51,7 +51,7 @@ export function membersNow(
   live: Live,
 ): readonly Member[] {
   const members = membersOf(network, genesis, (group) => scaleOf(network, group, live)).map(
-    (member) => (genesis.state === "Present" ? member : asItsClaimSays(network, member, live)),
+    (member) => (genesis.state === "Present" ? member : withGroupOfClaim(network, member, live)),
   );
   const kept = foundBeside(members, live, "FullNode").filter(
     ({ name }) =>
@@ -62,7 +62,7 @@ export function membersNow(
 }
 
 /** Without a genesis there is no roster. The claim of a chain that has begun is then the only record of the group. */
-function asItsClaimSays(network: TimeCoinNetwork, member: Member, { claims }: Live): Member {
+function withGroupOfClaim(network: TimeCoinNetwork, member: Member, { claims }: Live): Member {
   const claim = claims.get(claimName(network.name, member.name))?.metadata;
   if (member.role !== "Validator" || claim === undefined) return member;
   const chain =

@@ -1,7 +1,7 @@
 /**
- * Reads genesis ConfigMaps. Checking the proofs in one costs milliseconds for each validator, and an
- * immutable ConfigMap never changes under its UID, so what was read is kept by UID. The last genesis of a
- * network is remembered with its text, so that one that is deleted can be put back. Bound: 200 networks.
+ * Reads genesis ConfigMaps. Verifying the proofs costs milliseconds for each validator, and an immutable ConfigMap
+ * never changes, so results are cached by UID. The last genesis of a network is kept with its text, so that it can be
+ * restored if it is deleted. Bound: 200 networks.
  */
 
 import { createHash } from "node:crypto";
@@ -79,11 +79,11 @@ function mismatchOf(
 
 /** What to do if the genesis and the spec disagree. */
 function remedyOf({ status }: Pick<Network, "status">): string {
-  const mend =
+  const remedy =
     status.chain === undefined
       ? "Correct the spec"
       : "spec.chain is fixed by now. Restore the genesis that belongs to it";
-  return `${mend}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
+  return `${remedy}. To begin a new chain, delete the network, its genesis and its claims, and apply it again`;
 }
 
 /**

@@ -11,11 +11,11 @@ const ACCEPTED = { type: "Accepted", status: "True", reason: "Valid" } as const;
 
 function doing(
   reason: string,
-  told: readonly Pick<Condition, "type" | "status" | "reason">[] = [ACCEPTED],
+  reported: readonly Pick<Condition, "type" | "status" | "reason">[] = [ACCEPTED],
 ): TimeCoinNetwork {
   const network = networkOf();
   const condition = { type: "Progressing", status: "False", reason } as const;
-  const conditions = [condition, ...told].map((each) => ({
+  const conditions = [condition, ...reported].map((each) => ({
     ...each,
     message: "",
     lastTransitionTime: TIME,
@@ -95,6 +95,6 @@ it.each<[string, TimeCoinNetwork]>([
     ]),
   ],
   ["it has no status", { ...calm, status: {} }],
-])("reads them every five seconds where %s", (_, network) => {
+])("reads them every five seconds if %s", (_, network) => {
   expect(maxKeyAgeMs({ ...LATE, network })).toBe(5_000);
 });

@@ -11,7 +11,10 @@ it.each([
 ])("takes a deleted object of namespace %s for a lost child: %s", (namespace, isLost) => {
   const listeners = new Map<string, Listener>();
   const reflectors = Object.fromEntries(
-    WATCHED.map((kind) => [kind, { onChange: (tell: Listener) => listeners.set(kind, tell) }]),
+    WATCHED.map((kind) => [
+      kind,
+      { onChange: (listener: Listener) => listeners.set(kind, listener) },
+    ]),
   );
   const losses = new Losses(reflectors as unknown as Reflectors);
   const metadata = { name: "demo", namespace, ownerReferences: [{ uid: "network" }] };

@@ -12,7 +12,7 @@ import { ListSchema } from "./validator-list.ts";
 
 const agent = new Agent();
 const options = { agent, budgetMs: 60_000 };
-/** For a node that never answers. */
+/** For a node that never responds. */
 const impatient = { agent, budgetMs: 300 };
 let server: Server | undefined;
 

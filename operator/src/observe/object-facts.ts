@@ -154,10 +154,10 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
     const end = objectIn(state, "terminated");
     const hasPassed = end["exitCode"] === 0;
     const hasFailed = !hasPassed && ("terminated" in state || pod.status?.["phase"] === "Failed");
-    const words = hasPassed
+    const message = hasPassed
       ? textIn(end, "message").trim().slice(0, MAX_MESSAGE_CHARS)
       : noNode || checkFailure(pod, state) || waiting;
-    return [{ name, uid, task, isOnClaim, createdAtMs, deleting, hasPassed, hasFailed, words }];
+    return [{ name, uid, task, isOnClaim, createdAtMs, deleting, hasPassed, hasFailed, message }];
   });
 
 const MAX_MESSAGE_CHARS = 400;
@@ -167,11 +167,11 @@ function checkFailure(pod: KubeObject, state: JsonObject): string {
     (each) => !STARTING.has(textIn(each, "reason")),
   );
   if (reported === undefined) return "";
-  const words = textIn(reported, "message")
+  const detail = textIn(reported, "message")
     .replaceAll(/\s+/g, " ")
     .trim()
     .slice(0, MAX_MESSAGE_CHARS);
-  return `${textIn(reported, "reason")}${words === "" ? "" : ` (${words})`}`;
+  return `${textIn(reported, "reason")}${detail === "" ? "" : ` (${detail})`}`;
 }
 
 /** Whether the node's container does not run, and has ended with this exit code. */
@@ -200,8 +200,8 @@ function waitingReason(
 function schedulerMessage(conditions: readonly JsonObject[]): string {
   const scheduled = conditions.find((each) => textIn(each, "type") === "PodScheduled");
   if (textIn(scheduled, "status") !== "False") return "";
-  const [words = ""] = textIn(scheduled, "message").split(/\. |\.$/, 1);
-  return words;
+  const [sentence = ""] = textIn(scheduled, "message").split(/\. |\.$/, 1);
+  return sentence;
 }
 
 /** The address of a pod whose container runs; undefined otherwise. */

@@ -171,7 +171,7 @@ function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObje
   };
 }
 
-/** The pods that the collector asks from now on. */
+/** The pods that the collector is to probe. */
 export function targetsOf({ facts: { network, members }, live }: Observation): CollectorTarget[] {
   const { ops: port, rpc: rpcPort } = portsOf(network.spec.chain.profile);
   return members.flatMap(({ member }) => {
@@ -241,9 +241,10 @@ function podFacts(
   return stray || stale || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
 }
 
-// A fenced validator stays fenced when the spec changes its state to Leave: its key must not sign again.
-
-/** Such a validator has two entries in the result: `Leave`, and `Stop`. Its StatefulSet is the record of its fence. */
+/**
+ * A fenced validator stays fenced when the spec changes its state to Leave: its key must not sign again. It has two
+ * entries in the result, `Leave` and `Stop`. Its StatefulSet is the record of its fence.
+ */
 export function withKeptFences(
   network: TimeCoinNetwork,
   statefulSets: ReadonlyMap<string, KubeObject>,
@@ -263,8 +264,7 @@ function hasFence(statefulSet: KubeObject | undefined): boolean {
   return listIn(podSpec, "schedulingGates").some((gate) => textIn(gate, "name") === FENCE_GATE);
 }
 
-// Converts a node's last response for the plan: times become ages at `nowMs` (monotonic).
-
+/** Converts a node's last response for the plan: times become ages at `nowMs` (monotonic). */
 export function responseFactsOf(
   collected: CollectedResponse | undefined,
   nowMs: number,

@@ -50,7 +50,7 @@ export type ChildKind = Exclude<
   WatchedKind,
   "TimeCoinNetwork" | "TimeCoinChaos" | "TimeCoinTask" | "TimeCoinKeyReservation" | "Node"
 >;
-/** The operator makes objects of these kinds in the namespace of a network. */
+/** The operator creates objects of these kinds in the namespace of a network. */
 export const isChildKind = (kind: WatchedKind): kind is ChildKind =>
   kind !== "TimeCoinNetwork" &&
   kind !== "TimeCoinChaos" &&

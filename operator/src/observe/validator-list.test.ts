@@ -9,9 +9,9 @@ it.each([
   ["adds a former key", first, rotated],
   ["leaves a former key out", rotated, first],
   ["names another height", rotated, { ...rotated, signsFrom: 1e9 }],
-])("a member that %s does not have the list that the others agree on", (_, real, told) => {
+])("a member that %s does not have the list that the others agree on", (_, real, reported) => {
   expect(isHashOf([real], listDigest([real]))).toBe(true);
-  expect(isHashOf([told], listDigest([real]))).toBe(false);
+  expect(isHashOf([reported], listDigest([real]))).toBe(false);
 });
 
 it("older nodes and operators keep their hash, with and without a rotation", () => {

@@ -18,7 +18,7 @@ export type IdentityFacts =
       readonly state: "Present";
       readonly identity: Identity;
       readonly deleting?: boolean;
-      /** When the Secret was made, in RFC 3339. */
+      /** When the Secret was created, in RFC 3339. */
       readonly createdAt?: string | undefined;
     }
   | { readonly state: "Missing" }
@@ -35,7 +35,7 @@ export interface ClaimFacts {
 export interface WorkloadFacts {
   /** The intent hash as last applied; "" if someone changed the StatefulSet since. */
   readonly intent: string;
-  /** The StatefulSet controller has seen the latest spec: a new pod will be made from it. */
+  /** The StatefulSet controller has seen the latest spec, so a new pod will be created from it. */
   readonly observed: boolean;
   /** What others have added to its pod template, e.g. "kubectl-patch has written nodeSelector". The operator leaves it. */
   readonly additions?: string;
@@ -97,7 +97,7 @@ export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
   readonly deleting: boolean;
   readonly hasFailed: boolean;
   /** What it has reported, or what it waits for; "" while it runs. */
-  readonly words: string;
+  readonly message: string;
 }
 
 /** A node's counters since its start. */
@@ -195,7 +195,7 @@ export interface MemberFacts {
 export type GenesisState =
   | {
       readonly state: "Missing";
-      /** Hash of the genesis that this operator saw last and can put back. */
+      /** Hash of the genesis that this operator saw last and can restore. */
       readonly remembered?: string;
       /** The name of a claim that holds data of some chain: a member's, or one that a former member has left. */
       readonly claimWithData?: string | undefined;

@@ -53,14 +53,16 @@ function planRunning(all: Facts): Decision {
   const accepted = acceptedState(all);
   const quorate = reportedQuorate(all, health);
   const fault = specFault(all);
-  const judged = { health, quorate: quorateState(all, health) };
-  const scaling = planScaling(all, judged);
+  const chainHealth = { health, quorate: quorateState(all, health) };
+  const scaling = planScaling(all, chainHealth);
   const scale = accepted.status === "True" ? scaling.step : undefined;
   // Nothing more is created for a member that is being removed.
   const facts = scale?.kind === "Remove" ? without(all, scale.member) : all;
-  const upgrade = withOwnImages(facts, upgradeOf(facts, judged));
+  const upgrade = withOwnImages(facts, upgradeOf(facts, chainHealth));
   const rollout =
-    fault === undefined ? rolloutBeside(facts, scaling, judged.quorate, upgrade) : withheld(facts);
+    fault === undefined
+      ? rolloutBeside(facts, scaling, chainHealth.quorate, upgrade)
+      : withheld(facts);
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
   // Secrets are not watched, and each reconcile costs a request for every missing key.
   const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
@@ -68,7 +70,7 @@ function planRunning(all: Facts): Decision {
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && hasNeverStarted(facts);
-  const isAtRest = change.reason === "Complete" && judged.quorate.status === "True";
+  const isAtRest = change.reason === "Complete" && chainHealth.quorate.status === "True";
   const experiment = planExperiment(all, accepted, isAtRest);
   return {
     isHeld,
@@ -106,10 +108,13 @@ function planRunning(all: Facts): Decision {
 }
 
 /** During an experiment no member gets a new image, and no canary is evaluated. */
-function upgradeOf(facts: Facts, judged: ScalingInput): UpgradeDecision {
+function upgradeOf(facts: Facts, chainHealth: ScalingInput): UpgradeDecision {
   const holder = permitHolder(facts.network, "ChangeImage");
   if (holder === undefined)
-    return planAtHeight(facts, judged) ?? planUpgrade(facts, judged.health, judged.quorate);
+    return (
+      planAtHeight(facts, chainHealth) ??
+      planUpgrade(facts, chainHealth.health, chainHealth.quorate)
+    );
   const { spec, status } = facts.network;
   const frozen = frozenUpgrade(facts);
   if (status.upgrade?.stable === imageName(spec.image)) return frozen;

@@ -198,6 +198,6 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const ruling = mayStop(facts, first, quorate);
   const { name } = first.member;
   return [
-    ruling.allowed ? `the chain can spare ${name}` : `${name} waits: ${ruling.verdict.message}`,
+    ruling.allowed ? `the chain can spare ${name}` : `${name} waits: ${ruling.state.message}`,
   ];
 }

@@ -9,36 +9,40 @@ const FAILING = {
 } as const;
 
 /** The reported status of Ready, for reconciles that are a minute apart. "x" is a reconcile with a failing member. */
-function toldOf(replicas: number, passes: string): string[] {
+function reportedOf(replicas: number, reconciles: string): string[] {
   const well = assessed(healthyFacts({ spec: { validators: { replicas } } }));
   const failing = { ...well, conditions: { ...well.conditions, Ready: FAILING } };
   const debouncer = new StatusDebouncer();
-  return passes.split("").map((pass, minute) => {
-    const told = debouncer.debounce("chain/demo", pass === "x" ? failing : well, minute * 60_000);
-    return told.conditions.Ready.status;
+  return reconciles.split("").map((outcome, minute) => {
+    const reported = debouncer.debounce(
+      "chain/demo",
+      outcome === "x" ? failing : well,
+      minute * 60_000,
+    );
+    return reported.conditions.Ready.status;
   });
 }
 
 it("reports a failing member of a large network at once, and Ready two minutes after the last one", () => {
-  expect(toldOf(32, ".x.x..")).toEqual(["True", "False", "False", "False", "False", "True"]);
+  expect(reportedOf(32, ".x.x..")).toEqual(["True", "False", "False", "False", "False", "True"]);
 });
 
 it("does not delay the first Ready of a large network, nor any of a small one", () => {
-  expect(toldOf(32, "x.")).toEqual(["False", "True"]);
-  expect(toldOf(31, ".x.")).toEqual(["True", "False", "True"]);
+  expect(reportedOf(32, "x.")).toEqual(["False", "True"]);
+  expect(reportedOf(31, ".x.")).toEqual(["True", "False", "True"]);
 });
 
 it.each([
   [32, ["True", "False", "False", "False", "True"]],
   [31, ["True", "False", "True", "True", "True"]],
-])("with %i validators, a short halt is reported as %j", (replicas, told) => {
+])("with %i validators, a short halt is reported as %j", (replicas, reported) => {
   const well = assessed(healthyFacts({ spec: { validators: { replicas } } }));
   const Quorate = { status: "False", reason: "NoRecentCommit", message: "no block" } as const;
   const halted = { ...well, conditions: { ...well.conditions, Quorate } };
   const debouncer = new StatusDebouncer();
   const statuses = [well, halted, well, well, well].map(
-    (decision, pass) =>
-      debouncer.debounce("chain/demo", decision, pass * 20_000).conditions.Quorate.status,
+    (decision, outcome) =>
+      debouncer.debounce("chain/demo", decision, outcome * 20_000).conditions.Quorate.status,
   );
-  expect(statuses).toEqual(told);
+  expect(statuses).toEqual(reported);
 });

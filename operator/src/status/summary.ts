@@ -87,7 +87,7 @@ function memberDown(facts: Facts): Summary | undefined {
 /** A shorter time says too little about the pace. */
 const LEAST_WINDOW_MS = 30_000;
 
-/** Quorate stays True through pauses of half a minute. So the pace is judged here, since the last status write. */
+/** Quorate stays True through pauses of half a minute, so the pace since the last status write is checked here. */
 function slowness(facts: Facts, { health }: Assessment): Summary | undefined {
   const slow = (detail: string): Summary => ({
     doing: SLOW,

@@ -63,7 +63,7 @@ describe("the network's status", () => {
     expect(next.chain?.height).toBe(settled.network.status.chain?.height);
   });
 
-  it("counts a member as updated only where its pod is ready and signs", () => {
+  it("counts a member as updated only if its pod is ready and signs", () => {
     const facts = withMembers(healthyFacts(), (each) => {
       const { member, pod, response } = each;
       if (member.name === "val-0") return { ...each, pod: pod && { ...pod, ready: false } };
@@ -193,7 +193,7 @@ describe("the first status of a member that starts", () => {
       "has lost its sign state",
       { response: first.response && { ...first.response, isStateLost: true } },
     ],
-  ])("does not wait where the member %s", (_, fields) => {
+  ])("does not wait if the member %s", (_, fields) => {
     expect(waits(fields)).toBe(false);
   });
 });
@@ -210,9 +210,9 @@ describe("the statuses of members in one reconcile", () => {
   });
 
   it("are four otherwise, and nobody is always left out", () => {
-    const passes = [0, 4, 8].map((laterMs) => writtenNow(due, starting, NOW_MS + laterMs));
-    expect(passes.map(({ length }) => length)).toEqual([4, 4, 4]);
-    expect(new Set(passes.flat())).toEqual(new Set(due));
+    const reconciles = [0, 4, 8].map((laterMs) => writtenNow(due, starting, NOW_MS + laterMs));
+    expect(reconciles.map(({ length }) => length)).toEqual([4, 4, 4]);
+    expect(new Set(reconciles.flat())).toEqual(new Set(due));
     expect(writtenNow([], starting, NOW_MS)).toEqual([]);
   });
 });

@@ -85,7 +85,7 @@ function failsToStart(subject: MemberFacts): boolean {
 
 const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   observedGeneration: rest.observedGeneration,
-  // The pace is judged from one write to the next, so it must not cause one.
+  // The pace is measured from one write to the next, so it must not cause one.
   doing: rest.doing === SLOW ? "Complete" : rest.doing,
   validators: rest.quorum?.total,
   version: rest.version,

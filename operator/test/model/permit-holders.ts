@@ -82,7 +82,7 @@ export class PermitHolders {
     if (step === "Starting") return this.#cluster.canSign(seat) ? undefined : task;
     const isDown = [seat.written, seat.seen].every((each) => each.endsWith(NO_REPLICAS));
     if (!isDown || !permit.held.includes(seat.name)) return task;
-    const state = { deleting: false, hasPassed: false, hasFailed: false, words: "" };
+    const state = { deleting: false, hasPassed: false, hasFailed: false, message: "" };
     this.worker = { ...this.#head(), ...state, task: task.uid, isOnClaim: true, seat };
     return at("Working");
   }

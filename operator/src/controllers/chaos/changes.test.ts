@@ -45,7 +45,7 @@ async function ask(changes: Changes, killed: readonly string[], beats: number): 
   await chaos.steps("a", beats);
 }
 
-/** A wait is told only then. */
+/** A wait is reported only then. */
 async function afterAMinute(type: string) {
   bench.elapse(60_000);
   await chaos.steps("a", 3);
@@ -56,7 +56,7 @@ const ROLLOUT: Changes = { open: "Rollout", rollouts: 1, guests: 0 };
 const JOIN: Changes = { open: "Join", rollouts: 0, guests: 1 };
 const voters = () => bench.cluster.chainOf("demo")?.voters.length;
 
-it("restarts six of seven beside a killed one, once each, and the chain never stands still", async () => {
+it("restarts six of seven beside a killed one, once each, and the chain never halts", async () => {
   await start(7, "Rollout");
   await ask(ROLLOUT, ["val-1"], 80);
   const everyPod = [0, 1, 2, 3, 4, 5, 6].map((number) => `demo-val-${number}-0`);
@@ -66,7 +66,7 @@ it("restarts six of seven beside a killed one, once each, and the chain never st
   expect([bench.cluster.evicted.length, bench.condition("Ready").status]).toEqual([7, "True"]);
 });
 
-it("stops nobody, and lets nobody vote, where the faults leave no room", async () => {
+it("stops nobody, and lets nobody vote, if the faults leave no margin", async () => {
   await start(4, "Rollout", "Join");
   await ask(ROLLOUT, ["val-1"], 15);
   expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
@@ -125,7 +125,7 @@ it("keeps a guest that the chain needs until the ejected one is replaced, and sa
   expect(bench.names("StatefulSet")).toEqual(workloads(1, 2, 3, 5));
 });
 
-it("lets the guest leave and no other, also where the validators are in groups", async () => {
+it("lets the guest leave and no other, also if the validators are in groups", async () => {
   const groups = ["eu", "us", "asia"].map((name) => ({ name }));
   applyNetwork(4, { validators: { replicas: 4, groups } });
   await bench.converge();
@@ -143,7 +143,7 @@ it("makes no change that the experiment does not have", async () => {
   expect(bench.cluster.evicted).toEqual([]);
 });
 
-it("ends where the owner changes the spec", async () => {
+it("ends if the owner changes the spec", async () => {
   await start(4, "Rollout");
   applyNetwork(4, { logLevel: "debug" });
   await chaos.steps("a", 3);

@@ -64,7 +64,7 @@ it.each([
 it.each([
   [404, "NotFound", "is not installed"],
   [403, "Forbidden", "chaosMesh: true"],
-])("is refused before a runner starts, at %i", async (status, reason, words) => {
+])("is refused before a runner starts, at %i", async (status, reason, text) => {
   bench.fake.faults.inject({ path }, { type: "status", status, reason });
   lab.put("TimeCoinChaos", "a", { spec: SPEC });
   await lab.steps("a", 5);
@@ -72,7 +72,7 @@ it.each([
     status: "False",
     reason: "NoChaosMesh",
   });
-  expect(lab.conditionOf("a", "Accepted")?.message).toContain(words);
+  expect(lab.conditionOf("a", "Accepted")?.message).toContain(text);
   expect(bench.names("Job")).toEqual([]);
 });
 
@@ -84,7 +84,7 @@ it("asks nothing of Chaos Mesh for another experiment", async () => {
   expect(bench.fake.seen.filter(({ url }) => path.test(url))).toEqual([]);
 });
 
-it("tells of a webhook that is away, and tries again", async () => {
+it("reports a webhook that is away, and tries again", async () => {
   await lab.start("a", SPEC);
   const away = { status: 500, reason: "InternalError", message: "failed calling webhook" };
   bench.fake.faults.inject({ verb: "create", path }, { type: "status", ...away });

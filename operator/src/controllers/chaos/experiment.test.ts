@@ -28,14 +28,14 @@ const PASSED: RunResult = {
 };
 
 let bench: OperatorBench;
-let answer: RunnerAnswer | undefined;
+let response: RunnerAnswer | undefined;
 let orders: RunnerRequest["order"][];
 let lastRequest: RunnerRequest | undefined;
 let aheadMs: number;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  [answer, orders, aheadMs] = [RUNNING, [], 0];
+  [response, orders, aheadMs] = [RUNNING, [], 0];
 });
 afterEach(() => bench.close());
 
@@ -77,7 +77,7 @@ const runnerTemplate = () =>
 function askRunner(_address: string, request: RunnerRequest) {
   orders.push(request.order);
   lastRequest = request;
-  return Promise.resolve(answer);
+  return Promise.resolve(response);
 }
 
 async function beats(count = 5): Promise<void> {
@@ -113,27 +113,27 @@ describe("an experiment that runs", () => {
 
   it("holds a member down, and ends with the runner's verdict and report, also under a new operator", async () => {
     expect(lastRequest?.withoutReplica).toEqual([]);
-    answer = KILLING;
+    response = KILLING;
     await beats();
     expect(lastRequest?.withoutReplica).toEqual(["val-1"]);
     expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
     expect(bench.names("Pod")).not.toContain("demo-val-1-0");
     bench.restart();
-    answer = { ...RUNNING, result: PASSED };
+    response = { ...RUNNING, result: PASSED };
     await beats();
     expect(statusOf()).toMatchObject({ verdict: "Passed", reportRef: { configMap: "a-report" } });
     const packed = bench.object("ConfigMap", "a-report")?.["binaryData"] as Record<string, string>;
     expect(String(gunzipSync(Buffer.from(packed["report.json.gz"] ?? "", "base64")))).toBe("{}");
     expect(bench.names("Pod")).toContain("demo-val-1-0");
     expect([networkStatus().experiment, orders.at(-1)]).toEqual([undefined, "Exit"]);
-    const told = bench.events.filter(({ action }) => action === "RunExperiment");
-    expect(told.map(({ reason }) => reason)).toEqual(["Started", "Passed"]);
+    const reported = bench.events.filter(({ action }) => action === "RunExperiment");
+    expect(reported.map(({ reason }) => reason)).toEqual(["Started", "Passed"]);
   });
 
   it("leaves a foreign ConfigMap alone, and a file out that is too large", async () => {
     put("ConfigMap", "a-report", { data: { mine: "yes" } });
     const files = { ...PASSED.files, "chart.svg": randomBytes(500_000).toString("hex") };
-    answer = { ...RUNNING, result: { ...PASSED, files } };
+    response = { ...RUNNING, result: { ...PASSED, files } };
     await beats(1);
     expect(bench.object("ConfigMap", "a-report")?.data).toEqual({ mine: "yes" });
     const report = bench.object("ConfigMap", statusOf().reportRef?.configMap ?? "");
@@ -160,7 +160,7 @@ describe("an experiment that runs", () => {
     });
 
   it("takes a member's replica before it evicts the next one", async () => {
-    answer = { ...RUNNING, down: [...KILLING.down, { member: "val-2", action: "Kill" }] };
+    response = { ...RUNNING, down: [...KILLING.down, { member: "val-2", action: "Kill" }] };
     bench.lines.length = 0;
     await beats();
     // Each has two lines: its eviction, and its StatefulSet.
@@ -170,12 +170,12 @@ describe("an experiment that runs", () => {
 
   it("deletes no pod while the budget cannot be written", async () => {
     bench.forbid("apply", /poddisruptionbudgets/);
-    answer = KILLING;
+    response = KILLING;
     await beats();
     expect([bench.cluster.evicted, bench.condition("Accepted").reason]).toEqual([[], "Refused"]);
   });
 
-  it("tells its runner of an abort", async () => {
+  it("reports its runner of an abort", async () => {
     abort();
     await beats(1);
     expect(orders).toEqual(["Run", "Abort"]);
@@ -221,10 +221,10 @@ describe("an experiment that runs", () => {
       () => applyNetwork({ latency: { preset: "aws-13", regions: [{ name: "London" }] } }),
     ],
     ["the owner forbids it", "PermitLost", () => applyNetwork({ chaos: { policy: "Forbidden" } })],
-  ])("is Inconclusive and frees everything where %s", async (_, reason, happen) => {
-    answer = KILLING;
+  ])("is Inconclusive and frees everything if %s", async (_, reason, happen) => {
+    response = KILLING;
     await beats(3);
-    answer = undefined;
+    response = undefined;
     happen();
     await beats();
     expect([statusOf().verdict, reasonOf("Complete")]).toEqual(["Inconclusive", reason]);
@@ -241,7 +241,7 @@ describe("an experiment that runs", () => {
     ["that would come back with another spec", () => applyNetwork({ logLevel: "debug" })],
   ])("deletes no pod %s", async (_, happen) => {
     happen();
-    answer = KILLING;
+    response = KILLING;
     await beats(2);
     expect([bench.cluster.evicted, reasonOf("Complete")]).toEqual([[], "PermitLost"]);
   });
@@ -255,15 +255,15 @@ describe("an experiment that runs", () => {
     expect(bench.object("PodDisruptionBudget", "demo-validators")?.spec?.["minAvailable"]).toBe(4);
   });
 
-  it("ends where the network is suspended, and brings no member back", async () => {
-    answer = KILLING;
+  it("ends if the network is suspended, and brings no member back", async () => {
+    response = KILLING;
     await beats(3);
     applyNetwork({ suspend: true });
     await beats();
     expect([reasonOf("Complete"), bench.names("Pod")]).toEqual(["PermitLost", ["runner"]]);
   });
 
-  it("ends where the ttl of its network is over", async () => {
+  it("ends if the ttl of its network is over", async () => {
     applyNetwork({ ttl: "1m" });
     bench.change("TimeCoinNetwork", "demo", (network) => ({
       ...network,
@@ -276,14 +276,14 @@ describe("an experiment that runs", () => {
   it("keeps a new image from a member that it kills, and begins no upgrade before its verdict", async () => {
     const before = networkStatus().upgrade;
     applyNetwork({ image: { repository: "registry.example/timed", tag: "2.0.0" } });
-    answer = KILLING;
+    response = KILLING;
     await beats(8);
-    answer = RUNNING;
+    response = RUNNING;
     await beats();
     expect([reasonOf("Complete"), bench.cluster.evicted]).toEqual(["Running", ["demo-val-1-0"]]);
     expect(JSON.stringify(bench.object("Pod", "demo-val-1-0"))).toContain("timed:1.4.0");
     expect(networkStatus().upgrade).toEqual(before);
-    answer = { ...RUNNING, result: PASSED };
+    response = { ...RUNNING, result: PASSED };
     await beats(8);
     expect(networkStatus().upgrade).not.toEqual(before);
     expect(JSON.stringify(runnerTemplate())).toContain("timed:1.4.0");

@@ -17,11 +17,11 @@ const BROKEN = { type: "status", status: 503, reason: "ServiceUnavailable" } as 
 const times = Number.POSITIVE_INFINITY;
 
 let bench: OperatorBench;
-let answer: RunnerAnswer;
+let response: RunnerAnswer;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  answer = RUNNING;
+  response = RUNNING;
   const genesis = { create: { faultInjection: true } };
   bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", genesis } } });
   await bench.settle();
@@ -46,7 +46,7 @@ const addToNetwork = (fields: JsonObject) =>
   }));
 
 async function beats(count: number, eachMs = 0): Promise<void> {
-  const askRunner = () => Promise.resolve(answer);
+  const askRunner = () => Promise.resolve(response);
   for (let i = 0; i < count; i++) {
     await bench.pauses.advance(eachMs);
     await Promise.allSettled([
@@ -79,11 +79,11 @@ it("a Job that cannot be made for long ends the experiment, and frees the networ
   expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("experiment");
 });
 
-it("a report that cannot be stored for long is told, and its verdict is kept", async () => {
+it("a report that cannot be stored for long is reported, and its verdict is kept", async () => {
   await untilRunning();
   bench.fake.faults.inject({ path: /configmaps/, times }, BROKEN);
   const result = { reasons: [], checks: [], injected: "AllBit", files: {} } as const;
-  answer = { ...RUNNING, result: { ...result, verdict: "Failed", reasons: [], checks: [] } };
+  response = { ...RUNNING, result: { ...result, verdict: "Failed", reasons: [], checks: [] } };
   await beats(5, 10_000);
   expect(complete()?.message).toContain("503");
   bench.fake.faults.clear();
@@ -91,10 +91,10 @@ it("a report that cannot be stored for long is told, and its verdict is kept", a
   expect(statusOf().verdict).toBe("Failed");
 });
 
-it("a Job that cannot be deleted after the verdict is told, and deleted once it can be", async () => {
+it("a Job that cannot be deleted after the verdict is reported, and deleted once it can be", async () => {
   await untilRunning();
   bench.forbid("delete", /jobs/);
-  answer = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
+  response = { ...RUNNING, error: { isRefusal: false, message: "it broke" } };
   await beats(2);
   expect(bench.events.find(({ reason }) => reason === "RunnerNotEnded")?.note).toContain("403");
   bench.fake.faults.clear();
@@ -102,17 +102,17 @@ it("a Job that cannot be deleted after the verdict is told, and deleted once it 
   expect(bench.names("Job")).toEqual([]);
 });
 
-it("a refused eviction of a member is not sent at every pass", async () => {
+it("a refused eviction of a member is not sent at every reconcile", async () => {
   await untilRunning();
   bench.forbid("evict", /pods/);
-  answer = KILLING;
+  response = KILLING;
   await beats(6);
   expect(bench.fake.seenBy("evict")).toHaveLength(1);
 });
 
 it("a network that cannot be read is named, and gets back the member that was held down", async () => {
   await untilRunning();
-  answer = KILLING;
+  response = KILLING;
   await beats(4);
   addToNetwork({ logLevel: "trace" });
   await beats(2);

@@ -4,7 +4,7 @@ import { askRunner } from "./runner.ts";
 
 afterEach(() => vi.unstubAllGlobals());
 
-it("reads a runner's answer up to a limit, whatever length it declares", async () => {
+it("reads a runner's response up to a limit, whatever length it declares", async () => {
   const piece = new Uint8Array(2 ** 20).fill(32);
   let sentBytes = 0;
   const body = new ReadableStream<Uint8Array>({

@@ -26,7 +26,7 @@ const apply = (schedule: JsonObject = {}, name = "s") =>
     spec: { schedule: { cron: "*/10 * * * *", ...schedule }, steps },
   });
 
-/** Two passes at so many minutes after the hour; the minutes of the runs that are there then. */
+/** Two reconciles at so many minutes after the hour; the minutes of the runs that are there then. */
 async function at(minute: number): Promise<readonly number[]> {
   chaos.nowMs = (HOUR + minute) * 60_000;
   await chaos.reconcile("s");
@@ -53,7 +53,7 @@ it("makes one run for each of its minutes after its creation, and none that is l
   expect(chaos.statusOf("s")).not.toHaveProperty("network");
 });
 
-it("makes no second run where the operator died before it wrote the status, nor for one that was deleted", async () => {
+it("makes no second run if the operator died before it wrote the status, nor for one that was deleted", async () => {
   apply({ concurrency: "Allow" });
   await at(10);
   bench.change("TimeCoinChaos", "s", (schedule) => ({ ...schedule, status: {} }));
@@ -71,16 +71,16 @@ it("leaves a run out while the last one is not over, and while abort is set", as
   expect(await at(30)).toEqual([10]);
 });
 
-it("tells the last verdict, and keeps the newest runs of each verdict", async () => {
+it("reports the last verdict, and keeps the newest runs of each verdict", async () => {
   apply({ historyLimit: 1 });
-  const told: (string | undefined)[] = [];
+  const reported: (string | undefined)[] = [];
   for (const [place, verdict] of ["Passed", "Failed", "Passed", "Passed"].entries()) {
     await at(10 * place + 10);
     finish(10 * place + 10, verdict);
     await at(10 * place + 11);
-    told.push(chaos.conditionOf("s", "Passed")?.status);
+    reported.push(chaos.conditionOf("s", "Passed")?.status);
   }
-  expect([told, await at(42)]).toEqual([
+  expect([reported, await at(42)]).toEqual([
     ["True", "False", "True", "True"],
     [20, 40],
   ]);
@@ -92,13 +92,13 @@ it("takes no object of another namespace for its run, whichever owner that names
   const object = bench.object("TimeCoinChaos", `s-${HOUR + 10}`);
   if (object === undefined) throw new Error("no run");
   const metadata = { ...object.metadata, name: "zzz", namespace: "other", uid: "stranger" };
-  const stranger = { ...object, metadata, status: { verdict: "Passed" } };
-  bench.fake.table.put({ kind: KINDS.TimeCoinChaos, object: stranger, ownership: new Map() });
+  const foreign = { ...object, metadata, status: { verdict: "Passed" } };
+  bench.fake.table.put({ kind: KINDS.TimeCoinChaos, object: foreign, ownership: new Map() });
   await at(11);
   expect(chaos.conditionOf("s", "Passed")?.reason).toBe("NoVerdict");
 });
 
-it("says so where a run cannot be created", async () => {
+it("says so if a run cannot be created", async () => {
   apply();
   bench.forbid("create", /timecoinchaos/);
   expect(await at(10)).toEqual([]);

@@ -37,9 +37,9 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (isChainFixed(view, decision)) {
     await attempt("make the genesis", () => settleGenesis(options, view, work));
   }
-  await attempt("note a rotated key", () => followRotations(options, view, object));
+  await attempt("record a rotated key", () => followRotations(options, view, object));
   await attempt("reserve keys", () => keepReservations(options, view));
-  const hasToken = await attempt("make the admin token", () => keepChaosSecret(options, view));
+  const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
   const mayStop = (await applyShared(options, view, work)) && hasToken;
   if (mayStop) await refusals.isDone(takeDown(options, view, work));
   // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.

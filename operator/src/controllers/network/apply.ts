@@ -159,7 +159,7 @@ export async function applyOne(
   const isChanged =
     live === undefined || !(isCurrent(live, manifest) || (isApplied(live) && hasLostIntent(lost)));
   const drift = isChanged ? [] : lost;
-  // A claim's labels are put back at once: without them the operator does not see its deletion.
+  // A claim's labels are restored at once: without them the operator does not see its deletion.
   const isDue = isClaim || pace.isDue(live?.metadata.uid ?? "");
   if (!isChanged && (drift.length === 0 || !isDue)) return;
   const sent = isClaim && live !== undefined ? withMarkOf(live, asGrown(manifest, live)) : manifest;
@@ -225,7 +225,7 @@ async function retireManagers(
 const isInvalid = (error: unknown): boolean =>
   error instanceof KubeError && error.code === "Invalid";
 
-/** A claim cannot shrink: one that someone made larger than the spec says keeps its size. */
+/** A claim cannot shrink, so one that someone expanded beyond the spec keeps its size. */
 function asGrown(manifest: Manifest, live: KubeObject): Manifest {
   return sizeBytesOf(live) <= sizeBytesOf(manifest) ? manifest : withSizeOf(live, manifest);
 }

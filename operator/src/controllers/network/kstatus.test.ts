@@ -51,10 +51,10 @@ const makeOld = (kind: Kind, name: string) =>
     return { ...object, status: { ...object.status, conditions } };
   });
 
-async function apply(spec: Spec = {}, passes = 80): Promise<string> {
+async function apply(spec: Spec = {}, reconciles = 80): Promise<string> {
   bench.applyNetwork({ spec });
   giveDefault("TimeCoinNetwork", "demo");
-  for (let i = 0; i < passes; i++) {
+  for (let i = 0; i < reconciles; i++) {
     bench.cluster.turn();
     await bench.reconcile();
     if (!kstatusOf(bench.object("TimeCoinNetwork", "demo")).startsWith("InProgress")) break;

@@ -52,7 +52,7 @@ const mishaps = fc.array(
   fc.record({
     name: fc.constantFrom(...Object.keys(MISHAPS)),
     member: fc.nat(MEMBERS - 1).map((i) => `val-${i}`),
-    passes: fc.integer({ min: 0, max: 4 }),
+    reconciles: fc.integer({ min: 0, max: 4 }),
   }),
   { minLength: 5, maxLength: 15 },
 );
@@ -87,9 +87,9 @@ describe("mishaps", () => {
         await bench.converge();
         const first = treasures(bench);
         const genesis = bench.object("ConfigMap", "demo-genesis")?.data;
-        for (const { name, member, passes } of list) {
+        for (const { name, member, reconciles } of list) {
           await MISHAPS[name]?.(bench, member);
-          for (let i = 0; i < passes; i++) {
+          for (let i = 0; i < reconciles; i++) {
             const since = bench.fake.seen.length;
             await bench.reconcile();
             expect(harmDone(bench, since)).toEqual([]);

@@ -46,7 +46,7 @@ export async function prune(
   await pruneShared(options, view, object);
 }
 
-/** What a network has at most once, and only while its spec asks for it. */
+/** Prunes the objects that a network has at most one of. */
 async function pruneShared(
   options: ReconcileOptions,
   { facts, live }: NetworkView,

@@ -63,7 +63,7 @@ describe("a network", () => {
     await bench.converge();
     bench.applyNetwork({ spec: image("1.5.0") });
     await bench.converge();
-    const told = (message: RegExp) =>
+    const reported = (message: RegExp) =>
       bench.lines.filter(
         (line) => message.test(String(line["message"])) && line["member"] === "val-1",
       );
@@ -74,7 +74,7 @@ describe("a network", () => {
       /^stopped pod/,
       /^closed a permit/,
     ]) {
-      const [line] = told(act);
+      const [line] = reported(act);
       expect(line).toMatchObject({ level: "info", network: "chain/demo" });
       expect(line?.["reason"]).toMatch(/./);
     }
@@ -110,7 +110,7 @@ describe("a network", () => {
     expect(reasons()).toContain("Refused");
   });
 
-  it("says what to do where the API server refuses", async () => {
+  it("says what to do if the API server refuses", async () => {
     bench.fake.faults.inject(
       { verb: "apply" },
       { type: "status", status: 403, reason: "Forbidden" },
@@ -144,7 +144,7 @@ describe("a new image", () => {
     expect(statusOf().disruptions).toEqual([]);
   });
 
-  it("is taken up by a new operator where the old one died in the middle", async () => {
+  it("is taken up by a new operator if the old one died in the middle", async () => {
     bench.applyNetwork({ spec: image("1.4.0") });
     await bench.converge();
     bench.applyNetwork({ spec: image("1.5.0") });
@@ -193,7 +193,7 @@ describe("a sign state", () => {
     const uid = bench.object("PersistentVolumeClaim", "demo-val-1-data")?.metadata.uid;
     const named = bench.object("ConfigMap", "demo-genesis")?.data?.["first-claims.json"] ?? "";
     expect(JSON.parse(named)).toMatchObject({ "val-1": uid });
-    // No node has answered yet.
+    // No node has responded yet.
     expect(argsOf("StatefulSet", "demo-val-1")).toContain("--init");
     await bench.converge();
     const genesis = bench.object("ConfigMap", "demo-genesis")?.metadata.annotations;

@@ -48,7 +48,7 @@ export async function writeNetworkStatus(
     throw error;
   }
   logPermits(options, view, next.disruptions ?? []);
-  announcePace(options, work.object, work.assessment);
+  recordPace(options, work.object, work.assessment);
 }
 
 interface Subject {
@@ -90,14 +90,14 @@ async function putStatus(
   next: NetworkStatus,
 ): Promise<void> {
   await applyStatus(options.http, KINDS.TimeCoinNetwork, intentOf(network, next));
-  announce(options, object, {
+  recordTransitions(options, object, {
     previous: network.status.conditions ?? [],
     next: next.conditions ?? [],
   });
 }
 
 /** Records the measurement that a canary is evaluated by. */
-function announcePace(
+function recordPace(
   { events }: ReconcileOptions,
   object: NetworkObject,
   { upgrade }: Assessment,
@@ -116,7 +116,7 @@ function announcePace(
   });
 }
 
-/** Permits to stop a member, as they are given and closed. */
+/** Logs the rollout permits that were granted or closed. */
 function logPermits(
   { actionLog }: ReconcileOptions,
   { key: network, facts }: NetworkView,
@@ -185,7 +185,7 @@ const ANNOUNCED: Readonly<Partial<Record<ConditionType, Condition["status"]>>> =
   ScaleRefused: "True",
 };
 
-function announce(
+function recordTransitions(
   { events }: ReconcileOptions,
   object: NetworkObject,
   {

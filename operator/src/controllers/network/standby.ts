@@ -41,6 +41,6 @@ export function standbyReconcile(options: StandbyOptions, ended: AbortSignal): R
 const isServed = (network: TimeCoinNetwork, operatorClass: string): boolean =>
   !network.deleting && network.spec.operatorClass === operatorClass && !isReportedRefused(network);
 
-/** By what the leader has written. */
+/** Derived from the status that the leader has written. */
 const isAtRest = ({ status }: TimeCoinNetwork): boolean =>
   status.conditions?.find(({ type }) => type === "Progressing")?.status === "False";

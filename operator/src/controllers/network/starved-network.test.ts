@@ -54,7 +54,7 @@ class StarvedNetwork {
         safety: async () => undefined,
         finality: () => Promise.resolve(undefined),
         rpc: () => {
-          throw new Error("no status tells of a list");
+          throw new Error("no status has a list hash");
         },
       },
       onChange: () => undefined,
@@ -74,7 +74,7 @@ class StarvedNetwork {
     void this.#collector.run(this.#stop.signal);
   }
 
-  /** Three seconds in the mean, and a third of the requests find nobody at all. */
+  /** Three seconds in the mean, and a third of the requests get no response. */
   async #response(member: string, budgetMs: number): Promise<NodeResponse | undefined> {
     const isStalled = this.#random() < 1 / 3 || Number(member.replace("val-", "")) < this.silent;
     const tookMs = isStalled ? budgetMs : -3_000 * Math.log(1 - this.#random());

@@ -23,7 +23,7 @@ function holdForLong(kind: keyof typeof KINDS, name: string): void {
 it.each([
   ["Service", "demo-rpc"],
   ["StatefulSet", "demo-val-1"],
-] as const)("a %s that a finalizer holds for long is told", async (kind, name) => {
+] as const)("a %s that a finalizer holds for long is reported", async (kind, name) => {
   await bench.converge();
   bench.markDeleted(kind, name);
   await bench.converge();

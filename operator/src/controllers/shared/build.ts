@@ -76,7 +76,7 @@ function desiredWorkloads(options: BuildOptions, observation: Observation): Map<
     const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
     const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
-    const wanted = vouchedIfAsked(network.name, member.name, live, (asksForTrust) => {
+    const wanted = withTrustIfNeeded(network.name, member.name, live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
       return buildOne({ member, identity, nextKeyHash, isFirstStart, trust, restarts });
     });
@@ -156,27 +156,25 @@ export class WorkloadCache {
   }
 }
 
-// A node without blocks refuses to start if the genesis is old. The operator then vouches for a block in the member's
-// StatefulSet, and replaces the pod (docs/adr/0062).
-
 type Live = Readonly<Record<"pods" | "statefulSets", ReadonlyMap<string, KubeObject>>>;
 
 /**
- * The member's workload, with a vouched block only if a pod of this same template needed one. Another template may have
- * an older image that does not know the flags.
+ * A node without blocks refuses to start if the genesis is old. The operator then names a trusted block in the member's
+ * StatefulSet, and replaces the pod (docs/adr/0062). This adds that block only if a pod of this same template needed
+ * one: another template may have an older image that does not know the flags.
  */
-export function vouchedIfAsked<T extends { readonly templateHash: string }>(
+export function withTrustIfNeeded<T extends { readonly templateHash: string }>(
   network: string,
   member: string,
   live: Live,
   build: (asksForTrust: boolean) => T,
 ): T {
   const plain = build(false);
-  return askingTemplate(network, member, live) === plain.templateHash ? build(true) : plain;
+  return templateNeedingTrust(network, member, live) === plain.templateHash ? build(true) : plain;
 }
 
 /** The hash of the template whose pod needed a trusted block. Between two pods, the StatefulSet records it. */
-function askingTemplate(network: string, member: string, live: Live): string | undefined {
+function templateNeedingTrust(network: string, member: string, live: Live): string | undefined {
   const pod = live.pods.get(podName(network, member));
   if (pod !== undefined && pod.metadata.deletionTimestamp === undefined)
     return lacksTrust(pod) && !hasEditedImage(pod) ? podFactsOf(pod).templateHash : undefined;

@@ -114,9 +114,9 @@ export class DryRun {
     try {
       await this.#options.http.tryCreate(KINDS.Pod, pod);
     } catch (error) {
-      const words = error instanceof KubeError ? error.message : "";
-      if (isReplacing && words.includes("exceeded quota")) return;
-      if (words.includes("does not support dry run")) return;
+      const text = error instanceof KubeError ? error.message : "";
+      if (isReplacing && text.includes("exceeded quota")) return;
+      if (text.includes("does not support dry run")) return;
       throw error;
     }
   }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { CHAIN, genesisOf, publicKeyOf } from "../../../test/facts-fixture.ts";
 import { type MemberRequest, sendRequest } from "./member-requests.ts";
 
-it("sends no exit where the member has got its vote, or the set has changed, since the plan decided", async () => {
+it("sends no exit if the member has got its vote, or the set has changed, since the plan decided", async () => {
   const publicKey = publicKeyOf(4);
   const members = [{ publicKey, from: CHAIN.height }];
   const call = async (method: string) => {

@@ -152,8 +152,8 @@ function admissionFor(
   if (own !== undefined) return admissionOf(signerOf(own.seed), fromHex(genesis.hash, 32), keys);
   if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
   const command = `time-cli validator admit ${toHex(keys.publicKey)} ${toHex(keys.nodeKey)} --admission-key FILE --genesis FILE`;
-  const words = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;
-  throw new ScaleRefusal("AwaitingAdmission", words);
+  const text = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;
+  throw new ScaleRefusal("AwaitingAdmission", text);
 }
 
 function askingFor(request: MemberRequest, list: z.output<typeof ListSchema>): Asking {
@@ -196,13 +196,13 @@ const POOR: ReadonlySet<ErrorCode> = new Set([
   "FUNDS_FRAGMENTED",
   "FEE_TOO_HIGH",
 ]);
-/** Another transaction was first: the next reconcile sees what came of it. */
+/** Another transaction came first; the next reconcile sees its result. */
 const TRANSIENT: ReadonlySet<string> = new Set(["TX_CONFLICT", "TX_KNOWN", "TX_INPUT_MISSING"]);
 
 function refusalIn(error: unknown, { address }: Treasury): ScaleRefusal | undefined {
   if (error instanceof CodedError && POOR.has(error.code)) {
-    const words = `the treasury cannot pay (${error.message}). Pay to ${address}`;
-    return new ScaleRefusal("TreasuryEmpty", words);
+    const text = `the treasury cannot pay (${error.message}). Pay to ${address}`;
+    return new ScaleRefusal("TreasuryEmpty", text);
   }
   if (!(error instanceof RemoteError) || TRANSIENT.has(error.code)) return undefined;
   if (!error.code.startsWith("TX_")) return undefined;

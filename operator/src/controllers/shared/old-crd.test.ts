@@ -30,17 +30,17 @@ function forgetField(way: "drops" | "refuses"): void {
 }
 
 it.each(["drops", "refuses"] as const)(
-  "is told where the server %s the field, and nothing changes until it is upgraded",
+  "is reported where the server %s the field, and nothing changes until it is upgraded",
   async (way) => {
     forgetField(way);
     bench.applyNetwork({ spec: { logLevel: "debug" } });
     await bench.converge();
-    const words = /older than this operator: it has no field status.disruptions.*podUID. Upgrade/;
+    const text = /older than this operator: it has no field status.disruptions.*podUID. Upgrade/;
     for (const type of ["Ready", "Accepted"]) {
       expect(bench.condition(type)).toMatchObject({ status: "False", reason: "CrdOutdated" });
-      expect(bench.condition(type).message).toMatch(words);
+      expect(bench.condition(type).message).toMatch(text);
     }
-    expect(bench.lines.filter((line) => words.test(JSON.stringify(line)))).toHaveLength(1);
+    expect(bench.lines.filter((line) => text.test(JSON.stringify(line)))).toHaveLength(1);
     bench.restart();
     bench.applyNetwork({ spec: { logLevel: "debug", validators: { replicas: 5 } } });
     await bench.converge();

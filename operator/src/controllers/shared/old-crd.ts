@@ -32,8 +32,8 @@ export async function wholeStatus(
   write: Promise<KubeObject>,
 ): Promise<KubeObject> {
   const live = await write.catch((error: unknown) => {
-    const words = error instanceof KubeError ? error.message : "";
-    const [, field] = /\.(status\S*): field not declared in schema/.exec(words) ?? [];
+    const text = error instanceof KubeError ? error.message : "";
+    const [, field] = /\.(status\S*): field not declared in schema/.exec(text) ?? [];
     throw field === undefined ? error : new OldCrd(intent, field);
   });
   const kept = new Set(fieldsOf(live.status, "status"));

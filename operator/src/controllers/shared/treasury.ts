@@ -1,6 +1,6 @@
 /**
- * The treasury: the key that pays when validators join and leave. Like the members' keys it is made once, read by
- * name and never replaced, and its seed lives for the length of one call (docs/adr/0038).
+ * The treasury: the key that pays when validators join and leave. Like the members' keys it is created once, read by
+ * name and never replaced, and its seed stays in memory for one call only (docs/adr/0038).
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -69,7 +69,7 @@ export async function treasuryOfGenesis(
   options: TreasuryOptions,
   context: BuildContext,
 ): Promise<GenesisTreasury> {
-  await makeTreasury(options, context);
+  await createTreasury(options, context);
   const found = await readTreasury(options, context);
   if (!found.ok) throw new TerminalError(missingText(context, `${found.reason}. ${NEXT_LOOK}`));
   found.key.seed.fill(0);
@@ -126,7 +126,7 @@ async function readTreasury(
 }
 
 /** Only for a new genesis: later a new key would hide that the money of the old one is lost. */
-async function makeTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
+async function createTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
   const { network } = context;
   if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
   if ((await findTreasury(options, context)) !== undefined) return;
@@ -140,7 +140,7 @@ async function makeTreasury(options: TreasuryOptions, context: BuildContext): Pr
   } finally {
     seed.fill(0);
   }
-  options.actionLog.did("made the key of the treasury", {
+  options.actionLog.did("created the treasury's key", {
     network: `${network.namespace}/${network.name}`,
     object: `Secret ${treasuryName(network.name)}`,
     reason: "the spec names none",

@@ -1,4 +1,4 @@
-// What goes wrong around a backup or a restore: no member stays down in vain, and no last copy of a block is deleted.
+// What goes wrong around a backup or a restore: no member stays down needlessly, and no last copy of a block is deleted.
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../../test/task-bench.ts";
@@ -49,7 +49,7 @@ it.each([
     "loses its status",
     () => bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} })),
   ],
-])("no member starts beside its worker where the network %s", async (_, mishap) => {
+])("no member starts beside its worker if the network %s", async (_, mishap) => {
   const name = await restoring();
   const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
   mishap();
@@ -67,7 +67,7 @@ it.each([
 });
 
 describe("a backup", () => {
-  it("holds a member that is down only where the others can spare it, or it is fenced", async () => {
+  it("holds a member that is down only if the others can spare it, or it is fenced", async () => {
     bench.cluster.halt("demo-val-0-0");
     bench.cluster.halt("demo-val-2-0");
     tasks.apply(SNAPSHOT);
@@ -91,8 +91,8 @@ describe("a backup", () => {
       await bench.converge();
       tasks.apply({ ...SNAPSHOT, member: "rpc-0" });
       await tasks.stopWorker(RUNS);
-      const told = [tasks.status().plan?.risks.join(), bench.condition("Progressing").message];
-      expect(told.map((text) => text?.includes("RPC is down"))).toEqual([isDown, isDown]);
+      const reported = [tasks.status().plan?.risks.join(), bench.condition("Progressing").message];
+      expect(reported.map((text) => text?.includes("RPC is down"))).toEqual([isDown, isDown]);
     },
   );
 
@@ -118,11 +118,11 @@ describe("a backup", () => {
     ["did not start", neverStarts],
     ["the chain needs val-2", () => tasks.stopWorker(RUNS).then(stopChain)],
     ["403 Forbidden", isRefusedOnce],
-  ])("gives up, and its member starts again: %s", async (words, mishap) => {
+  ])("gives up, and its member starts again: %s", async (text, mishap) => {
     tasks.apply(SNAPSHOT);
     await mishap();
     await tasks.reach("Refused");
-    expect(tasks.state()).toContain(words);
+    expect(tasks.state()).toContain(text);
     await tasks.until(hasPod);
     expect([tasks.workers(), tasks.permit()]).toEqual([[], undefined]);
   });
@@ -135,11 +135,11 @@ describe("a restore", () => {
   }
 
   it.each([
-    ["the chain stands", stopChain],
+    ["the chain is halted", stopChain],
     ["its own damage stops the chain", () => [stopChain(), bench.cluster.halt("demo-val-2-0")]],
     ["the network is suspended", () => bench.applyNetwork({ spec: { suspend: true } })],
     ["only one other member is ready with all blocks", notReady],
-  ])("runs, and sets the old chain aside, where %s", async (_, mishap) => {
+  ])("runs, and sets the old chain aside, if %s", async (_, mishap) => {
     mishap();
     await tasks.turns(4);
     await approve(RESTORE);
@@ -152,7 +152,7 @@ describe("a restore", () => {
     ]);
   });
 
-  it("keeps its plan between two rounds of questions to a network at rest", async () => {
+  it("keeps its plan between two rounds of requests to a network at rest", async () => {
     tasks.apply(RESTORE);
     await tasks.reach("AwaitingApproval");
     const { plan } = tasks.status();
@@ -191,7 +191,7 @@ describe("while a task has stopped its member", () => {
   const endWorker = (name: string) => bench.change("Pod", name, (pod) => ({ ...pod, status: {} }));
   const isGated = (pod: string) => "schedulingGates" in (bench.object("Pod", pod)?.spec ?? {});
 
-  it("a pause keeps the member down and the task where it is, until the pause ends", async () => {
+  it("a pause keeps the member down and the task if it is, until the pause ends", async () => {
     const worker = await restoring();
     bench.applyNetwork({ spec: { paused: true } });
     endWorker(worker);

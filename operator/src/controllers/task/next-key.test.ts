@@ -40,13 +40,13 @@ it.each([
   ["has no node.json", () => replaceData()],
   ["holds another key", () => replaceData(bench.object("Secret", "demo-val-2-keys")?.data)],
 ])(
-  "the pod with the last copy stays where the chain was told and the Secret %s",
-  async (words, lose) => {
+  "the pod with the last copy stays if the chain was reported and the Secret %s",
+  async (text, lose) => {
     await tasks.until(() => chain()?.requests.length === 1);
     const uid = pod()?.metadata.uid;
     lose();
     await bench.reconcile();
-    expect(bench.condition("DisruptionBlocked").message).toContain(`${SECRET} ${words}`);
+    expect(bench.condition("DisruptionBlocked").message).toContain(`${SECRET} ${text}`);
     await tasks.reach("Refused");
     bench.change("TimeCoinNetwork", "demo", (network) => {
       const { task: _, ...status } = network.status ?? {};
@@ -74,7 +74,7 @@ describe("a Secret that is being deleted", () => {
     expect([tasks.permit(), bench.cluster.evicted]).toEqual([undefined, []]);
   });
 
-  it.each(["Starting", "Rotating"])("is not told to the chain from step %s on", async (step) => {
+  it.each(["Starting", "Rotating"])("is not sent to the chain from step %s on", async (step) => {
     await reach(step);
     bench.markDeleted("Secret", SECRET);
     await tasks.reach("Refused");
@@ -82,7 +82,7 @@ describe("a Secret that is being deleted", () => {
     expect([tasks.status().step, chain()?.requests]).toEqual([step, []]);
   });
 
-  it("is not told to the chain where that begins in the pass that sends", async () => {
+  it("is not sent to the chain if that begins in the reconcile that sends", async () => {
     await reach("Rotating");
     bench.beforeGet = (name) => {
       if (name === "demo-treasury") bench.markDeleted("Secret", SECRET);

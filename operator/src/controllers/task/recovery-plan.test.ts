@@ -11,7 +11,7 @@ import type { Facts, ResponseFacts } from "../../plan/facts.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { recoveryOf } from "./recovery-plan.ts";
 
-/** A chain that stands, with one full node. Its first `lost` validators have no sign states. */
+/** A chain that is halted, with one full node. Its first `lost` validators have no sign states. */
 function chainState(replicas: number, lost: number): Facts {
   const spec = { validators: { replicas }, fullNodes: [{ name: "rpc", replicas: 1 }] };
   return withMembers(healthyFacts({ spec }), (each, i) => ({
@@ -20,7 +20,7 @@ function chainState(replicas: number, lost: number): Facts {
   }));
 }
 
-const withAnswer = (facts: Facts, name: string, change: Partial<ResponseFacts>): Facts =>
+const withResponse = (facts: Facts, name: string, change: Partial<ResponseFacts>): Facts =>
   withMembers(facts, (each) =>
     each.member.name === name
       ? { ...each, response: each.response && { ...each.response, ...change } }
@@ -41,26 +41,26 @@ it.each([
   });
 });
 
-const STANDS = chainState(4, 2);
+const HALTED = chainState(4, 2);
 const decided = { chain: { genesisHash: GENESIS_HASH, decidedHeight: HEIGHT + 1 } };
 
 it.each([
-  ["a validator is silent", withAnswer(STANDS, "val-3", { ageMs: 20_000 }), "Unsafe"],
-  ["a full node is silent", withAnswer(STANDS, "rpc-0", { ageMs: 20_000 }), "Unsafe"],
-  ["a member runs another chain", withAnswer(STANDS, "val-3", { genesisHash: "00" }), "Unsafe"],
+  ["a validator is silent", withResponse(HALTED, "val-3", { ageMs: 20_000 }), "Unsafe"],
+  ["a full node is silent", withResponse(HALTED, "rpc-0", { ageMs: 20_000 }), "Unsafe"],
+  ["a member runs another chain", withResponse(HALTED, "val-3", { genesisHash: "00" }), "Unsafe"],
   ["a validator is outside", { ...chainState(4, 3), chain: { ...CHAIN, others: 1 } }, "Unsafe"],
-  ["a decided block is lost", withStatus(STANDS, decided), "Unsafe"],
-  ["a full node is ahead", withAnswer(STANDS, "rpc-0", { height: HEIGHT + 1 }), "Waiting"],
+  ["a decided block is lost", withStatus(HALTED, decided), "Unsafe"],
+  ["a full node is ahead", withResponse(HALTED, "rpc-0", { height: HEIGHT + 1 }), "Waiting"],
   ["the others are a quorum", chainState(4, 1), "Refused"],
-])("makes no plan where %s", (_, facts, reason) => {
+])("makes no plan if %s", (_, facts, reason) => {
   expect(recoveryOf(facts)).toMatchObject({ reason });
 });
 
 it("one validator that lies moves neither the decided height nor the trusted block", () => {
-  const honest = withMembers(STANDS, (each) => ({
+  const honest = withMembers(HALTED, (each) => ({
     ...each,
     response: each.response && { ...each.response, blockHash: "aa" },
   }));
-  const facts = withAnswer(honest, "val-0", { height: HEIGHT + 5, blockHash: "bb" });
+  const facts = withResponse(honest, "val-0", { height: HEIGHT + 5, blockHash: "bb" });
   expect(provenOf(facts)).toEqual({ decidedHeight: HEIGHT, trustedBlock: `${HEIGHT}:aa` });
 });

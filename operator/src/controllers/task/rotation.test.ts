@@ -91,7 +91,7 @@ it("the old key is reserved until its pod is gone, and the new one before it is 
   expect([unreserved, reserved().length]).toEqual([[], 4]);
 });
 
-it("the member is not restarted, and the chain is not told, while the others cannot spare it", async () => {
+it("the member is not restarted, and the chain is not reported, while the others cannot spare it", async () => {
   await tasks.until(() => bench.object("Secret", "demo-val-2-keys-2") !== undefined);
   bench.cluster.lostStates.add("demo-val-0-0");
   await tasks.turns(6);
@@ -112,7 +112,7 @@ it("the chain goes on across the change although it needs the member, and the ol
   expectNewKeyVotes();
 });
 
-it("the chain is not told of a key that the running member does not hold", async () => {
+it("the chain is not reported of a key that the running member does not hold", async () => {
   await tasks.until(() => tasks.status().step === "Rotating");
   const { data: other = {} } = bench.object("Secret", "demo-val-1-keys") ?? {};
   bench.change("Secret", "demo-val-2-keys-2", (secret) => ({
@@ -126,7 +126,7 @@ it("the chain is not told of a key that the running member does not hold", async
   ]);
 });
 
-it("the chain is not told of a key that somebody else has reserved", async () => {
+it("the chain is not reported of a key that someone else has reserved", async () => {
   await tasks.until(() => tasks.status().step === "Starting");
   const { labels = {} } = bench.object("Secret", "demo-val-2-keys-2")?.metadata ?? {};
   const metadata = { name: `${chain()?.genesisHash}.${labels["timecoin.dev/public-key"]}` };
@@ -157,7 +157,7 @@ it("an image that cannot hold two keys is not restarted", async () => {
   expect([tasks.state(), bench.cluster.evicted]).toEqual([expect.stringContaining("too old"), []]);
 });
 
-it("a task that is deleted before the chain was told leaves the member with its old key alone", async () => {
+it("a task that is deleted before the chain was reported leaves the member with its old key alone", async () => {
   await tasks.until(() => tasks.status().step === "Rotating");
   await bench.reconcile();
   bench.remove("TimeCoinTask", "a");
@@ -175,20 +175,20 @@ it("a task that is deleted before the chain was told leaves the member with its 
   expect([node().publicKey, chain()?.requests]).toEqual([oldKey, []]);
 });
 
-/** Deletes the task once the chain was told, and waits for the end of its permit. */
+/** Deletes the task once the chain was reported, and waits for the end of its permit. */
 async function deleteMidway(): Promise<void> {
   await tasks.until(() => chain()?.requests.length === 1);
   bench.remove("TimeCoinTask", "a");
   await tasks.until(() => tasks.permit() === undefined);
 }
 
-it("a task that is deleted after the chain was told leaves the validator with its vote", async () => {
+it("a task that is deleted after the chain was reported leaves the validator with its vote", async () => {
   await deleteMidway();
   await bench.settle();
   expectNewKeyVotes();
 });
 
-it("so it does where another validator has failed, and the pod with both keys is not stopped", async () => {
+it("so it does if another validator has failed, and the pod with both keys is not stopped", async () => {
   await deleteMidway();
   bench.cluster.halt("demo-val-0-0");
   await tasks.turns(8);
@@ -248,7 +248,7 @@ describe("after a rotation", () => {
     await tasks.reach("Refused", "b");
   });
 
-  it("the old Secret may go, and the loss of the new one is told", async () => {
+  it("the old Secret may go, and the loss of the new one is reported", async () => {
     bench.remove("Secret", "demo-val-2-keys");
     bench.restart();
     await bench.converge();
@@ -279,7 +279,7 @@ describe("after a rotation", () => {
       "genesis.json": bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"] ?? "",
     };
     bench.remove("ConfigMap", "demo-genesis");
-    // Neither the old key nor the member itself tells of the change.
+    // Neither the old key nor the member itself reports the change.
     bench.remove("Secret", "demo-val-2-keys");
     bench.restart();
     const metadata = { name: "demo-genesis", namespace: "chain" };

@@ -107,10 +107,10 @@ const whyNoClaim = ({ spec }: TimeCoinTask, findings: Findings): string | undefi
     : (backupFault(spec, findings) ?? `claim ${spec.backup?.claimName} does not exist`);
 
 function workerFailure({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
-  const { name, words, hasFailed, createdAtMs } = worker;
-  if (hasFailed) return `pod ${name} has failed: ${words}`;
-  const isStuck = words !== "" && nowMs - createdAtMs > START_MS;
-  return isStuck ? `pod ${name} did not start: ${words}` : undefined;
+  const { name, message, hasFailed, createdAtMs } = worker;
+  if (hasFailed) return `pod ${name} has failed: ${message}`;
+  const isStuck = message !== "" && nowMs - createdAtMs > START_MS;
+  return isStuck ? `pod ${name} did not start: ${message}` : undefined;
 }
 
 /** A backup does not change its member, so it aborts if it cannot succeed or if the chain needs the member. */
@@ -126,8 +126,8 @@ function whyNoBackup(
   return whyNoClaim(task, findings) ?? (worker && workerFailure(facts, worker));
 }
 
-const describeWorker = ({ name, words }: WorkerFacts): string =>
-  `pod ${name} ${words === "" ? "works" : `waits: ${words}`}`;
+const describeWorker = ({ name, message }: WorkerFacts): string =>
+  `pod ${name} ${message === "" ? "works" : `waits: ${message}`}`;
 
 /** The Secret of the next key must exist and be valid before a pod mounts it. */
 function creatingKey({ facts, plan, findings }: TaskInput, subject: MemberFacts): Step {
@@ -225,10 +225,13 @@ function working({ facts, task, findings }: TaskInput, subjects: readonly Member
         act: { kind: "StartWorker", subject, lastHash: findings.lastHash },
       };
     if (worker.hasFailed)
-      return failed(`pod ${name} has failed: ${worker.words}. To try again, delete that pod`, task);
+      return failed(
+        `pod ${name} has failed: ${worker.message}. To try again, delete that pod`,
+        task,
+      );
     if (!worker.hasPassed)
       return running(`${describeWorker(worker)}. To give up, delete task ${task.name}`);
-    reports.push(worker.words);
+    reports.push(worker.message);
   }
   const { plan } = task.status;
   const result =

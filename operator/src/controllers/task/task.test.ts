@@ -111,11 +111,11 @@ describe("a task", () => {
     [{ ...SNAPSHOT, backup: { claimName: "postgres" } }, "label timecoin.dev/backup-of=demo"],
     [{ ...RESTORE, source: "Backup", backup: { claimName: "postgres" } }, "not meant for backups"],
     [{ ...SNAPSHOT, backup: { ...backup, storageClassName: "typo" } }, "typo does not exist"],
-  ])("is refused for good: %j", async (fields, words) => {
+  ])("is refused permanently: %j", async (fields, text) => {
     await tasks.makeClaim("postgres", {});
     tasks.apply(fields);
     await tasks.reach("Refused");
-    expect(tasks.state()).toContain(words);
+    expect(tasks.state()).toContain(text);
     expect(tasks.status().completionTime).toBeDefined();
   });
 });
@@ -137,7 +137,7 @@ describe("the arbiter", () => {
     expect(replicas()).toBe(1);
   });
 
-  it("stops nobody for a permit that somebody else has written", async () => {
+  it("stops nobody for a permit that someone else has written", async () => {
     const task = { name: "x", uid: "x", action: "Snapshot", members: ["val-2"], held: ["val-2"] };
     bench.change("TimeCoinNetwork", "demo", (network) => ({
       ...network,
@@ -245,7 +245,7 @@ describe("a restore", () => {
     expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).not.toContain("--init");
   });
 
-  it("deletes no claim while the chain stands", async () => {
+  it("deletes no claim while the chain is halted", async () => {
     const before = claimUid();
     tasks.apply({ ...RESTORE, newClaim: true });
     await tasks.reach("AwaitingApproval");
@@ -264,7 +264,7 @@ describe("a restore", () => {
     await tasks.until(() => tasks.status().step === "Working");
     bench.beforeGet = (name) => {
       if (name !== "a") return;
-      // The pass has read the cache by now.
+      // The reconcile has read the cache by now.
       bench.change("TimeCoinTask", "a", (task) => ({
         ...task,
         status: { ...task.status, step: "Starting" },
@@ -275,7 +275,7 @@ describe("a restore", () => {
   });
 });
 
-it("new full nodes start from a snapshot where their group says so", async () => {
+it("new full nodes start from a snapshot if their group says so", async () => {
   const fullNodes = [
     { name: "fast", replicas: 1, startFrom: "Snapshot" as const },
     { name: "all", replicas: 1 },
@@ -312,7 +312,7 @@ it("a quorum is recovered with the fewest validators, wherever the operator dies
   expect(bench.condition("Quorate").status).toBe("True");
 });
 
-it("a pod that trusts a block is no stray, also where it is set to stop at a height", () => {
+it("a pod that trusts a block is no stray, also if it is set to stop at a height", () => {
   const network = networkOf({ status: { upgrade: { stable: "old:1", stopHeight: 9 } } });
   const context = { network, operator: { namespace: undefined, clusterDomain: "cluster.local" } };
   const identity = { publicKey: undefined, keyHash: "", nodeID: "" };

@@ -14,6 +14,7 @@ import {
   TASK_KIND,
   type TaskSpec,
   type TaskStatus,
+  TaskStatusSchema,
   type TimeCoinTask,
 } from "../../api/task.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
@@ -35,11 +36,15 @@ import type { NetworkView } from "../shared/build.ts";
 import { build } from "../shared/build.ts";
 import { keepFinalStatus } from "../shared/final-status.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
-import { keepRecord } from "../shared/run-record.ts";
+import {
+  endRestored,
+  keepRecord,
+  RESTORED_WITHOUT_RESULT,
+  recordedStatus,
+} from "../shared/run-record.ts";
 import { perform } from "./acts.ts";
 import { type Findings, findingsOf } from "./findings.ts";
 import { proposalOf } from "./proposal.ts";
-import { endRestoredTask } from "./restored.ts";
 import {
   aborted,
   isOver,
@@ -101,6 +106,16 @@ export function taskReconcile(given: ReconcileOptions): Reconcile {
     if (isOver(state)) return {};
     return { requeueAfterMs: status.startTime === undefined ? PENDING_MS : FOLLOW_MS };
   };
+}
+
+/** A task that was restored from a backup gets its earlier result back, and never runs. */
+async function endRestoredTask(options: ReconcileOptions, object: KubeObject): Promise<void> {
+  const { generation = 1 } = object.metadata;
+  const now = rfc3339(options.clock.epochMs());
+  const status =
+    TaskStatusSchema.safeParse(recordedStatus(object)).data ??
+    statusOf({ status: {}, generation }, refused(RESTORED_WITHOUT_RESULT), now);
+  await endRestored(options, KINDS.TimeCoinTask, object, status);
 }
 
 async function afterEnd(options: ReconcileOptions, object: KubeObject): Promise<void> {

@@ -21,7 +21,7 @@ const change = (
 ) =>
   withMembers(facts, (each) => (each.member.name === name ? { ...each, ...fields(each) } : each));
 
-/** It serves and answers, and signs nothing; Ready since `readyMs`. */
+/** It serves and responds, and signs nothing; Ready since `readyMs`. */
 const notSigning = (facts: Facts, name: string, readyMs = 60_000): Facts =>
   change(facts, name, ({ response, pod }) => ({
     response: response && { ...response, lastSignedHeight: undefined, signedAgeMs: undefined },
@@ -110,13 +110,13 @@ describe("a rollout", () => {
   it("may replace the validator that signs nothing by a spec that fixes it", () => {
     for (const size of [4, 7, 10]) {
       const broken = notSigning(healthy(size), "val-1");
-      const mended = change(broken, "val-1", (member) => ({
+      const fixed = change(broken, "val-1", (member) => ({
         ...outdated(member),
         workload: { intent: "new", observed: true },
       }));
-      const permit = plan(mended).disruptions;
+      const permit = plan(fixed).disruptions;
       expect(permit.map(({ member }) => member)).toEqual(["val-1"]);
-      const facts = withStatus(mended, { disruptions: [...permit] });
+      const facts = withStatus(fixed, { disruptions: [...permit] });
       expect(plan(facts).evict?.member).toBe("val-1");
       expect(evictable(facts)).toContain("val-1");
     }

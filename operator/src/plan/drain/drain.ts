@@ -105,8 +105,8 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
   const stuck = cordons.find(({ way }) => way === "Stuck");
   if (stuck !== undefined)
     return `${wayText(stuck)}. Use a StorageClass with volumeBindingMode WaitForFirstConsumer. To try another newcomer, give ${stuck.member} state Leave in spec.validators.members`;
-  const lacksVote = whichVoteLacks(facts, decision);
-  if (lacksVote !== undefined) return lacksVote;
+  const missing = missingVote(facts, decision);
+  if (missing !== undefined) return missing;
   const kept = members.find((each) => isKeptForDrain(facts, each));
   return (
     kept &&
@@ -115,7 +115,7 @@ function whyNotReplaced(facts: Facts, decision: Decision): string | undefined {
 }
 
 /** If too few validators sign for a replacement: which one does not, and how to restore its vote. */
-function whichVoteLacks(facts: Facts, { findings, health }: Decision): string | undefined {
+function missingVote(facts: Facts, { findings, health }: Decision): string | undefined {
   if (findings.scaleWait.reason !== "QuorumReserve") return undefined;
   const replaced = (facts.cordons ?? []).filter(({ way }) => way === "Replace");
   const among = (some: readonly MemberFacts[]) =>

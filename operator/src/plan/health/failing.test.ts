@@ -97,27 +97,37 @@ describe("a network with a member that fails", () => {
     ["finds no node", { ...podless(MINUTE_MS), pod: nowhere }, `val-2 finds no node (${NO_NODE})`],
     ["has no pod", podless(MINUTE_MS), "val-2 has no pod"],
     ["does not sign", idle, "val-2 is ready but does not sign"],
-  ])("is not Ready once the member %s for half a minute", (_, change, words) => {
+  ])("is not Ready once the member %s for half a minute", (_, change, text) => {
     const { Ready, Quorate } = assessed(withVal2(change)).conditions;
     expect(Quorate.status).toBe("True");
-    expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: words });
-    expect(assessed(withVal2(change)).conditions.Progressing.message).toContain(words);
+    expect(Ready).toEqual({ status: "False", reason: "MemberFailing", message: text });
+    expect(assessed(withVal2(change)).conditions.Progressing.message).toContain(text);
   });
 
   it("is not Ready again because the member has a new pod that fails, too", () => {
     const facts = withVal2({ ...podless(MINUTE_MS), ...unready(1_000, "CrashLoopBackOff") });
-    const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
+    const reported = {
+      type: "Ready",
+      status: "False",
+      reason: "MemberFailing",
+      message: "",
+    } as const;
     const { conditions = [] } = facts.network.status;
-    const status = { conditions: [...conditions, { ...told, lastTransitionTime: at(10_000) }] };
+    const status = { conditions: [...conditions, { ...reported, lastTransitionTime: at(10_000) }] };
     expect(assessed(withStatus(facts, status)).conditions.Ready.reason).toBe("MemberFailing");
   });
 
   it("of more than 31 does not take a turn of a rollout for the failure that it still reports", () => {
-    const told = { type: "Ready", status: "False", reason: "MemberFailing", message: "" } as const;
+    const reported = {
+      type: "Ready",
+      status: "False",
+      reason: "MemberFailing",
+      message: "",
+    } as const;
     const reasonOf = (downMs: number, permits: readonly Disruption[], replicas = 32) => {
       const facts = withVal2({ ...podless(downMs), ...unready(downMs) }, permits, replicas);
       const { status } = facts.network;
-      const conditions = [...(status.conditions ?? []), { ...told, lastTransitionTime: at(0) }];
+      const conditions = [...(status.conditions ?? []), { ...reported, lastTransitionTime: at(0) }];
       return assessed(withStatus(facts, { ...status, conditions })).conditions.Ready.reason;
     };
     expect(reasonOf(5_000, [permit])).toBe("Ready");
@@ -126,7 +136,7 @@ describe("a network with a member that fails", () => {
     expect(reasonOf(5_000, [permit], 31)).toBe("MemberFailing");
   });
 
-  it("stays Ready while a member restarts, or does not answer the operator", () => {
+  it("stays Ready while a member restarts, or does not respond to the operator", () => {
     for (const change of [unready(10_000), podless(10_000), { response: undefined }]) {
       expect(assessed(withVal2(change)).conditions.Ready.status).toBe("True");
     }
@@ -175,11 +185,11 @@ describe("a member that crashes", () => {
     [{ running: {} }, { message: "STORE_CORRUPT" }, "STORE_CORRUPT: run a Restore task"],
     [BACK_OFF, { message: "any text" }, "exit code 1: read kubectl logs --previous demo-val-2-0"],
     [BACK_OFF, { reason: "OOMKilled", exitCode: 137 }, "OOMKilled"],
-  ])("is named at once, with cause and next step: %j after %j", (state, end, words) => {
+  ])("is named at once, with cause and next step: %j after %j", (state, end, text) => {
     const facts = crashed(state, end);
     const decision = assessed(facts);
     for (const type of ["Ready", "Progressing"] as const)
-      expect(decision.conditions[type].message).toContain(`val-2 has crashed with ${words}`);
+      expect(decision.conditions[type].message).toContain(`val-2 has crashed with ${text}`);
     const well = withVal2({});
     const before = networkStatus(well, assessed(well));
     expect(networkStatusIsDue(before, networkStatus(facts, decision), NOW_MS)).toBe(true);
@@ -196,8 +206,13 @@ describe("a member that crashes", () => {
 
 it("names a member that cannot start after a suspension", () => {
   const pod = podOf("demo", "val-2", { ready: false, running: false, waiting: "ErrImagePull" });
-  const told = { type: "Progressing", status: "False", reason: "Suspended", message: "" } as const;
-  const conditions = [{ ...told, lastTransitionTime: at(MINUTE_MS) }];
+  const reported = {
+    type: "Progressing",
+    status: "False",
+    reason: "Suspended",
+    message: "",
+  } as const;
+  const conditions = [{ ...reported, lastTransitionTime: at(MINUTE_MS) }];
   const { Ready, Progressing } = assessed(withStatus(withVal2({ pod }), { conditions })).conditions;
   for (const { reason, message } of [Ready, Progressing]) {
     expect(reason).toBe("Resuming");

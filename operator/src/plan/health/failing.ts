@@ -26,7 +26,12 @@ const GRACE_MS = 30_000;
 const PREPARING: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
 /** The chain does not depend on these members. Progressing reports what they wait for. */
-const COMING_OR_GOING: ReadonlySet<ChainState> = new Set(["New", "Registered", "Leaving", "Left"]);
+const JOINING_OR_LEAVING: ReadonlySet<ChainState> = new Set([
+  "New",
+  "Registered",
+  "Leaving",
+  "Left",
+]);
 
 /** One sentence for each member that fails. */
 export function failures(facts: Facts, health: Health, among = facts.members): readonly string[] {
@@ -34,18 +39,22 @@ export function failures(facts: Facts, health: Health, among = facts.members): r
     .filter(
       (member) =>
         isFailing(facts, health, member) ||
-        failsStill(facts, health, member) ||
+        isStillFailing(facts, health, member) ||
         cannotJoin(facts, health, member),
     )
     .map((member) => whatFails(facts, member));
 }
 
 /** Once a failure is reported, a new pod or container gets no new grace period: it must work first. */
-function failsStill(facts: Facts, health: Health, subject: MemberFacts): boolean {
+function isStillFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
   const isReported = facts.network.status.conditions?.some(
     ({ reason }) => reason === "MemberFailing",
   );
-  if (isReported !== true || isStopped(facts, subject) || COMING_OR_GOING.has(subject.chainState))
+  if (
+    isReported !== true ||
+    isStopped(facts, subject) ||
+    JOINING_OR_LEAVING.has(subject.chainState)
+  )
     return false;
   // A large network reports a failure for two more minutes. Each step of a rollout would restart that time.
   const hasTurn = facts.network.status.disruptions?.some(
@@ -68,16 +77,16 @@ function cannotJoin(facts: Facts, health: Health, subject: MemberFacts): boolean
   if (chainState !== "New" && chainState !== "Registered") return false;
   if (pod?.ready === true || isStopped(facts, subject)) return false;
   const waitedMs = facts.nowMs - failingSinceMs(facts, health, subject);
-  const isOnItsWay =
+  const isStarting =
     pod !== undefined &&
     pod.restarts < LOOP_RESTARTS &&
     (pod.waiting === "" || (PREPARING.has(pod.waiting) && waitedMs < PREPARING_MS));
-  return !isOnItsWay && waitedMs >= GRACE_MS;
+  return !isStarting && waitedMs >= GRACE_MS;
 }
 
 export function isFailing(facts: Facts, health: Health, subject: MemberFacts): boolean {
   if (isStopped(facts, subject)) return false;
-  if (COMING_OR_GOING.has(subject.chainState) || isTakingItsTurn(facts, subject)) return false;
+  if (JOINING_OR_LEAVING.has(subject.chainState) || isTakingItsTurn(facts, subject)) return false;
   return facts.nowMs - failingSinceMs(facts, health, subject) >= GRACE_MS;
 }
 
@@ -111,8 +120,9 @@ function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts)
   // Prefer the pod's own timestamp. If the pod is gone or terminating, use that of the TimeCoinNode.
   const turnedAtMs = pod?.deleting === false ? pod.readyTurnedAtMs : undefined;
   const reported = node?.status.conditions?.find(({ type }) => type === "Ready");
-  const toldAtMs = reported?.status === "False" ? Date.parse(reported.lastTransitionTime) : nowMs;
-  return turnedAtMs ?? toldAtMs;
+  const reportedAtMs =
+    reported?.status === "False" ? Date.parse(reported.lastTransitionTime) : nowMs;
+  return turnedAtMs ?? reportedAtMs;
 }
 
 /** Whether its pod will not start without help: it is unschedulable, lacks its image, or crashes. */

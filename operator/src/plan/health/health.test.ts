@@ -15,7 +15,7 @@ import type { Facts, ResponseFacts } from "../facts.ts";
 import { healthOf, isChainHalted } from "./health.ts";
 import { canEverStopOne, neededBeside, quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
-function withAnswers(
+function withResponses(
   count: number,
   change: (response: ResponseFacts) => ResponseFacts | undefined,
 ): Facts {
@@ -59,46 +59,46 @@ describe("Quorate", () => {
     ]);
   });
 
-  it("is Unknown where fewer than a quorum answer, and too few of them tell of a fresh block", () => {
-    expect(assessed(withAnswers(2, () => undefined)).conditions.Quorate.reason).toBe(
+  it("is Unknown if fewer than a quorum respond, and too few of them report a fresh block", () => {
+    expect(assessed(withResponses(2, () => undefined)).conditions.Quorate.reason).toBe(
       "CommitsFresh",
     );
-    const { Quorate, FaultTolerant } = assessed(withAnswers(3, () => undefined)).conditions;
+    const { Quorate, FaultTolerant } = assessed(withResponses(3, () => undefined)).conditions;
     expect(Quorate).toMatchObject({ status: "Unknown", reason: "ProbesUnanswered" });
     expect(FaultTolerant.status).toBe("Unknown");
   });
 
-  it("is False where no block was decided for too long", () => {
+  it("is False if no block was decided for too long", () => {
     const { Quorate, Ready } = assessed(
-      withAnswers(4, (response) => ({ ...response, commitAgeMs: 60_000 })),
+      withResponses(4, (response) => ({ ...response, commitAgeMs: 60_000 })),
     ).conditions;
     expect(Quorate).toMatchObject({ status: "False", reason: "NoRecentCommit" });
     expect(Ready.reason).toBe("NoRecentCommit");
   });
 
-  it("says who waits for want of a sign state, and what to do where no block can come", () => {
-    const stands = (lost: number): string => {
+  it("says who waits for want of a sign state, and what to do if no block can come", () => {
+    const stopNote = (lost: number): string => {
       let left = lost;
-      const facts = withAnswers(4, (response) => {
+      const facts = withResponses(4, (response) => {
         left -= 1;
         return { ...response, commitAgeMs: 60_000, isStateLost: left >= 0 };
       });
       return assessed(facts).conditions.Quorate.message;
     };
-    expect(stands(0)).not.toContain("sign states");
-    expect(stands(1)).toContain("the sign state of val-0 is lost");
-    expect(stands(1)).not.toContain("restore the claims");
-    expect(stands(2)).toContain("the sign states of val-0, val-1 are lost");
-    expect(stands(2)).toContain("the other 2 cannot decide any: restore the claims");
+    expect(stopNote(0)).not.toContain("sign states");
+    expect(stopNote(1)).toContain("the sign state of val-0 is lost");
+    expect(stopNote(1)).not.toContain("restore the claims");
+    expect(stopNote(2)).toContain("the sign states of val-0, val-1 are lost");
+    expect(stopNote(2)).toContain("the other 2 cannot decide any: restore the claims");
   });
 
   it("does not believe f members alone that there are fresh blocks", () => {
-    const facts = withAnswers(3, (response) => ({ ...response, commitAgeMs: 60_000 }));
+    const facts = withResponses(3, (response) => ({ ...response, commitAgeMs: 60_000 }));
     expect(assessed(facts).conditions.Quorate.reason).toBe("NoRecentCommit");
   });
 
-  it("does not count answers about another chain", () => {
-    const facts = withAnswers(3, (response) => ({ ...response, genesisHash: "00" }));
+  it("does not count responses about another chain", () => {
+    const facts = withResponses(3, (response) => ({ ...response, genesisHash: "00" }));
     expect(assessed(facts).conditions.Quorate.reason).toBe("ProbesUnanswered");
   });
 
@@ -110,9 +110,9 @@ describe("Quorate", () => {
     expect(Ready.reason).toBe("GenesisMismatch");
   });
 
-  it("is reported late where it was True, and at once where it becomes True", () => {
+  it("is reported late where it was True, and at once if it becomes True", () => {
     const chainState = (commitAgeMs: number, before: "True" | "False") => {
-      const facts = withAnswers(4, (response) => ({ ...response, commitAgeMs }));
+      const facts = withResponses(4, (response) => ({ ...response, commitAgeMs }));
       return assessed(withQuorate(facts, before)).conditions.Quorate.status;
     };
     expect([chainState(20_000, "True"), chainState(60_000, "True")]).toEqual(["True", "False"]);
@@ -120,7 +120,7 @@ describe("Quorate", () => {
   });
 
   it("counts no validator in the margin whose pod is not ready and has been silent for half a minute", () => {
-    const toldOf = (ready: boolean) => {
+    const reportedOf = (ready: boolean) => {
       const facts = withMembers(healthyFacts(), (member, index) =>
         index === 0 && member.pod !== undefined && member.response !== undefined
           ? {
@@ -135,12 +135,12 @@ describe("Quorate", () => {
       const signing = first?.conditions?.find(({ type }) => type === "Signing");
       return [networkStatus(facts, decision).quorum?.margin, signing?.reason];
     };
-    expect(toldOf(true)).toEqual([1, "SignedRecently"]);
-    expect(toldOf(false)).toEqual([0, "Unanswered"]);
+    expect(reportedOf(true)).toEqual([1, "SignedRecently"]);
+    expect(reportedOf(false)).toEqual([0, "Unanswered"]);
   });
 
   it("leaves no negative margin beside it", () => {
-    const facts = withAnswers(3, (response) => ({ ...response, signedAgeMs: undefined }));
+    const facts = withResponses(3, (response) => ({ ...response, signedAgeMs: undefined }));
     const decision = assessed(facts);
     expect(decision.conditions.Quorate.status).toBe("True");
     expect(networkStatus(facts, decision).quorum).toMatchObject({ signing: 3, margin: 0 });
@@ -159,8 +159,8 @@ describe("FaultTolerant", () => {
     expect(Ready.status).toBe("True");
   });
 
-  it("has no reserve where one of four does not sign", () => {
-    const facts = withAnswers(1, (response) => ({ ...response, signedAgeMs: undefined }));
+  it("has no reserve if one of four does not sign", () => {
+    const facts = withResponses(1, (response) => ({ ...response, signedAgeMs: undefined }));
     expect(assessed(facts).conditions.FaultTolerant.reason).toBe("NoReserve");
   });
 
@@ -171,21 +171,21 @@ describe("FaultTolerant", () => {
   });
 });
 
-it("a chain that decides blocks does not stand still, though its status says so for a minute", () => {
-  const told = {
+it("a chain that decides blocks is not halted, though its status says so for a minute", () => {
+  const reported = {
     type: "Quorate",
     status: "False",
     reason: "NoRecentCommit",
     message: "",
     lastTransitionTime: "2026-11-22T09:59:15Z",
   } as const;
-  const facts = healthyFacts({ status: { conditions: [told] } });
+  const facts = healthyFacts({ status: { conditions: [reported] } });
   expect(isChainHalted(facts, healthOf(facts))).toBe(false);
 });
 
 it("the height in the status is one that no single validator can raise", () => {
-  const heightWith = (liars: number) => {
-    const facts = withAnswers(liars, (response) => ({ ...response, height: 9_000_000 }));
+  const heightWith = (byzantine: number) => {
+    const facts = withResponses(byzantine, (response) => ({ ...response, height: 9_000_000 }));
     return networkStatus(facts, assessed(facts)).chain?.height;
   };
   expect([heightWith(1), heightWith(2)]).toEqual([HEIGHT, 9_000_000]);

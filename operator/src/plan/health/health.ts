@@ -123,13 +123,13 @@ const GRACE_MS = 30_000;
  */
 export function reportedQuorate(facts: Facts, health: Health): ConditionState {
   const before = facts.network.status.conditions?.find(({ type }) => type === "Quorate");
-  const verdict = quorateState(facts, health, before?.status === "True" ? GRACE_MS : 0);
+  const state = quorateState(facts, health, before?.status === "True" ? GRACE_MS : 0);
   const { responded, needed, total } = health;
   const isStillHalted =
     before?.reason === "NoRecentCommit" &&
-    verdict.reason === "ProbesUnanswered" &&
+    state.reason === "ProbesUnanswered" &&
     total - responded < needed;
-  if (!isStillHalted) return verdict;
+  if (!isStillHalted) return state;
   const message = `no block is decided, and only ${shareOf(responded, total, "validator", ["responds", "respond"])}${whyPodsWait(facts)}${whoWaits(facts)}`;
   return { status: "False", reason: "NoRecentCommit", message };
 }

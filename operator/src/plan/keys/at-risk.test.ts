@@ -62,7 +62,7 @@ describe("a member whose data goes with its pod", () => {
     expect(disruptions).toEqual([]);
   });
 
-  it.each(losses)("is told at once where %s", (_, change, object) => {
+  it.each(losses)("is reported at once where %s", (_, change, object) => {
     const { DisruptionBlocked } = assessed(changing(healthyFacts(), change)).conditions;
     expect(DisruptionBlocked).toMatchObject({ status: "True", reason: "DataAtRisk" });
     expect(DisruptionBlocked.message).toContain(object);
@@ -82,7 +82,7 @@ describe("a member whose data goes with its pod", () => {
     expect(assessed(withStatus(facts, { disruptions: [permit] })).applyWorkloads).toEqual([]);
   });
 
-  it("is not replaced where its pod does not run either", () => {
+  it("is not replaced if its pod does not run either", () => {
     const stuck = changing(healthyFacts(), (member) =>
       claimLeaves({
         ...member,

@@ -97,7 +97,7 @@ describe("what is lost", () => {
     expect(message.includes("new chain")).toBe(isAllLost);
   });
 
-  it("a genesis is replaced where all claims are gone and nothing runs", () => {
+  it("a genesis is replaced if all claims are gone and nothing runs", () => {
     const gone = withMembers(healthyFacts(), (member) => ({
       ...member,
       claim: undefined,
@@ -159,7 +159,7 @@ describe("the first claim of a validator", () => {
   const genesis = genesisOf(4);
   const first = { uid: "val-1-claim", deleting: false, signsFor: "" };
 
-  it("is the one that the genesis names, until its node has answered", () => {
+  it("is the one that the genesis names, until its node has responded", () => {
     expect(isFirstClaim(genesis, member, first)).toBe(true);
     expect(isFirstClaim(genesis, member, { ...first, uid: "made-again" })).toBe(false);
     expect(isFirstClaim(genesis, member, { ...first, signsFor: genesis.hash })).toBe(false);
@@ -169,7 +169,7 @@ describe("the first claim of a validator", () => {
     expect(isFirstClaim(genesis, member, undefined)).toBe(false);
   });
 
-  it("is marked once its own node has answered about this very chain", () => {
+  it("is marked once its own node has responded about this very chain", () => {
     const fresh = without(healthyFacts(), "val-1", { claim: first });
     expect(assessed(fresh).markClaims).toEqual(["val-1"]);
     expect(assessed(healthyFacts()).markClaims).toEqual([]);

@@ -7,7 +7,7 @@ import { type Facts, isValidator } from "../facts.ts";
 export const importsKeys = ({ spec }: Facts["network"]): boolean =>
   spec.validators.keys.source === "Import";
 
-/** Which Secret is missing, and the command that makes it. */
+/** Which Secret is missing, and the command that creates it. */
 export const howToImport = ({ name, namespace }: Facts["network"], member: string): string =>
   `Secret ${keysName(name, { name: member })} is not there. Stop every other node that has this key, then run: kubectl timecoin import ${name} ${member} -n ${namespace} --validator-key FILE --node-key FILE`;
 

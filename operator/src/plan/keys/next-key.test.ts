@@ -15,7 +15,7 @@ function subject(pod: Partial<PodFacts>, fields: Partial<MemberFacts>): MemberFa
 
 it.each([
   ["the chain decides blocks and has no successor", healthy, {}, { isKeyCurrent: true }, false],
-  ["nobody tells what the chain has", healthy, {}, {}, true],
+  ["nobody reports what the chain has", healthy, {}, {}, true],
   [
     "the chain has forgotten the old key",
     healthy,
@@ -23,9 +23,9 @@ it.each([
     { isKeyCurrent: false, chainState: "Left" },
     true,
   ],
-  ["the chain stands", chainState, {}, { isKeyCurrent: true }, true],
+  ["the chain is halted", chainState, {}, { isKeyCurrent: true }, true],
   [
-    "the chain stands and the pod never ran",
+    "the chain is halted and the pod never ran",
     chainState,
     { running: false },
     { isKeyCurrent: true },

@@ -28,7 +28,7 @@ export function keysReserved({ reservations }: Facts): ConditionState | undefine
   const [name, { key, holder, isInUse, isUnreserved = false }] = first;
   const who =
     holder === undefined
-      ? "somebody else"
+      ? "someone else"
       : `${holder.member} of network ${holder.namespace}/${holder.network}`;
   const wayOut = isUnreserved
     ? ""

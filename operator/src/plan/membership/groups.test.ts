@@ -62,7 +62,7 @@ describe("the next step", () => {
     expect(assessed(changed(six, validators)).scale).toEqual(step);
   });
 
-  it("takes a dead validator off before its successor joins, where the chain has enough", () => {
+  it("takes a dead validator off before its successor joins, if the chain has enough", () => {
     const stepOf = (replicas: number) => {
       const facts = changed({ replicas }, leaving("val-1", { replicas }));
       return assessed(
@@ -79,7 +79,7 @@ describe("the next step", () => {
     expect(scale).toEqual(add("us"));
   });
 
-  it("is none where a group with validators is missing, and no pod is written", () => {
+  it("is none if a group with validators is missing, and no pod is written", () => {
     const decision = assessed(changed(six, grouped(6, { eu: 1 })));
     expect(decision).toMatchObject({ scale: undefined, applyWorkloads: [] });
     expect(decision.conditions.Ready.message).toContain("group us is missing, and val-1, val-3");
@@ -99,9 +99,9 @@ describe("a region", () => {
     [{ links: [{ from: "eu", to: "us", delay: "40ms" }] }, "the spec is valid"],
     [{ links: [{ from: "eu", to: "ap", delay: "40ms" }] }, "a link names ap"],
     [{ preset: "aws-13" as const, regions: [{ name: "eu" }] }, "must have no regions"],
-  ])("is where spec.latency %j looks for it", (latency, words) => {
+  ])("is where spec.latency %j looks for it", (latency, text) => {
     const facts = healthyFacts({ spec: { validators: grouped(4, { eu: 1, us: 1 }), latency } });
-    expect(assessed(facts).conditions.Accepted.message).toContain(words);
+    expect(assessed(facts).conditions.Accepted.message).toContain(text);
   });
 
   it("narrows each term of the user's own affinity", () => {

@@ -7,7 +7,7 @@ import { VALIDATOR_GROUP } from "../../api/network-spec.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { type Member, memberOf, validatorNamed } from "../../desired/names.ts";
 import type { ChainState, GenesisState } from "../facts.ts";
-import { placesOf } from "./shares.ts";
+import { groupSlotsOf } from "./shares.ts";
 
 /** The members of the network, validators first, in the order of their numbers. `scaleOf`: the size of a group whose spec has none. */
 export function membersOf(
@@ -22,7 +22,9 @@ export function membersOf(
           ...validatorNamed(name, group),
           ...(keyNumber === undefined ? {} : { keyNumber }),
         }))
-      : placesOf(validators).map((group, i) => validatorNamed(`${VALIDATOR_GROUP}-${i}`, group));
+      : groupSlotsOf(validators).map((group, i) =>
+          validatorNamed(`${VALIDATOR_GROUP}-${i}`, group),
+        );
   return [
     ...voting,
     ...fullNodes.flatMap(({ name, replicas }) =>

@@ -79,7 +79,7 @@ describe("more validators", () => {
     },
   );
 
-  it("get a claim, also where the chain has begun; one that votes gets no empty one", () => {
+  it("get a claim, also if the chain has begun; one that votes gets no empty one", () => {
     const bare = change(scaled(5, 5), "val-4", { claim: undefined, pod: undefined });
     expect(assessed(chainState(bare, "val-4", "New")).applyClaims).toContain("val-4");
     expect(assessed(bare).applyClaims).not.toContain("val-4");
@@ -120,7 +120,7 @@ describe("fewer validators", () => {
     expect(left.applyClaims).not.toContain("val-6");
   });
 
-  it("let one that has left start again, where a task waits for that", () => {
+  it("let one that has left start again, if a task waits for that", () => {
     const workload = { intent: "without a replica", observed: true };
     const left = change(scaled(5, 4), "val-4", { chainState: "Left", workload, pod: undefined });
     const task = { name: "a", uid: "a", action: "Snapshot" as const, members: ["val-4"], held: [] };
@@ -151,7 +151,7 @@ describe("fewer validators", () => {
     });
     expect(assessed(withReserve(11, 4, 2)).scale?.kind).toBe("Exit");
     expect(assessed(withReserve(10, 4, 1)).scale?.kind).toBe("Exit");
-    // This set has never had room for it.
+    // This set has never had the margin for it.
     expect(assessed(withReserve(5, 4, 1)).scale?.kind).toBe("Exit");
     const { scale, conditions, budget } = assessed(withReserve(10, 4, 2));
     expect([scale, conditions.ScaleRefused.reason]).toEqual([undefined, "BelowReserve"]);
@@ -161,7 +161,7 @@ describe("fewer validators", () => {
     expect(budget.needed).toBe(9);
   });
 
-  it("let a silent one be replaced, also where the set is too small for its reserve meanwhile", () => {
+  it("let a silent one be replaced, also if the set is too small for its reserve meanwhile", () => {
     const members = [{ name: "val-0", state: "Leave" } as const];
     const spec = { validators: { replicas: 7, members }, disruption: { reserve: 1 } };
     const facts = change(healthyFacts({ spec }), "val-0", { response: undefined });

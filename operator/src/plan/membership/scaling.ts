@@ -71,9 +71,9 @@ const votersText = (voting: number, wanted: number): string =>
 const UP_TO_STEP = /^.*? validators? votes?(, and the spec asks for \d+)?; /;
 
 /** If the message ends with the progress of scaling, replaces its step with `wait`. */
-export function withWait(verdict: ConditionState, wait: ConditionState): ConditionState {
-  const [count] = UP_TO_STEP.exec(verdict.message) ?? [];
-  return count === undefined ? verdict : { ...verdict, message: `${count}${wait.message}` };
+export function withWait(state: ConditionState, wait: ConditionState): ConditionState {
+  const [count] = UP_TO_STEP.exec(state.message) ?? [];
+  return count === undefined ? state : { ...state, message: `${count}${wait.message}` };
 }
 
 export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision {
@@ -151,7 +151,7 @@ function nextPlan(
   const [spare] = gap.surplus;
   if (spare && mayHideReplacement(facts) && !isToLeave(wantedValidators(facts), spare.member))
     return waits("no validator is chosen to leave until cordons are known");
-  if (spare !== undefined && goesAtOnce(facts, spare, input.health))
+  if (spare !== undefined && leavesFirst(facts, spare, input.health))
     return leave(facts, spare, input);
   if (newcomer !== undefined) return join(facts, newcomer, input);
   if (validators.length > wanted || gap.short === undefined) return leave(facts, spare, input);
@@ -166,7 +166,7 @@ const isClosed = ({ surplus, short }: Gap) => surplus.length === 0 && short === 
  * A replaced validator normally leaves after its replacement has joined. One that does not vote or sign leaves first,
  * because it would raise the quorum of the larger set.
  */
-function goesAtOnce(
+function leavesFirst(
   { chain }: Facts,
   { chainState, member }: MemberFacts,
   health: Health,
@@ -252,8 +252,6 @@ function changeOfSet(
     needsFreshResponses: true,
   };
 }
-
-// `membership.mode: Manual`: the operator sends no request of a validator, and says which one a person must send.
 
 const COMMANDS = {
   Register: "register --key PAYER --validator-key FILE --node-key FILE",

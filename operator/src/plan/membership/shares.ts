@@ -14,7 +14,7 @@ const groupsIn = ({ groups = [] }: Validators) =>
   groups.length > 0 ? groups : [{ name: VALIDATOR_GROUP, weight: 1 }];
 
 /** The group of each validator that the spec asks for. Example: weights 2 and 1 give a, b, a, a, b, a. */
-export function placesOf(validators: Validators): readonly string[] {
+export function groupSlotsOf(validators: Validators): readonly string[] {
   const groups = groupsIn(validators);
   const weights = groups.map(({ weight }) => weight);
   return placeByWeight(weights, validators.replicas).map(
@@ -27,10 +27,10 @@ export function sharesOf(
   validators: Validators,
   members: readonly Member[],
 ): ReadonlyMap<string, number> {
-  const places = placesOf(validators);
+  const slots = groupSlotsOf(validators);
   const names = [...groupsIn(validators).map(({ name }) => name), ...members.map(groupOf)];
   return new Map(
-    Array.from(new Set(names), (name) => [name, places.filter((each) => each === name).length]),
+    Array.from(new Set(names), (name) => [name, slots.filter((each) => each === name).length]),
   );
 }
 

@@ -23,20 +23,20 @@ import { stopRuleOf } from "../membership/gap.ts";
 import { heldDown, wantedReserve } from "./experiments.ts";
 import { permitHolder } from "./holder.ts";
 
-export type Ruling =
+export type StopDecision =
   | { readonly allowed: true }
-  | { readonly allowed: false; readonly verdict: ConditionState };
+  | { readonly allowed: false; readonly state: ConditionState };
 
-const blocked = (reason: ConditionState["reason"], message: string): Ruling => ({
+const blocked = (reason: ConditionState["reason"], message: string): StopDecision => ({
   allowed: false,
-  verdict: { status: "True", reason, message },
+  state: { status: "True", reason, message },
 });
 
 /** Whether the running pod of `subject` may be stopped, and if not, why. */
-export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionState): Ruling {
+export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionState): StopDecision {
   const { member } = subject;
   const risk = isAtRisk(facts, subject) ? dataAtRisk(facts) : undefined;
-  if (risk !== undefined) return { allowed: false, verdict: risk };
+  if (risk !== undefined) return { allowed: false, state: risk };
   const holder = permitHolder(facts.network, "StopMember");
   if (holder !== undefined) return blocked(holder.reason, holder.message);
   const health = healthOf(facts);
@@ -124,7 +124,7 @@ function isKnownSilent(facts: Facts, health: Health, subject: MemberFacts): bool
 }
 
 /** A ready member must confirm through /safe-to-stop that it can stop. */
-function nodeAgrees({ member, safety }: MemberFacts): Ruling {
+function nodeAgrees({ member, safety }: MemberFacts): StopDecision {
   if (safety === undefined || safety.ageMs > FRESH_MS) {
     return blocked("ProbeUnanswered", `${member.name} has not confirmed in time that it can stop`);
   }

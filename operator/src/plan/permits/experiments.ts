@@ -49,7 +49,7 @@ export function experimentRefusal(
   if (!hasFaultInjection(network)) {
     return refused(
       "NoFaultInjection",
-      `the genesis of network ${name} allows no faults. Make a network with spec.chain.genesis.create.faultInjection: true`,
+      `the genesis of network ${name} allows no faults. Create a network with spec.chain.genesis.create.faultInjection: true`,
     );
   }
   const { policy } = spec.chaos;
@@ -141,8 +141,8 @@ export function planExperiment(
 function latencyOf({ spec }: TimeCoinNetwork): Pick<ExperimentPermit, "latency"> {
   if (spec.latency === undefined) return {};
   if (groupRegionsOf(spec).length === 0) return { latency: intentHash(spec.latency) };
-  const places = spec.validators.groups?.map(({ name, region = "" }) => [name, region]);
-  return { latency: intentHash([spec.latency, places]) };
+  const slots = spec.validators.groups?.map(({ name, region = "" }) => [name, region]);
+  return { latency: intentHash([spec.latency, slots]) };
 }
 
 /** The open permit with the members that its runner wants down now; undefined if it has ended. */

@@ -42,7 +42,7 @@ const replicas = (count: number) => ({
 });
 
 describe("rollout", () => {
-  it("does nothing where all run the wanted spec", () => {
+  it("does nothing if all run the wanted spec", () => {
     const decision = assessed(healthyFacts());
     expect(decision.applyWorkloads).toEqual([]);
     expect(decision.disruptions).toEqual([]);
@@ -118,7 +118,7 @@ describe("rollout", () => {
       }),
     ],
     [
-      "another member's answer is old",
+      "another member's response is old",
       "ProbeUnanswered",
       (member: MemberFacts): MemberFacts => ({
         ...member,
@@ -179,7 +179,7 @@ const memberState = fc.record({
   ready: mostly,
   deleting: mostly.map((no) => !no),
   hasPod: mostly,
-  answers: mostly,
+  responds: mostly,
   ageMs: mostly.chain((young) => fc.integer({ min: 0, max: young ? FRESH_MS : 2 * FRESH_MS })),
   behind: mostly.chain((near) => fc.integer({ min: 0, max: near ? 2 : 2 * SIGNING_WINDOW })),
   safe: mostly,
@@ -196,14 +196,14 @@ function memberIn(state: MemberState, member: MemberFacts): MemberFacts {
   };
   const base = state.written ? patched(changed) : changed;
   const { response } = member;
-  const answers = state.answers && state.running && response !== undefined;
+  const responds = state.responds && state.running && response !== undefined;
   return {
     ...base,
     pod: state.hasPod ? pod : undefined,
-    response: answers
+    response: responds
       ? { ...response, ageMs: state.ageMs, lastSignedHeight: HEIGHT - state.behind }
       : undefined,
-    safety: state.answers ? { ageMs: state.ageMs, safe: state.safe, reason: "r" } : undefined,
+    safety: state.responds ? { ageMs: state.ageMs, safe: state.safe, reason: "r" } : undefined,
   };
 }
 
@@ -225,7 +225,7 @@ const world = fc
     return withStatus(facts, { disruptions });
   });
 
-/** Straight from the rule: others whose answer of the last two seconds shows a recent signature. */
+/** Straight from the rule: others whose response of the last two seconds shows a recent signature. */
 function othersSigning(facts: Facts, name: string): number {
   const fresh = facts.members.flatMap(({ member, response }) =>
     response !== undefined && response.ageMs <= FRESH_MS ? [{ member, response }] : [],
@@ -255,7 +255,7 @@ describe("rollout properties", () => {
     expect(stops).toBeGreaterThan(0);
   });
 
-  it("never holds two permits, and grants one only where a stop is safe now", () => {
+  it("never holds two permits, and grants one only if a stop is safe now", () => {
     fc.assert(
       fc.property(world, (facts) => {
         const { disruptions } = assessed(facts);
@@ -290,7 +290,7 @@ describe("rollout properties", () => {
   });
 });
 
-/** Acts on decisions as the cluster would: a stopped member comes back `returnsAfter` passes later. */
+/** Acts on decisions as the cluster would: a stopped member comes back `returnsAfter` reconciles later. */
 function rolled(start: Facts, returnsAfter: number) {
   let facts = start;
   let mostAway = 0;

@@ -178,8 +178,8 @@ function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }):
   if (base.evict !== undefined) return base;
   if (givesWay(facts, subject, quorate))
     return { ...base, disruptions: [], needsFreshResponses: true };
-  const ruling = mayStop(facts, subject, quorate);
-  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshResponses: true };
+  const stop = mayStop(facts, subject, quorate);
+  if (!stop.allowed) return { ...base, blocked: stop.state, needsFreshResponses: true };
   return { ...base, evict: evictionOf(subject), needsFreshResponses: true };
 }
 
@@ -220,8 +220,8 @@ function withoutPermit(
       blocked: waits("QuorumReserve", message),
     };
   }
-  const ruling = mayStop(facts, subject, quorate);
-  if (!ruling.allowed) return { ...base, blocked: ruling.verdict, needsFreshResponses: true };
+  const stop = mayStop(facts, subject, quorate);
+  if (!stop.allowed) return { ...base, blocked: stop.state, needsFreshResponses: true };
   const podUID = subject.pod?.uid ?? "";
   return {
     ...base,

@@ -81,7 +81,7 @@ function findingOf(facts: Facts, task: TaskPermit | undefined, { findings }: Dec
 const isDue = ({ spec, status: { plan, planHash, startTime } }: TimeCoinTask): boolean =>
   plan !== undefined && (startTime !== undefined || isApproved(spec, planHash ?? "none"));
 
-const hasBegun = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
+const hasStarted = ({ status }: TimeCoinTask): boolean => status.startTime !== undefined;
 
 /** The members whose claims a pod of the task may write to. */
 const workedOn = ({ workers }: Facts, { uid, status }: TimeCoinTask): readonly string[] =>
@@ -97,7 +97,7 @@ function adopted(facts: Facts, due: readonly TimeCoinTask[], decision: Decision)
   const next = due
     .toSorted(
       (a, b) =>
-        Number(hasBegun(b)) - Number(hasBegun(a)) ||
+        Number(hasStarted(b)) - Number(hasStarted(a)) ||
         a.createdAtMs - b.createdAtMs ||
         a.name.localeCompare(b.name),
     )
@@ -171,7 +171,7 @@ export function whyNotAdopted(
   const { Accepted, Progressing } = conditions;
   if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
     return `network ${network.name} is not accepted: ${Accepted.message}`;
-  if (hasBegun(task)) return undefined;
+  if (hasStarted(task)) return undefined;
   const subjects = subjectsOf(facts, task);
   const { action } = task.spec;
   const isDown = subjects.every(({ pod }) => pod?.ready !== true);
@@ -211,10 +211,10 @@ export function whyNotStop(
   // On a halted chain, a validator without its sign state cannot sign. So stopping it loses no vote.
   const isLost = validResponse(facts, subject, FRESH_MS)?.isStateLost === true;
   if (isLost && quorate.status !== "True") return undefined;
-  const ruling = mayStop(facts, subject, quorate);
-  if (ruling.allowed) return undefined;
+  const stop = mayStop(facts, subject, quorate);
+  if (stop.allowed) return undefined;
   const other = isRunning ? "" : `. To back up ${member.name} while it is down, fence it first`;
-  return `${ruling.verdict.message}${other}`;
+  return `${stop.state.message}${other}`;
 }
 
 /** The spec keeps it down, with or without a task. */
@@ -225,9 +225,7 @@ export const isMeantDown = ({ network: { spec } }: Facts, { member }: MemberFact
 export const isReportedHalted = (facts: Facts): boolean =>
   reportedQuorate(facts, healthOf(facts)).status === "False";
 
-// What the status of a network says of the task that holds its permit. Pure.
-
-/** The message of the condition Progressing. */
+/** The message of Progressing while a task holds the permit. */
 export function progressOf(facts: Facts, permit: TaskPermit): string {
   const { name, uid, action, members, held } = permit;
   const holder = facts.tasks.find((each) => each.uid === uid);
@@ -235,7 +233,7 @@ export function progressOf(facts: Facts, permit: TaskPermit): string {
   const what = `${action} of ${members.join(", ")}`;
   const reported =
     holder === undefined
-      ? `is deleted or over. ${whyKept(facts, permit)}`
+      ? `is deleted or has finished. ${whyKept(facts, permit)}`
       : state?.reason === "Failed"
         ? `has failed (${what}): ${state.message}`
         : `runs: ${what}`;

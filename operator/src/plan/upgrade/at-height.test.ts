@@ -62,7 +62,7 @@ it("waits half a minute for a member that lacks the last block, and leaves it th
 it.each([
   ["a member would not stop", 1, { pod: { stopHeight: HEIGHT + 5 } }],
   ["two of four are above it", 2, { response: { height: HEIGHT + 1 } }],
-])("is called off at the height where %s", (_, count, change) => {
+])("is called off at the height if %s", (_, count, change) => {
   const { upgrade, conditions } = assessed(atHeight(AWAITING, (i) => (i < count ? change : {})));
   expect(upgrade.status).toEqual({ stable });
   expect(conditions.Ready).toMatchObject({ status: "False", reason: "HeightPassed" });
@@ -74,15 +74,15 @@ it("is not called off by the word of one member, even if no other responds", () 
   const alone = withMembers(facts, (each, i) =>
     i === 0 ? each : { ...each, response: undefined },
   );
-  const told = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
-  expect(assessed(told).upgrade.status).toEqual(AWAITING);
-  expect(assessed(told).conditions.Progressing.message).toContain("too few validators respond");
+  const reported = withStatus(alone, { upgrade: AWAITING, chain: { height: HEIGHT + 1 } });
+  expect(assessed(reported).upgrade.status).toEqual(AWAITING);
+  expect(assessed(reported).conditions.Progressing.message).toContain("too few validators respond");
 });
 
 it.each([
   ["held", AWAITING, { prepare: false, hold: true }],
   ["another one, and not checked yet", { ...AWAITING, target: `${target}-typo` }, {}],
-])("keeps the stop, before the height and at it, where the image is %s", (_, before, policy) => {
+])("keeps the stop, before the height and at it, if the image is %s", (_, before, policy) => {
   for (const height of [HEIGHT - 1, HEIGHT]) {
     const facts = atHeight(before, () => ({ response: { height } }), {
       atHeight: HEIGHT,
@@ -99,7 +99,7 @@ const withSpec = (facts: Facts, more: object): Facts => ({
   network: { ...facts.network, spec: { ...facts.network.spec, ...more } },
 });
 
-it("gives the old image back only where no block of the new one is there or may come", () => {
+it("gives the old image back only if no block of the new one is there or may come", () => {
   const given = switched(ALL.slice(0, 3));
   const setBack = (before: UpgradeStatus, change: (i: number) => Change, policy?: object) => {
     const facts = atHeight(before, change, policy);
@@ -170,14 +170,14 @@ it("reports an image that runs and decides no block", () => {
   expect([reasonAfter(60_000), reasonAfter(600_000)]).toEqual(["Switching", "Degraded"]);
 });
 
-it("keeps the new image where the height is taken away after the switch, and the old one before", () => {
+it("keeps the new image if the height is taken away after the switch, and the old one before", () => {
   const stableAfter = (upgrade: UpgradeStatus) =>
     assessed(atHeight(upgrade, undefined, {})).upgrade.status;
   expect(stableAfter(switched(["val-0"]))).toEqual({ stable: target });
   expect(stableAfter(AWAITING)).toEqual({ stable });
 });
 
-it("finds by the pods how far it has come where the status is lost, and begins no rollout", () => {
+it("finds by the pods how far it has come if the status is lost, and begins no rollout", () => {
   const pods = (i: number) => ({
     pod: i === 0 ? { image: target } : { templateHash: "old", stopHeight: 2_000 },
   });
@@ -197,7 +197,7 @@ it("writes no workload in the reconcile that finds the status lost, and keeps th
   expect(next.upgrade.status).toEqual({ ...AWAITING, stage: "Preparing" });
 });
 
-it("sets no stop where the status is lost and no pod has one", () => {
+it("sets no stop if the status is lost and no pod has one", () => {
   const facts = healthyFacts({ spec: { image, upgrade: { atHeight: 2_000 } } });
   expect(assessed(withMembers(facts, outdated)).upgrade.status).toEqual({ stable });
 });

@@ -15,12 +15,12 @@ import { credibleHeight, type Health, isChainHalted } from "../health/health.ts"
 import { preparationOf } from "./preparation.ts";
 import { isCurrent } from "./upgrade.ts";
 
-interface Judged {
+interface ChainHealth {
   readonly health: Health;
   readonly quorate: ConditionState;
 }
 
-interface Scene extends Judged {
+interface UpgradeInput extends ChainHealth {
   readonly facts: Facts;
   readonly before: UpgradeStatus;
   readonly target: string;
@@ -44,14 +44,14 @@ const busy = (reason: ConditionState["reason"], message: string): ConditionState
   reason,
   message,
 });
-const rests = (reason: ConditionState["reason"], message: string): ConditionState => ({
+const waitsForUser = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
   reason,
   message,
 });
 
 /** Undefined if there is no such upgrade. */
-export function planAtHeight(facts: Facts, judged: Judged): UpgradeDecision | undefined {
+export function planAtHeight(facts: Facts, chainHealth: ChainHealth): UpgradeDecision | undefined {
   const { spec, status } = facts.network;
   const { atHeight } = spec.upgrade;
   const target = imageName(spec.image);
@@ -60,17 +60,17 @@ export function planAtHeight(facts: Facts, judged: Judged): UpgradeDecision | un
   const switched = switchedIn(before);
   const stopHeight = switched === undefined ? atHeight : before.stopHeight;
   if (stopHeight === undefined)
-    return before.stopHeight === undefined ? undefined : calledOff(before.stable);
+    return before.stopHeight === undefined ? undefined : cancelled(before.stable);
   const height = credibleHeight(facts);
   const members = facts.members.filter(
     ({ chainState }) => !["Left", "Ejected"].includes(chainState),
   );
-  const scene = { ...judged, facts, before, target, stopHeight, height, members };
-  if (switched !== undefined) return afterSwitch(scene, switched);
-  return before.stable === target ? undefined : approaching(scene);
+  const input = { ...chainHealth, facts, before, target, stopHeight, height, members };
+  if (switched !== undefined) return afterSwitch(input, switched);
+  return before.stable === target ? undefined : approaching(input);
 }
 
-const calledOff = (stable: string): UpgradeDecision => ({
+const cancelled = (stable: string): UpgradeDecision => ({
   status: { stable },
   progress: busy(
     "RollingOut",
@@ -88,8 +88,8 @@ function mayBeSame({ network }: Facts, one: string, other: string): boolean {
 }
 
 /** Some members already have `image`. They get a different one from the spec only if the chain is halted. */
-function afterSwitch(scene: Scene, { image, members: names }: Switched): UpgradeDecision {
-  const { facts, health, before, target, stopHeight, members } = scene;
+function afterSwitch(input: UpgradeInput, { image, members: names }: Switched): UpgradeDecision {
+  const { facts, health, before, target, stopHeight, members } = input;
   const { spec, status } = facts.network;
   // One member's report is enough here, because it can only withhold an image.
   const highest = Math.max(health.height ?? 0, status.chain?.height ?? 0);
@@ -97,42 +97,46 @@ function afterSwitch(scene: Scene, { image, members: names }: Switched): Upgrade
   const mayPass =
     before.failure === undefined && members.some(({ pod }) => pod?.running && pod.image === image);
   const isBack = target !== image && mayBeSame(facts, target, before.stable);
-  if (isBack && !isPassed && !mayPass) return calledOff(before.stable);
-  if (spec.upgrade.atHeight === undefined) return calledOff(image);
-  if (target === image) return switching(scene, names);
+  if (isBack && !isPassed && !mayPass) return cancelled(before.stable);
+  if (spec.upgrade.atHeight === undefined) return cancelled(image);
+  if (target === image) return switching(input, names);
   if (!isBack && (!isPassed || isChainHalted(facts, health)))
-    return preparing(scene, before) ?? switching(scene, names);
+    return preparing(input, before) ?? switching(input, names);
   const message = `no member gets ${target}: ${image} ${isPassed ? "has decided" : "may decide"} blocks above height ${stopHeight}. Name ${image} again. Or remove spec.upgrade.atHeight: ${target} is then checked and tried on a canary`;
-  const goesOn = switching({ ...scene, target: image }, names);
-  return { status: goesOn.status, progress: rests("ImageWithheld", message) };
+  const continues = switching({ ...input, target: image }, names);
+  return { status: continues.status, progress: waitsForUser("ImageWithheld", message) };
 }
 
 /** Undefined once the image has passed its checks. `kept`: the part of the status to keep until then. */
-function preparing(scene: Scene, kept: UpgradeStatus, isHeld = false): UpgradeDecision | undefined {
-  const { facts, health, target, stopHeight, members } = scene;
+function preparing(
+  input: UpgradeInput,
+  kept: UpgradeStatus,
+  isHeld = false,
+): UpgradeDecision | undefined {
+  const { facts, health, target, stopHeight, members } = input;
   const isSet = kept.stopHeight !== undefined;
   const stop = isSet ? undefined : { image: kept.stable, height: stopHeight };
   const { checks, passed, failure } = preparationOf(facts, stop);
-  const stands = isSet && switchedIn(kept) === undefined ? `; ${setText(scene)}` : "";
+  const stopNote = isSet && switchedIn(kept) === undefined ? `; ${setText(input)}` : "";
   const waits = (progress: ConditionState): UpgradeDecision => ({
     status: { ...kept, target, stage: "Preparing" },
-    progress: { ...progress, message: `${progress.message}${stands}` },
+    progress: { ...progress, message: `${progress.message}${stopNote}` },
     checks,
     waiting: members.filter((each) => takesPart(health, each)).map(nameOf),
   });
   if (failure !== undefined)
-    return waits(rests("PreparationFailed", `no member gets ${target}: ${failure}`));
+    return waits(waitsForUser("PreparationFailed", `no member gets ${target}: ${failure}`));
   const count = `${target} is pulled and checked; ${shareOf(passed, checks.length, "check", ["has", "have"])} passed`;
   if (passed < checks.length) return waits(busy("Preparing", count));
   const held = `${target} has passed its check. No member gets it while spec.upgrade.hold is set`;
-  return isHeld ? waits(rests("Held", held)) : undefined;
+  return isHeld ? waits(waitsForUser("Held", held)) : undefined;
 }
 
 /** A pod that is not running counts as set: it is replaced before it runs. */
 export const isSetToStop = ({ pod }: MemberFacts, stopHeight: number): boolean =>
   pod?.running !== true || pod.stopHeight === stopHeight;
 
-function setText({ members, stopHeight, height }: Scene): string {
+function setText({ members, stopHeight, height }: UpgradeInput): string {
   const set = members.filter((each) => isSetToStop(each, stopHeight)).length;
   const chain = height === undefined ? NO_HEIGHT : `the chain is at ${height}`;
   return `${shareOf(set, members.length, "member", ["is", "are"])} set to stop after height ${stopHeight}; ${chain}`;
@@ -141,8 +145,8 @@ function setText({ members, stopHeight, height }: Scene): string {
 const NO_HEIGHT = "too few validators respond to determine the height of the chain";
 
 /** No member has the new image yet. A configured stop height stays, even if the image is held or not checked yet. */
-function approaching(scene: Scene): UpgradeDecision {
-  const { facts, before, target, stopHeight, height, members } = scene;
+function approaching(input: UpgradeInput): UpgradeDecision {
+  const { facts, before, target, stopHeight, height, members } = input;
   const { stable } = before;
   const { hold } = facts.network.spec.upgrade;
   const isPrepared = before.stage === "AwaitingHeight" && before.target === target && !hold;
@@ -153,10 +157,10 @@ function approaching(scene: Scene): UpgradeDecision {
     before.stopHeight === stopHeight && members.every((each) => isSetToStop(each, stopHeight));
   if ((height ?? 0) > stopHeight || (height === stopHeight && !willStop)) {
     const message = `the chain reached height ${stopHeight} before all members were set to stop there, so they keep ${stable}. Name a later spec.upgrade.atHeight. Remove it if ${target} can run alongside the old version`;
-    return { status: { stable }, progress: rests("HeightPassed", message) };
+    return { status: { stable }, progress: waitsForUser("HeightPassed", message) };
   }
   const kept = isSet ? { stable, stopHeight } : { stable };
-  const checking = isPrepared ? undefined : preparing(scene, kept, hold);
+  const checking = isPrepared ? undefined : preparing(input, kept, hold);
   if (checking !== undefined) return checking;
   const there = members.filter(hasStoppedAtHeight);
   const late = members.filter((each) => each.pod?.ready === true && !there.includes(each));
@@ -164,16 +168,16 @@ function approaching(scene: Scene): UpgradeDecision {
     ({ response }) => (response?.commitAgeMs ?? Infinity) >= LAST_BLOCK_MS,
   );
   if (willStop && height === stopHeight && there.length > 0 && (late.length === 0 || hasWaited))
-    return switching(scene, []);
+    return switching(input, []);
   return {
     status: { stable, target, stage: "AwaitingHeight", stopHeight },
-    progress: busy("AwaitingHeight", `${target} is checked; ${setText(scene)}`),
+    progress: busy("AwaitingHeight", `${target} is checked; ${setText(input)}`),
   };
 }
 
 /** `earlier`: the members that have reached the height before this reconcile. */
-function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
-  const { facts, quorate, before, target, stopHeight, height, members } = scene;
+function switching(input: UpgradeInput, earlier: readonly string[]): UpgradeDecision {
+  const { facts, quorate, before, target, stopHeight, height, members } = input;
   const isThere = (each: MemberFacts) =>
     earlier.includes(nameOf(each)) || (each.response?.height ?? 0) >= stopHeight;
   const names = facts.members.filter(isThere).map(nameOf);
@@ -189,14 +193,14 @@ function switching(scene: Scene, earlier: readonly string[]): UpgradeDecision {
     ...(isPassed ? { wasDeciding: true } : {}),
   };
   const started = members.filter((each) => isCurrent(each) && each.pod?.image === target);
-  const goesOn = isAbove && quorate.status === "True";
+  const continues = isAbove && quorate.status === "True";
   const away = members.filter((each) => !started.includes(each) || each.pod?.ready !== true);
-  if (goesOn && away.length === 0) return { status: { stable: target } };
-  const failure = goesOn ? undefined : failureOf(facts, started);
+  if (continues && away.length === 0) return { status: { stable: target } };
+  const failure = continues ? undefined : failureOf(facts, started);
   if (failure !== undefined) {
     const back = isPassed ? "" : `, or ${before.stable} again`;
     const message = `${target} has failed after height ${stopHeight}: ${failure}. Name a corrected image${back}. Running members get it only through a suspension: docs/operations/upgrading.md says how`;
-    return { status: { ...status, failure }, progress: rests("Degraded", message) };
+    return { status: { ...status, failure }, progress: waitsForUser("Degraded", message) };
   }
   const count = `${shareOf(started.length, members.length, "member", ["has", "have"])} ${target}`;
   const behind = members.find((each) => !isThere(each));

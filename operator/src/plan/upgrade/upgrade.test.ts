@@ -88,7 +88,7 @@ describe.each([
     expect(world.tags).toEqual(all("good"));
   });
 
-  it("goes on after a promotion only where its members work", () => {
+  it("goes on after a promotion only if its members work", () => {
     const world = upgraded(tag);
     world.change({ upgrade: { promoted: `registry.example/timed:${tag}` } });
     world.run(200);
@@ -118,7 +118,7 @@ it("is safe in random histories with every kind of act, and each of them ends", 
   expect(Object.values(checkHistories({ numRuns: 40, seed: 1 }))).not.toContain(0);
 });
 
-it("passes a fenced member over, where the reserve allows it", () => {
+it("passes a fenced member over, if the reserve allows it", () => {
   const world = new World(7, 0);
   world.fence(0);
   world.setTag("good");
@@ -127,7 +127,7 @@ it("passes a fenced member over, where the reserve allows it", () => {
   expect(world.signers).toBe(6);
 });
 
-it("gives the image to nobody else where the chain stops beside its canary", () => {
+it("gives the image to nobody else if the chain stops beside its canary", () => {
   const world = upgraded("good", { hold: true });
   for (const index of [1, 2]) world.crash(index, 100_000);
   world.run(200);

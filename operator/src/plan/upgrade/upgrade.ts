@@ -25,7 +25,7 @@ import { membersToUpdate } from "../permits/rollout.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { preparationOf } from "./preparation.ts";
 
-interface Scene {
+interface UpgradeInput {
   readonly facts: Facts;
   readonly health: Health;
   readonly state: UpgradeStatus & { readonly target: string };
@@ -56,10 +56,10 @@ export function planUpgrade(
   const rest = subjects.filter((each) => !given.includes(each));
   const known = stateFor(facts, before, target);
   const state = quorate.status === "True" ? { ...known, wasDeciding: true } : known;
-  const scene = { facts, health, state, given, rest };
-  if (scene.state.stage === "Preparing") return preparing(scene);
-  if (scene.state.stage !== "Rolling") return stopped(scene);
-  return before.stage === "Rolling" ? rolling(scene) : goesOn(scene, "it was promoted");
+  const input = { facts, health, state, given, rest };
+  if (input.state.stage === "Preparing") return preparing(input);
+  if (input.state.stage !== "Rolling") return stopped(input);
+  return before.stage === "Rolling" ? rolling(input) : continues(input, "it was promoted");
 }
 
 /**
@@ -91,7 +91,11 @@ function hasAbandonedImage(network: Facts["network"], subject: MemberFacts): boo
 }
 
 /** Applies the spec to the state: a different image starts over, and a promotion overrides one failure. */
-function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Scene["state"] {
+function stateFor(
+  { network }: Facts,
+  before: UpgradeStatus,
+  target: string,
+): UpgradeInput["state"] {
   const { stable, assigned = [], baseline, failure } = before;
   const promoted = isPromoted(network.spec);
   // Keep the baseline: an abandoned image may already have slowed the chain.
@@ -101,93 +105,97 @@ function stateFor({ network }: Facts, before: UpgradeStatus, target: string): Sc
   return isOverruled ? { ...kept, stage: "Rolling" } : { ...before, target, promoted };
 }
 
-function preparing(scene: Scene): UpgradeDecision {
-  const { state } = scene;
-  const { checks, passed, failure } = preparationOf(scene.facts);
+function preparing(input: UpgradeInput): UpgradeDecision {
+  const { state } = input;
+  const { checks, passed, failure } = preparationOf(input.facts);
   if (failure !== undefined) {
     const message = `no member was stopped for ${state.target}: ${failure}`;
-    return { ...rests(state, "PreparationFailed", message), checks, waiting: waitingOf(scene) };
+    return {
+      ...waitsForUser(state, "PreparationFailed", message),
+      checks,
+      waiting: waitingOf(input),
+    };
   }
-  if (passed === checks.length) return goesOn(scene, "it is prepared", { stage: "Rolling" });
+  if (passed === checks.length) return continues(input, "it is prepared", { stage: "Rolling" });
   const message = `${state.target} is pulled and checked; ${shareOf(passed, checks.length, "check", ["has", "have"])} passed`;
   const progress = { status: "True", reason: "Preparing", message } as const;
-  return { status: state, progress, checks, waiting: waitingOf(scene) };
+  return { status: state, progress, checks, waiting: waitingOf(input) };
 }
 
-function rolling(scene: Scene): UpgradeDecision {
-  const { facts, health, state, given, rest } = scene;
+function rolling(input: UpgradeInput): UpgradeDecision {
+  const { facts, health, state, given, rest } = input;
   const { hold, canary } = facts.network.spec.upgrade;
   const isHeld = hold && state.promoted !== true;
-  if (!isHeld && cannotJudge(scene)) {
-    return { ...goesOn(scene, "no canary can be judged, so all get it"), status: undefined };
+  if (!isHeld && cannotEvaluate(input)) {
+    return { ...continues(input, "no canary can be evaluated, so all get it"), status: undefined };
   }
-  const failure = failureOf(scene);
-  if (failure !== undefined) return failed(scene, failure);
+  const failure = failureOf(input);
+  if (failure !== undefined) return failed(input, failure);
   // If no voter gets the image, the pace of the chain says nothing about it, and full nodes are the canaries.
   const reachesVoters = [...given, ...rest].some(isVoter);
   const canaries = reachesVoters ? given.filter(isVoter).length : given.length;
   const mayGive = !isHeld || canaries < canary;
   const failing = rest.find((each) => isFailing(facts, health, each));
-  if (failing !== undefined && mayGive) return gives(scene, failing);
-  const away = given.find((each) => !isBack(scene, each));
+  if (failing !== undefined && mayGive) return gives(input, failing);
+  const away = given.find((each) => !isBack(input, each));
   if (away !== undefined) {
     const step = !isCurrent(away) && takesPart(health, away) ? "can be stopped" : "takes part";
-    return goesOn(scene, `it waits until ${nameOf(away)} ${step}`, { reading: undefined });
+    return continues(input, `it waits until ${nameOf(away)} ${step}`, { reading: undefined });
   }
   const fenced = facts.members.find(
     (each) => isFenced(facts.network.spec, each.member) && !isStopped(facts, each),
   );
-  if (fenced !== undefined) return goesOn(scene, `it waits until ${nameOf(fenced)} is fenced`);
+  if (fenced !== undefined) return continues(input, `it waits until ${nameOf(fenced)} is fenced`);
   const isUnmeasured =
     state.baseline === undefined || (state.canariesPassed ?? 0) < Math.min(canary, canaries);
   if (reachesVoters && canary > 0 && state.promoted !== true && isUnmeasured)
-    return measuring(scene, canaries);
+    return measuring(input, canaries);
   const [next] = rest;
   if (next === undefined) {
     if (dataAtRisk(facts) === undefined) return { status: { stable: state.target } };
-    return goesOn(scene, "it waits for members whose data is at risk");
+    return continues(input, "it waits for members whose data is at risk");
   }
-  if (mayGive) return gives(scene, next);
-  const message = `${countOf(scene)}; spec.upgrade.hold keeps it from the others. Promote it, or set the image back`;
-  return rests(state, "Held", message);
+  if (mayGive) return gives(input, next);
+  const message = `${countOf(input)}; spec.upgrade.hold keeps it from the others. Promote it, or set the image back`;
+  return waitsForUser(state, "Held", message);
 }
 
 /** No validator can be spared, or the chain is halted for a reason other than the image. */
-function cannotJudge(scene: Scene): boolean {
-  const { facts, health } = scene;
+function cannotEvaluate(input: UpgradeInput): boolean {
+  const { facts, health } = input;
   if (!canEverStopOne(health.total) || facts.network.spec.suspend) return true;
-  return isChainHalted(facts, health) && !mayBeToBlame(scene);
+  return isChainHalted(facts, health) && !mayHaveCausedHalt(input);
 }
 
-const mayBeToBlame = ({ state, given }: Scene) =>
+const mayHaveCausedHalt = ({ state, given }: UpgradeInput) =>
   state.wasDeciding === true && state.promoted !== true && given.some(isCurrent);
 
-function isBack({ facts, health }: Scene, subject: MemberFacts): boolean {
+function isBack({ facts, health }: UpgradeInput, subject: MemberFacts): boolean {
   const { disruptions = [] } = facts.network.status;
   if (disruptions.some(({ member }) => member === nameOf(subject))) return false;
   if (isVoter(subject) && !hasSignedSinceRestart(subject)) return false;
   return isCurrent(subject) && takesPart(health, subject);
 }
 
-function failureOf(scene: Scene): string | undefined {
-  const { facts, health, given } = scene;
+function failureOf(input: UpgradeInput): string | undefined {
+  const { facts, health, given } = input;
   const [fault] = given.filter(isCurrent).flatMap((each) => faultOf(facts, health, each) ?? []);
   return (
     fault ??
-    (isChainHalted(facts, health) && mayBeToBlame(scene) ? "no blocks are decided" : undefined)
+    (isChainHalted(facts, health) && mayHaveCausedHalt(input) ? "no blocks are decided" : undefined)
   );
 }
 
 const SLOW_PERIODS = 2;
 
-function measuring(scene: Scene, canaries: number): UpgradeDecision {
-  const { facts, health, state, given, rest } = scene;
+function measuring(input: UpgradeInput, canaries: number): UpgradeDecision {
+  const { facts, health, state, given, rest } = input;
   const { baseline } = state;
   const witness = [...given, ...rest].findLast((each) => isVoter(each) && takesPart(health, each));
   const { reading, pace } = periodOf(facts, witness, state.reading);
   const text = `finality is measured ${baseline === undefined ? "before" : "with"} the canary`;
   const measured = (change: Partial<UpgradeStatus>) => ({
-    ...goesOn(scene, text, { reading, ...change }),
+    ...continues(input, text, { reading, ...change }),
     witness: witness?.member.name,
     pace,
   });
@@ -197,26 +205,26 @@ function measuring(scene: Scene, canaries: number): UpgradeDecision {
   if (slowdown === undefined) return measured({ canariesPassed: canaries, slowPeriods: 0 });
   // The slowdown may come from an abandoned image that is still running. Replace that first.
   const suspect = rest.find((each) => hasAbandonedImage(facts.network, each));
-  if (suspect !== undefined) return gives(scene, suspect);
+  if (suspect !== undefined) return gives(input, suspect);
   const slowPeriods = (state.slowPeriods ?? 0) + 1;
-  return slowPeriods < SLOW_PERIODS ? measured({ slowPeriods }) : failed(scene, slowdown);
+  return slowPeriods < SLOW_PERIODS ? measured({ slowPeriods }) : failed(input, slowdown);
 }
 
-function gives(scene: Scene, subject: MemberFacts): UpgradeDecision {
-  const { state } = scene;
+function gives(input: UpgradeInput, subject: MemberFacts): UpgradeDecision {
+  const { state } = input;
   const name = nameOf(subject);
   const before = state.assigned?.find(({ image }) => image === state.target)?.members ?? [];
   // The last member to get an image may have been fenced before it proved it. Unassign it, so that two unproven members
   // never start together.
   const skipped = (state.assigned ?? [])
     .flatMap(({ members }) => members.slice(-1))
-    .filter((last) => isFenced(scene.facts.network.spec, { name: last }));
+    .filter((last) => isFenced(input.facts.network.spec, { name: last }));
   const members = [...before.filter((each) => !skipped.includes(each)), name];
   const assigned = [
     ...assignedWithout(state, [...skipped, ...members]),
     { image: state.target, members },
   ];
-  return goesOn(scene, `it is ${name}'s turn`, { assigned, reading: undefined });
+  return continues(input, `it is ${name}'s turn`, { assigned, reading: undefined });
 }
 
 const assignedWithout = ({ assigned = [] }: UpgradeStatus, names: readonly string[]) =>
@@ -228,20 +236,20 @@ const assignedWithout = ({ assigned = [] }: UpgradeStatus, names: readonly strin
     .filter(({ members }) => members.length > 0);
 
 /** A member whose pod has not been replaced yet is spared. */
-function failed(scene: Scene, failure: string): UpgradeDecision {
-  const { state, given } = scene;
+function failed(input: UpgradeInput, failure: string): UpgradeDecision {
+  const { state, given } = input;
   const spared = given.filter((each) => !isCurrent(each) && each.pod?.image !== state.target);
   const assigned = assignedWithout(state, spared.map(nameOf));
   const stage = "Degraded";
-  return stopped({ ...scene, state: { ...state, stage, failure, assigned, reading: undefined } });
+  return stopped({ ...input, state: { ...state, stage, failure, assigned, reading: undefined } });
 }
 
-function stopped({ facts, state }: Scene): UpgradeDecision {
+function stopped({ facts, state }: UpgradeInput): UpgradeDecision {
   const { spec, status } = facts.network;
   const why = `${state.target} has failed: ${state.failure}`;
   const next = "Correct spec.image, or promote it";
   if (state.stage === "Degraded" && spec.upgrade.onDegraded === "Hold") {
-    return rests(state, "Degraded", `${why}. No further member gets it. ${next}`);
+    return waitsForUser(state, "Degraded", `${why}. No further member gets it. ${next}`);
   }
   const isOpen = membersToUpdate(facts).length > 0 || (status.disruptions ?? []).length > 0;
   const kept = facts.members.filter((each) => isKeptForDrain(facts, each));
@@ -251,7 +259,7 @@ function stopped({ facts, state }: Scene): UpgradeDecision {
   if (state.stage === "RolledBack" || (state.stage === "RollingBack" && isWritten && !isOpen)) {
     const but = kept.length === 0 ? "" : ` but ${kept.map(nameOf).join(", ")}`;
     const message = `${why}. All members${but} run ${state.stable} again. ${next}`;
-    return rests({ ...state, stage: "RolledBack" }, "RolledBack", message);
+    return waitsForUser({ ...state, stage: "RolledBack" }, "RolledBack", message);
   }
   const message = `${why}. The members return to ${state.stable}`;
   return {
@@ -260,24 +268,24 @@ function stopped({ facts, state }: Scene): UpgradeDecision {
   };
 }
 
-const countOf = ({ state, given, rest }: Scene) =>
+const countOf = ({ state, given, rest }: UpgradeInput) =>
   `${shareOf(given.filter(isCurrent).length, given.length + rest.length, "member", ["has", "have"])} ${state.target}`;
 
-const waitingOf = ({ health, rest }: Scene) =>
+const waitingOf = ({ health, rest }: UpgradeInput) =>
   rest.filter((each) => takesPart(health, each)).map(nameOf);
 
-const goesOn = (
-  scene: Scene,
+const continues = (
+  input: UpgradeInput,
   text: string,
   change: Partial<UpgradeStatus> = {},
 ): UpgradeDecision => ({
-  status: { ...scene.state, ...change },
-  progress: { status: "True", reason: "RollingOut", message: `${countOf(scene)}; ${text}` },
-  waiting: waitingOf(scene),
+  status: { ...input.state, ...change },
+  progress: { status: "True", reason: "RollingOut", message: `${countOf(input)}; ${text}` },
+  waiting: waitingOf(input),
 });
 
 /** The upgrade waits for the user. */
-const rests = (
+const waitsForUser = (
   status: UpgradeStatus,
   reason: ConditionState["reason"],
   message: string,

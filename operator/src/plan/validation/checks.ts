@@ -47,7 +47,7 @@ function genesisReadable({ genesis, network }: Facts): ConditionState | undefine
   );
 }
 
-function genesisThere(facts: Facts): ConditionState | undefined {
+function genesisPresent(facts: Facts): ConditionState | undefined {
   if (facts.genesis.state !== "Missing") return undefined;
   const name = genesisName(facts.network.name);
   if (isGenesisRestorable(facts)) return undefined;
@@ -91,7 +91,7 @@ function keysDistinct({ members, network }: Facts): ConditionState | undefined {
   return undefined;
 }
 
-function keysThere(facts: Facts): ConditionState | undefined {
+function keysPresent(facts: Facts): ConditionState | undefined {
   const { network, genesis, members } = facts;
   // A newcomer that has lost its key is replaced by another (scaling.ts).
   for (const { member, identity } of members.filter(({ chainState }) => chainState !== "New")) {
@@ -123,17 +123,17 @@ function keysOfGenesis({ genesis, members, network }: Facts): ConditionState | u
   return undefined;
 }
 
-function stateThere(facts: Facts): ConditionState | undefined {
+function signStatePresent(facts: Facts): ConditionState | undefined {
   const lost = lostMembers(facts);
   if (lost.length === 0) return undefined;
   return refused(
     "StateLost",
-    `${claimsOf(lost, "is gone, and with it what this validator has", "are gone, and with them what these validators have")} signed. Never put an old copy of a volume in their place. ${wayBack(facts, lost.length)}`,
+    `${claimsOf(lost, "is gone, and with it what this validator has", "are gone, and with them what these validators have")} signed. Never put an old copy of a volume in their place. ${recoveryAdvice(facts, lost.length)}`,
   );
 }
 
 /** The recovery advice for this number of lost claims. */
-function wayBack(facts: Facts, lost: number): string {
+function recoveryAdvice(facts: Facts, lost: number): string {
   const { total, needed } = healthOf(facts);
   if (lost === total)
     return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${START_NEW_CHAIN}`;
@@ -159,7 +159,7 @@ function earlierNetworkGone({ leftovers, network }: Facts): ConditionState | und
 }
 
 /** Applies only before a member's first start. Afterwards such an object is data at risk (at-risk.ts). */
-function nothingLingers(facts: Facts): ConditionState | undefined {
+function nothingTerminating(facts: Facts): ConditionState | undefined {
   const { name } = facts.network;
   const isNew = hasNeverStarted(facts);
   const [first] = facts.members
@@ -178,23 +178,23 @@ function nothingLingers(facts: Facts): ConditionState | undefined {
 const CHECKS: readonly Check[] = [
   earlierNetworkGone,
   genesisReadable,
-  genesisThere,
+  genesisPresent,
   membersKnown,
   keysDistinct,
-  keysThere,
+  keysPresent,
   keysOfGenesis,
   keysReserved,
-  stateThere,
+  signStatePresent,
   claimsOfThisChain,
   specFault,
   keysImported,
-  nothingLingers,
+  nothingTerminating,
 ];
 
 export function acceptedState(facts: Facts): ConditionState {
   for (const check of CHECKS) {
-    const verdict = check(facts);
-    if (verdict !== undefined) return verdict;
+    const state = check(facts);
+    if (state !== undefined) return state;
   }
   return { status: "True", reason: "Valid", message: "the spec is valid" };
 }

@@ -93,13 +93,13 @@ function chainFault(network: BuildContext["network"]): string | undefined {
   return checked.ok ? undefined : withSpecFieldNames(checked.reason);
 }
 
-// The bounds of the quantities inside the spec's lists: those of groups and of single validators. They are the same as
-// those of spec.template, which the API server checks; `listedQuantity` explains why it cannot check these.
-
 type Resources = NetworkSpec["template"]["resources"];
 type Groups = NetworkSpec["fullNodes"] | NonNullable<NetworkSpec["validators"]["groups"]>;
 
-/** The first quantity that is out of bounds, with its path; undefined if there is none. */
+/**
+ * The first out-of-bounds quantity of a group or a single validator, with its path; undefined if there is none. The
+ * bounds are those that the API server checks for spec.template; `listedQuantity` explains why it cannot check these.
+ */
 export function quantityFault({ validators, fullNodes }: NetworkSpec): string | undefined {
   return [
     ...groupFaults("spec.validators.groups", validators.groups ?? []),

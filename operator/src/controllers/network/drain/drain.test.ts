@@ -188,7 +188,7 @@ describe("Replace", () => {
   });
 
   it.each([1, 2, 4, 6, 7, 8, 9, 10, 11, 12, 14])(
-    "ends with four validators where the worker is uncordoned after %i beats",
+    "ends with four validators if the worker is uncordoned after %i beats",
     async (beats) => {
       await start(LOCAL);
       await drain(beats);
@@ -209,7 +209,7 @@ describe("Replace", () => {
 
   it.each([
     ["val-0", "Uncordon worker old, so that val-0 can get a new pod"],
-    ["val-3", "Mend val-3"],
+    ["val-3", "Fix val-3"],
   ])("says that four validators replace nobody while %s signs nothing", async (name, next) => {
     await start(LOCAL, REPLACE, [FIRST]);
     bench.cluster.lostStates.add(`demo-${name}-0`);
@@ -278,7 +278,7 @@ describe("a worker whose Node is deleted", () => {
   });
 });
 
-describe("where cordons cannot be read", () => {
+describe("if cordons cannot be read", () => {
   it("Wait goes on, and says so", async () => {
     bench.forbid("list", /\/nodes$/);
     bench.restart();
@@ -312,7 +312,7 @@ describe("a newcomer that finds no node", () => {
 
   const image = (tag: string) => ({ repository: "registry.example/timed", tag });
 
-  it("is not replaced where its volume is on the cordoned worker", async () => {
+  it("is not replaced if its volume is on the cordoned worker", async () => {
     await getStuck();
     bind("val-4", LOCAL);
     await beats(8);

@@ -57,7 +57,7 @@ describe("a pod whose labels someone edits", () => {
   it.each([
     ["timecoin.dev/role", "FullNode"],
     ["timecoin.dev/network", null],
-  ])("is reported by every reconcile where %s may not be restored", async (label, value) => {
+  ])("is reported by every reconcile if %s may not be restored", async (label, value) => {
     await bench.patchForeign("Pod", POD, { metadata: { labels: { [label]: value } } });
     bench.forbid("patch", /\/pods\//);
     await waitForSearch();
@@ -68,7 +68,7 @@ describe("a pod whose labels someone edits", () => {
     }
   });
 
-  it("is left alone where it is a foreign pod of that name", async () => {
+  it("is left alone if it is a foreign pod of that name", async () => {
     bench.change("Pod", POD, (pod) => ({
       ...pod,
       metadata: { ...pod.metadata, labels: { app: "mine" } },

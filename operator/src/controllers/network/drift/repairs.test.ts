@@ -83,9 +83,9 @@ describe("an edit of a child", () => {
     expect(withoutBooks(kind, name)).not.toEqual(before);
     await bench.converge();
     expect(withoutBooks(kind, name)).toEqual(before);
-    const told = bench.events.filter(({ reason }) => reason === "DriftRepaired");
-    expect(told).toHaveLength(1);
-    expect(told[0]?.note).toContain(`${kind} ${name}: ${field}`);
+    const reported = bench.events.filter(({ reason }) => reason === "DriftRepaired");
+    expect(reported).toHaveLength(1);
+    expect(reported[0]?.note).toContain(`${kind} ${name}: ${field}`);
     expect(bench.condition("Ready").status).toBe("True");
     expect(await bench.reconcile()).toBe(0);
   });
@@ -221,8 +221,8 @@ describe("a child that is deleted", () => {
     expect(withoutBooks(kind, name)).toEqual(before);
     expect(bench.cluster.evicted).toEqual([]);
     expect(bench.condition("Ready").status).toBe("True");
-    const told = bench.events.filter(({ reason }) => /Recreated|GenesisRestored/.test(reason));
-    expect(told.map(({ note }) => note)).toEqual([expect.stringContaining(`${kind} ${name}`)]);
+    const reported = bench.events.filter(({ reason }) => /Recreated|GenesisRestored/.test(reason));
+    expect(reported.map(({ note }) => note)).toEqual([expect.stringContaining(`${kind} ${name}`)]);
   });
 
   it("by the operator, or with an earlier network, gets no Event when it is recreated", async () => {

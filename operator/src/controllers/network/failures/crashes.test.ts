@@ -1,4 +1,4 @@
-// Every write of a creation, and a sample of the other changes. The bar operator.crash has all of them.
+// Every write of a creation, and a sample of the other changes. The benchmark operator.crash has all of them.
 
 import { expect, it } from "vitest";
 import { CHANGES, crashTrial } from "../../../../test/crash-trials.ts";

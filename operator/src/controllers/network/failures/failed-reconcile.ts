@@ -38,9 +38,10 @@ function previousRefusal({ status, generation }: TimeCoinNetwork): string | unde
   return isReported ? reported.message : undefined;
 }
 
-// A cache whose list request fails is stale, and nothing else would notice. So the reconcile repeats that request, and
-// reports its failure like that of any action. cordons.ts handles the Node cache, which is optional.
-
+/**
+ * A cache whose list request fails is stale, and nothing else would notice. So the reconcile repeats that request, and
+ * reports its failure like that of any action. cordons.ts handles the Node cache, which is optional.
+ */
 export async function checkCaches(
   { http, reflectors, backoff }: ReconcileOptions,
   { key, facts: { network } }: NetworkView,

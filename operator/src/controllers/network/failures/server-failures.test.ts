@@ -1,4 +1,4 @@
-// An API server that fails for one kind and answers otherwise. What lasts is reported, and what passes is not.
+// An API server that fails for one kind and works otherwise. A persistent failure is reported, and a transient one is not.
 import { afterEach, beforeEach, expect, it } from "vitest";
 import type { Fault, Verb } from "../../../../test/fake-apiserver/faults.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
@@ -19,7 +19,7 @@ const WEBHOOK: Fault = { ...BROKEN, status: 500, message: 'failed calling webhoo
 const times = Number.POSITIVE_INFINITY;
 
 /** A reconcile each ten seconds. Returns what Ready said after each. */
-async function passes(count: number): Promise<readonly string[]> {
+async function reconciles(count: number): Promise<readonly string[]> {
   const said: string[] = [];
   for (let i = 0; i < count; i++) {
     bench.later(10_000);
@@ -47,7 +47,7 @@ it.each<[string, Verb, RegExp, () => void]>([
 ])("%s that keeps failing is reported, until it works", async (_, verb, path, happen) => {
   bench.fake.faults.inject({ verb, path, times }, BROKEN);
   happen();
-  expect((await passes(12)).join()).toMatch(/^(True,){3,}(False,)+False$/);
+  expect((await reconciles(12)).join()).toMatch(/^(True,){3,}(False,)+False$/);
   expect(bench.condition("Accepted").message).toContain("504");
   bench.fake.faults.clear();
   await bench.pauses.advance(240_000);
@@ -55,33 +55,33 @@ it.each<[string, Verb, RegExp, () => void]>([
   expect(bench.condition("Ready").status).toBe("True");
 });
 
-it.each([BROKEN, WEBHOOK])("one answer $status turns no condition", async (fault) => {
+it.each([BROKEN, WEBHOOK])("one response $status changes no condition", async (fault) => {
   for (const verb of ["create", "evict"] as const) bench.fake.faults.inject({ verb }, fault);
   roll();
-  expect(await passes(10)).not.toContain("False");
+  expect(await reconciles(10)).not.toContain("False");
   expect(bench.cluster.evicted).not.toEqual([]);
 });
 
 it("an API server that was away as a whole turns no condition when it is back", async () => {
   bench.fake.faults.inject({ times }, BROKEN);
-  await passes(6);
+  await reconciles(6);
   bench.fake.faults.clear();
   bench.fake.faults.inject({ path: /secrets/, times }, BROKEN);
-  expect(await passes(1)).toEqual(["True"]);
+  expect(await reconciles(1)).toEqual(["True"]);
 });
 
-it("what keeps failing is tried seldom, holds up nothing else, and stays told by a new operator", async () => {
+it("what keeps failing is tried seldom, holds up nothing else, and is still reported by a new operator", async () => {
   bench.fake.faults.inject({ verb: "apply", path: /services/, times }, BROKEN);
   loseService();
-  await passes(4);
+  await reconciles(4);
   bench.remove("StatefulSet", "demo-val-1");
   const before = bench.fake.seenBy("apply").length;
-  await passes(60);
+  await reconciles(60);
   const sent = bench.fake.seenBy("apply").slice(before);
   expect(sent.filter(({ url }) => url.includes("services")).length).toBeLessThanOrEqual(4);
   expect(bench.names("StatefulSet")).toHaveLength(4);
   bench.restart();
-  expect(await passes(6)).not.toContain("True");
+  expect(await reconciles(6)).not.toContain("True");
 });
 
 it("a webhook that is away costs fewer than 20 requests and 20 log lines in ten minutes", async () => {
@@ -110,7 +110,7 @@ it("a cache that cannot be filled again is reported", async () => {
   const path = /\/services$/;
   bench.fake.faults.inject({ path, times }, { type: "status", status: 403, reason: "Forbidden" });
   for (const watch of bench.fake.watches) watch.reset();
-  await expect.poll(() => passes(1)).toEqual(["False"]);
+  await expect.poll(() => reconciles(1)).toEqual(["False"]);
   expect(bench.condition("Ready").message).toMatch(/list .*services: 403/);
 });
 
@@ -118,7 +118,7 @@ it("an eviction that a budget keeps refusing is sent every half minute", async (
   const details = { causes: [{ reason: "DisruptionBudget" }] };
   bench.fake.faults.inject({ verb: "evict", times }, { ...BROKEN, status: 429, details });
   roll();
-  await passes(10);
+  await reconciles(10);
   const before = bench.fake.seenBy("evict").length;
   for (let i = 0; i < 10; i++) await bench.reconcile();
   expect(bench.fake.seenBy("evict").length - before).toBeLessThanOrEqual(1);
@@ -130,7 +130,7 @@ it("an eviction that a budget keeps refusing is sent every half minute", async (
 it("nobody is evicted on a ruling that a slow API server has made old", async () => {
   bench.beforeGet = (name) => bench.elapse(name === "demo-genesis" ? 11_000 : 0);
   roll();
-  await passes(10);
+  await reconciles(10);
   expect(bench.cluster.evicted).toEqual([]);
   bench.beforeGet = () => undefined;
   await bench.settle();

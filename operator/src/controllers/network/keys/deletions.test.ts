@@ -14,7 +14,7 @@ const image = (tag: string) => ({
   spec: { image: { repository: "registry.example/timed", tag }, upgrade: { canary: 0 } },
 });
 
-async function passes(count: number): Promise<void> {
+async function reconciles(count: number): Promise<void> {
   for (let i = 0; i < count; i++) {
     await bench.reconcile();
     bench.cluster.turn();
@@ -28,10 +28,10 @@ describe("a claim that is being deleted", () => {
     bench.markDeleted("PersistentVolumeClaim", "demo-val-1-data");
     await bench.converge();
     expect(bench.condition("DisruptionBlocked").reason).toBe("DataAtRisk");
-    const told = bench.events.find(({ reason }) => reason === "DataAtRisk");
-    expect(told?.type).toBe("Warning");
+    const reported = bench.events.find(({ reason }) => reason === "DataAtRisk");
+    expect(reported?.type).toBe("Warning");
     bench.applyNetwork(image("1.5.0"));
-    await passes(60);
+    await reconciles(60);
     expect(bench.cluster.evicted.toSorted()).toEqual([
       "demo-val-0-0",
       "demo-val-2-0",
@@ -44,7 +44,7 @@ describe("a claim that is being deleted", () => {
     ["val-4", "during", { validators: { replicas: 5 } }],
     ["rpc-0", "before", { fullNodes: [{ name: "rpc", replicas: 1 }] }],
     ["rpc-0", "during", { fullNodes: [{ name: "rpc", replicas: 1 }] }],
-  ])("keeps %s, where it is deleted %s the scaling", async (member, when, spec) => {
+  ])("keeps %s, if it is deleted %s the scaling", async (member, when, spec) => {
     bench.applyNetwork({ spec });
     await bench.converge();
     const claim = `demo-${member}-data`;
@@ -53,7 +53,7 @@ describe("a claim that is being deleted", () => {
       if (name === claim) bench.markDeleted("PersistentVolumeClaim", claim);
     };
     bench.applyNetwork();
-    await passes(20);
+    await reconciles(20);
     expect(bench.cluster.evicted).toEqual([]);
     expect(bench.condition("DisruptionBlocked").reason).toBe("DataAtRisk");
     bench.beforeGet = () => undefined;
@@ -65,19 +65,19 @@ describe("a claim that is being deleted", () => {
     expect(bench.names("StatefulSet")).toHaveLength(4);
   });
 
-  it("is seen by the eviction itself where the caches are behind", async () => {
+  it("is seen by the eviction itself if the caches are behind", async () => {
     bench.applyNetwork(image("1.4.0"));
     await bench.converge();
     bench.applyNetwork(image("1.5.0"));
     const status = () => bench.object("TimeCoinNetwork", "demo")?.status?.["disruptions"];
-    while (JSON.stringify(status() ?? []) === "[]") await passes(1);
+    while (JSON.stringify(status() ?? []) === "[]") await reconciles(1);
     // A pod is read right before its eviction: no cache has heard of the deletion by then.
     bench.beforeGet = (name) => {
       if (name !== "demo-val-0-0") return;
       bench.beforeGet = () => undefined;
       bench.markDeleted("PersistentVolumeClaim", "demo-val-0-data");
     };
-    await passes(20);
+    await reconciles(20);
     expect(bench.cluster.evicted).toEqual([]);
   });
 });
@@ -151,8 +151,8 @@ describe("a genesis", () => {
 describe("a network that is deleted and applied again at once", () => {
   it.each([
     ["goes on where all is retained", "Retain", "Retain", true],
-    ["begins anew with its keys where the claims went with it", "Retain", "Delete", false],
-    ["begins anew where all went with it", "Delete", "Delete", false],
+    ["starts a new chain with its keys where the claims went with it", "Retain", "Delete", false],
+    ["starts a new chain where all went with it", "Delete", "Delete", false],
   ] as const)("%s", async (_, keys, claims, isSameChain) => {
     const spec = {
       validators: { replicas: 4, keys: { deletionPolicy: keys } },
@@ -181,14 +181,14 @@ describe("a network that is deleted and applied again at once", () => {
     ["profile Testnet", { profile: "Devnet" }],
     ["faultInjection false", { genesis: { create: { faultInjection: true } } }],
     ["emptyBlockInterval 1000ms", { genesis: { create: { emptyBlockInterval: "5s" } } }],
-  ] as const)("says that its genesis has %s, and may be corrected", async (words, change) => {
+  ] as const)("says that its genesis has %s, and may be corrected", async (text, change) => {
     bench.applyNetwork();
     await bench.converge();
     const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
     bench.reapplyNetwork({ spec: { chain: { id: "demo-1", profile: "Testnet", ...change } } });
     await bench.collect(uid);
     await bench.converge();
-    expect(bench.condition("Accepted").message).toContain(words);
+    expect(bench.condition("Accepted").message).toContain(text);
     expect(bench.object("TimeCoinNetwork", "demo")?.status).not.toHaveProperty("chain");
     bench.applyNetwork();
     await bench.converge();

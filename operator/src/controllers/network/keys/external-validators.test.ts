@@ -247,10 +247,10 @@ describe("a new genesis with an external validator", () => {
   it.each([
     [{ possession: entryOf(1).possession }, "externalValidators[0].possession"],
     [{ name: "val-1" }, "has the name or the key of member val-1"],
-  ])("is refused before anything is made: %#", async (change, words) => {
+  ])("is refused before anything is made: %#", async (change, text) => {
     apply([{ ...entryOf(0), ...change }]);
     await bench.converge();
-    expect(bench.condition("Accepted").message).toContain(words);
+    expect(bench.condition("Accepted").message).toContain(text);
     expect(bench.names("Secret")).toEqual([]);
   });
 

@@ -33,7 +33,7 @@ export async function prepareImported(
   const fault =
     known.state === "Damaged" ? known.reason : faultOf(options, view, genesis, known.identity);
   if (fault !== undefined) {
-    const next = importsKeys(network) ? "import another key" : "the operator makes a new one";
+    const next = importsKeys(network) ? "import another key" : "the operator creates a new one";
     const message = `Secret ${keysName(network.name, member)} ${fault}. Delete it, and ${next}`;
     throw new ScaleRefusal("KeyUnusable", message);
   }

@@ -80,7 +80,7 @@ describe("one more validator", () => {
     expect(bench.names("TimeCoinNode")).toEqual(["demo-val-0"]);
   });
 
-  it("is checked also where the spec has gone back to Generate", async () => {
+  it("is checked also if the spec has gone back to Generate", async () => {
     await bring(0);
     apply(2, "Generate");
     await bench.converge();

@@ -39,7 +39,7 @@ describe("a network that is applied by mistake over retained claims", () => {
   it.each([
     ["is of another chain", false],
     ["is lost", true],
-  ])("takes none of them along when it is deleted, where their genesis %s", async (_, isLost) => {
+  ])("takes none of them along when it is deleted, if their genesis %s", async (_, isLost) => {
     const before = claims();
     if (isLost) bench.remove("ConfigMap", "demo-genesis");
     if (isLost) bench.restart();
@@ -135,7 +135,7 @@ describe("a network that is applied again keeps its genesis for the last claim w
     ["names", WITH_FULL_NODE, "StateLost"],
     ["does not name", {}, "Refused"],
   ])(
-    "of a full node that the spec %s, where that claim has lost its labels",
+    "of a full node that the spec %s, if that claim has lost its labels",
     async (_, fields, reason) => {
       const [genesis, uid] = [genesisText(), networkUid()];
       bench.remove("TimeCoinNetwork", "demo");

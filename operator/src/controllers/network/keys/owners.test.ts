@@ -26,7 +26,7 @@ const owned = () =>
       .filter((name) => bench.object(kind, name)?.metadata.ownerReferences !== undefined),
   );
 
-it("Retain holds where the same change ends the ttl", async () => {
+it("Retain holds if the same change ends the ttl", async () => {
   bench.makeOld();
   await apply({ ...policy("Retain"), ttl: "1h" });
   expect([bench.names("TimeCoinNetwork"), owned()]).toEqual([[], []]);

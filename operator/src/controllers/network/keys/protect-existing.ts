@@ -145,7 +145,7 @@ async function forEachSecret(
   }
 }
 
-/** Ends the counting, whatever number someone has written into a label or the roster. */
+/** Bounds the enumeration, whatever number someone has written into a label or the roster. */
 const MAX_NUMBER = 1_000;
 
 /** By the prefix of the members' names: how many numbers are known to have been used. */

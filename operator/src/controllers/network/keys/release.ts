@@ -21,12 +21,12 @@ const PARALLEL = 8;
 /** The deletion of a pod that has lost its labels triggers no reconcile. */
 const LOOK_AGAIN_MS = 10_000;
 
-type Place = { readonly namespace: string; readonly name: string };
+type NetworkRef = { readonly namespace: string; readonly name: string };
 
 /** Releases those of a network's reservations that `isUnwanted` names, each once its workload is gone. */
 export async function releaseUnused(
   options: ReconcileOptions,
-  network: Place,
+  network: NetworkRef,
   isUnwanted: (reservation: KubeObject, holder: Holder) => boolean,
 ): Promise<void> {
   const unwanted = heldBy(options, network).filter((each) => isUnwanted(...each));
@@ -70,7 +70,7 @@ export async function releaseWithoutNamespace(
 
 type Held = readonly [reservation: KubeObject, holder: Holder];
 
-const heldBy = ({ reflectors }: ReconcileOptions, network: Place): readonly Held[] =>
+const heldBy = ({ reflectors }: ReconcileOptions, network: NetworkRef): readonly Held[] =>
   reflectors.TimeCoinKeyReservation.store.byLabel(NETWORK_LABEL, network.name).flatMap((each) => {
     const holder = holderOf(each);
     const isOwn = holder?.namespace === network.namespace && holder.network === network.name;

@@ -81,7 +81,7 @@ describe("a second network with the same key and chain", () => {
     expect(bench.names("Pod")).toEqual([]);
   });
 
-  it("does not resume where the other has taken the key meanwhile", async () => {
+  it("does not resume if the other has taken the key meanwhile", async () => {
     bench.applyNetwork({ spec: { ...spec, suspend: true } });
     await bench.converge();
     deleteReservations();
@@ -107,7 +107,7 @@ describe("a second network with the same key and chain", () => {
     expect(holders()).toEqual([holder("demo")]);
   });
 
-  it("starts once the holder is gone, also where no operator saw it go", async () => {
+  it("starts once the holder is gone, also if no operator saw it go", async () => {
     copyAs("twin");
     deleteDemo();
     bench.restart();
@@ -120,7 +120,7 @@ describe("a second network with the same key and chain", () => {
   it.each([
     [true, ["twin-val-0"]],
     [false, []],
-  ])("where the holder's namespace is not served and is gone: %s", async (isGone, started) => {
+  ])("if the holder's namespace is not served and is gone: %s", async (isGone, started) => {
     copyAs("twin");
     deleteDemo();
     for (const each of reservations()) {
@@ -166,7 +166,7 @@ describe("the pod of another member, which has no reservation", () => {
     expect(bench.condition("Accepted").status).toBe("True");
   });
 
-  it("is told to the holder of the reservation, where it has the key", async () => {
+  it("is reported to the holder of the reservation, if it has the key", async () => {
     rival("Pod", "Secret");
     await bench.reconcile();
     expect(bench.condition("Ready")).toMatchObject({
@@ -185,7 +185,7 @@ describe("the pod of another member, which has no reservation", () => {
   });
 });
 
-it("says so where the reservations cannot be listed any more", async () => {
+it("says so if the reservations cannot be listed any more", async () => {
   bench.forbid("list", /timecoinkeyreservations/);
   await bench.reconcileWith((options) => {
     const { store } = options.reflectors.TimeCoinKeyReservation;
@@ -204,7 +204,7 @@ describe("the reservation of a deleted network", () => {
     expect(holders()).toEqual([holder("demo")]);
   });
 
-  it("stays while its pod ends, also where no cache has that pod", async () => {
+  it("stays while its pod ends, also if no cache has that pod", async () => {
     bench.remove("TimeCoinNetwork", "demo");
     bench.remove("StatefulSet", "demo-val-0");
     await bench.patchForeign("Pod", "demo-val-0-0", { metadata: { labels: null } });
@@ -225,7 +225,7 @@ describe("the reservation of a deleted network", () => {
     },
   );
 
-  it("stays where a new network of the name takes it during the release", async () => {
+  it("stays if a new network of the name takes it during the release", async () => {
     deleteDemo();
     bench.beforeGet = (name) => {
       if (name !== "demo-val-0-0") return;

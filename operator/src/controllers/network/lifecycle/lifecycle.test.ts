@@ -49,7 +49,7 @@ describe("spec.suspend", () => {
     expect(bench.names("Pod")).toContain("demo-val-1-0");
   });
 
-  it("lasts until a promoted image is checked, also where it is ended at once", async () => {
+  it("lasts until a promoted image is checked, also if it is ended at once", async () => {
     await apply({ suspend: true });
     await apply({ image, upgrade: { promoted: "registry.example/timed:2" } });
     expect(status()).toMatchObject({ version: { current: "2" } });

@@ -52,7 +52,7 @@ it("waits for the treasury that the spec names, whose key then admits", async ()
   expect(parameters()).toMatchObject({ admissionKey: toHex(HOLDER.publicKey) });
 });
 
-it("admits with the key of the genesis where another treasury is named later", async () => {
+it("admits with the key of the genesis if another treasury is named later", async () => {
   const create = {
     allocations: [{ address: addressOf(HOLDER.publicKey, "testnet"), amount: "1010" }],
   };
@@ -97,7 +97,7 @@ it.each(["Devnet", "Testnet"] as const)(
   },
 );
 
-it("takes anybody only where the spec says so, and passes on the limit of silence", async () => {
+it("takes anybody only if the spec says so, and passes on the limit of silence", async () => {
   apply({ openToAll: true, maxSilentBlocks: 500 });
   await bench.converge();
   expect(parameters()).not.toHaveProperty("admissionKey");

@@ -43,7 +43,7 @@ it("follows the network's number while there is one, and hands it over as it is"
   expect(await bench.reconcile()).toBe(0);
 });
 
-it("keeps its members where the object or its labels are lost, and goes with its group", async () => {
+it("keeps its members if the object or its labels are lost, and goes with its group", async () => {
   await withGroup({});
   await patch({ spec: { replicas: 3 } });
   bench.remove("TimeCoinGroup", "demo-rpc");

@@ -99,7 +99,7 @@ it("writes nothing of a validator whose group was taken out too early", async ()
   expect(objects()).toEqual(before);
 });
 
-it("finds the groups again by the claims where the roster is lost", async () => {
+it("finds the groups again by the claims if the roster is lost", async () => {
   await settled({ groups: TWO });
   const annotations = { "timecoin.dev/validators": null };
   await bench.patchForeign("ConfigMap", "demo-genesis", { metadata: { annotations } });

@@ -29,7 +29,7 @@ import { createMemberKeys } from "../../shared/member-keys.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { prepareImported } from "../keys/imported-newcomer.ts";
 
-/** Makes or finds the key of the next number, and notes it. Returns the name of the new member. */
+/** Creates or finds the key of the next number, and adds it to the roster. Returns the name of the new member. */
 export async function addValidator(
   options: ReconcileOptions,
   view: NetworkView,
@@ -82,7 +82,7 @@ export async function removeValidator(
   return "Removed";
 }
 
-/** Guarded by the version that was read: of two operators one writes. */
+/** Has a resourceVersion precondition, so only one of two operators succeeds. */
 export async function writeRoster(
   { http }: ReconcileOptions,
   { facts: { network }, genesisObject }: NetworkView,

@@ -33,22 +33,22 @@ export async function takeScaleStep(
   const { genesis } = view.facts;
   if (scale === undefined || genesis.state !== "Present") return;
   if (!(await isStillWanted(options, view))) return;
-  const tell = (reason: string, note: string) =>
+  const record = (reason: string, note: string) =>
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
     const name = await addValidator(options, view, genesis.genesis, { ...scale, object });
-    tell("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
+    record("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
   const { kind, member: name } = scale;
   if (kind === "Remove") {
     if (!(await mayRemove(options, view, { genesis: genesis.genesis, name }))) return;
     const done = await removeValidator(options, view, { genesis: genesis.genesis, name });
-    if (done === "Removed") tell("ValidatorRemoved", `${name} has left, and is removed`);
+    if (done === "Removed") record("ValidatorRemoved", `${name} has left, and is removed`);
     return;
   }
   const txid = await request(options, view, { kind, name, genesis: genesis.genesis });
-  if (txid !== undefined) tell(REASON[kind], `${name} ${WORDS[kind]}: transaction ${txid}`);
+  if (txid !== undefined) record(REASON[kind], `${name} ${NOTES[kind]}: transaction ${txid}`);
 }
 
 const REASON = {
@@ -57,7 +57,7 @@ const REASON = {
   Exit: "ValidatorLeaves",
 } as const satisfies Record<RequestKind, string>;
 
-const WORDS = {
+const NOTES = {
   Register: "is registered, and its bond is locked",
   Begin: "is ready, and votes from two blocks after this request is committed",
   Exit: "leaves, and stops voting two blocks after this request is committed",

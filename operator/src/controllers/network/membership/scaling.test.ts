@@ -80,7 +80,7 @@ describe("kubectl scale", () => {
     expect(bench.cluster.stalls).toEqual([]);
   });
 
-  it("removes the claims of those that have left where the policy says so", async () => {
+  it("removes the claims of those that have left if the policy says so", async () => {
     const template = { storage: { deletionPolicy: "Delete" } } as const;
     scaleTo(5, { template });
     await bench.converge();

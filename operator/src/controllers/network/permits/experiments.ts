@@ -39,7 +39,7 @@ async function secretOf(options: ReconcileOptions, view: NetworkView): Promise<K
   const [token, key] = [toHex(randomBytes(32)), formatSeed(randomBytes(32))];
   const made = await http.create(KINDS.Secret, chaosSecret(contextOf(options, view), token, key));
   const act = { network: view.key, object: `Secret ${name}`, reason: "it was missing" };
-  actionLog.did("made the admin token and the key for loads", act);
+  actionLog.did("created the admin token and the load key", act);
   return made;
 }
 

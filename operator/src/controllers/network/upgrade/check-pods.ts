@@ -38,7 +38,7 @@ export async function keepCheckPods(
     try {
       await http.create(KINDS.Pod, checkPod(contextOf(options, view), check, config));
       const reason = "the spec names a new image";
-      actionLog.did("made a check pod", { network: view.key, object: `Pod ${name}`, reason });
+      actionLog.did("created a check pod", { network: view.key, object: `Pod ${name}`, reason });
     } catch (error) {
       if (isAlreadyExists(error)) continue;
       if (!isRefusal(error)) throw error;

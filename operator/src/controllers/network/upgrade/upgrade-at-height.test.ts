@@ -42,12 +42,12 @@ async function upgrade(tag: string, atHeight: number, between = () => {}): Promi
 
 it.each([
   ["one operator", 1_000],
-  ["a new operator every few passes", 4],
+  ["a new operator every few reconciles", 4],
 ])("runs the old image up to the height and the new one above, with %s", async (_, life) => {
   const last = height() + 90;
-  let passes = 0;
+  let reconciles = 0;
   const reason = await upgrade("2.0.0", last, () => {
-    if (++passes % life === 0) bench.restart();
+    if (++reconciles % life === 0) bench.restart();
     if (height() < last) expect(tags()).toEqual(["1.4.0"]);
     const old = members().filter(({ image }) => image.endsWith("1.4.0"));
     if (height() >= last) expect(old.filter(({ stopHeight }) => stopHeight !== last)).toEqual([]);
@@ -63,10 +63,10 @@ it.each([
 it("leaves a member that is behind the old image, and gives nobody another one meanwhile", async () => {
   const last = height() + 90;
   const laggard = "demo-rpc-0-0";
-  const run = async (tag: string, passes: number) => {
+  const run = async (tag: string, reconciles: number) => {
     const image = { repository: "registry.example/timed", tag };
     bench.applyNetwork({ spec: { fullNodes, image, upgrade: { atHeight: last } } });
-    for (let i = 0; i < passes; i++) {
+    for (let i = 0; i < reconciles; i++) {
       bench.cluster.turn();
       if (height() === last - 1)
         bench.change("Pod", laggard, (pod) => ({
@@ -99,14 +99,14 @@ it("takes a full node that has stopped at the height out of its budget", async (
   expect([...budgets].map((spec) => spec.includes('"rpc-0"'))).toEqual([false, true]);
 });
 
-it("restarts nobody where the old image cannot stop at a height", async () => {
+it("restarts nobody if the old image cannot stop at a height", async () => {
   bench.cluster.tagsWithoutStop.add("1.4.0");
   expect(await upgrade("2.0.0", height() + 60)).toBe("PreparationFailed");
   expect(bench.condition("Ready").message).toContain("First roll out a version that knows");
   expect(bench.cluster.evicted).toEqual([]);
 });
 
-it("starts nobody where the network is applied again, and nothing shows the height", async () => {
+it("starts nobody if the network is applied again, and nothing shows the height", async () => {
   const image = { repository: "registry.example/timed", tag: "2.0.0" };
   const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
   bench.remove("TimeCoinNetwork", "demo");
@@ -119,7 +119,7 @@ it("starts nobody where the network is applied again, and nothing shows the heig
   expect([bench.condition("Ready").reason, tags()]).toEqual(["Ready", ["1.4.0"]]);
 });
 
-it("goes on with the old image where the height comes too soon", async () => {
+it("goes on with the old image if the height comes too soon", async () => {
   const last = height() + 18;
   expect(await upgrade("2.0.0", last)).toBe("HeightPassed");
   expect(members().some(({ stopHeight }) => stopHeight === last)).toBe(true);

@@ -123,7 +123,7 @@ describe("an image of one validator", () => {
     expect(status()?.["upgrade"]).toEqual({ stable: "registry.example/timed:1.4.1" });
   });
 
-  it("is checked also where the validator has its permit already", async () => {
+  it("is checked also if the validator has its permit already", async () => {
     bench.applyNetwork({ spec: { logLevel: "debug" } });
     for (let i = 0; i < 9 && !JSON.stringify(status()).includes("podUID"); i++)
       await bench.reconcile();
@@ -178,7 +178,7 @@ describe("what the check pods resolve", () => {
       bench.cluster.imageIdOn = () => `${REPOSITORY}@${OTHER}`;
     });
 
-    it("where the status is lost during an upgrade at a height", async () => {
+    it("if the status is lost during an upgrade at a height", async () => {
       apply("2.0.0", { upgrade: { atHeight: 5_000 } });
       await bench.converge();
       await loseStatus();
@@ -186,7 +186,7 @@ describe("what the check pods resolve", () => {
       expect(status()?.["pinnedImages"]).toContain(PIN);
     });
 
-    it("where the status is lost during a suspension", async () => {
+    it("if the status is lost during a suspension", async () => {
       apply("1.4.1", { suspend: true });
       await bench.converge();
       expect(images()).toEqual([]);
@@ -214,7 +214,7 @@ describe("what the check pods resolve", () => {
   });
 
   it.each([ONE, `docker.io/library/import-2026-12-26@${ONE}`])(
-    "is not pinned where nobody could pull it: %s",
+    "is not pinned if nobody could pull it: %s",
     async (imageID) => {
       bench.cluster.imageIdOn = (worker) =>
         worker === "node-2" ? imageID : `${REPOSITORY}@${ONE}`;
@@ -223,14 +223,11 @@ describe("what the check pods resolve", () => {
     },
   );
 
-  it.each([`${REPOSITORY}@`, ""])(
-    "stops nobody where two workers differ: %ssha256",
-    async (name) => {
-      bench.cluster.imageIdOn = (worker) => `${name}${worker === "node-2" ? OTHER : ONE}`;
-      await upgradeTo("1.4.1");
-      expect(bench.condition("Ready").reason).toBe("PreparationFailed");
-      expect(bench.condition("Ready").message).toContain(`${OTHER} on node-2`);
-      expect(bench.cluster.evicted).toEqual([]);
-    },
-  );
+  it.each([`${REPOSITORY}@`, ""])("stops nobody if two workers differ: %ssha256", async (name) => {
+    bench.cluster.imageIdOn = (worker) => `${name}${worker === "node-2" ? OTHER : ONE}`;
+    await upgradeTo("1.4.1");
+    expect(bench.condition("Ready").reason).toBe("PreparationFailed");
+    expect(bench.condition("Ready").message).toContain(`${OTHER} on node-2`);
+    expect(bench.cluster.evicted).toEqual([]);
+  });
 });

@@ -27,7 +27,7 @@ it.each([
   ["pods", "10", "8", "4"],
   ["requests.cpu", "1", "601m", "0.4"],
   ["limits.memory", "2Gi", "1Mi", "2Gi"],
-])("%s=%s of which %s are used has no room for %s", async (resource, hard, used, needed) => {
+])("%s=%s of which %s are used has no capacity for %s", async (resource, hard, used, needed) => {
   putQuota({ hard: { [resource]: hard } }, { [resource]: used });
   bench.applyNetwork();
   await bench.converge();

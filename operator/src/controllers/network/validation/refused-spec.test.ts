@@ -77,12 +77,12 @@ describe("a spec that the chain would refuse", () => {
       ],
       "twice",
     ],
-  ])("for %s makes nothing, and may be corrected", async (_, allocations, words) => {
+  ])("for %s makes nothing, and may be corrected", async (_, allocations, text) => {
     bench.applyNetwork({ spec: withCoins(...allocations) });
     await bench.converge();
     expect(made()).toEqual([]);
     expect(bench.condition("Accepted")).toMatchObject({ status: "False", reason: "InvalidSpec" });
-    expect(bench.condition("Accepted").message).toContain(words);
+    expect(bench.condition("Accepted").message).toContain(text);
     bench.applyNetwork({ spec: withCoins({ address: GOOD, amount: "1" }) });
     await bench.converge();
     expect(bench.condition("Ready").status).toBe("True");
@@ -99,7 +99,7 @@ describe("a quantity inside a list that is out of bounds", () => {
     [{ resources: { limits: { memory: "200Mi" } } }, "limits.memory must be at least 256Mi"],
     [{ resources: { requests: { memory: "1Gi" } } }, "requests.memory must not be above"],
     [{ resources: { requests: { cpu: 2 }, limits: { cpu: "1" } } }, "requests.cpu must not be"],
-  ])("changes nothing of a running network: %j", async (template, words) => {
+  ])("changes nothing of a running network: %j", async (template, text) => {
     bench.applyNetwork();
     await bench.converge();
     const before = made();
@@ -108,7 +108,7 @@ describe("a quantity inside a list that is out of bounds", () => {
     // The group's object is only a handle for `kubectl scale`.
     expect(made().filter((name) => name !== "TimeCoinGroup demo-rpc")).toEqual(before);
     expect(bench.condition("Accepted")).toMatchObject({ status: "False", reason: "InvalidSpec" });
-    expect(bench.condition("Accepted").message).toContain(words);
+    expect(bench.condition("Accepted").message).toContain(text);
   });
 
   it("is not one that equals its bound in another unit", async () => {
@@ -120,7 +120,7 @@ describe("a quantity inside a list that is out of bounds", () => {
 });
 
 describe("a spec that the API server would refuse", () => {
-  it("makes nothing, says the server's words, and may be corrected", async () => {
+  it("makes nothing, says the server's text, and may be corrected", async () => {
     bench.fake.admission = refuseHugeRequests;
     bench.applyNetwork({ spec: withCpu("9", "1") });
     await bench.converge();
@@ -218,7 +218,7 @@ describe("a pod that the API server would refuse, while it takes the StatefulSet
     expect(bench.condition("Accepted").reason).toBe("Refused");
   });
 
-  it("is named where the first members have their pods and a later one has none", async () => {
+  it("is named if the first members have their pods and a later one has none", async () => {
     bench.fake.admission = ({ kind, metadata }) =>
       kind === "Pod" && metadata.labels?.["timecoin.dev/member"] === "rpc-1"
         ? "exceeded quota"
