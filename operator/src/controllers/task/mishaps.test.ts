@@ -191,7 +191,7 @@ describe("while a task has stopped its member", () => {
   const endWorker = (name: string) => bench.change("Pod", name, (pod) => ({ ...pod, status: {} }));
   const isGated = (pod: string) => "schedulingGates" in (bench.object("Pod", pod)?.spec ?? {});
 
-  it("a pause keeps the member down and the task if it is, until the pause ends", async () => {
+  it("a pause keeps the member down and the task where it is, until the pause ends", async () => {
     const worker = await restoring();
     bench.applyNetwork({ spec: { paused: true } });
     endWorker(worker);

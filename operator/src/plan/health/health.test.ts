@@ -110,7 +110,7 @@ describe("Quorate", () => {
     expect(Ready.reason).toBe("GenesisMismatch");
   });
 
-  it("is reported late where it was True, and at once if it becomes True", () => {
+  it("is reported late if it was True, and at once if it becomes True", () => {
     const chainState = (commitAgeMs: number, before: "True" | "False") => {
       const facts = withResponses(4, (response) => ({ ...response, commitAgeMs }));
       return assessed(withQuorate(facts, before)).conditions.Quorate.status;

@@ -106,7 +106,7 @@ describe("Wait", () => {
     expect(bench.cluster.evicted).toEqual(["demo-val-0-0"]);
     expect(bench.condition("DisruptionBlocked")).toMatchObject({
       reason: "DrainWaits",
-      message: expect.stringContaining("take val-1 while val-0 finds no node (no node fits)"),
+      message: expect.stringContaining("evict val-1 while val-0 finds no node (no node fits)"),
     });
     expect(bench.fake.seen.filter(({ url }) => url.includes("persistentvolumes/"))).toEqual([]);
     uncordon();
