@@ -96,7 +96,7 @@ const OPERATOR: Layers = {
   "controllers/task": OPERATOR_CORE,
   "controllers/chaos": OPERATOR_CORE,
   "controllers/latency": OPERATOR_CORE,
-  ".": [...OPERATOR_CORE, ...CONTROLLERS],
+  ".": [...OPERATOR_CORE, "status", ...CONTROLLERS],
 
   plugin: OPERATOR_CORE,
   client: ["api", "desired", "kube"],
