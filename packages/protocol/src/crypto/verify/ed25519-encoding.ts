@@ -1,5 +1,5 @@
-// The three pre-checks of the verification rule, which need only the bytes of an Ed25519 signature and key (RFC 8032
-// §5.1.2, §5.1.7). All numbers are little-endian, and the top bit of a point is the sign of x.
+// The three pre-checks of the verification rule, which need only the bytes of an Ed25519 signature and key
+// (RFC 8032 §5.1.2, §5.1.7). All numbers are little-endian, and the top bit of a point is the sign of x.
 
 import { fromHex } from "../../codec/hex.ts";
 
