@@ -4,7 +4,7 @@
 // once keeps to it, and would not see the Node 24 that this brings.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -14,6 +14,14 @@ const stamp = join(root, "node_modules", ".timecoin-setup");
 const sha256 = (content) => createHash("sha256").update(content).digest("hex");
 const wanted = sha256(readFileSync(join(root, "package-lock.json")));
 const isReady = () => existsSync(stamp) && readFileSync(stamp, "utf8") === wanted;
+
+// An `npm pack` that failed has left a workspace with the manifest of its package (packaging/build-in-place.ts).
+for (const workspace of JSON.parse(readFileSync(join(root, "package.json"), "utf8")).workspaces) {
+  const saved = join(root, workspace, "package.checkout.json");
+  if (!existsSync(saved)) continue;
+  renameSync(saved, join(root, workspace, "package.json"));
+  rmSync(join(root, workspace, "lib"), { recursive: true, force: true });
+}
 
 // A user who has run `npm ci` or `npm install` by hand need not wait for it again.
 if (!isReady() && isInstalled()) writeFileSync(stamp, wanted);

@@ -1,4 +1,4 @@
-// Bundles timed and time-cli, without their native addons (docs/adr/0034).
+// Bundles timed and time-cli without their native addons (docs/adr/0034), and the kubectl plugin.
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,35 +13,48 @@ const ENTRY_POINTS = [
   "adapters/verify-threads/verify-thread.ts",
 ];
 
-/** `further` entry points are absolute paths. Returns the folders of the packages that are in the bundles. */
-export async function bundlePrograms(
-  outdir: string,
-  further: readonly string[] = [],
-): Promise<string[]> {
+const BUNDLE = {
+  absWorkingDir: CHECKOUT,
+  metafile: true,
+  bundle: true,
+  platform: "node",
+  target: "node24",
+  format: "esm",
+  legalComments: "inline",
+  logLevel: "warning",
+} as const;
+
+/** CommonJS parts of a bundle call `require`, which ES modules lack. */
+const DEFINE_REQUIRE =
+  'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);';
+
+/** Returns the folders of the packages that are in the bundles. */
+export async function bundlePrograms(outdir: string): Promise<string[]> {
   const { outputFiles, metafile } = await build({
-    absWorkingDir: CHECKOUT,
-    entryPoints: [...ENTRY_POINTS.map((path) => join(CHECKOUT, "node/src", path)), ...further],
+    ...BUNDLE,
+    entryPoints: ENTRY_POINTS.map((path) => join(CHECKOUT, "node/src", path)),
     outdir,
     write: false,
-    metafile: true,
     entryNames: "[name]",
-    bundle: true,
     splitting: true,
-    platform: "node",
-    target: "node24",
-    format: "esm",
     external: ADDONS,
-    legalComments: "inline",
-    logLevel: "warning",
-    // CommonJS parts of the bundle ask for `require`, which ES modules lack.
-    banner: {
-      js: 'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);',
-    },
+    banner: { js: DEFINE_REQUIRE },
   });
   mkdirSync(outdir, { recursive: true });
   for (const { path, text } of outputFiles) {
     // Only comments still have such characters. One of them, and V8 keeps the whole file with two bytes for each: 5 MiB.
     writeFileSync(path, text.replace(/\P{ASCII}/gu, "?"));
   }
+  return bundledFolders(metafile);
+}
+
+/** Returns the folders of the packages that are in the bundle. */
+export async function bundlePlugin(outfile: string): Promise<string[]> {
+  const { metafile } = await build({
+    ...BUNDLE,
+    entryPoints: [join(CHECKOUT, "operator/src/plugin/main.ts")],
+    outfile,
+    banner: { js: `#!/usr/bin/env node\n${DEFINE_REQUIRE}` },
+  });
   return bundledFolders(metafile);
 }

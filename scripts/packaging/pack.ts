@@ -1,7 +1,5 @@
-/**
- * Builds what is used outside a checkout: the npm packages of the client and of the node's programs, and the plugin's
- * archive with its krew manifest.
- */
+// `npm run package`: builds the npm packages, and the plugin's archive with its krew manifest.
+
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
 import {
@@ -18,98 +16,68 @@ import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { build } from "esbuild";
 import { stringify } from "yaml";
-import nodeManifest from "../../node/package.json" with { type: "json" };
-import { ADDONS } from "./addons.ts";
-import { bundlePrograms } from "./bundle-programs.ts";
-import { bundledFolders, CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
+import { bundlePlugin } from "./bundle-programs.ts";
+import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
+import { compile } from "./compile-modules.ts";
+import { buildWorkspacePackage, LIBRARIES } from "./npm-packages.ts";
 import { tarArchive } from "./tar-archive.ts";
 
 const here = (path: string): string => join(CHECKOUT, "operator", path);
 const { version } = JSON.parse(readFileSync(here("package.json"), "utf8")) as { version: string };
-const BUNDLE = {
-  absWorkingDir: CHECKOUT,
-  bundle: true,
-  platform: "node",
-  format: "esm",
-  legalComments: "inline",
-} as const;
 
 /** Node strips no types below node_modules, so the package has JavaScript and declarations. */
 async function packClient(stage: string, out: string): Promise<string[]> {
   const source = here("src/client/client.ts");
-  await build({ ...BUNDLE, target: "node20", entryPoints: [source], outdir: stage });
-  writeDeclarations(source, stage, ["--noResolve"]);
+  await build({
+    absWorkingDir: CHECKOUT,
+    entryPoints: [source],
+    outdir: stage,
+    bundle: true,
+    platform: "node",
+    target: "node20",
+    format: "esm",
+    legalComments: "inline",
+  });
+  compile([source], ["--emitDeclarationOnly", "--noResolve", "--outDir", stage]);
   const manifest = {
     name: "@timecoin/client",
     version,
-    description: "Tells whether a TimeCoin network is serving, caught up and ready",
+    description: "Reports whether a TimeCoin network is serving, caught up and ready",
     type: "module",
     exports: "./client.js",
     types: "./client.d.ts",
   };
-  npmPack(manifest, stage, out);
-  return [`timecoin-client-${version}.tgz`];
+  const tarball = npmPack(manifest, stage);
+  cpSync(join(stage, tarball), join(out, tarball));
+  return [tarball];
 }
 
-/** timed, time-cli and the builder of experiments. npm installs the addons, so one package fits every platform. */
-async function packNode(stage: string, out: string): Promise<string[]> {
-  const builder = "chaos/src/plan/builder";
-  const sources = join(CHECKOUT, "packages");
-  const bundled = await bundlePrograms(join(stage, "dist"), [join(sources, `${builder}.ts`)]);
-  const flags = ["--module", "nodenext", "--target", "es2024", "--rootDir", sources];
-  writeDeclarations(join(sources, `${builder}.ts`), join(stage, "types"), flags);
-  const { name, type, engines, bin, dependencies } = nodeManifest;
-  writeBundledPackages(stage, { name, version }, bundled);
-  // The declarations refer to zod's.
-  const needed = new Set([...ADDONS, "zod"]);
-  const manifest = {
-    name,
-    version,
-    description: "The TimeCoin node timed, and its wallet and query tool time-cli",
-    type,
-    engines,
-    bin,
-    exports: {
-      "./chaos-builder": { types: `./types/${builder}.d.ts`, default: "./dist/builder.js" },
-    },
-    dependencies: Object.fromEntries(
-      Object.entries(dependencies).filter(([each]) => needed.has(each)),
-    ),
-  };
-  npmPack(manifest, stage, out);
-  return [`timecoin-node-${version}.tgz`];
+/** The same package as `npm pack` makes of the workspace, built outside the checkout. */
+async function packWorkspace(workspace: string): Promise<void> {
+  await staged(async (stage, out) => {
+    const tarball = npmPack(await buildWorkspacePackage(workspace, stage), stage);
+    // In a release, the operator's chart has the name that npm chooses.
+    const name = tarball.replace("timecoin-operator-", "timecoin-operator-npm-");
+    cpSync(join(stage, tarball), join(out, name));
+    return [name];
+  });
 }
 
-function writeDeclarations(source: string, outDir: string, flags: readonly string[]): void {
-  const always = ["--ignoreConfig", "--declaration", "--emitDeclarationOnly", "--noCheck"];
-  const args = [...always, ...flags, "--outDir", outDir, source];
-  execFileSync(here("../node_modules/.bin/tsc"), args, { stdio: "inherit" });
-}
-
-function npmPack(manifest: object, stage: string, out: string): void {
+/** Returns the name of the tarball in `stage`. */
+function npmPack(manifest: object, stage: string): string {
   writeFileSync(join(stage, "package.json"), JSON.stringify(manifest, null, 2));
-  execFileSync("npm", ["pack", "--loglevel=error", "--pack-destination", out], { cwd: stage });
+  return execFileSync("npm", ["pack", "--loglevel=error"], { cwd: stage, encoding: "utf8" }).trim();
 }
 
 /** Without `baseUrl` the manifest names only the file, and krew needs `--archive`. */
 async function packPlugin(stage: string, out: string, baseUrl?: string): Promise<string[]> {
   const bin = "kubectl-timecoin";
-  const { metafile } = await build({
-    ...BUNDLE,
-    metafile: true,
-    target: "node24",
-    entryPoints: [here("src/plugin/main.ts")],
-    outfile: join(stage, bin),
-    // CommonJS parts of the bundle ask for `require`, which ES modules lack.
-    banner: {
-      js: '#!/usr/bin/env node\nconst require = process.getBuiltinModule("module").createRequire(import.meta.url);',
-    },
-  });
+  const bundled = await bundlePlugin(join(stage, bin));
   chmodSync(join(stage, bin), 0o755);
   writeFileSync(join(stage, "package.json"), JSON.stringify({ type: "module", version }));
   cpSync(here("bin/kubectl_complete-timecoin"), join(stage, "kubectl_complete-timecoin"));
   const archive = `${bin}-${version}.tar.gz`;
-  writeBundledPackages(stage, { name: bin, version }, bundledFolders(metafile));
+  writeBundledPackages(stage, { name: bin, version }, bundled);
   writeFileSync(join(out, archive), tarArchive(stage));
   const platform = {
     selector: { matchExpressions: [{ key: "os", operator: "In", values: ["linux", "darwin"] }] },
@@ -123,7 +91,7 @@ async function packPlugin(stage: string, out: string, baseUrl?: string): Promise
     metadata: { name: "timecoin" },
     spec: {
       version: `v${version}`,
-      shortDescription: "Look at, change and test TimeCoin networks",
+      shortDescription: "Inspect, change and test TimeCoin networks",
       caveats: "Needs Node.js 24 or newer on PATH.",
       platforms: [platform],
     },
@@ -157,7 +125,13 @@ program
 program
   .command("node")
   .description("the npm package @timecoin/node, with timed and time-cli")
-  .action(() => staged(packNode));
+  .action(() => packWorkspace("node"));
+program
+  .command("workspaces")
+  .description("the npm packages of the node, the operator and the four libraries")
+  .action(async () => {
+    for (const workspace of [...LIBRARIES, "node", "operator"]) await packWorkspace(workspace);
+  });
 program
   .command("plugin")
   .description("the archive of kubectl timecoin, and its krew manifest")

@@ -66,7 +66,7 @@ async function buildAndPush(
   );
   await progress.step("release", "packing the plugin and the npm packages", async () => {
     const plugin = baseUrl === undefined ? ["plugin"] : ["plugin", "--base-url", baseUrl];
-    for (const args of [plugin, ["node"], ["client"]]) {
+    for (const args of [plugin, ["workspaces"], ["client"]]) {
       const command = [fromRoot("scripts/packaging/pack.ts"), ...args, "--out", files];
       await run(process.execPath, command, { timeoutMs: 300_000 });
     }
@@ -77,7 +77,8 @@ async function buildAndPush(
     await contentsOfImage(node, "/app/dist", scratch),
     await contentsOfImage(operator, "/app", scratch),
     await contentsOfArchive(join(files, `kubectl-timecoin-${version}.tar.gz`), "."),
-    await contentsOfArchive(join(files, `timecoin-node-${version}.tgz`), "package"),
+    await contentsOfArchive(join(files, `timecoin-node-${version}.tgz`), "package/lib"),
+    await contentsOfArchive(join(files, `timecoin-operator-npm-${version}.tgz`), "package/lib"),
   ]);
   // A default in a field of its own would silently win over a tag that a user sets. So the operator's digest is part
   // of its tag, and the node has none: the operator pins the members to one digest by itself.

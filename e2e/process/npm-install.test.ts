@@ -1,0 +1,221 @@
+// docs/operations/npm-packages.md, followed in temporary folders with the real npm and its registry.
+
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { readDevnet } from "@timecoin/node/devnet/devnet-files";
+import { devnetPaths, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { FakeApiServer } from "@timecoin/operator/test/fake-apiserver/server";
+import { execa } from "execa";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import releasedExports from "../../fixtures/package-exports.json" with { type: "json" };
+import { blocksOf } from "../tools/network/guides.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { freePort } from "../tools/processes/free-port.ts";
+
+const scratch = mkdtempSync(join(tmpdir(), "timecoin-npm-"));
+const clone = join(scratch, "a clone");
+const tarballs = join(scratch, "tarballs");
+afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+
+/** A user's shell: nothing of this checkout is on PATH, so `node` is the machine's, of any version. */
+const USER_ENV = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(npm_(lifecycle|package|config_local)|INIT_CWD)/.test(name),
+    ),
+  ),
+  PATH: process.env["PATH"]
+    ?.split(delimiter)
+    .filter((folder) => !folder.includes("node_modules"))
+    .join(delimiter),
+  REPOSITORY: `file://${encodeURI(clone)}`,
+  TARBALLS: tarballs,
+  npm_config_prefer_offline: "true",
+  npm_config_audit: "false",
+};
+const NODE_24_ENV = {
+  ...USER_ENV,
+  PATH: `${dirname(process.execPath)}${delimiter}${USER_ENV.PATH}`,
+};
+
+const shell = (cwd: string, env = USER_ENV) => execa({ cwd, env, extendEnv: false });
+const follow = (heading: string, cwd: string, env = USER_ENV) =>
+  shell(cwd, env)("bash", ["-euc", blocksOf("npm-packages", heading).join("")]);
+
+function newProject(name: string): string {
+  const folder = join(scratch, name);
+  mkdirSync(folder);
+  writeFileSync(join(folder, "package.json"), '{"type":"module"}');
+  return folder;
+}
+
+/** Starts a program of the project. The test's end stops it. */
+function start(project: string, env: typeof USER_ENV, program: string, ...args: string[]) {
+  const child = shell(project, env)(join("node_modules/.bin", program), args, { reject: false });
+  onTestFinished(async () => {
+    child.kill("SIGTERM");
+    await child;
+  });
+  return child;
+}
+
+async function payOnDevnet(project: string, env: typeof USER_ENV): Promise<string> {
+  const directory = join(project, "devnet");
+  const devnet = start(project, env, "timed", "devnet", "--validators", "1", "--dir", directory);
+  let output = "";
+  for (const stream of [devnet.stdout, devnet.stderr])
+    stream.on("data", (part: Buffer) => (output += part.toString()));
+  await expect.poll(() => output).toMatch(/first block/i);
+  const { nodes, accounts } = readDevnet(directory) ?? expect.unreachable("no devnet");
+  const [payer, payee] = accounts;
+  const cli = (...args: string[]) =>
+    shell(project, env)("node_modules/.bin/time-cli", [
+      "--rpc-url",
+      ...nodes.map(rpcUrlOf),
+      ...args,
+    ]);
+  await cli(
+    "send",
+    `${payee?.address}`,
+    "2.5",
+    "--key",
+    devnetPaths(directory).accountKey(`${payer?.name}`),
+  );
+  return (await cli("get-balance", `${payee?.address}`)).stdout;
+}
+
+// The working tree as one commit, so that uncommitted changes are tested too.
+beforeAll(async () => {
+  const { stdout } = await shell(fromRoot())`git ls-files -z --cached --others --exclude-standard`;
+  for (const file of stdout
+    .split("\0")
+    .filter((name) => name !== "" && existsSync(fromRoot(name)))) {
+    cpSync(fromRoot(file), join(clone, file), { recursive: true, verbatimSymlinks: true });
+  }
+  const git = shell(clone);
+  await git`git init --quiet`;
+  await git`git add --all`;
+  await git`git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message test`;
+});
+
+it("installs three programs from git, whatever Node the machine has", async () => {
+  const project = newProject("from git");
+  const { stdout } = await follow("From the repository", project);
+  expect(stdout).toMatch(/^(\d+\.\d+\.\d+)\n\1\nUsage: kubectl timecoin/m);
+  expect(await payOnDevnet(project, USER_ENV)).toContain("1000002.5");
+}, 900_000);
+
+describe("the tarballs of a fresh clone", () => {
+  const project = newProject("from tarballs");
+  const inProject = shell(project, NODE_24_ENV);
+
+  beforeAll(async () => {
+    await follow("Build the tarballs", clone);
+    await follow("Install the tarballs", project, NODE_24_ENV);
+  }, 900_000);
+
+  it("leave the clone unchanged, as does a pack that fails", async () => {
+    const changes = async () => (await shell(clone)`git status --porcelain`).stdout;
+    expect(await changes()).toBe("");
+    await expect(
+      shell(clone)`npm pack --workspace packages/runtime --pack-destination missing`,
+    ).rejects.toThrow("ENOENT");
+    await shell(clone)`npm run setup`;
+    expect(await changes()).toBe("");
+  });
+
+  it("contain no TypeScript source", () => {
+    const files = readdirSync(join(project, "node_modules/@timecoin"), {
+      recursive: true,
+      encoding: "utf8",
+    });
+    expect(files).toContain("sdk/lib/src/rpc-client.d.ts");
+    expect(files.filter((file) => /(?<!\.d)\.ts$/.test(file))).toEqual([]);
+  });
+
+  it("make a payment final on a devnet", async () => {
+    expect(await payOnDevnet(project, NODE_24_ENV)).toContain("1000002.5");
+  });
+
+  it("start the operator and its plugin", async () => {
+    const apiServer = await FakeApiServer.start();
+    onTestFinished(() => apiServer.close());
+    const kubeconfig = {
+      clusters: [
+        {
+          name: "test",
+          cluster: { server: apiServer.endpoint.server.origin, "insecure-skip-tls-verify": true },
+        },
+      ],
+      users: [{ name: "test", user: {} }],
+      contexts: [{ name: "test", context: { cluster: "test", user: "test" } }],
+      "current-context": "test",
+    };
+    writeFileSync(join(project, "kubeconfig"), JSON.stringify(kubeconfig));
+    const port = await freePort();
+    start(
+      project,
+      NODE_24_ENV,
+      "timecoin-operator",
+      "--kubeconfig",
+      "kubeconfig",
+      "--http-port",
+      `${port}`,
+    );
+    const readiness = () => fetch(`http://127.0.0.1:${port}/readyz`).then(({ status }) => status);
+    await expect.poll(readiness).toBe(200);
+    expect((await inProject`node_modules/.bin/kubectl-timecoin --help`).stdout).toContain(
+      "diagnose",
+    );
+  });
+
+  it("type-check and run an experiment that imports the builder", async () => {
+    const [example = ""] =
+      /^import \{ ExperimentBuilder.*?(?=^```)/ms.exec(
+        readFileSync(fromRoot("docs/chaos/faults.md"), "utf8"),
+      ) ?? [];
+    writeFileSync(join(project, "guide.ts"), example);
+    writeFileSync(
+      join(project, "short.ts"),
+      `import { ExperimentBuilder, on } from "@timecoin/chaos/plan/builder";
+      // @ts-expect-error: the declarations know the actions
+      const wrong = () => on({ count: 1 }).process("Stroke");
+      export const experiment = new ExperimentBuilder({ load: { ratePerSecond: 5 }, baseline: "2s" })
+        .step("slow", "3s", [on({ count: 1 }).network({ delay: "20ms" })])
+        .build();`,
+    );
+    const tsc = fromRoot("node_modules/.bin/tsc");
+    await inProject`${tsc} --noEmit --strict --skipLibCheck --module nodenext guide.ts short.ts`;
+    const printName = 'console.log((await import("./guide.ts")).experiment.steps[0].name)';
+    expect((await inProject`node --input-type=module --eval ${printName}`).stdout).toBe("crash");
+    // The verdict depends on how busy the machine is; chaos.test.ts checks verdicts.
+    const { stderr } = await inProject({
+      reject: false,
+    })`node_modules/.bin/time-cli chaos run short.ts --devnet --out report`;
+    const report = join(project, "report/report.json");
+    expect(existsSync(report), stderr).toBe(true);
+    expect(JSON.parse(readFileSync(report, "utf8"))).toMatchObject({ steps: [{ name: "slow" }] });
+  });
+
+  it("keep every released export", async () => {
+    const script = `const names = {};
+      for (const each of ${JSON.stringify(Object.keys(releasedExports))}) names[each] = Object.keys(await import(each));
+      console.log(JSON.stringify(names));`;
+    const { stdout } = await inProject`node --input-type=module --eval ${script}`;
+    const expected = Object.entries(releasedExports).map(([name, names]) => [
+      name,
+      expect.arrayContaining(names),
+    ]);
+    expect(JSON.parse(stdout)).toEqual(Object.fromEntries(expected));
+  });
+});
