@@ -188,14 +188,16 @@ describe("the tarballs of a fresh clone", () => {
     writeFileSync(
       join(project, "short.ts"),
       `import { ExperimentBuilder, on } from "@timecoin/chaos/plan/builder";
-      // @ts-expect-error: the declarations know the actions
-      const wrong = () => on({ count: 1 }).process("Stroke");
       export const experiment = new ExperimentBuilder({ load: { ratePerSecond: 5 }, baseline: "2s" })
         .step("slow", "3s", [on({ count: 1 }).network({ delay: "20ms" })])
         .build();`,
     );
     const tsc = fromRoot("node_modules/.bin/tsc");
-    await inProject`${tsc} --noEmit --strict --skipLibCheck --module nodenext guide.ts short.ts`;
+    writeFileSync(join(project, "wrong.ts"), example.replace('"Kill"', '"Stroke"'));
+    const checked = await inProject({
+      reject: false,
+    })`${tsc} --noEmit --strict --skipLibCheck --module nodenext guide.ts short.ts wrong.ts`;
+    expect(checked.stdout).toMatch(/^wrong\.ts.*"Stroke".*$/);
     const printName = 'console.log((await import("./guide.ts")).experiment.steps[0].name)';
     expect((await inProject`node --input-type=module --eval ${printName}`).stdout).toBe("crash");
     // The verdict depends on how busy the machine is; chaos.test.ts checks verdicts.
