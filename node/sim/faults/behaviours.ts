@@ -171,7 +171,7 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   lateVoter,
   equivocator: (culprit) =>
     splitting(culprit, new Plot(drawSides(culprit.count, [culprit.index], culprit.rng))),
-  plotter: (culprit) => splitting(culprit, culprit.world.plot),
+  plotter: (culprit) => culprit.world.plot(culprit),
   colluder: (culprit) => culprit.world.collusion(culprit),
   staleProposer,
   reviver,

@@ -14,7 +14,6 @@ import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { fakeVerify } from "../world/keyring.ts";
 import type { Rng } from "../world/rng.ts";
-import type { Plot } from "./plot.ts";
 import { Seen } from "./seen.ts";
 
 /** To whom a frame goes. */
@@ -46,7 +45,7 @@ export interface CulpritWorld {
   readonly reader: FrameReader;
   readonly rng: Rng;
   /** What all plotters of the run share, and all colluders. */
-  readonly plot: Plot;
+  readonly plot: Behaviour;
   readonly collusion: Behaviour;
   /** In how many ms the last timer that the validator started will fire. */
   readonly dueMs: (index: number) => number;

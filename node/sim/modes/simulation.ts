@@ -13,7 +13,7 @@ import { newCollusion } from "../faults/collusion.ts";
 import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
 import { type Culprit, type FaultPlan, isJudgedTwice, isSlow, wordsFor } from "../faults/plan.ts";
-import { drawSides, Plot } from "../faults/plot.ts";
+import { drawSides, Plot, splitting } from "../faults/plot.ts";
 import { Stranger } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
@@ -250,7 +250,7 @@ export class Simulation extends CheckedRun {
       time: this.time,
       reader: this.reader,
       rng: this.#rng,
-      plot: this.#plot,
+      plot: (culprit) => splitting(culprit, this.#plot),
       collusion: this.#collusion,
       dueMs: (other) => this.machines[other]?.clock.dueMs ?? 0,
       voted: (vote) => this.checks.forges(vote),

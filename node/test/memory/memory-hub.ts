@@ -4,7 +4,11 @@
 // frames; a cut link ends on both sides.
 
 import { invariant } from "@timecoin/protocol/types/errors";
-import type { MemoryTransport } from "./memory-transport.ts";
+
+/** A transport, as far as the hub knows it. */
+interface Listener {
+  readonly address: string;
+}
 
 /** Where things happen later: the virtual clock's timers. */
 export interface Scheduler {
@@ -43,7 +47,7 @@ export class MemoryHub {
   readonly #bytesPerMs: NonNullable<MemoryHubOptions["bytesPerMs"]>;
   readonly #reorder: boolean;
   /** By address: a node that is stopped is not there. */
-  readonly #listening = new Map<string, MemoryTransport>();
+  readonly #listening = new Map<string, Listener>();
   /** By from, then by to. */
   readonly #routes = new Map<string, Map<string, Route>>();
 
@@ -54,18 +58,18 @@ export class MemoryHub {
     this.#reorder = options.reorder ?? false;
   }
 
-  attach(transport: MemoryTransport): void {
+  attach(transport: Listener): void {
     invariant(!this.#listening.has(transport.address), "one transport an address");
     this.#listening.set(transport.address, transport);
   }
 
-  detach(transport: MemoryTransport): void {
+  detach(transport: Listener): void {
     if (this.#listening.get(transport.address) === transport) {
       this.#listening.delete(transport.address);
     }
   }
 
-  at(address: string): MemoryTransport | undefined {
+  at(address: string): Listener | undefined {
     return this.#listening.get(address);
   }
 

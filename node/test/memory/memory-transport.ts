@@ -196,7 +196,7 @@ export class MemoryTransport implements Transport {
 
   #reached(address: string, peerId: string): void {
     const remote = this.#hub.at(address);
-    if (this.#stopped || remote === undefined || remote.id !== peerId) return;
+    if (this.#stopped || !(remote instanceof MemoryTransport) || remote.id !== peerId) return;
     if (this.#entries.has(peerId) || remote.#entries.has(this.id)) return;
     if (this.#bans(peerId)) return;
     if (remote.#bans(this.id)) return;
