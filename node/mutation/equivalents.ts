@@ -16,7 +16,7 @@ const TIMEOUTS = "node/src/consensus/timeouts.ts";
 const RULE_FIRED =
   "every rule behind this one is still tried in the same pass, and none before it can have come due";
 const HAS_CHANGED =
-  "said twice: the vote, step or round that made the timer due has changed the state with the same input";
+  "redundant: the vote, step or round that made the timer due has changed the state with the same input";
 const COUNTED =
   "spares work only: a vote that is known is found by addVote, and its round has been noted with it";
 const PROPOSAL = "node/src/consensus/receive-proposal.ts";
@@ -39,7 +39,7 @@ const NO_SIGNER = "beyond the last signer there is none: undefined is not true";
 export const EQUIVALENTS: readonly Equivalent[] = [
   {
     id: `${TALLY} addVote: value.power > tally.best -> value.power >= tally.best`,
-    reason: "where both are equal, the same number is written again",
+    reason: "if both are equal, the same number is written again",
   },
   {
     id: `${LOCK} adoptPolka: round.round <= state.validRound -> round.round < state.validRound`,
@@ -48,7 +48,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   },
   {
     id: `${VOTE} noteQuorum: round.round > state.polkaRound -> round.round >= state.polkaRound`,
-    reason: "where both are equal, the same number is written again",
+    reason: "if both are equal, the same number is written again",
   },
   {
     id: `${TALLY} signersPower: i < validators.length -> i <= validators.length`,
@@ -60,13 +60,11 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   },
   {
     id: `${EVIDENCE} reportDoubleProposal: round.equivocated -> false`,
-    reason:
-      "its one caller, receiveSecond, has returned where the round is known to be equivocated",
+    reason: "its one caller, receiveSecond, has returned if the round is known to be equivocated",
   },
   {
     id: `${EVIDENCE} reportDoubleProposal: return; -> ;`,
-    reason:
-      "its one caller, receiveSecond, has returned where the round is known to be equivocated",
+    reason: "its one caller, receiveSecond, has returned if the round is known to be equivocated",
   },
   { id: `${SETTLE} prevoteProposal: true -> false`, reason: RULE_FIRED },
   { id: `${SETTLE} broadcastPolc: true -> false`, reason: RULE_FIRED },
@@ -89,7 +87,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   },
   {
     id: `${PROPOSAL} holdBlock: proposal.round > known.round -> proposal.round >= known.round`,
-    reason: "where both are equal, the same number is written again",
+    reason: "if both are equal, the same number is written again",
   },
   {
     id: `${VOTE} receiveVote: vote.round > state.round -> vote.round >= state.round`,
@@ -141,7 +139,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   { id: `${SETTLE} awaitPrecommits: true -> false`, reason: RULE_FIRED },
   {
     id: `${SLOTS} failedSlotsAfter: at < round -> at <= round`,
-    reason: "the leader of the deciding round is struck from the record right after",
+    reason: "the leader of the deciding round is removed from the record right after",
   },
   { id: `${SLOTS} failedSlotsAfter: publicKey === undefined -> false`, reason: IS_MEMBER },
   { id: `${SLOTS} failedSlotsAfter: continue; -> ;`, reason: IS_MEMBER },
@@ -163,6 +161,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
   { id: `${SLOTS} failedSlotsAfter: leader !== undefined -> true`, reason: IS_MEMBER },
   {
     id: `${SIGN_HOLD} module: height <= this.#elsewhereHeight -> height < this.#elsewhereHeight`,
-    reason: "the same height again writes the same, and by then the memory counts as lost: no news",
+    reason:
+      "the same height again writes the same, and by then the memory counts as lost: nothing changes",
   },
 ];

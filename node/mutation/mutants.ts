@@ -4,7 +4,7 @@
 import { parseAst } from "vitest/node";
 
 export interface Mutant {
-  /** Stable over unrelated edits: file, function, what becomes what; numbered if it repeats. */
+  /** Stable across unrelated edits: file, function and change, numbered if it repeats. */
   readonly id: string;
   readonly file: string;
   readonly line: number;
@@ -129,7 +129,7 @@ function conditionChanges(node: AstNode): readonly Change[] {
   return isNode(test) ? [replaced(test, "true"), replaced(test, "false")] : [];
 }
 
-/** The operator between two operands, replaced where it stands. */
+/** Replaces the operator between two operands. */
 function operatorChanges(
   node: AstNode,
   left: string,
@@ -149,7 +149,7 @@ function operatorChanges(
   }));
 }
 
-/** Not the counter of a `for`: counting the other way only never ends. */
+/** Skips the counter of a `for`: reversing it only causes an endless loop. */
 function updateChanges(
   node: AstNode,
   parents: readonly AstNode[],

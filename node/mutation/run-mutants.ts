@@ -1,6 +1,5 @@
-// Tries mutants, each in processes of its own and in a copy of node/, over all cores: first the quick trial (goldens
-// and simulated runs), then the target's unit tests, then the simulator's. A mutant that none of them kills has
-// survived.
+// Runs mutants in parallel, each job in its own copy of node/ and packages/: first the quick trial (golden traces and
+// simulated runs), then the target's unit tests, then the simulator's. A mutant survives if all of them pass.
 
 import { spawn } from "node:child_process";
 import {
@@ -21,7 +20,7 @@ const ROOT = join(import.meta.dirname, "../..");
 interface Stage {
   readonly name: string;
   readonly args: readonly string[];
-  /** A mutant that computes for longer hangs. CPU time counts, so that a busy machine kills no mutant. */
+  /** A mutant that exceeds this counts as hung. It is CPU time, so that a busy machine kills no mutant. */
   readonly cpuSeconds: number;
 }
 
@@ -44,7 +43,7 @@ const SIMULATOR_TESTS = vitest("simulator tests", 300, [
   "node/sim/timed/",
 ]);
 
-/** What judges the mutants of a target, the quickest first. */
+/** The stages for a target, quickest first. */
 function stagesOf({ tests, isSimulated }: Target): readonly Stage[] {
   const unitTests = vitest("unit tests", 60, tests);
   return isSimulated ? [TRIAL, unitTests, SIMULATOR_TESTS] : [unitTests];
@@ -52,7 +51,7 @@ function stagesOf({ tests, isSimulated }: Target): readonly Stage[] {
 
 export interface Verdict {
   readonly mutant: Mutant;
-  /** The stage that killed it, and what it said; undefined: it survived them all. */
+  /** The stage that killed it, and its message; undefined if it survived. */
   readonly killedBy: string | undefined;
 }
 
@@ -62,21 +61,21 @@ export interface RunOptions {
   readonly judged: (verdict: Verdict, done: number) => void;
 }
 
-/** Judges every mutant; in the order given. */
+/** Returns the verdicts in the order of the mutants. */
 export async function runMutants({ mutants, jobs, judged }: RunOptions): Promise<Verdict[]> {
   const verdicts: Verdict[] = [];
   let next = 0;
   let done = 0;
   const work = async (): Promise<void> => {
     await inCopy(async (copy) => {
-      for (let place = next++; place < mutants.length; place = next++) {
-        const mutant = mutants[place];
+      for (let index = next++; index < mutants.length; index = next++) {
+        const mutant = mutants[index];
         if (mutant === undefined) return;
         const source = readFileSync(join(ROOT, mutant.file), "utf8");
         writeFileSync(join(copy, mutant.file), applyMutant(source, mutant));
         const killedBy = await killerOf(copy, stagesOf(targetOf(mutant)));
         writeFileSync(join(copy, mutant.file), source);
-        verdicts[place] = { mutant, killedBy };
+        verdicts[index] = { mutant, killedBy };
         judged({ mutant, killedBy }, ++done);
       }
     });
@@ -104,7 +103,8 @@ async function inCopy(work: (copy: string) => Promise<void>): Promise<void> {
   const copy = mkdtempSync(join(tmpdir(), "timecoin-mutants-"));
   try {
     for (const folder of ["node", "packages"]) {
-      cpSync(join(ROOT, folder), join(copy, folder), { recursive: true });
+      // By default, a copied relative link would point back into the checkout.
+      cpSync(join(ROOT, folder), join(copy, folder), { recursive: true, verbatimSymlinks: true });
       // Found before the root's node_modules, whose @timecoin links lead to the unmutated checkout.
       mkdirSync(join(copy, folder, "node_modules"), { recursive: true });
       symlinkSync(join(copy, "packages"), join(copy, folder, "node_modules/@timecoin"));
@@ -119,8 +119,8 @@ async function inCopy(work: (copy: string) => Promise<void>): Promise<void> {
 
 async function killerOf(copy: string, stages: readonly Stage[]): Promise<string | undefined> {
   for (const stage of stages) {
-    const said = await failureOf(stage, copy);
-    if (said !== undefined) return `${stage.name}: ${said}`;
+    const failure = await failureOf(stage, copy);
+    if (failure !== undefined) return `${stage.name}: ${failure}`;
   }
   return undefined;
 }
@@ -157,5 +157,5 @@ const firstFailure = (output: string): string => {
     lines.find((line) => /timed out|Timeout waiting/.test(line)) ??
     lines.find((line) => /^FAIL\s/.test(line)) ??
     lines.find((line) => line !== "");
-  return (failed ?? "ended without a word").slice(0, 160);
+  return (failed ?? "exited without output").slice(0, 160);
 };

@@ -1,6 +1,5 @@
-// The quick trial of a mutant, in a process and a copy of its own: every scenario must match its golden
-// trace, and a few dozen simulated runs must be safe and live. Exit code 0: the mutant survived;
-// 1: it was killed, and the last line says by what. Started by run-mutants.ts.
+// The quick trial of a mutant: every scenario must match its golden trace, and a few dozen simulated runs must be safe
+// and live. Exit code 0 if the mutant survives. Otherwise 1, with the reason on the last line.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

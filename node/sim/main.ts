@@ -1,8 +1,5 @@
-// npm run sim -- --seed N --runs K --nodes N,N|mixed --heights H [--mode fast|whole|timed] [--jobs J]
-//   [--seconds S | --minutes M] [--faulty f+1] [--only-faults a,b] [--without a,b] [--plan JSON]
-//   [--plant "bug"] [--twins|--members] [--trace] [--covers] [--idle] [--json]
-// npm run sim -- --mode timed --table T has options of its own (timed/command.ts). Each loads its own modules: a
-// bug has to be planted, and a timed run may raise a bound, before the product's modules are read.
+// The entry point of `npm run sim` (options: command/cli-options.ts; with --table: timed/command.ts). Modules are
+// imported dynamically, because a bug must be planted, or a bound raised, before the product's modules are loaded.
 
 import { parseArgs } from "node:util";
 import { plantNamed } from "./planted/plant.ts";

@@ -32,7 +32,7 @@ import { SentMessages } from "./sent-messages.ts";
 import { ShownProofs } from "./shown-proofs.ts";
 import { hashIn, Signatures, validRoundIn } from "./signatures.ts";
 
-/** What a process may die of while its disk is in trouble. */
+/** The errors that may end a process while its disk is failing. */
 const DISK_CODES: ReadonlySet<ErrorCode> = new Set([
   "WAL_IO",
   "WAL_DISK_FULL",
@@ -47,20 +47,20 @@ const KEPT_ROUNDS = 64;
 const MAX_AHEAD_MS = 30_000;
 
 export class Checks {
-  /** What broke, in order; empty in a safe run. */
+  /** The violations in order; empty in a safe run. */
   readonly violations: string[] = [];
   readonly coverage = new Coverage();
   readonly decisions: Decisions;
-  /** What the first halt marker of an honest validator says, with f + 1 faulty. */
+  /** With f + 1 faulty: the conflict in the first halt marker of an honest validator. */
   conflict: Conflict | undefined;
-  /** What ended an honest process that saw more than its protocol can bear, with f + 1 faulty. */
+  /** With f + 1 faulty: the broken invariant that ended an honest process. */
   halt: string | undefined;
   /** Highest round that an honest validator signed in. */
   maxRound = 0;
   readonly #signatures: Signatures;
   readonly #reasons: RoundReasons;
   readonly #shown: ShownProofs;
-  readonly #words: OwnMessages;
+  readonly #ownMessages: OwnMessages;
   readonly #sentMessages: SentMessages;
   readonly #found: Forgeries;
   readonly #forks: SeenForks;
@@ -90,7 +90,7 @@ export class Checks {
     const { genesisHash } = chain;
     const setAt = (height: Height) => this.decisions.setAt(height);
     this.#forks = new SeenForks({ genesisHash, setAt, report });
-    this.#words = new OwnMessages({ chain, culprits, report });
+    this.#ownMessages = new OwnMessages({ chain, culprits, report });
     const genuine = new Genuine(chain, this.decisions);
     this.#shown = new ShownProofs({ culprits, decisions: this.decisions, genuine, report });
     this.#sentMessages = new SentMessages(genuine, report);
@@ -136,7 +136,7 @@ export class Checks {
     if (this.#options.mayFork === true) return;
     const { height, step, signBytes } = request;
     if (isHonest) this.#reasons.enters(index, height, round);
-    if (isHonest) this.#words.signs(machine, request, hashIn(signBytes));
+    if (isHonest) this.#ownMessages.signs(machine, request, hashIn(signBytes));
     if (isHonest && step === 1) this.#shown.proposes(machine, request, validRoundIn(signBytes));
     if (isHonest && step === 1)
       this.#sentMessages.proposes(machine, { height, round, blockHash: hashIn(signBytes) });
@@ -158,7 +158,8 @@ export class Checks {
     if (sender !== -1 && !culprits.has(sender)) this.#sentMessages.says(sender, message);
     this.#sentMessages.hears(machine, message);
     this.#shown.hears(machine, message);
-    if (message.type === "evidence") this.#words.hears(machine, toHex(message.evidence.publicKey));
+    if (message.type === "evidence")
+      this.#ownMessages.hears(machine, toHex(message.evidence.publicKey));
   }
 
   /** Two heights above a fork, the sets may differ on its two sides. */
@@ -194,10 +195,10 @@ export class Checks {
     const last = this.#heights.get(machine) ?? this.#first;
     if (height !== last + 1) this.report(`heights: ${place} after ${last}`);
     this.#heights.set(machine, height);
-    this.#words.writes(machine, height, nowMsOf(machine));
+    this.#ownMessages.writes(machine, height, nowMsOf(machine));
     const isFirst = this.decisions.decides(place, certified, head);
     if (isFirst && this.#options.mayFork !== true)
-      this.#words.decided(certified.block, head.blockHash);
+      this.#ownMessages.decided(certified.block, head.blockHash);
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
     if (aheadMs > MAX_AHEAD_MS)
       this.report(`time: ${place} decides a block of ${aheadMs} ms ahead`);
@@ -217,7 +218,7 @@ export class Checks {
   resumes(machine: Machine): void {
     this.#shown.starts(machine);
     this.#found.starts(machine);
-    this.#words.starts(machine);
+    this.#ownMessages.starts(machine);
     this.#forks.starts(machine);
     const head = machine.store.head();
     if (!this.isHonest(machine) || head === undefined) return;
@@ -233,12 +234,12 @@ export class Checks {
       );
   }
 
-  /** Its disk is empty now, or as it was at the beginning: it begins again. */
+  /** Its disk was emptied or reset to its initial state. */
   wiped(machine: Machine): void {
     this.coverage.count("wipes");
     this.#heights.set(machine, machine.height);
     this.#shown.wiped(machine);
-    this.#words.wiped(machine);
+    this.#ownMessages.wiped(machine);
   }
 
   /** A line of a log. */
@@ -246,14 +247,14 @@ export class Checks {
     if (!this.isHonest(machine)) return;
     if (message === "newRound") this.#enters(machine, fields as { height: number; round: number });
     else if (message === "invalidProposal" && this.#options.mayFork !== true)
-      this.#words.refuses(machine, fields as Parameters<OwnMessages["refuses"]>[1]);
+      this.#ownMessages.refuses(machine, fields as Parameters<OwnMessages["refuses"]>[1]);
     else if (message === "not signing") this.coverage.count("signHolds");
     else if (message === "signing")
       this.#shown.waited(machine, (fields as { height: Height }).height);
     else if (message === ACCUSATION) this.#accuses(machine, fields as Accusation);
   }
 
-  /** It asks for a proposal of a block that it lacks: perhaps for one that it has asked for before. */
+  /** The node requests a proposal whose block it lacks, possibly not for the first time. */
   asks(machine: Machine, nowMs: number, frame: Uint8Array): void {
     if (!this.isHonest(machine)) return;
     const last = this.#asked.get(machine);
@@ -265,7 +266,7 @@ export class Checks {
       this.#shown.asks(machine, message.height, toHex(message.blockHash));
   }
 
-  /** A process ended by itself: only a disk in trouble excuses an honest one. */
+  /** A process exited by itself. For an honest one, only a failing disk is a valid cause. */
   fails(machine: Machine, error: unknown, hadTrouble: boolean): void {
     if (!this.isHonest(machine)) return;
     if (this.#options.mayFork === true && error instanceof InvariantError) {
@@ -280,7 +281,7 @@ export class Checks {
     this.report(`fatal: validator ${machine.options.index}: ${text}`);
   }
 
-  /** A node halts: two true certificates, and nobody honest is named for having signed both in one round. */
+  /** A node halts on a fork. It must have two valid certificates, and name no honest validator as a culprit. */
   forks(machine: Machine, found: ForkFound): void {
     if (!this.isHonest(machine)) return;
     const { height, conflict } = found;
@@ -298,7 +299,7 @@ export class Checks {
     const { chain, culprits } = this.#options;
     const peer = chain.nodeIds.indexOf(peerId);
     this.#found.bans(machine, peerId);
-    // On two sides of a fork each other's blocks are false.
+    // Each side of a fork considers the other's blocks invalid.
     if (!this.isHonest(machine) || peer === -1 || culprits.has(peer) || this.isForked) return;
     this.report(`banned: validator ${machine.options.index} refuses honest ${peer}: ${reason}`);
   }
@@ -310,7 +311,7 @@ export class Checks {
     if (this.#options.mayFork === true) return;
     this.#shown.enters(machine, { height, round });
     this.#found.enters(machine, { height, round });
-    this.#words.enters(machine, { height, round });
+    this.#ownMessages.enters(machine, { height, round });
     const highest = this.#entered[height] ?? 0;
     if (round <= highest) return;
     this.#entered[height] = round;
@@ -328,7 +329,7 @@ export class Checks {
       return;
     }
     if (height <= machine.height) this.coverage.count("lateEvidence");
-    if (this.#options.mayFork !== true) this.#words.accuses(machine, validator, height);
+    if (this.#options.mayFork !== true) this.#ownMessages.accuses(machine, validator, height);
   }
 }
 

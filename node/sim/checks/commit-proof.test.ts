@@ -40,7 +40,7 @@ describe("a commit certificate", () => {
     ["it is of another set", { ...whole, signers: [true, true, true] }, "3 bits"],
     ["a signature is missing", { ...whole, signatures: whole.signatures.slice(1) }, "2 signatures"],
     [
-      "a signature stands there twice",
+      "a signature occurs twice",
       {
         ...signedBy(0, 1),
         signers: [true, true, true, false],

@@ -1,12 +1,12 @@
-// The simulator's own check of certificates. It shares only types and signed bytes with the product, so that a bug in
-// the product's check, planted or not, is not in its judge too.
+// The simulator's own certificate verification. It shares only types and signed bytes with the product, so it cannot
+// share a bug with it.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { type Certificate, PRECOMMIT, type ValidatorSet } from "@timecoin/protocol/types/chain";
 import { fakeVerify } from "../world/keyring.ts";
 
-/** What a commit certificate is to prove, and to whom. */
+/** What a commit certificate must prove. */
 export interface CommitClaim {
   readonly genesisHash: Uint8Array;
   /** The set of the height. */
@@ -23,7 +23,7 @@ export function commitFault(certificate: Certificate, claim: CommitClaim): strin
   return quorumFault(certificate, claim);
 }
 
-/** What is wrong with it as the quorum of a set for what it says. */
+/** Why the certificate is not a valid quorum of the set; undefined if it is. */
 export function quorumFault(
   certificate: Certificate,
   { genesisHash, validators }: Pick<CommitClaim, "genesisHash" | "validators">,

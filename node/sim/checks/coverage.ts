@@ -8,7 +8,7 @@ export const COUNTERS = [
   "olderPolcs",
   /** A block was decided by precommits of a round that its node had left. */
   "olderCommits",
-  /** A block was asked for again, as the first request brought nothing. */
+  /** A block was requested again after the first request failed. */
   "fetchedAgain",
   /** A validator was convicted, and left the set. */
   "setChanges",

@@ -1,5 +1,5 @@
-// The blocks that honest validators decide: one block and one state root a height, each block valid on its
-// parent, each certificate of the set of its height, and nobody honest ever convicted.
+// Checks the blocks that honest validators decide: one block and one state root per height, each valid on its parent
+// and certified by the set of its height, and no honest validator convicted.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -17,7 +17,7 @@ export interface ChecksOptions {
   /** Beyond f faulty: agreement may break, as long as it is seen. */
   readonly mayFork?: boolean;
   readonly history?: readonly BlockCommit[];
-  /** Each decided block is judged by a second ledger, too, which costs. */
+  /** Also runs each decided block through the second ledger, which is slow. */
   readonly second?: boolean;
 }
 
@@ -73,7 +73,7 @@ export class Decisions {
     return this.#sets.at(height).indices;
   }
 
-  /** An honest validator has made a block durable; whether nobody honest had one of that height before. */
+  /** An honest validator has made a block durable. Returns whether it is the first at that height. */
   decides(place: string, certified: CertifiedBlock, head: ChainHead): boolean {
     const { block, certificate } = certified;
     const { height } = block.header;
@@ -99,7 +99,7 @@ export class Decisions {
     return known === undefined;
   }
 
-  /** On its parent, later than it, within the limits, and leading to the state that it names. */
+  /** Checks the block's parent, limits, state root and spends. */
   #judge(place: string, { block }: CertifiedBlock, head: ChainHead): void {
     const { header, transactions } = block;
     const parent = this.#decided[header.height - 1];

@@ -11,17 +11,17 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Certificate, Height, Round } from "@timecoin/protocol/types/chain";
 import type { Genuine } from "./genuine.ts";
 
-/** A machine, as far as it matters here. */
+/** The part of a machine that this check reads. */
 interface Judged {
   readonly options: { readonly index: number };
   /** Of its last durable block. */
   readonly height: Height;
 }
 
-/** More than from a decision to its block being durable: a node that has decided enters no further round. */
+/** An upper bound on the time from a decision to its durable block. A node that has decided enters no new round. */
 const WRITE_MS = 3;
 
-/** A message, who has sent it, and when it is read. */
+/** A message, its sender, and when it is read. */
 export interface Reading {
   readonly message: Message;
   readonly peerId: string;
@@ -31,9 +31,9 @@ export interface Reading {
 interface Heard {
   readonly height: Height;
   round: Round;
-  /** What certificates were shown of, by `keyOf`. */
+  /** The certified values seen so far, by `keyOf`. */
   readonly values: Set<string>;
-  /** The highest round that it was shown to be open, and when. */
+  /** The highest round that a received certificate justifies, and when that arrived. */
   open: { readonly round: Round; readonly atMs: number };
 }
 
@@ -49,20 +49,18 @@ export class Forgeries {
   readonly #heard = new Map<Judged, Heard>();
   /** What is wrong with the last certificate that a machine has read. */
   readonly #lies = new Map<Judged, string>();
-  /** The peers that a machine has refused once: frames of that link may still be on their way. */
+  /** The peers that a machine has banned. Their frames may still be in flight. */
   readonly #refused = new Map<Judged, Set<string>>();
 
   constructor(options: ForgeriesOptions) {
     this.#options = options;
   }
 
-  /** A process starts. */
   starts(machine: Judged): void {
     this.#heard.delete(machine);
     this.#lies.delete(machine);
   }
 
-  /** It enters a round. */
   enters(machine: Judged, { height, round }: { height: Height; round: Round }): void {
     const heard = this.#heard.get(machine);
     if (heard?.height === height) heard.round = round;
@@ -75,7 +73,7 @@ export class Forgeries {
     this.#lies.delete(machine);
   }
 
-  /** It reads a message: by now it is done with the one before. */
+  /** The node reads a message, so it has finished with the previous one. */
   hears(machine: Judged, reading: Reading): void {
     const { votes, report } = this.#options;
     const { index } = machine.options;
@@ -92,7 +90,7 @@ export class Forgeries {
     if (fault !== undefined) this.#lies.set(machine, fault);
   }
 
-  /** Of a certificate that the machine has to look at, and that does not hold. */
+  /** The defect of a certificate that the node must verify, if it has one. */
   #faultOf(heard: Heard, { message, nowMs }: Reading): string | undefined {
     if (message.type !== "certificate" && message.type !== "roundCertificate") return undefined;
     const { height, round } = message.certificate;
@@ -100,9 +98,9 @@ export class Forgeries {
     const { genuine } = this.#options;
     if (message.type === "certificate") {
       const key = keyOf(message.certificate);
-      const isNews = !heard.values.has(key) && round >= heard.round;
+      const isNew = !heard.values.has(key) && round >= heard.round;
       heard.values.add(key);
-      return isNews ? genuine.certificateFault(message.certificate) : undefined;
+      return isNew ? genuine.certificateFault(message.certificate) : undefined;
     }
     if (round <= heard.round) return undefined;
     const fault = genuine.roundCertificateFault(message.certificate);

@@ -15,7 +15,7 @@ export interface ForkSetting {
   readonly marker: HaltMarker | undefined;
 }
 
-/** What is wrong with it. */
+/** The defects of a fork report. */
 export function forkFaults(
   { height, ours, theirs, conflict, validators }: ForkFound,
   { chain, culprits, marker }: ForkSetting,
@@ -42,7 +42,7 @@ export function forkFaults(
   return faults;
 }
 
-/** Who is to answer for a fork. */
+/** Names the validators responsible for a fork. */
 export const conflictLine = (conflict: Conflict): string =>
   conflict.kind === "sameRound"
     ? `same round; culprits ${conflict.culprits.join(", ")}`

@@ -39,7 +39,7 @@ export class Genuine {
     return this.#hasSigned(proposal.height, proposal.proposerIndex, proposal.signature, bytes);
   }
 
-  /** What is wrong with the proof that a quorum said one thing. */
+  /** Why the certificate is invalid, if it is. */
   certificateFault(certificate: Certificate): string | undefined {
     return this.#once(certificate, () => {
       const validators = this.#decisions.setAt(certificate.height);
@@ -47,7 +47,7 @@ export class Genuine {
     });
   }
 
-  /** What is wrong with the proof that a round may be entered (docs/reference/protocol.md#round-certificates). */
+  /** Why the round certificate is invalid, if it is (docs/reference/protocol.md#round-certificates). */
   roundCertificateFault(certificate: RoundCertificate): string | undefined {
     return this.#once(certificate, () => this.#roundFault(certificate) ?? HOLDS);
   }

@@ -1,4 +1,4 @@
-// That each thing which an honest validator does not stand for can be seen.
+// That each misbehaviour of an honest validator is detected.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Block } from "@timecoin/protocol/types/chain";

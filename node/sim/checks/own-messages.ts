@@ -14,9 +14,9 @@ import { type Chain, indexOfKey } from "../world/chain.ts";
  * two below the height that it last signed.
  */
 const WAITS_HEIGHTS = 8;
-/** Blocks that come in one write were learned for sure. */
+/** Blocks written in one batch were certainly obtained by catching up. */
 const WAITS_AFTER_LEARNED = 10;
-/** A block may be stamped too far from another validator's clock, and its maker be honest. */
+/** An honest proposer's timestamp may be too far from another validator's clock. */
 const UNTIMELY = "stamped ";
 
 export interface OwnMessagesOptions {
@@ -25,21 +25,21 @@ export interface OwnMessagesOptions {
   readonly report: (what: string) => void;
 }
 
-/** A machine, as far as it matters here. */
+/** The part of a machine that this check reads. */
 interface Judged {
   readonly options: { readonly index: number };
   /** Of its last durable block. */
   readonly height: Height;
 }
 
-/** What a machine had to learn since its disk was lost. */
+/** What a machine caught up on since its disk was lost. */
 interface Learning {
   /** The last block of those that came several in one write. */
   height: Height;
   /** The last write: when it was durable, and its blocks. */
   atMs: number;
   blocks: number;
-  /** It may have followed the votes of a block: what it learns from then on may not count. */
+  /** It may have followed a block's votes, so later blocks may not count as catching up. */
   isOver: boolean;
 }
 
@@ -117,25 +117,25 @@ export class OwnMessages {
     this.#keeps(machine, { publicKey, height });
   }
 
-  /** It reads evidence, which may be worth nothing: what it keeps against this validator is not known then. */
+  /** The node receives evidence that may be invalid, so what it keeps against this validator is unknown. */
   hears(machine: Judged, publicKey: string): void {
     this.#keeps(machine, { publicKey, height: Infinity });
   }
 
-  /** A node keeps one piece against each validator: the first. */
+  /** A node keeps only the first evidence against each validator. */
   #keeps(machine: Judged, piece: Accused): void {
     const accused = this.#accused.get(machine) ?? [];
     if (accused.some(({ publicKey }) => publicKey === piece.publicKey)) return;
     this.#accused.set(machine, [...accused, piece]);
   }
 
-  /** It enters a round: what it knows by now it may put into the block of that round. */
+  /** The node enters a round. Its block for that round may carry the evidence that it has by now. */
   enters(machine: Judged, { height, round }: { height: Height; round: Round }): void {
     const accused = this.#accused.get(machine) ?? [];
     if (accused.length > 0) this.#known.set(machine, { place: placeOf(height, round), accused });
   }
 
-  /** An honest validator finds fault with the proposal of a round. */
+  /** An honest validator rejects the proposal of a round. */
   refuses(machine: Judged, fault: { height: Height; round: Round; reason: string }): void {
     const { height, round, reason } = fault;
     if (reason.startsWith(UNTIMELY) || !this.#proposed.has(placeOf(height, round))) return;
@@ -160,7 +160,7 @@ export class OwnMessages {
     for (const { publicKey } of evidence) this.#convicted.add(toHex(publicKey));
   }
 
-  /** The evidence that its maker had when it entered the round. */
+  /** A block must carry the evidence that its proposer had when it entered the round. */
   #carries(machine: Judged, { header, evidence }: Block): void {
     const known = this.#known.get(machine);
     if (known?.place !== placeOf(header.height, header.round)) return;

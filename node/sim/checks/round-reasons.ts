@@ -57,7 +57,7 @@ export class RoundReasons {
     );
   }
 
-  /** Whether what was signed in a round can have been shown as the reason to leave it. */
+  /** Whether the votes signed in a round could justify leaving it. */
   #isOver(height: Height, round: Round): boolean {
     const { prevotes, precommits } = this.#at(height, round);
     const members = this.#votersAt(height);

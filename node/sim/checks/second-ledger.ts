@@ -17,14 +17,14 @@ const beginnings = new WeakMap<readonly BlockCommit[], NaiveLedger>();
 export class SecondLedger {
   readonly #ledger: NaiveLedger;
 
-  /** @param history the blocks that stand when the run begins. */
+  /** @param history the blocks that exist when the run begins. */
   constructor(chain: Chain, history: readonly BlockCommit[]) {
     const beginning = beginnings.get(history) ?? newBeginning(chain, history);
     beginnings.set(history, beginning);
     this.#ledger = beginning.copy();
   }
 
-  /** What is wrong with the block that the honest decided next; undefined if it is right. */
+  /** Why the next decided block is invalid; undefined if it is valid. */
   fault(block: Block): string | undefined {
     const { header } = block;
     const leaders = this.#ledger.validators.leaders();
@@ -45,7 +45,7 @@ function newBeginning(
   });
   for (const { certified } of history) {
     const fault = ledger.apply(certified.block);
-    invariant(fault === undefined, `the second ledger takes the blocks that stand: ${fault}`);
+    invariant(fault === undefined, `the second ledger accepts the initial blocks: ${fault}`);
   }
   return ledger;
 }

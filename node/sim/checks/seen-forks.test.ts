@@ -75,6 +75,6 @@ it.each<[string, readonly Show[]]>([
   expect(judge(acts)).toEqual([]);
 });
 
-it("has not gone on where it has halted", () => {
+it("has not gone on if it has halted", () => {
   expect(judge([certificates(0, commitOf(1), commitOf(2))], {})).toEqual([]);
 });

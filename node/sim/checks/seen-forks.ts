@@ -18,18 +18,18 @@ import { fakeVerify } from "../world/keyring.ts";
 import { quorumFault } from "./commit-proof.ts";
 
 const NIL = "00".repeat(32);
-/** More than from a decision to its block being durable. */
+/** An upper bound on the time from a decision to its durable block. */
 const WRITE_MS = 3;
 /** Votes of rounds further ahead need not be kept. */
 const ROUNDS_AHEAD = 2;
 
-/** A machine, as far as it matters here. */
+/** The part of a machine that this check reads. */
 interface Judged {
   readonly options: { readonly index: number };
   readonly haltMarker: unknown;
 }
 
-/** What a machine is at. */
+/** A machine's current position. */
 export interface InProgress {
   readonly height: Height;
   readonly round: Round;

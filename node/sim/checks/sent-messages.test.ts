@@ -94,7 +94,7 @@ it("prevotes only what it was shown a sound proposal of", () => {
   const taken = (round: number) => [
     `taken: validator 0 prevotes in 1/${round} what nobody proposed well`,
   ];
-  // Nobody told what it reads.
+  // Its received messages were not reported.
   expect(faultsOf(2)).toEqual([]);
   expect(faultsOf(3, sound)).toEqual(taken(3));
   expect(faultsOf(2, { ...sound, proposal })).toEqual(taken(2));

@@ -12,7 +12,7 @@ import { bodyMatchesHeader } from "../../src/driver/chain/verify-message.ts";
 import type { Genuine } from "./genuine.ts";
 import type { SignedVote } from "./round-reasons.ts";
 
-/** A machine, as far as it matters here. */
+/** The part of a machine that this check reads. */
 interface Judged {
   readonly options: { readonly index: number };
 }
@@ -24,8 +24,8 @@ export class SentMessages {
   readonly #faults = new WeakMap<Message, string | undefined>();
   /** By machine: the sound proposals that it was ever shown, or has signed. */
   readonly #offers = new Map<Judged, Set<string>>();
-  /** Scripts that do not tell what is read are not judged by it. */
-  #isTold = false;
+  /** False in scripts that report no received messages. They skip this check. */
+  #seesMessages = false;
 
   constructor(genuine: Genuine, report: (what: string) => void) {
     this.#genuine = genuine;
@@ -41,7 +41,7 @@ export class SentMessages {
 
   /** An honest validator reads a message. */
   hears(machine: Judged, message: Message): void {
-    this.#isTold = true;
+    this.#seesMessages = true;
     if (message.type !== "proposal" && message.type !== "compactProposal") return;
     if (this.#faultOf(message) === undefined) this.proposes(machine, message.proposal.proposal);
   }
@@ -55,7 +55,8 @@ export class SentMessages {
   /** It signs a prevote. */
   prevotes(machine: Judged, vote: SignedVote): void {
     const isNil = vote.blockHash.every((byte) => byte === 0);
-    if (isNil || !this.#isTold || this.#offers.get(machine)?.has(keyOf(vote)) === true) return;
+    if (isNil || !this.#seesMessages || this.#offers.get(machine)?.has(keyOf(vote)) === true)
+      return;
     const place = `${vote.height}/${vote.round}`;
     const { index } = machine.options;
     this.#report(`taken: validator ${index} prevotes in ${place} what nobody proposed well`);

@@ -1,5 +1,5 @@
-// Who votes at a height, and with which key: the checks' own reading of the decided blocks. What block h changes
-// holds from h + 2 on. Shares no rule with the product.
+// The checks' own derivation of each height's validators and keys from the decided blocks. A change in block h takes
+// effect at h + 2. Shares no rule with the product.
 
 import { wishIn } from "@timecoin/protocol/test/naive/naive-wishes";
 import type { Block, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
@@ -19,7 +19,7 @@ export class Sets {
   readonly #chain: Chain;
   /** By index. */
   readonly #times: readonly Times[];
-  /** Answers since the last change, by height. */
+  /** Cached since the last change, by height. */
   readonly #known = new Map<Height, Voters>();
 
   constructor(chain: Chain) {

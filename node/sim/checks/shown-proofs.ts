@@ -2,11 +2,11 @@
 // - with a commit and its block enters no further round;
 // - with a polka and its block proposes no older value later, and does not vote nil in the polka's round;
 // - with a quorum for nil has left that round.
-// This detects missing rules that only save a round, which other nodes would make up for in the run as a whole.
+// This detects missing rules that only save a round, which other nodes would otherwise compensate for.
 //
-// Proofs are derived from the frames that a node reads: certificates as a whole, and single votes only of honest
-// validators, because those of others may conflict. What it received before its last start is ignored. Bound: the
-// current height of each machine.
+// Proofs are derived from the frames that a node reads: whole certificates, and single votes only of honest validators,
+// because those of others may conflict. What it received before its last start is ignored. Bound: the current height of
+// each machine.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -22,7 +22,7 @@ const NIL = "00".repeat(32);
 const ROUNDS_AHEAD = 2;
 const KEPT_ROUNDS = 60;
 
-/** A machine, as far as it matters here. */
+/** The part of a machine that this check reads. */
 interface Judged {
   readonly options: { readonly index: number };
 }
@@ -36,8 +36,8 @@ interface Shown {
   /** By type, round and value: the honest who voted for it, by index at genesis. */
   readonly voters: Map<string, Set<number>>;
   /**
-   * Own votes that count from the next frame on: several that a hold kept back are signed in one go, and the
-   * node is shown them after what it does in that moment.
+   * Own votes that count from the next frame on. Votes that a hold delayed are signed together, and reach the node's
+   * core only after its current step.
    */
   readonly own: Value[];
   /** By block hash: the round of its commit. */
@@ -90,7 +90,7 @@ export class ShownProofs {
     else if (message.type === "proposal") this.#proposal(shown, message.proposal);
   }
 
-  /** It may sign again: what comes now was to be signed before, whatever it was shown meanwhile. */
+  /** The hold has ended. The next signatures were requested earlier, whatever the node has received since. */
   waited(machine: Judged, height: Height): void {
     this.#waitedAt.set(machine, height);
   }
@@ -167,7 +167,7 @@ export class ShownProofs {
     );
   }
 
-  /** Of a leader that has no reason to be refused: its new block, whole; or the block that a polka waits for. */
+  /** Records an honest leader's proposal: a new full block, or the block that a polka is waiting for. */
   #proposal(shown: Shown, { proposal, block }: ProposalMessage): void {
     const { height, round, validRound, proposerIndex, blockHash } = proposal;
     if (height !== shown.height) return;
@@ -176,7 +176,7 @@ export class ShownProofs {
     if (!isAwaited && (round !== shown.round || validRound !== -1)) return;
     const index = this.#options.decisions.votersAt(height)[proposerIndex];
     if (index === undefined || this.#options.culprits.has(index)) return;
-    // Somebody may have put another body to the leader's header.
+    // Another validator may have attached a different body to the leader's header.
     if (this.#options.genuine.proposal(proposal) && bodyMatchesHeader(block))
       shown.blocks.set(toHex(blockHash), Math.max(round, latest));
   }

@@ -10,7 +10,7 @@ import type { SignRequest } from "../../src/ports.ts";
 import type { Coverage } from "./coverage.ts";
 
 const HASH_BYTES = 32;
-/** Of a proposal's sign bytes, where the round of its PoLC stands, plus one; little-endian. */
+/** The offset of validRound + 1 (little-endian) in a proposal's sign bytes. */
 const VALID_ROUND_AT = 60;
 const STEP_NAMES = ["", "proposal", "prevote", "precommit"];
 
@@ -23,7 +23,7 @@ export function validRoundIn(signBytes: Uint8Array): number {
   return view.getUint32(VALID_ROUND_AT, true) - 1;
 }
 
-/** What a signature is of, beside its bytes. */
+/** A sign request with its block hash. */
 interface Signed extends SignRequest {
   readonly hash: Uint8Array;
 }
@@ -44,7 +44,7 @@ export class Signatures {
   readonly #quorumAt: (height: number) => number;
   readonly #report: (what: string) => void;
   readonly #coverage: Coverage;
-  /** By validator and place. */
+  /** By validator, then by height, round and step. */
   readonly #signed: Map<string, Uint8Array>[];
   readonly #locks: (Lock | undefined)[];
   /** By height and round. */

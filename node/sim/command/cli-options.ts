@@ -22,7 +22,7 @@ export interface CliOptions extends Omit<RunRequest, "nodes"> {
   readonly covers: boolean;
   readonly json: boolean;
   readonly trace: boolean;
-  /** Give way to everything else on the machine. */
+  /** Run at the lowest priority. */
   readonly idle: boolean;
 }
 
@@ -70,7 +70,7 @@ export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--hei
 export function readOptions(args: readonly string[], nowMs: number): CliOptions {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
   const { faulty, covers, json, trace, twins, members, idle } = values;
-  // It has to be there before the simulator is: main.ts plants it.
+  // The bug must be planted before the simulator is loaded, which main.ts does.
   if (values.plant !== plantedName()) {
     throw new RangeError(`--plant is one of: ${PLANTED_BUGS.map(({ name }) => name).join("; ")}`);
   }
@@ -125,7 +125,7 @@ function modeOf(given: string): Mode {
   return mode;
 }
 
-/** Room for ten million runs a day. */
+/** Allows ten million runs a day. */
 const SEEDS_A_DAY = 10_000_000;
 const DAY_MS = 86_400_000;
 
@@ -136,7 +136,7 @@ function secondsOf(values: { readonly seconds?: string; readonly minutes?: strin
   return values.seconds === undefined ? undefined : wholeNumber("seconds", values.seconds, 1);
 }
 
-/** "none" and nothing are no fault. */
+/** "none" and the empty string mean no faults. */
 function faultsIn(option: string, given: string): readonly FaultName[] {
   const names = given === "" || given === "none" ? [] : given.split(",");
   return names.map((name) => {

@@ -1,4 +1,4 @@
-// What the simulator's command line answers to pipelines and people.
+// What the simulator's command line returns to pipelines and people.
 
 import { describe, expect, it } from "vitest";
 import { COUNTERS } from "../checks/coverage.ts";
@@ -35,7 +35,7 @@ const kindIn = (line: string | undefined): string => {
   return kind;
 };
 
-/** One culprit too many, which the run is not told: it fails. */
+/** One culprit too many, which the run does not expect: it fails. */
 const PLOTTERS = [0, 1].map((index) => ({ index, kind: "plotter" }));
 const BROKEN = ["--plan", JSON.stringify({ culprits: PLOTTERS })];
 
@@ -62,7 +62,7 @@ describe("simCli", () => {
   });
 
   it.each(["fast", "whole"])(
-    "%s: answers 1, the line that repeats the failure, and a smaller one that fails alike",
+    "%s: returns 1, the line that repeats the failure, and a smaller one that fails alike",
     async (mode) => {
       const way = ["--mode", mode, ...BROKEN];
       // --json spares the shrinking here.
@@ -135,7 +135,7 @@ describe("simCli", () => {
     expect(errors[0]).toContain("--only-faults deaths,jitterMs");
   });
 
-  it("traces a run, and takes the day's seeds for as long as told", async () => {
+  it("traces a run, and takes the day's seeds for the given time", async () => {
     const traced = await call("--trace", "--heights", "1");
     expect(traced.logged.some((line) => / ms {2}v0 {2}SIGNS prevote 1\/0 of /.test(line))).toBe(
       true,
@@ -169,7 +169,7 @@ describe("simCli", () => {
     [["--members", "--nodes", "7"], "sizes of their own"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
     [["--dance"], "dance"],
-  ])("answers 2 to %j", async (args, message) => {
+  ])("returns 2 to %j", async (args, message) => {
     const { code, logged, errors } = await call(...args);
     expect([code, logged]).toEqual([2, []]);
     expect(errors[0]).toContain(message);

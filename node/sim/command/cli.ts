@@ -11,12 +11,12 @@ import { MIXED_SIZES, type RunRequest, replayLine, runRequest, withSeed } from "
 import { shrink } from "./shrink.ts";
 import type { Console } from "./tool-options.ts";
 
-/** About this much work in one batch: n² a run. */
+/** The approximate work of one batch. A run counts as n². */
 const BATCH_WEIGHT = 1_000;
 /** The size that a batch of mixed ones counts as. */
 const MIXED_WEIGHT = 6;
 const PROGRESS_MS = 10_000;
-/** Failures beyond these are shown as they came. */
+/** Further failures are not shrunk. */
 const SHRUNK_FAILURES = 2;
 const LOWEST_PRIORITY = 19;
 
@@ -76,13 +76,13 @@ async function runAll(options: CliOptions, out: Console) {
   const endsAtMs = seconds === undefined ? undefined : startedAtMs + seconds * 1_000;
   let result: BatchResult = NO_RUNS;
   let lastSeed = seed;
-  let saidAtMs = startedAtMs;
+  let reportedAtMs = startedAtMs;
   await runJobs(batchesOf(options, endsAtMs), options.jobs, (part, { first, runs }) => {
     result = addResults(result, part);
     lastSeed = Math.max(lastSeed, first.seed + runs - 1);
     const nowMs = performance.now();
-    if (seconds === undefined || nowMs < saidAtMs + PROGRESS_MS) return;
-    saidAtMs = nowMs;
+    if (seconds === undefined || nowMs < reportedAtMs + PROGRESS_MS) return;
+    reportedAtMs = nowMs;
     const spent = (nowMs - startedAtMs) / 1000;
     out.error(
       `${Math.round(spent)} s: ${result.runs} runs, ${Math.round(result.runs / spent)} runs/s, seeds ${seed} to ${lastSeed}, ${result.failures.length} failures`,

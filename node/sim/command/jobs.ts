@@ -1,5 +1,5 @@
-// Runs batches, in this thread or over several: each thread takes the next batch when it is done with
-// one. Batches come from an iterator, which may be endless: whoever runs out of time stops it.
+// Runs batches in this thread or in several, each taking the next batch when it is free. The iterator of batches may be
+// endless until its time is up.
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";

@@ -4,7 +4,7 @@ import type { Counts } from "../checks/coverage.ts";
 
 export interface RunReport {
   readonly seed: number;
-  /** forked and halted: only with f + 1 faulty, where they are the right end. */
+  /** forked and halted are correct outcomes with f + 1 faulty, and occur only then. */
   readonly outcome: "ok" | "unsafe" | "stuck" | "forked" | "halted";
   readonly reason: string;
   readonly events: number;
@@ -23,7 +23,7 @@ export interface RunReport {
   readonly coverage: Counts;
 }
 
-/** Did the run show a fault of the protocol? Beyond f faulty it may stop, but not unseen. */
+/** Whether the run shows a protocol bug. With more than f faulty, a stuck run does not. */
 export const isFailure = ({ outcome }: RunReport, faulty: "f" | "f+1" = "f"): boolean =>
   outcome === "unsafe" || (outcome === "stuck" && faulty !== "f+1");
 

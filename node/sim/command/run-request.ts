@@ -1,5 +1,4 @@
-// A run as plain data: what the command line asks for, what travels to a worker, and what the line that
-// repeats a run is made of.
+// A run as plain data, for the command line, the workers and the replay command.
 
 import { NO_COUNTS } from "../checks/coverage.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
@@ -14,7 +13,7 @@ export const MODES = ["fast", "whole", "timed"] as const;
 export type Mode = (typeof MODES)[number];
 export const DEFAULT_MODE: Mode = "fast";
 
-/** Stands for a size that the seed draws: small ones often, as a run's cost grows with the square. */
+/** Lets the seed choose the size. Small sizes are more frequent, as the cost of a run is quadratic. */
 export const MIXED_SIZES = 0;
 const SIZES = [4, 4, 4, 4, 4, 7, 5, 4, 4, 6, 4, 3, 4, 8, 4, 7, 4, 10, 4, 5, 4, 13] as const;
 
@@ -40,7 +39,7 @@ export function withSeed(request: RunRequest, seed: number, mixed: boolean): Run
   return { ...request, seed, nodes: mixed ? (SIZES[seed % SIZES.length] ?? 4) : request.nodes };
 }
 
-/** Runs it. Whatever is thrown is a finding like any other: it keeps its seed. */
+/** A thrown error is reported as a failure, with its seed. */
 export function runRequest(request: RunRequest, trace?: (line: string) => void): RunReport {
   const { seed, twins, members } = request;
   try {

@@ -1,5 +1,4 @@
-// One thread of runJobs(): answers each batch with its result. It has the planted bug of the thread that
-// started it.
+// A worker thread of runJobs(). It returns each batch's result, and has the same planted bug as its parent.
 
 import { parentPort, workerData } from "node:worker_threads";
 import { plantNamed } from "../planted/plant.ts";

@@ -1,4 +1,4 @@
-// One culprit too many, which the run is not told: it fails for one of the first seeds, which is fine without
+// One culprit too many, which the run does not expect: it fails for one of the first seeds, which is fine without
 // it, and shrinks to less that fails in the same way.
 
 import { describe, expect, it } from "vitest";

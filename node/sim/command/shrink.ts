@@ -40,7 +40,7 @@ export function shrink(request: RunRequest, report: RunReport): RunRequest {
   }
 }
 
-/** Every request one step simpler, the boldest first. */
+/** Every request that is one step simpler, largest step first. */
 function simpler(request: RunRequest): readonly RunRequest[] {
   const { change } = request;
   const lower = [1, 2, 4].filter((heights) => heights < request.heights);
@@ -50,7 +50,7 @@ function simpler(request: RunRequest): readonly RunRequest[] {
   ].filter((candidate) => candidate.change === change || isChanged(candidate, request));
 }
 
-/** What culprits that have gone would forget goes with them. */
+/** Removing a culprit also removes its amnesia events. */
 function fitted(request: RunRequest, smaller: PlanChange): PlanChange {
   const change = { ...request.change, ...smaller };
   if (change.forgets === undefined) return change;
@@ -60,10 +60,10 @@ function fitted(request: RunRequest, smaller: PlanChange): PlanChange {
 const isChanged = (a: RunRequest, b: RunRequest): boolean =>
   JSON.stringify(drawFaults(a)) !== JSON.stringify(drawFaults(b));
 
-/** Parts that go as a whole: a clock or a link that is missing is a perfect one. */
+/** Parts that can be removed only as a whole: a missing clock or link is a perfect one. */
 const BY_PLACE: ReadonlySet<FaultName> = new Set<FaultName>(["clocks", "unevenLinks", "slowWays"]);
 
-/** The plan with less of one part, for each part and way: a number is 0, a list has none or all but one. */
+/** Every reduction of one part of the plan: a number becomes 0, and a list loses one or all of its entries. */
 function lesser(request: RunRequest): readonly PlanChange[] {
   const plan = drawFaults(request);
   return FAULT_NAMES.flatMap((name) => {

@@ -8,7 +8,7 @@ export interface Console {
   error(line: string): void;
 }
 
-/** @throws RangeError if the value of option `name` is no whole number from `least` on. */
+/** @throws RangeError unless the value of option `name` is a whole number of at least `least`. */
 export function wholeNumber(name: string, given: string, least: number): number {
   const value = Number(given);
   if (Number.isSafeInteger(value) && value >= least) return value;

@@ -8,7 +8,7 @@ import type { Machine, MachineEvents } from "../world/machine.ts";
 
 const STEPS = ["", "proposal", "prevote", "precommit"];
 
-/** `events`, each of which is also said in a line. */
+/** Wraps `events` so that each is also printed. */
 export function traced(
   events: MachineEvents,
   say: (line: string) => void,

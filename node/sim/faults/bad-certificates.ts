@@ -35,9 +35,9 @@ const OFTEN = 0.3;
 /** How long it waits for the votes of others. */
 const WAITS_MS = [0, 1, 5, 20] as const;
 
-/** Certificates that prove too little: in place of those that the node shows, and with its votes. */
+/** Sends insufficient certificates, instead of the node's own and along with its votes. */
 export const certifier: Behaviour = (culprit) => {
-  /** Precommits that nobody gets: all others are needed then, and as long as one is late, the lie may be believed. */
+  /** Withheld precommits. All other votes are then needed, so the false certificate matters while one is late. */
   const withheld = new WeakMap<Vote, boolean>();
   const isWithheld = (vote: Vote): boolean => {
     const known = withheld.get(vote) ?? (vote.type === PRECOMMIT && culprit.rng.chance(WITHHELD));
@@ -74,7 +74,7 @@ function shortened(certificate: Certificate, count: number): Certificate {
   return { ...certificate, signers, signatures: certificate.signatures.slice(0, count) };
 }
 
-/** One voter less than there is; in its place perhaps the culprit once more, with another vote. */
+/** Drops one voter, and may add a second vote of the culprit instead. */
 function shortenedRound(
   culprit: CulpritAdapter,
   { certificate }: Extract<Message, { type: "roundCertificate" }>,
@@ -111,7 +111,7 @@ function shortCertificates(culprit: CulpritAdapter, vote: Vote): readonly Outgoi
   return rng.chance(0.5) ? [lie] : [...sent({ type: "vote", vote }), lie];
 }
 
-/** Values of the latest round that has them, with the votes of a quorum but for one, or more. */
+/** The latest round's values that are at most one vote short of a quorum. */
 function almostQuorums({ seen, quorum }: CulpritAdapter): readonly VotesFor[] {
   const strong = seen.tallies.filter(({ votes }) => votes.size >= quorum - 1);
   const latest = Math.max(...strong.map(({ round }) => round));
@@ -136,7 +136,7 @@ function signerTwice(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   return { ...short, signers, signatures: short.signatures.toSpliced(at, 0, signature) };
 }
 
-/** All true votes there are, the last of them replaced: whoever stops at a quorum does not see it. */
+/** All real votes, with the last signature replaced. A verifier that stops at a quorum misses it. */
 function lastWrong({ seen, count }: CulpritAdapter, tally: VotesFor): Certificate {
   const whole = certificateOf(tally, seen.height, count);
   return { ...whole, signatures: [...whole.signatures.slice(0, -1), new Uint8Array(64).fill(3)] };
@@ -154,14 +154,14 @@ function padded(whole: Certificate): Certificate {
   };
 }
 
-/** With a signature in place of a true one, of which others may have seen the true one. */
+/** Replaces one signature, whose real version the receiver may have cached. */
 export function resigned<T extends Pick<Certificate, "signatures">>(certificate: T, rng: Rng): T {
   const { signatures } = certificate;
   const at = rng.int(signatures.length);
   return { ...certificate, signatures: signatures.with(at, new Uint8Array(64).fill(2)) };
 }
 
-/** As many votes as there are, said to be for another block. */
+/** Real votes, attributed to another block. */
 function misquoted(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   const { seen, count, rng } = culprit;
   return { ...certificateOf(tally, seen.height, count), blockHash: seen.anyHash(rng) };
@@ -228,7 +228,7 @@ function oneVoterShort(culprit: CulpritAdapter, own: Vote): Outgoing {
   });
 }
 
-/** What votes like this one are shown for: to enter the next round. */
+/** The round certificate that votes like this one would form. */
 const reasonAfter = ({ type, height, round }: Vote): Omit<RoundCertificate, "groups"> => ({
   kind: type === PRECOMMIT ? "precommits" : "noQuorum",
   height,
@@ -254,7 +254,7 @@ export function forger(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[]
     const certificate = forgedCertificate(culprit, vote);
     return sent({ type: "vote", vote }, { type: "certificate", certificate });
   }
-  // True prevotes, said to be precommits.
+  // Real prevotes, labelled as precommits.
   const prevotes = certificateOf(polka, vote.height, culprit.count);
   const certificate: Certificate = { ...prevotes, type: PRECOMMIT };
   return sent({ type: "vote", vote }, { type: "certificate", certificate });

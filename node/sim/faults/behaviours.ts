@@ -16,13 +16,13 @@ import { drawSides, Plot, splitting } from "./plot.ts";
 import { keyOf } from "./seen.ts";
 
 const NOTHING: readonly Outgoing[] = [];
-/** Arrives this long before the receiver gives up. */
+/** A delayed message arrives this long before the receiver's timeout. */
 const JUST_BEFORE_MS = 2;
-/** Votes of a quitter. */
+/** The most votes that a quitter sends. */
 const QUITS_WITHIN = 20;
 const ONES_HASH = new Uint8Array(32).fill(1);
 
-/** What is no part of consensus. */
+/** Message types outside consensus. */
 const OTHER: ReadonlySet<Message["type"]> = new Set<Message["type"]>([
   "status",
   "getBlocks",
@@ -38,7 +38,7 @@ const isConsensus = ({ type }: Message): boolean => !OTHER.has(type);
 
 const asItIs: Behaviour = () => () => undefined;
 
-/** Other votes only: what it passes on for others goes out as it is. */
+/** Alters only the node's own votes, not those that it forwards. */
 const votes =
   (change: (culprit: CulpritAdapter, vote: Vote) => readonly Outgoing[] | undefined): Behaviour =>
   (culprit) =>
@@ -108,7 +108,7 @@ const delayer: Behaviour = (culprit) => (message, to) => {
   return [{ frame: encodeFrame(message), delayMs }];
 };
 
-/** Other proposals only, if they are whole. */
+/** Alters only the node's own full proposals. */
 const proposals =
   (
     change: (culprit: CulpritAdapter, message: ProposalMessage) => ProposalMessage | undefined,
@@ -125,15 +125,15 @@ const staleProposer: Behaviour = (culprit) => {
   return (message, to) => (message.type === "vote" ? vote(message, to) : propose(message, to));
 };
 
-/** Old values as a staleProposer proposes them, and votes as they are. */
+/** Proposes old values like a staleProposer, but votes honestly. */
 const reviver: Behaviour = proposals((culprit, own) => {
   const old = stale(culprit, own);
   return old === own ? undefined : old;
 });
 
 /**
- * In place of most proposals one bad block for all, and votes for it, so that it could be decided; sometimes another
- * one for each.
+ * Replaces most proposals with one bad block and votes for it, so that it could be decided. Sometimes each receiver
+ * gets a different one.
  */
 const badProposer: Behaviour = (culprit) => {
   const made = new WeakMap<ProposalMessage, () => ProposalMessage | undefined>();

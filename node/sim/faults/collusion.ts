@@ -1,10 +1,10 @@
-// Colluders have two blocks and two sides, as plotters do (plot.ts). A plotter tries to fork the chain; colluders try
-// to make rounds fail, which is what the view-change table measures. They are honest until one of them leads, as
-// whoever votes twice is out two heights later. Then all follow one of three plans in each round, drawn by the seed:
-// like: each half is voted with, in both steps: the larger half may decide alone; lock: each half is prevoted with,
-// and precommitted nil: the larger half locks and nobody decides; swap: each half is prevoted against: no polka
-// anywhere, and all votes are in at once. In a round of an honest leader half of the honest hear the culprits' votes,
-// the others nil. They show no certificates.
+// Colluders use two blocks and two sides, like plotters (plot.ts). But they try to make rounds fail, not to fork the
+// chain, which is what the view-change table measures. They are honest until one of them leads, because a double vote
+// gets a validator ejected two heights later. Then the seed draws one plan per round:
+// - like: vote with each half in both steps, so the larger half may decide alone;
+// - lock: prevote with each half and precommit nil, so the larger half locks and nobody decides;
+// - swap: prevote against each half, so there is no polka and all votes arrive at once.
+// Under an honest leader, half of the honest nodes get their votes and the others nil. They send no certificates.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { PREVOTE } from "@timecoin/protocol/types/chain";

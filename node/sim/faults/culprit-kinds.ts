@@ -29,7 +29,7 @@ export const CULPRIT_KINDS = [
   "amnesia",
 ] as const;
 
-/** What a culprit of any kind may do besides: seldom, so that most of what it says stays that of its kind. */
+/** Extra behaviours that any culprit may show. They are rare, so that its own kind dominates. */
 export const SIDELINES = [
   "forger",
   "certifier",

@@ -23,7 +23,7 @@ export interface Receiver {
   readonly index: number;
 }
 
-/** What becomes of one frame on its way to one peer; undefined: it goes out as it is. */
+/** What to send to one peer instead of a frame; undefined sends it unchanged. */
 export type Send = (message: Message, to: Receiver) => readonly Outgoing[] | undefined;
 
 /** One kind of misbehaviour, for one culprit. */
@@ -31,10 +31,10 @@ export type Behaviour = (culprit: CulpritAdapter) => Send;
 
 /** What a culprit puts on one link in place of a frame. */
 export interface Outgoing {
-  /** Or what makes it once the delay is over, of what is known by then; undefined: nothing. */
+  /** A function builds the frame after the delay, from what is known then. Undefined sends nothing. */
   readonly frame: Uint8Array | (() => Uint8Array | undefined);
   readonly delayMs: number;
-  /** If there is nothing to say yet, it is tried again with each of so many frames that come. */
+  /** If the frame cannot be built yet, retry on each of this many incoming frames. */
   readonly tries?: number;
 }
 
@@ -61,10 +61,10 @@ export class CulpritAdapter {
   readonly count: number;
   readonly quorum: number;
   readonly #send: Send;
-  /** What there was nothing to say of yet. */
+  /** Frames that could not be built yet. */
   #waiting: { readonly say: () => boolean; triesLeft: number }[] = [];
 
-  /** @param behaviours the first one that changes a message has it. */
+  /** @param behaviours the first one that changes a message wins. */
   constructor(behaviours: readonly Behaviour[], world: CulpritWorld) {
     this.world = world;
     this.rng = world.rng;
@@ -88,7 +88,7 @@ export class CulpritAdapter {
     return keyOf(this.world.chain, this.index).publicKey;
   }
 
-  /** Is between a node and its links. */
+  /** Wraps the node's transport. */
   corrupt(transport: Transport): Transport {
     return around(transport, {
       start: (events) => transport.start(this.#listening(events)),
@@ -165,7 +165,7 @@ export class CulpritAdapter {
     };
   }
 
-  /** What others garble is not new. */
+  /** Frames that do not decode are ignored. */
   #hear(frame: Uint8Array): void {
     const message = this.world.reader.tryRead(frame);
     if (message === undefined) return;
@@ -187,7 +187,7 @@ export class CulpritAdapter {
 export const sent = (...messages: readonly Message[]): readonly Outgoing[] =>
   messages.map((message) => ({ frame: encodeFrame(message), delayMs: 0 }));
 
-/** A message that is made up in a while, of what is known by then. */
+/** A message that is built after a delay, from what is known then. */
 export const later = (delayMs: number, make: () => Message | undefined): Outgoing => ({
   delayMs,
   frame: () => {
@@ -196,7 +196,7 @@ export const later = (delayMs: number, make: () => Message | undefined): Outgoin
   },
 });
 
-/** Frames in which what a message needs may come: those of a round or two. */
+/** About the number of frames in a round or two. */
 const TRIES = 30;
 
 /** A message that goes out as soon as what it needs is known. */

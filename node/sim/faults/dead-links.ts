@@ -8,7 +8,7 @@ import { newRng, type Rng, shuffled } from "../world/rng.ts";
 /** How often fewer than f are silent: rounds then fail in other ways, as more votes are seen. */
 const FEWER = 0.4;
 
-/** The validators that say nothing if links are dead. */
+/** The validators that are silent in a run with dead links. */
 export function silentOnes(seed: number, nodes: number): readonly number[] {
   const rng = newRng(seed, "silent");
   const first = rng.int(nodes);
@@ -25,12 +25,12 @@ export function drawDeadLinks(nodes: number, silent: readonly number[], rng: Rng
     [...Array(nodes).keys()].filter((index) => !silent.includes(index)),
     rng,
   );
-  const standing = new Set(linksOf(honest, rng).flatMap(([a, b]) => [keyOf(a, b), keyOf(b, a)]));
+  const working = new Set(linksOf(honest, rng).flatMap(([a, b]) => [keyOf(a, b), keyOf(b, a)]));
   const kept = rng.pick([0, 0, 0.2, 0.5]);
   const dead: Way[] = [];
   for (const from of honest) {
     for (const to of honest) {
-      if (from !== to && !standing.has(keyOf(from, to)) && !rng.chance(kept)) dead.push([from, to]);
+      if (from !== to && !working.has(keyOf(from, to)) && !rng.chance(kept)) dead.push([from, to]);
     }
   }
   for (const down of rng.chance(0.5) ? silent : []) {

@@ -1,5 +1,5 @@
-// Who is Byzantine in a run, and how: mostly f validators, side by side, so that they lead in a row; one less for
-// each machine that loses its disk. Each is of one kind, and many do other things besides.
+// Draws the Byzantine validators of a run. Usually there are f, adjacent so that they lead in a row, and one fewer for
+// each machine that loses its disk. Each has one kind, and many have extra behaviours.
 
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import type { Rng } from "../world/rng.ts";
@@ -10,7 +10,7 @@ import type { Culprit, FaultPlan } from "./plan.ts";
 /** How often f + 1 culprits plot together, and how often f do. */
 const PLOTS_BEYOND = 0.7;
 const PLOTS = 0.25;
-/** How often all of them are silent and no more: then all others are needed. */
+/** How often all are only silent, so that every honest validator is needed. */
 const SILENT = 0.15;
 /** How many things a culprit does besides. */
 const BESIDES = [0, 1, 2, 3] as const;
@@ -41,7 +41,7 @@ export function drawCulprits(setting: CulpritSetting, rng: Rng): readonly Culpri
   return Array.from({ length: count }, (_, place) => ({
     kind: kind ?? drawKind(),
     index: (first + place) % nodes,
-    // Beyond f they are to fork, and not to be detected before.
+    // More than f culprits are meant to fork the chain, so they must not be detected earlier.
     also: kind === undefined && !isBeyond && !isSilent ? drawBesides(rng) : [],
   }));
 }

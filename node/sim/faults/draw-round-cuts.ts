@@ -6,7 +6,7 @@ import type { Rng } from "../world/rng.ts";
 import type { RoundCut } from "./plan.ts";
 
 const STEPS = ["proposal", "prevote", "precommit"] as const;
-/** The share of the ways that a step does not pass. */
+/** The share of directed links on which a step is blocked. */
 const SHARES = [0, 0.15, 0.3, 0.5] as const;
 const LARGE_SHARE = 0.5;
 /** How often nobody hears one validator prevote nil; and if all culprits are silent, so that each is needed. */
@@ -55,8 +55,8 @@ function anyWays(nodes: number, heightOfThree: number, rng: Rng): readonly Round
 }
 
 /**
- * As many as a quorum can do without do not see the proposal and vote nil; of the others one is not heard, and
- * so has the polka alone: it locks. The next round has a new block, for which all but that one can vote.
+ * As many validators as a quorum can spare miss the proposal and prevote nil. One of the others is not heard, so it
+ * alone has the polka and locks. The next round has a new block, for which all others can vote.
  */
 function lonePolka(nodes: number, heightOfThree: number, rng: Rng): readonly RoundCut[] {
   const lone = rng.int(nodes);
@@ -105,7 +105,7 @@ function splitPolka(
   ];
 }
 
-/** By from × nodes + to: 1 where nothing passes. */
+/** By from × nodes + to: 1 if blocked. */
 const waysOf = (nodes: number, isCut: (from: number, to: number) => boolean): readonly number[] =>
   Array.from({ length: nodes * nodes }, (_, way) =>
     Number(isCut(Math.floor(way / nodes), way % nodes)),

@@ -12,7 +12,7 @@ import { drawDeadLinks, silentOnes } from "./dead-links.ts";
 import { drawCulprits } from "./draw-culprits.ts";
 import { drawRoundCuts } from "./draw-round-cuts.ts";
 import type { Death, FaultName, FaultPlan, Partition, Payment, PlanChange } from "./plan.ts";
-import { STRANGER_KINDS } from "./untrusted-peer.ts";
+import { UNTRUSTED_PEER_KINDS } from "./untrusted-peer.ts";
 import { CALM, FAULT_NAMES, shareOf } from "./weights.ts";
 
 export interface FaultOptions {
@@ -51,14 +51,14 @@ const WIPED_LATE = 0.4;
 /** How often it is an older copy that takes its place, and that of a machine which had started late. */
 const OLD_COPY = 0.5;
 const LATE_COPY = 0.7;
-/** How often a death is that of the machine which dies most. */
+/** How often a crash hits the run's chosen victim. */
 const VICTIM = 0.6;
 /** How often it dies in the middle of what it does to its disk, and where. */
 const AT_DISK = 0.5;
 const DISK_POINTS = ["disk", "sync", "sync"] as const;
 /** How often the next process dies soon, too. */
 const AGAIN = 0.5;
-/** How often, where there are payments, one is bad, and one spends a coin again later. */
+/** In runs with payments: how often one is invalid, and how often one spends a coin again later. */
 const BAD_PAYMENTS = 0.4;
 const LAST_WALLET = WALLETS - 1;
 
@@ -129,10 +129,10 @@ export function drawFaults(options: FaultOptions): FaultPlan {
   return settled({ ...plan, ...options.change });
 }
 
-/** A machine that an older copy of its disk is put back on. */
+/** The wipe that restores an old copy of a disk, if any. */
 const oldCopyIn = ({ wipes }: FaultPlan) => wipes.find(({ isOld }) => isOld);
 
-/** Culprits that were asked for, or that cut links call for. */
+/** Culprits are always drawn if the options ask for them or dead links need them. */
 const isForced = (
   name: FaultName,
   { faulty, kind }: FaultOptions,
@@ -140,7 +140,7 @@ const isForced = (
 ): boolean =>
   name === "culprits" && (kind !== undefined || faulty === "f+1" || deadLinks.length > 0);
 
-/** Parts that must fit together do. */
+/** Makes the parts of a plan consistent. */
 function settled(plan: FaultPlan): FaultPlan {
   const { culprits, lateStarts, storms, forgets } = plan;
   const lastMs = Math.max(0, ...lateStarts.map(({ atMs }) => atMs), ...storms.map((s) => s.toMs));
@@ -176,7 +176,7 @@ const among =
   (_setting, rng) =>
     rng.pick(choices);
 
-/** What a run takes that nothing disturbs. Later it may be over. */
+/** The duration of an undisturbed run. A later fault might come too late. */
 const usualMs = ({ delayMs }: Setting): number => 8 * (20 + 4 * delayMs);
 
 const machineAt: Draw<{ readonly machine: number; readonly atMs: number }> = (setting, rng) => ({
@@ -237,7 +237,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
     a: rng.int(setting.nodes),
     b: rng.int(setting.nodes),
   })),
-  strangers: some([1, 1, 3], among(...STRANGER_KINDS)),
+  strangers: some([1, 1, 3], among(...UNTRUSTED_PEER_KINDS)),
   lateStarts: (setting, rng) => {
     const copied = oldCopyIn(setting);
     // The first blocks that it then learns lack its signature, and later ones have it.
@@ -274,7 +274,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   payments: drawPayments,
 };
 
-/** Mostly of one machine: what its log has lost shows when it starts once more. */
+/** Mostly of one machine, because what its log has lost shows only at the next restart. */
 function drawDeaths(setting: Setting, rng: Rng): readonly Death[] {
   const victim = rng.int(setting.nodes);
   return Array.from({ length: rng.pick([1, 2, 3, 5]) }, () => {
@@ -285,7 +285,7 @@ function drawDeaths(setting: Setting, rng: Rng): readonly Death[] {
       afterPoints: rng.int(60),
       ...(rng.chance(AT_DISK) ? { kind: rng.pick(DISK_POINTS) } : {}),
     };
-    // Before much else has happened: what the first death has spoilt is found by whoever starts once more.
+    // Soon, so that the restart finds any damage from the first crash.
     return rng.chance(AGAIN) ? { ...death, againAfterPoints: rng.int(rng.pick([15, 60])) } : death;
   });
 }
@@ -329,7 +329,7 @@ function drawPayments(setting: Setting, rng: Rng): readonly Payment[] {
   const bad = rng.chance(BAD_PAYMENTS)
     ? [{ ...anywhere(LAST_WALLET, rng.int(400)), fault: rng.pick(PAYMENT_FAULTS) }]
     : [];
-  // When the first is in a block already, or its rival.
+  // After the first spend, or its rival, is in a block.
   const again = rng.chance(BAD_PAYMENTS) ? [anywhere(0, 500 + rng.int(setting.healAtMs))] : [];
   const good = Array.from({ length: count }, (_, from) => from).flatMap((from) => {
     if (from > 0) return [pay(from, rng.int(nodes), rng.int(400))];

@@ -13,7 +13,7 @@ import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culp
 
 /** A share of the votes on one link. */
 const SELDOM = 0.07;
-/** A share of the prevotes: whoever has the true proposal does not look at the other one, so it costs nothing. */
+/** A share of the prevotes. A node that has the real proposal ignores this one, so the link is not at risk. */
 const OFTEN = 0.4;
 /** Own double votes that a confessor keeps, and how old they are when a late one shows them. */
 const MAX_KEPT = 8;
@@ -40,7 +40,7 @@ export function impostor(culprit: CulpritAdapter, vote: Vote): readonly Outgoing
   return sent({ type: "vote", vote }, { type: "proposal", proposal });
 }
 
-/** Another's vote with its true signature, said to be for another block. */
+/** Another validator's vote and real signature, attributed to another block. */
 function misquoted({ rng, seen, index }: CulpritAdapter): Vote | undefined {
   const votes = seen.tallies.flatMap((tally) => [...tally.votes.values()]);
   const others = votes.filter((vote) => vote.validatorIndex !== index);
@@ -48,7 +48,7 @@ function misquoted({ rng, seen, index }: CulpritAdapter): Vote | undefined {
   return { ...rng.pick(others), blockHash: seen.anyHash(rng) };
 }
 
-/** Passes a leader's proposal on with another body, and answers for a block's body with another one. */
+/** Replaces the body of forwarded proposals, and of responses with a block's transactions. */
 export const swapper: Behaviour = (culprit) => (message) => {
   const { rng, seen } = culprit;
   if (message.type === "blockTxs" && message.transactions.length > 0 && rng.chance(0.5)) {
@@ -109,7 +109,7 @@ export const confessor: Behaviour = (culprit) => {
   };
 };
 
-/** Two votes at the place of `vote`, both signed by the culprit, said to be by `publicKey`. */
+/** Two conflicting votes at the position of `vote`, signed by the culprit and attributed to `publicKey`. */
 function doubleVote(culprit: CulpritAdapter, vote: Vote, publicKey: Uint8Array): Evidence {
   const { type, height, round } = vote;
   const statements = [1, 2].map((byte) => {

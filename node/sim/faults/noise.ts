@@ -94,12 +94,12 @@ function changed({ rng, seen }: CulpritAdapter, certificate: Certificate): Certi
   return { ...certificate, ...change };
 }
 
-/** Claims heights that do not exist, and responses with blocks that are not the ones. */
+/** Claims heights that do not exist, and responds with false blocks. */
 export const liar: Behaviour = (culprit) => (message) => {
   const { rng } = culprit;
   if (message.type === "status") {
     const { height } = message.status;
-    // Mostly believable: so that it is asked.
+    // Mostly plausible, so that it gets requests.
     const claimed = rng.pick([2 ** 50, height + 1_000, height + 5, 0, height, height, height]);
     return sent({ type: "status", status: { ...message.status, height: claimed } });
   }

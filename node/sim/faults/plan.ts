@@ -6,7 +6,7 @@
 import type { PaymentFault } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
-import type { StrangerKind } from "./untrusted-peer.ts";
+import type { UntrustedPeerKind } from "./untrusted-peer.ts";
 
 /** A share of the links that is dead for a while. */
 export interface Partition {
@@ -27,16 +27,16 @@ export interface Partition {
 }
 
 /**
- * One step of a round, certificates of it included, that does not pass some ways, however often it is said; or
- * certificates of its prevotes alone.
+ * Blocks one step of a round on some directed links, including its rebroadcasts and certificates. Or blocks only the
+ * certificates of its prevotes.
  */
 export interface RoundCut {
   readonly round: number;
   /** nil: prevotes for nothing. */
   readonly step: "proposal" | "prevote" | "precommit" | "polc" | "nil";
-  /** Of three heights in a row, the one that it is about. */
+  /** Which of every three heights it applies to. */
   readonly heightOfThree: number;
-  /** By from × nodes + to: 1 where it does not pass. */
+  /** By from × nodes + to: 1 if blocked. */
   readonly ways: readonly number[];
 }
 
@@ -53,9 +53,9 @@ export interface MachineAt {
 }
 
 export interface Death extends MachineAt {
-  /** Points of its gate that it still passes. */
+  /** The number of crash points that it still passes. */
   readonly afterPoints: number;
-  /** It dies at the next point of this kind then; sync: what it has written may be there in part. */
+  /** It then crashes at the next point of this kind. At "sync", a write may survive in part. */
   readonly kind?: "disk" | "sync";
   /** The same of the next process, if that one dies, too. */
   readonly againAfterPoints?: number;
@@ -84,9 +84,9 @@ export interface Culprit {
   readonly afterHeight?: number;
 }
 
-/** The parts of a plan that are no faults. A seed draws the first two; the tables of timed runs set all. */
+/** The parts of a plan that are not faults. A seed draws the first two; timed tables set all. */
 interface Conditions {
-  /** One way, of a frame. */
+  /** One-way delay of a frame. */
   readonly delayMs: number;
   readonly healAtMs: number;
   /** How far wall clocks are off at most after healing. */
@@ -132,7 +132,7 @@ export interface FaultPlan extends Conditions {
   /** Byzantine validators. */
   readonly culprits: readonly Culprit[];
   /** Peers that are not validators. */
-  readonly strangers: readonly StrangerKind[];
+  readonly strangers: readonly UntrustedPeerKind[];
   /** The nodes that start later than the others. */
   readonly lateStarts: readonly MachineAt[];
   readonly deaths: readonly Death[];
@@ -151,7 +151,7 @@ export interface FaultPlan extends Conditions {
   readonly clocks: readonly MachineError[];
   readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
-  /** Blocks that stand when the run begins. */
+  /** The number of blocks that exist when the run begins. */
   readonly startHeight: number;
 }
 
@@ -160,10 +160,10 @@ export type FaultName = Exclude<keyof FaultPlan, keyof Conditions>;
 /** Parts of a plan that replace the drawn ones. */
 export type PlanChange = Partial<FaultPlan>;
 
-/** One run in so many has its blocks judged by a second ledger; a number that nothing else of a seed turns on. */
+/** One run in this many has the second ledger. No other choice by seed uses this modulus. */
 const RUNS_PER_SECOND_LEDGER = 7;
 
-/** If somebody puts into blocks what is no block's, and if an epoch ends, a second ledger always looks. */
+/** The second ledger always runs if a culprit builds invalid blocks or an epoch ends. */
 export const isJudgedTwice = (
   seed: number,
   { culprits, payments, startHeight }: FaultPlan,
@@ -174,7 +174,7 @@ export const isJudgedTwice = (
   culprits.some(({ kind, also = [] }) => [kind, ...also].includes("badProposer"));
 
 /** E.g. "equivocator+mute at 2". */
-export const wordsFor = ({ kind, index, also = [] }: Culprit): string =>
+export const describeCulprit = ({ kind, index, also = [] }: Culprit): string =>
   `${[kind, ...also].join("+")} at ${index}`;
 
 /** Are links slow or dead permanently? */

@@ -1,6 +1,6 @@
-// Two blocks in one round, each for its side of the honest, and votes for both: what an equivocator does alone and
-// plotters do together. If both blocks have a commit, some of those who have not decided yet are shown both.
-// Colluders have the same plot and vote otherwise (collusion.ts).
+// Two blocks in one round, each sent to one side of the honest validators, with votes for both. An equivocator does
+// this alone, and plotters together. If both blocks get a commit, some undecided nodes are sent both. Colluders use the
+// same split but vote differently (collusion.ts).
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
@@ -109,7 +109,7 @@ function newPair(culprit: CulpritAdapter, message: ProposalMessage): Pair {
   return { first: message.proposal.blockHash, second };
 }
 
-/** Each side is voted with, whatever the node itself would say. */
+/** Votes with each side, whatever the node itself voted. */
 function vote(culprit: CulpritAdapter, plot: Plot, own: Vote, index: number) {
   const blocks = plot.blocksFor(index, own);
   if (blocks === undefined) return undefined;

@@ -1,5 +1,5 @@
-// What a Byzantine validator knows of the current height, from the frames that it hears and sends: proposals, votes
-// and polkas, as material for what it makes up. Bounds: MAX_PROPOSALS, MAX_TALLIES.
+// What a Byzantine validator has seen of the current height: proposals, votes and polkas, as material for its
+// forgeries. Bounds: MAX_PROPOSALS, MAX_TALLIES.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { type Certificate, PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";

@@ -11,29 +11,29 @@ import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { addressesOf, type Chain, payment } from "../world/chain.ts";
 import type { Rng } from "../world/rng.ts";
 
-export const STRANGER_KINDS = ["claimer", "asker", "payer"] as const;
-export type StrangerKind = (typeof STRANGER_KINDS)[number];
+export const UNTRUSTED_PEER_KINDS = ["claimer", "asker", "payer"] as const;
+export type UntrustedPeerKind = (typeof UNTRUSTED_PEER_KINDS)[number];
 
 const TURN_MS = 40;
 const TURNS = 25;
 const PER_TURN = 2;
 const FAR = 2 ** 40;
 
-interface StrangerWorld {
+interface UntrustedPeerWorld {
   readonly chain: Chain;
   readonly time: VirtualClock;
   readonly hub: MemoryHub;
   readonly rng: Rng;
 }
 
-export class Stranger {
-  readonly #kind: StrangerKind;
-  readonly #world: StrangerWorld;
+export class UntrustedPeer {
+  readonly #kind: UntrustedPeerKind;
+  readonly #world: UntrustedPeerWorld;
   readonly #transport: MemoryTransport;
   #requestId = 0;
 
-  /** @param place tells untrusted peers of a run apart. */
-  constructor(kind: StrangerKind, place: number, world: StrangerWorld) {
+  /** @param place distinguishes the untrusted peers of a run. */
+  constructor(kind: UntrustedPeerKind, place: number, world: UntrustedPeerWorld) {
     this.#kind = kind;
     this.#world = world;
     const nodeKey = new Uint8Array(32).fill(0xee, 1).fill(place, 0, 1);

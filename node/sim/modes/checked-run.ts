@@ -19,7 +19,7 @@ import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 
 export interface SeedOptions {
   readonly seed: number;
-  /** Takes what every node hears, notes and signs, as lines. */
+  /** Receives one line for everything that a node reads, logs and signs. */
   readonly trace?: ((line: string) => void) | undefined;
 }
 
@@ -67,13 +67,13 @@ export abstract class CheckedRun implements MachineEvents {
     });
   }
 
-  /** One way, of a frame or without one of a dial; undefined: it is lost. */
+  /** The one-way delay of a frame, or of a dial if there is no frame. Undefined means lost. */
   protected abstract delayMs(from: string, to: string, frame?: Uint8Array): number | undefined;
 
   /** Asked before each event: how the run has ended, or undefined if it goes on. */
   protected abstract end(isDrained: boolean): End | undefined;
 
-  /** Runs the clock until a check fails, the run has ended or nothing happens any more. */
+  /** Runs the clock until a check fails, the run ends or no event is left. */
   protected play(): End {
     const { violations } = this.checks;
     for (let isDrained = false; violations.length === 0; this.counts.events++) {
@@ -103,7 +103,7 @@ export abstract class CheckedRun implements MachineEvents {
   }
 
   /** Each machine's height, for the report of a stuck run. */
-  protected get standing(): string {
+  protected get heightsText(): string {
     return this.machines.map(({ height }) => height).join();
   }
 

@@ -1,6 +1,6 @@
-// A chain at the limit of its changes: a block a second, and in every epoch one join or one exit, in turn. The validator
-// that has been there longest leaves, and its node is stopped. Bonds come back after 100 blocks. One founder is silent all
-// the time. Each request is sent as early as possible, so the chain must refuse it until the next epoch.
+// A chain at its limit of set changes: one block per second, and alternately one join or one exit per epoch. The oldest
+// validator leaves, and its node is stopped. Bonds are released after 100 blocks. One founder is always silent. Each
+// request is sent as early as possible, so the chain must reject it until the next epoch.
 
 import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";

@@ -1,8 +1,7 @@
-// A crash at every boundary at which a node makes something durable: before each change of the disk under
-// the write-ahead log and the sign state (so also after the one before), around each batch of the store,
-// and before each frame. For each, every state that the disk may be found in: nothing of what was not
-// synced, names alone, half of it, all of it; a batch lost or written. What it assumes of the database is
-// its contract, one atomic batch: the real one is killed at random in level-store.test.ts.
+// Crashes a node at every durability boundary: before each disk change for the write-ahead log and the sign state,
+// around each store batch, and before each frame. For each crash it tries every possible disk state: of the unsynced
+// data nothing, only names, half or all survives, and a batch is lost or written. It assumes that a database batch is
+// atomic, which level-store.test.ts checks by killing the real one.
 
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { BatchKeeps } from "../../test/memory/memory-store.ts";
@@ -38,14 +37,14 @@ export interface CrashPointsReport {
 type Death = Omit<PlannedDeath, "forgetful" | "lyingDisks">;
 
 const MAX_FAILURES = 20;
-/** Every so many points, all nodes lose power at once; and, elsewhere, the start fails too. */
+/** At every nth point all nodes lose power at once. At others, the restart crashes too. */
 const ALL_EVERY = 5;
 const AGAIN_EVERY = 3;
 /** The points of a start that a second death visits in turn. */
 const START_POINTS = 12;
 const MAX_DOWN_MS = 400;
 
-/** Tries the deaths; all of them take minutes, a stride of 100 seconds. */
+/** Trying all crashes takes minutes. A stride of 100 takes seconds. */
 export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport {
   const { stride = 1, offset = 0, forgetful = false, lyingDisks = false } = options;
   const points = { disk: 0, send: 0, store: 0 };
@@ -74,9 +73,9 @@ export function crashPoints(options: CrashPointsOptions = {}): CrashPointsReport
   return { points, deaths: deaths.length, tried, recovered, doubleSigns, failures };
 }
 
-/** Every way to die at one point: alone, in places with all others, in places twice. */
+/** Every crash at one point: alone, at some points with all other nodes, at some twice. */
 function deathsAt(node: number, point: number, kind: PointKind): readonly Death[] {
-  // Before a frame nothing is on its way to the disk; what may be there is visited all the same.
+  // No write is pending before a frame, but both extremes are tried anyway.
   const disks: readonly CrashKeeps[] = kind === "send" ? ["nothing", "everything"] : ALL_CRASHES;
   const batches: readonly BatchKeeps[] = kind === "send" ? ["lost"] : ["lost", "kept"];
   const downMs = (point * 37) % MAX_DOWN_MS;

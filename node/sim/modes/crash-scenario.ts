@@ -1,6 +1,5 @@
-// One run of four whole nodes in which nothing goes wrong but what the caller plans: a death at one point of one
-// node, or of all at once, with given losses. The script provokes what makes a log long: two heights whose first
-// round fails, and payments.
+// One run of four nodes whose only fault is the planned crash, of one node or of all at once. The script makes the log
+// long: it has payments, and two heights whose first round fails.
 
 import { decodeFrame } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -119,7 +118,7 @@ class CrashScenario extends CheckedRun {
   protected end(): End | undefined {
     if (this.time.monotonicMs() > BOUND_MS) {
       const victim = `the victim ${this.#signedAgain ? "signs" : "has not signed"}`;
-      const reason = `not at height ${this.#target}, but at ${this.standing}; ${victim}`;
+      const reason = `not at height ${this.#target}, but at ${this.heightsText}; ${victim}`;
       return { outcome: "stuck", reason };
     }
     const heights = this.machines.map(({ height }) => height);

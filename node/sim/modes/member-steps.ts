@@ -1,5 +1,5 @@
-// What is asked of the members of a chain in a run, as steps: each says what to send, and how the chain shows that it is
-// done. Each request spends a wallet of its own, so a step that is sent again is done once. Played by members-run.ts.
+// The validator requests of a run, as steps for members-run.ts. Each has a transaction to send and a condition that
+// shows it is done. Each spends its own wallet, so sending it again is harmless.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import {

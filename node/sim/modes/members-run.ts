@@ -86,7 +86,7 @@ export abstract class MembersRun extends CheckedRun {
 
   protected end(): End | undefined {
     if (this.time.monotonicMs() > this.#options.deadlineMs) {
-      const reason = `${this.#steps.length} steps are left at ${this.standing}`;
+      const reason = `${this.#steps.length} steps are left at ${this.heightsText}`;
       return { outcome: "stuck", reason };
     }
     if (this.#height < this.#target) return undefined;
@@ -100,7 +100,7 @@ export abstract class MembersRun extends CheckedRun {
 
   override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
     super.committed(machine, certified, head);
-    // Not inside the commit: what a person does comes from outside.
+    // Outside the commit callback, as a user's action would be.
     if (memberAt(this.chain, head, machine.options.index)?.former !== undefined)
       this.time.startTimer(1, () => this.#giveKey(machine));
     if (head.height <= this.#height) return;

@@ -1,11 +1,11 @@
-// Validators come and go by seed: 4, 5, 6, 5, 4 of them, of any tier, also over the end of an epoch. One or two
-// change their key. One founder falls silent permanently, which is f of each of these sets, and others die and come
-// back. If the silent one has left, evidence convicts it afterwards. Same options, same report.
+// Validators of any tier join and leave by seed: the set has 4, 5, 6, 5, then 4 members, also across the end of an
+// epoch. One or two rotate their key. One founder falls permanently silent, which is f of each set, and others crash
+// and restart. If the silent one has left, evidence convicts it afterwards.
 //
-// Two kinds of seeds add to that. In a busy run a payment waits for every block, and the joiners, in every second
-// such run also a founder, are further away than a block takes. The silent founder is heard until the first joiner
-// votes, so no failed round lets that one catch up. A large run has 31 founders: its set grows past the size at which
-// votes go by way of the leader and heights are announced in turns, and shrinks again.
+// In a busy run a payment is pending for every block, and the joiners (in every second such run also a founder) are
+// further away than a block takes. The silent founder stays active until the first joiner votes, so no failed round
+// lets the joiner catch up. A large run has 31 founders: its set grows past the size at which votes are relayed through
+// the leader and heights are announced in turns, and shrinks again.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";

@@ -1,6 +1,6 @@
-// How the nodes of a run are configured: as in production but for short waits. Every second seed sends compact
-// proposals, every fourth votes by way of the leader, every fifth has fixed timeouts, as has every second if all
-// frames take long, every third waits less for blocks that it asks for; a run with a storm has tiny, fixed timeouts.
+// The nodes' configuration: production's, with shorter waits. Every second seed uses compact proposals, every third a
+// shorter block request timeout, and every fourth the leader's vote relay. Every fifth has fixed timeouts, or every
+// second if all frames are slow. A run with a storm has tiny, fixed timeouts.
 
 import type { NodeOptions } from "../../src/daemon/consensus-node.ts";
 import type { FaultPlan } from "../faults/plan.ts";

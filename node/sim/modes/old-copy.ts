@@ -10,7 +10,7 @@ export function isWitnessed({ store, options }: Machine, honest: readonly Machin
   // A block holds the certificate of the one before it.
   for (let height = history.length + 2; height <= lowest; height++) {
     const signers = store.block(height)?.block.lastCommit?.signers ?? [];
-    // Once somebody has left the set, places are others.
+    // Signer indices shift once a validator has left the set.
     if (signers.length === chain.set.length && signers[index] === true) return true;
   }
   return false;

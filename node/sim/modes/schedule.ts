@@ -1,4 +1,4 @@
-// Puts the faults of a plan on the virtual clock. Called once by each run, before it begins.
+// Schedules the faults of a plan on the virtual clock.
 
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
@@ -7,7 +7,7 @@ import { type Chain, payment } from "../world/chain.ts";
 import type { Links } from "../world/links.ts";
 import type { Machine } from "../world/machine.ts";
 
-/** How soon a disk is lost that could not be yet. */
+/** The retry delay for a disk loss that came too early. */
 const AGAIN_MS = 10;
 
 interface World {

@@ -94,7 +94,7 @@ describe("simulate", () => {
     expect(tookMs("timed")).toBeGreaterThan(tookMs("fast"));
   });
 
-  it("says that a run is stuck, and where it stands", () => {
+  it("says that a run is stuck, and at which heights", () => {
     const everybody = [0, 1, 2, 3];
     const deadLinks = everybody.flatMap((from) => everybody.map((to) => [from, to] as const));
     const [report] = runs(1, 1, { only: [], change: { deadLinks } });

@@ -1,8 +1,7 @@
-// One run by seed: the production node, as many of it as asked for, on a virtual clock, network and disks, under the
-// faults of the seed's plan. A run is unsafe if a check fails, and stuck if nothing happens any more or where, after
-// all faults have healed, the honest nodes do not reach the target within LIVENESS_BOUND_MS of virtual time, or over
-// slow links the next height within SLOW_BOUND_MS. Same options, same report. The tables of timed runs are such runs
-// with a plan of their own (timed/run.ts).
+// One seeded run: production nodes on a virtual clock, network and disks, under the seed's fault plan. A run is unsafe
+// if a check fails. It is stuck if no event is left, or if after healing the honest nodes do not reach the target
+// within LIVENESS_BOUND_MS of virtual time (over slow links: the next height within SLOW_BOUND_MS). The same options
+// give the same report. Timed tables use such runs with their own plan (timed/run.ts).
 
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
@@ -12,9 +11,15 @@ import { BEHAVIOURS } from "../faults/behaviours.ts";
 import { newCollusion } from "../faults/collusion.ts";
 import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
-import { type Culprit, type FaultPlan, isJudgedTwice, isSlow, wordsFor } from "../faults/plan.ts";
+import {
+  type Culprit,
+  describeCulprit,
+  type FaultPlan,
+  isJudgedTwice,
+  isSlow,
+} from "../faults/plan.ts";
 import { drawSides, Plot, splitting } from "../faults/plot.ts";
-import { Stranger } from "../faults/untrusted-peer.ts";
+import { UntrustedPeer } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
@@ -43,7 +48,10 @@ import { schedule } from "./schedule.ts";
 
 /** Virtual time after healing within which all honest nodes must reach the target. */
 const LIVENESS_BOUND_MS = 60_000;
-/** For each height if links are slow or dead permanently: there one takes seconds, with dozens of nodes a minute. */
+/**
+ * The bound per height if links are permanently slow or dead. A height then takes seconds, or a minute with dozens of
+ * nodes.
+ */
 const SLOW_BOUND_MS = 240_000;
 /** Heights that must still be decided after healing. */
 const HEIGHTS_AFTER_HEAL = 2;
@@ -139,7 +147,7 @@ export class Simulation extends CheckedRun {
 
   run(): RunReport {
     this.#startAll();
-    return this.report(this.play(), this.#plan.culprits.map(wordsFor).join(", ") || "none");
+    return this.report(this.play(), this.#plan.culprits.map(describeCulprit).join(", ") || "none");
   }
 
   protected delayMs(from: string, to: string, frame?: Uint8Array): number | undefined {
@@ -160,7 +168,10 @@ export class Simulation extends CheckedRun {
     }
     if (this.counts.events > (this.#options.maxEvents ?? MAX_EVENTS) || nowMs > this.#deadlineMs) {
       if (isForked) return { outcome: "unsafe", reason: "conflict: nobody saw the fork" };
-      return { outcome: "stuck", reason: `not at height ${this.#target}, but at ${this.standing}` };
+      return {
+        outcome: "stuck",
+        reason: `not at height ${this.#target}, but at ${this.heightsText}`,
+      };
     }
     if (halt !== undefined) return { outcome: "halted", reason: halt };
     return !isForked && this.#isComplete() ? OK : undefined;
@@ -196,7 +207,7 @@ export class Simulation extends CheckedRun {
     if (deadLinks.length > 0) coverage.once("deadLinks");
     const world = { chain: this.chain, time: this.time, hub: this.hub, rng: this.#rng };
     for (const [place, kind] of strangers.entries()) {
-      new Stranger(kind, place, world).start();
+      new UntrustedPeer(kind, place, world).start();
     }
     schedule(this.#plan, {
       chain: this.chain,
@@ -266,7 +277,7 @@ export class Simulation extends CheckedRun {
     return true;
   }
 
-  /** The world behaves from now on; Byzantine validators do not. */
+  /** Ends the temporary faults. Byzantine validators continue. */
   #heal(): void {
     const { clockErrorMs } = this.#plan;
     this.links.heal();

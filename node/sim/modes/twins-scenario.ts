@@ -27,7 +27,7 @@ const groupIn = (code: RoundCode, process: number): number =>
   process === 0 ? 0 : (code >> (process - 1)) & 1;
 const PROCESSES = [0, 1, 2, 3, COPY];
 
-/** What becomes of every round where process p is called `names[p]`. */
+/** How each round code maps if process p is renamed to `names[p]`. */
 function renamed(names: readonly number[]): readonly RoundCode[] {
   return Array.from({ length: CODES }, (_, code) => {
     const groups = PROCESSES.map((process) => groupIn(code, names.indexOf(process)));
@@ -55,7 +55,7 @@ const numberOf = (rounds: readonly RoundCode[]): number =>
 
 let firstRounds: readonly (readonly RoundCode[])[] | undefined;
 
-/** All beginnings, one of each kind; made on first use. */
+/** All scenarios of the first three rounds, up to renaming. Computed on first use. */
 function beginnings(): readonly (readonly RoundCode[])[] {
   if (firstRounds !== undefined) return firstRounds;
   const made: (readonly RoundCode[])[] = [];
@@ -74,7 +74,7 @@ function beginnings(): readonly (readonly RoundCode[])[] {
   return made;
 }
 
-/** Seeds from 0 to here, exclusively, go through all beginnings; those from here on are drawn. */
+/** Seeds below this cover the first three rounds exhaustively. Higher seeds are random. */
 export const exhaustiveSeeds = (): number => beginnings().length;
 
 /** The scenario of a seed. What the beginnings leave open is drawn. */

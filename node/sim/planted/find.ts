@@ -1,7 +1,7 @@
-// npm run sim:planted: looks for planted bugs by random seeds, all of them if none is named. Each has processes of
-// its own. Every bug gets a little CPU time first; those not found get more, until the budget. A finding counts if
-// the same run is safe and live without the bug. With --state what is known is kept in a file, so that a search that
-// was cut short (--for-seconds) goes on where it stopped. --out writes planted-bugs.json and planted-bugs.md.
+// npm run sim:planted: searches for planted bugs with random seeds, for all if none is named. Every bug gets a little
+// CPU time first, and those not found get more, up to the budget. A finding counts only if the same run is safe and
+// live without the bug. --state saves progress, so that a search cut short by --for-seconds can resume. --out writes
+// planted-bugs.json and planted-bugs.md.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -37,9 +37,9 @@ const budget = positive("budget-cpu-seconds");
 const endsAtMs = performance.now() + 1_000 * Number(values["for-seconds"]);
 const known = PLANTED_BUGS.map(({ name }) => name);
 const names = values.all || values.bug.length === 0 ? known : values.bug;
-const stranger = names.find((name) => !known.includes(name));
-if (stranger !== undefined)
-  refuse(`--bug: there is no "${stranger}"; there are: ${known.join("; ")}`);
+const unknown = names.find((name) => !known.includes(name));
+if (unknown !== undefined)
+  refuse(`--bug: there is no "${unknown}"; there are: ${known.join("; ")}`);
 const searches = load(values.state);
 
 for (const turn of TURNS.filter((seconds, place) => seconds <= budget || place === 0)) {
@@ -77,7 +77,7 @@ function refuse(reason: string): never {
   process.exit(2);
 }
 
-/** Spends on a bug until it is found or has had `cpuSeconds` in all. */
+/** Searches until the bug is found or has used `cpuSeconds` in total. */
 async function searchUpTo(name: string, cpuSeconds: number): Promise<void> {
   let search = searches.get(name) ?? {
     name,
@@ -102,7 +102,7 @@ async function searchUpTo(name: string, cpuSeconds: number): Promise<void> {
     };
     searches.set(name, search);
     save(values.state);
-    tell(search);
+    logProgress(search);
   }
 }
 
@@ -110,12 +110,12 @@ function firstSeed(): number {
   return values.seed === undefined ? Math.floor(Math.random() * 2 ** 40) : Number(values.seed);
 }
 
-/** The run is well if the bug is not planted. */
+/** Whether the same run passes without the bug. */
 function isTheBug({ request }: Finding): boolean {
-  const isWell = !isFailure(runRequest(request), request.faulty);
-  if (!isWell)
+  const passes = !isFailure(runRequest(request), request.faulty);
+  if (!passes)
     console.error(`seed ${request.seed}, ${request.nodes} nodes: fails without any planted bug`);
-  return isWell;
+  return passes;
 }
 
 async function runTrial(trial: Trial): Promise<TrialResult> {
@@ -135,7 +135,7 @@ async function runTrial(trial: Trial): Promise<TrialResult> {
   return JSON.parse(output) as TrialResult;
 }
 
-function tell({ name, runs, cpuSeconds, found }: Search): void {
+function logProgress({ name, runs, cpuSeconds, found }: Search): void {
   const what = found === undefined ? "not yet" : `${found.outcome}: ${found.reason}`;
   console.error(`${cpuSeconds.toFixed(1)} s, ${runs} runs: ${name}: ${what}`);
 }

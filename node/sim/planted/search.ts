@@ -1,17 +1,16 @@
-// The search for a planted bug as plain data: which runs are tried, in which order, and what a part of the
-// search brings. Shared by find.ts and the processes that it starts (trial.ts).
+// The search for a planted bug as plain data: the runs to try, their order, and their results.
 
 import type { RunRequest } from "../command/run-request.ts";
 import { newRng } from "../world/rng.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
-/** One with a wrong quorum that shows nowhere else (n = 3k + 2) among them. */
+/** Includes n = 3k + 2, the only size at which one wrong quorum shows. */
 const SIZES = [4, 5, 7] as const;
 const HEIGHTS = 8;
-/** Fast runs hide what the formats on the disk do wrong. */
+/** Fast runs hide bugs in the file formats. */
 const MODES = ["fast", "whole"] as const;
 
-/** Where a search goes on: its seeds begin at `seed`, and so many runs of it are done. */
+/** Where a search resumes: its first seed, and the number of runs done. */
 export interface SearchPosition {
   readonly seed: number;
   readonly runs: number;
@@ -38,7 +37,7 @@ export interface TrialResult {
   readonly found: Finding | undefined;
 }
 
-/** One seed a run: at another size, or in the other mode, it brings much the same faults once more. */
+/** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   place: SearchPosition,
   bug: Pick<PlantedBug, "faulty" | "members">,

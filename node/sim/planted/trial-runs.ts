@@ -6,7 +6,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { plant } from "./plant.ts";
 import { bugNamed } from "./planted-bugs.ts";
 import { runsFrom, type Trial } from "./search.ts";
-import type { TrialNews } from "./trial.ts";
+import type { TrialMessage } from "./trial.ts";
 
 const { name, from } = workerData as Trial;
 const bug = bugNamed(name);
@@ -30,7 +30,7 @@ for (const request of runsFrom(from, bug)) {
   break;
 }
 
-function say(news: TrialNews): void {
+function say(message: TrialMessage): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
-  parentPort?.postMessage(news);
+  parentPort?.postMessage(message);
 }

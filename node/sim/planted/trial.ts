@@ -1,17 +1,16 @@
-// Looks for one planted bug in a process of its own: runs of the default mix from a seed on, until one fails
-// or the CPU time is spent. Says what it found as one line of JSON. The runs are in a thread (trial-runs.ts),
-// so that a bug that makes one of them endless is found as well. Started by find.ts.
+// Searches for one planted bug in its own process, until a run fails or the CPU time is spent, and prints the result as
+// one JSON line. The runs are in a worker thread (trial-runs.ts), so that an endless one is detected too.
 
 import { Worker } from "node:worker_threads";
 import type { RunRequest } from "../command/run-request.ts";
 import type { Finding, Trial, TrialResult } from "./search.ts";
 
-/** A run that takes so much is endless: the longest ones end after MAX_EVENTS, in a few seconds. */
+/** A run that takes this long is endless: the longest ones reach MAX_EVENTS in a few seconds. */
 const ENDLESS_CPU_SECONDS = 20;
 const LOOK_MS = 1_000;
 
-/** What the thread says: what it runs next, or what it found. */
-export type TrialNews =
+/** A message from the worker: its next run, or its finding. */
+export type TrialMessage =
   | { readonly type: "runs"; readonly request: RunRequest }
   | { readonly type: "found"; readonly found: Finding };
 
@@ -20,13 +19,13 @@ let runs = 0;
 let current: RunRequest | undefined;
 let beganAt = cpuSecondsNow();
 const thread = new Worker(new URL("./trial-runs.ts", import.meta.url), { workerData: trial });
-thread.on("message", (news: TrialNews) => {
-  if (news.type === "found") return end(news.found);
+thread.on("message", (message: TrialMessage) => {
+  if (message.type === "found") return end(message.found);
   const nowCpuSeconds = cpuSecondsNow();
   const isOver = nowCpuSeconds >= trial.budgetCpuSeconds || runs >= (trial.maxRuns ?? Infinity);
   if (isOver) return end(undefined);
   runs++;
-  current = news.request;
+  current = message.request;
   beganAt = nowCpuSeconds;
 });
 thread.on("error", (error) => {

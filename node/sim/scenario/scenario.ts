@@ -1,7 +1,6 @@
-// The scenario language: lines of input for one core, and under each the whole trace of its effects. A file in
-// node/scenarios is both test and golden: runScenario() returns it with the effects as they are now, and the test
-// compares. Values are letters; a block is of the round that first names it (of its validRound, if a re-proposal is
-// the first).
+// The scenario language: input lines for one core, each followed by the trace of its effects. A file in node/scenarios
+// is both test and golden: runScenario() regenerates it, and the test compares. Letters name blocks. A block belongs to
+// the round that first names it, or to its validRound if a re-proposal does.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";

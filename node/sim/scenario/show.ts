@@ -1,5 +1,4 @@
-// How scenarios and traces show what the core does: one line an effect, values as the letters they
-// stand for.
+// Formats the core's effects for scenarios and traces, one per line, with blocks as letters.
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { Certificate } from "@timecoin/protocol/types/chain";
@@ -14,7 +13,6 @@ export function nameOf(hash: Uint8Array): string {
   return first === 0 ? "nil" : String.fromCharCode(first);
 }
 
-/** Where the core stands. */
 export function showState({ round, step, lock, valid, validRound }: ConsensusState): string {
   const locked = lock === undefined ? "none" : `${nameOf(lock.hash)}@${lock.round}`;
   const best = valid === undefined ? "none" : `${nameOf(valid.hash)}@${validRound}`;
@@ -56,7 +54,7 @@ export function showEffect(effect: Effect): string {
     case "broadcastRoundCertificate":
       return `broadcast ${showRoundCertificate(effect.certificate)}`;
     case "standsStill":
-      return `stands still: round ${effect.round}`;
+      return `stalled: round ${effect.round}`;
     case "rebroadcast":
       return showRebroadcast(effect);
     case "fetchBlock":

@@ -1,6 +1,5 @@
-// The ports of a production node on a simulated processor: every input becomes a task of its thread, and every way
-// out of the node charges what it costs on a real machine (costs.ts). Nothing is done otherwise than by the ports
-// below; only when it is done changes.
+// Wraps a production node's ports for a simulated processor. Every input becomes a task of its thread, and every output
+// is charged what it costs on a real machine (costs.ts). Only the timing changes.
 
 import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
@@ -23,13 +22,13 @@ import { type Costs, costOf, HANDLED, type TaskType, transactionsOf } from "./co
 import type { Thread } from "./processor.ts";
 
 export interface ChargedNode {
-  /** Links that it has, once all stand. */
+  /** The number of links once all are connected. */
   readonly peers: number;
   readonly thread: Thread;
   readonly costs: Costs;
   readonly time: Scheduler;
   readonly reader: FrameReader;
-  /** When a frame that reaches the node now is there as a whole. */
+  /** When a frame that starts to arrive now has arrived completely. */
   readonly receivedMs: (frame: Uint8Array) => number;
 }
 
@@ -46,7 +45,7 @@ export function chargedPorts(ports: NodePorts, node: ChargedNode): NodePorts {
   };
 }
 
-/** A task that is no frame. */
+/** Runs a task other than a frame. */
 function run(node: ChargedNode, type: TaskType, work: () => void): void {
   node.thread.enqueue(() => {
     const { thread, costs, peers } = node;

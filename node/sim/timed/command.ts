@@ -1,5 +1,5 @@
-// npm run sim -- --mode timed --table T: what production nodes take, on links with delays and on processors that are
-// busy. One table a command, as markdown or as one line of JSON. Answers the exit code: 0, or 2 for a wrong option.
+// `npm run sim -- --mode timed --table T`: measures production nodes on delayed links and busy processors. Prints one
+// table as Markdown or as one JSON line. Exit code 0, or 2 for a wrong option.
 
 import { parseArgs } from "node:util";
 import { type Console, wholeNumber } from "../command/tool-options.ts";

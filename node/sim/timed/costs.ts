@@ -1,8 +1,7 @@
-// What production code costs on a real machine: one table, costs.json, measured by e2e/bench/parts/costs. A task of a
-// node costs receiving its frame, and handling it: decoding, the core's step, the driver around it; each signature
-// that it verifies or gives; each frame that it sends; each sync of a disk. A line is base + perByte × the frame's
-// bytes + perPeer × the node's links + perTx × the transactions in the frame or block; 0 if something plays no part.
-// All times are CPU time in microseconds, but for `waitMs`, which a disk takes.
+// What production code costs on a real machine: costs.json, measured by e2e/bench/parts/costs. A task pays for
+// receiving and handling its frame, and for each signature, each sent frame and each disk sync. A cost line is base +
+// perByte × the frame's bytes + perPeer × the node's links + perTx × the transactions in the frame or block. All times
+// are CPU microseconds, except `waitMs`, which is spent waiting for a disk.
 
 import { readFileSync } from "node:fs";
 import type { Message, MessageType } from "@timecoin/protocol/codec/frames";

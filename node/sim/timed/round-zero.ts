@@ -1,4 +1,4 @@
-// How often a height decides in its first round where nobody is faulty and one frame in a hundred takes four delays.
+// How often a height is decided in round 0 if nobody is faulty and one frame in a hundred takes four delays.
 
 import type { Costs } from "./costs.ts";
 import { runTimed } from "./run.ts";

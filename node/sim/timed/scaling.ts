@@ -1,6 +1,5 @@
-// What a network of so many validators does, without faults: pace, CPU time and bytes of each node, over empty blocks
-// at one a second, on links of one delay or in the regions of a table, with a core for each node or cores that all
-// share.
+// Block rate, CPU time and traffic per node of a fault-free network of a given size, at one empty block per second.
+// Links have one delay or regional delays, and nodes have their own cores or share some.
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { measuredCosts } from "./costs.ts";

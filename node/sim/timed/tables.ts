@@ -16,7 +16,7 @@ import {
 } from "./view-change.ts";
 
 export interface TableOptions {
-  /** 1: as many runs as the bars promise. */
+  /** 1 gives the number of runs that the benchmark targets assume. */
   readonly scale: number;
   readonly say: (line: string) => void;
   /** These sizes, delays or placements in place of the table's own. */
@@ -52,7 +52,7 @@ const ROWS: readonly Row[] = [
  */
 const roundZeroHeights = (nodes: number): number => (nodes <= 4 ? 10_000 : 1_000);
 
-/** The cells of the view-change table. Each is said as it is done. */
+/** The cells of the view-change table, each reported as it completes. */
 export function viewChangeTable(options: TableOptions): readonly Cell[] {
   const { scale, sizes = VIEW_CHANGE_SIZES, delaysMs = VIEW_CHANGE_DELAYS_MS } = options;
   const { costs } = measuredCosts();
@@ -68,7 +68,7 @@ export function viewChangeTable(options: TableOptions): readonly Cell[] {
   });
 }
 
-/** The cells of the round-zero table. Each is said as it is done. */
+/** The cells of the round-zero table, each reported as it completes. */
 export function roundZeroTable(options: TableOptions): readonly RoundZeroCell[] {
   const { scale, sizes = ROUND_ZERO_SIZES, delaysMs = ROUND_ZERO_DELAYS_MS } = options;
   const { costs } = measuredCosts();

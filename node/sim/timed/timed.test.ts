@@ -75,7 +75,7 @@ describe("a timed run", () => {
     }
   });
 
-  it("loses a round where the silent one leads, for T_propose and a delay", () => {
+  it("loses a round if the silent one leads, for T_propose and a delay", () => {
     const { viewChanges } = runTimed(options({ adversary: "silent", heights: 20 }));
     const failed = viewChanges.filter(({ ledByCulprit }) => ledByCulprit);
     expect(failed.length).toBeGreaterThan(0);

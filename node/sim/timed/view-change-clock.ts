@@ -1,6 +1,5 @@
-// Measures view changes: from the first honest node's entering a round that fails until honest nodes of a quorum of
-// power are in the next one. A round fails if they get there; a round that some leave and that still decides before a
-// quorum has left it counts as none.
+// Measures view changes: from the first honest node entering a round that fails until honest nodes with a quorum of
+// power are in the next one. A round that decides before a quorum has left it does not count.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 

@@ -1,6 +1,5 @@
-// The chain that all runs of one size share: genesis, validators with fake keys, and funded wallets.
-// Made once a size, since a run must not pay for what no seed changes. The signature scheme is the
-// simulator's (keyring.ts): everything else about keys, hashes and ids is the production code's.
+// The chain that all runs of one size share: genesis, validators with fake keys, and funded wallets. It is built once
+// per size. Only the signature scheme is simulated (keyring.ts): hashes and ids are the production code's.
 
 import { inspect } from "node:util";
 import { compareBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -37,7 +36,7 @@ export interface Spend {
   readonly fault?: PaymentFault | undefined;
 }
 
-/** It pays no fee, or more than it has; its signature is nobody's, or another owner's. */
+/** In order: no fee, more than its inputs, an invalid signature, another owner's signature. */
 export const PAYMENT_FAULTS = ["free", "rich", "unsigned", "stolen"] as const;
 export type PaymentFault = (typeof PAYMENT_FAULTS)[number];
 
@@ -171,7 +170,7 @@ function keyBytes(kind: number, index: number): Uint8Array {
 const walletKey = (index: number): SigningKey => fakeKey(keyBytes(3, index));
 const nodeKey = (index: number): Uint8Array => keyBytes(2, index);
 
-/** What a validator that may join signs with: real keys, since the ledger looks whether they are. */
+/** A joiner's keys are real, because the ledger checks that they are valid points. */
 interface Joiner {
   readonly vote: SigningKey;
   readonly node: SigningKey;

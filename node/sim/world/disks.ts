@@ -1,6 +1,6 @@
-// What a machine keeps beside its store: the write-ahead log and the sign state of its key, which is begun
-// with the machine, as `timed init` does. They outlive its processes. Two ways to keep them: quick-disks.ts, lists in memory that obey the rules of both ports,
-// for fast runs; and file-disks.ts, the production formats on a simulated disk, for whole runs.
+// A machine's write-ahead log and sign state, which outlive its processes. The sign state is initialized with the
+// machine, as by `timed init`. quick-disks.ts keeps both as lists in memory, for fast runs. file-disks.ts uses the
+// production formats on a simulated disk, for whole runs.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -21,7 +21,7 @@ export interface OpenDisks {
   readonly nextSigner: LastingSigner | undefined;
 }
 
-/** `last`: what the key signed in blocks that stand when it begins. */
+/** `last`: what the key signed in the initial blocks. */
 export type NewDisks = (
   key: SigningKey,
   genesisHash: Uint8Array,
@@ -31,7 +31,7 @@ export type NewDisks = (
 export interface Disks {
   /** How changes fail now; undefined: they do not. */
   trouble: DiskTrouble;
-  /** True: what is said to be durable is not, to see it found. */
+  /** A planted bug: syncs make nothing durable. */
   lies: boolean;
   /**
    * Opens both for a process; each change from then on is a point of its gate.
@@ -42,12 +42,12 @@ export interface Disks {
   addNextKey(key: SigningKey): void;
   /** From the next process on the validator has this key alone. The disks hold the sign state of the key before it. */
   changeKey(key: SigningKey): void;
-  /** Power off: what was not durable is lost, or kept as told. */
+  /** Power loss. `keeps` selects how much unsynced data survives. */
   crash(keeps: CrashKeeps): void;
-  /** All of it is gone: a sign state that is missing was lost, and its key waits. */
+  /** Loses everything. The missing sign state makes the key wait. */
   wipe(): void;
-  /** What it held at the beginning is put back. */
+  /** Restores the initial contents. */
   putBack(): void;
-  /** All of it is gone, and somebody wrongly vouches for the key: it begins as if it had never signed. */
+  /** Loses everything, and wrongly initializes the sign state as if the key had never signed. */
   renew(): void;
 }

@@ -1,5 +1,5 @@
-// Log and sign state as production keeps them: the file formats of both, every byte of them, on a disk in memory that
-// loses, tears, fills up and fails.
+// The write-ahead log and sign state in their production file formats, on an in-memory disk that can lose and tear
+// writes, fill up and fail.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -29,7 +29,7 @@ export class FileDisks implements Disks {
   #trouble: DiskTrouble;
   #forgot = false;
 
-  /** @param last what the key signed in blocks that stand already. */
+  /** @param last what the key signed in the initial blocks. */
   constructor(key: SigningKey, genesisHash: Uint8Array, last: LastSignature | undefined) {
     this.#key = key;
     this.#genesisHash = genesisHash;

@@ -1,7 +1,6 @@
-// Reads each frame once for all nodes of a run: a broadcast is the same bytes, in the same array, at every receiver
-// (memory-transport.ts), and messages are never changed. What a Byzantine validator sends to one peer only is another
-// array, and what does not decode is refused again by each receiver. A message is kept for as long as somebody holds
-// its frame.
+// Decodes each frame once for all nodes of a run. A broadcast is the same array at every receiver
+// (memory-transport.ts), and messages are immutable. A frame that does not decode is rejected by each receiver
+// separately. A message is cached as long as its frame is referenced.
 
 import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { CodedError } from "@timecoin/protocol/types/errors";

@@ -1,6 +1,5 @@
-// Signatures of the simulated world: 64 bytes of a keyed hash over the real signed bytes. Anyone could
-// forge them, so only the holder of a key may call sign() with its index; what matters is that they
-// are checked everywhere and bind key and message, so a certificate that mixes them up is refused.
+// Simulated signatures: 64 bytes of a keyed hash over the real signed bytes. Anyone could forge them, so only a key's
+// holder may sign with it. They bind key and message, so a certificate that mixes them up is rejected.
 
 import type { Validator, ValidatorSet } from "@timecoin/protocol/types/chain";
 

@@ -1,7 +1,6 @@
-// The links of a run: how long a frame takes from one node to another now, or that it is lost. FIFO within a link, as
-// a TCP connection is, whatever the delays drawn (memory-hub.ts), unless the plan is unordered. No frame is doubled.
-// If the plan gives each node a line, a frame waits until its sender's line is free and takes its size over the
-// line's rate to leave. In timed runs it comes in through the receiver's line in the same way.
+// The links of a run: how long a frame takes, or that it is lost. A link is FIFO like TCP (memory-hub.ts) unless the
+// plan is unordered, and never duplicates a frame. If the plan gives each node a line (bandwidth shared by its links),
+// a frame queues for its sender's line. In timed runs it also queues for the receiver's.
 
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
@@ -65,7 +64,7 @@ export class Links {
     this.#active.delete(partition);
   }
 
-  /** From now on nothing is lost and nothing is late, but for what lasts. */
+  /** Ends the temporary losses and delays. */
   heal(): void {
     this.#healed = true;
     this.#active.clear();

@@ -1,7 +1,6 @@
-// One whole node as it runs in production - buildNode, with the driver, the ledger and the codecs - on
-// disks, a store, a clock and links of the simulator. The machine outlives its processes: a process dies
-// at a point of its gate, by a fatal error or with the power, and the next one finds what the disks kept.
-// Only signatures are fake (chain.ts), and in fast runs the disks have no file formats (disks.ts).
+// A production node (buildNode: driver, ledger and codecs) on the simulator's disks, store, clock and links. The
+// machine outlives its processes. A process ends at a crash point, by a fatal error or by power loss, and the next one
+// starts from what the disks kept. Only signatures are fake (chain.ts), and fast runs skip the file formats (disks.ts).
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
@@ -49,7 +48,7 @@ export const drawLosses = (rng: Rng): Losses => ({
   batch: rng.pick(["lost", "kept"]),
 });
 
-/** What the run hears of its machines. */
+/** The events that machines report to the run. */
 export interface MachineEvents {
   signed(machine: Machine, request: SignRequest): void;
   /** The guard of the key refused a signature, to a process that had one before. */
@@ -65,7 +64,7 @@ export interface MachineEvents {
   forked(machine: Machine, found: ForkFound): void;
   /** A line of its log, debug lines included: what the core notes comes this way. */
   logged(machine: Machine, message: string, fields: object): void;
-  /** The process is gone; the error, if it was not told to die. */
+  /** The process has ended. `error` is set unless the crash was planned. */
   stopped(machine: Machine, error: unknown): void;
   /** Asked at each death. */
   losses(): Losses;
@@ -86,11 +85,11 @@ export interface MachineOptions {
   /** Blocks that the store holds from the beginning. */
   readonly history: readonly BlockCommit[];
   readonly events: MachineEvents;
-  /** Is between the node and its links; a Byzantine one does what it likes there. */
+  /** Wraps the transport of a Byzantine node. */
   readonly corrupt?: ((transport: Transport) => Transport) | undefined;
   /** Its links, if it does not have those of its own id for itself. */
   readonly openLinks?: (() => ProcessLinks) | undefined;
-  /** Last word on what was built, before it starts. */
+  /** Adjusts the built node before it starts. */
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
   /** True: nothing remembers what this key has signed. */
   readonly forgetful?: boolean;
@@ -111,7 +110,7 @@ export class Machine {
   readonly id: string;
   /** The gate of the last process. */
   gate = new ProcessGate();
-  /** Where it stands, no process starts any more. */
+  /** Once it is set, no process starts. */
   haltMarker: HaltMarker | undefined;
   /** The point of its gate that the next process dies at. */
   nextDiesAt = Infinity;
@@ -254,7 +253,7 @@ export class Machine {
     node.driver.start();
   }
 
-  /** `signer`, whose every signature the run hears of. */
+  /** Wraps `signer` to report every signature to the run. */
   #heard(signer: LastingSigner): LastingSigner {
     const { events } = this.options;
     let hasSigned = false;

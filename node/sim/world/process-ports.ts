@@ -1,5 +1,5 @@
-// The store and the links as one process sees them: each way out is a point of its gate, and a disk in
-// trouble fails the store's batches as the database reports them.
+// Wraps the store and the transport of one process. Each output is a crash point, and a failing disk fails the store's
+// batches with the database's errors.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { encodeFrame } from "@timecoin/protocol/codec/frames";

@@ -44,7 +44,7 @@ describe("the quick sign state", () => {
     expect(signer.sign(request(1, 2))).toMatchObject({ code: "SIGN_CONFLICT" });
   });
 
-  it("forgets if it is told to, and if the disk lies", () => {
+  it("forgets on request, and if the disk lies", () => {
     const disks = newDisks();
     disks.open(new ProcessGate()).signer.sign(request(1, 1));
     disks.wipe();

@@ -1,6 +1,6 @@
-// Log and sign state without file formats, for fast runs: lists in memory that keep the promises of both
-// ports. A record survives a crash only after sync(); a signature leaves only after its place is durable,
-// and the guard that decides what may be signed is the production rule (adapters/signer/sign-guard.ts).
+// The write-ahead log and sign state as lists in memory, for fast runs. A record survives a crash only after sync(). A
+// signature is released only after its position is durable, and the double-sign guard is the production rule
+// (adapters/signer/sign-guard.ts).
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -33,7 +33,7 @@ export class QuickDisks implements Disks {
   /** Only its sign state is used. */
   #next: QuickDisks | undefined;
 
-  /** @param last what the key signed in blocks that stand already. */
+  /** @param last what the key signed in the initial blocks. */
   constructor(key: SigningKey, last?: LastSignature) {
     this.#key = key;
     this.#first = last;
@@ -159,7 +159,7 @@ export class QuickDisks implements Disks {
         const signature = this.#key.sign(signBytes);
         this.#change(gate, "SIGN");
         this.#last = { height, round, step, signBytes, signature };
-        // It may die with the place durable and the signature not yet let out.
+        // It may crash with the position durable and the signature not yet released.
         gate.pass("disk");
         return { ok: true, signature };
       },

@@ -1,5 +1,5 @@
-// The simulator's only source of chance: sfc32, seeded by one number, so a seed is a whole run. A seed has
-// many streams that know nothing of each other: what one part of the fault plan draws changes no other.
+// The simulator's only source of randomness: sfc32, seeded by one number. A seed has many independent streams, so what
+// one part of the fault plan draws changes no other.
 
 export interface Rng {
   /** In [0, 1). */

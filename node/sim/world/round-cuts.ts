@@ -48,7 +48,7 @@ function placeOfVotes(
   return { height, round, steps: ["prevote", ...as, ...nil] };
 }
 
-/** Does one of the cuts swallow what is said at this place, on the way from × nodes + to? */
+/** Whether a cut drops this step on the link from × nodes + to. */
 export const isCutOff = (
   cuts: readonly RoundCut[],
   { height, round, steps }: RoundPosition,

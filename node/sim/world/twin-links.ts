@@ -1,6 +1,6 @@
-// Two processes behind one node id: a twinned validator. Real transports keep one link for each pair of
-// node ids, so to be heard by everybody both twins speak over the links of one; what comes in reaches
-// both. The two do not hear each other. A filter may keep a frame from one of them (modes/twins.ts).
+// Two processes behind one node id: a twinned validator. Transports keep one link per pair of node ids, so both twins
+// send over the same links, and incoming frames reach both. They do not hear each other. A filter may withhold a frame
+// from one of them (modes/twins.ts).
 
 import type { Peer, Transport, TransportEvents } from "../../src/ports.ts";
 import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
@@ -51,7 +51,7 @@ export class TwinLinks {
       send: (peerId, frame) => this.#transport?.send(peerId, frame) ?? false,
       peers: () => this.#transport?.peers() ?? [],
       queuedBytes: () => 0,
-      // The other twin may have its own mind about the peer.
+      // Ignored, because the other twin may still want the link.
       disconnect: () => undefined,
       penalize: () => undefined,
 

@@ -1,5 +1,5 @@
-// Planted bugs in what is counted, and in each kind of certificate: the commit, the PoLC, the nil polka, and
-// the three reasons to enter a round.
+// Planted bugs in vote counting and in each kind of certificate: the commit, the PoLC, the nil polka, and the three
+// reasons to enter a round.
 
 import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 
@@ -13,7 +13,7 @@ const oneShort = (name: string, kind: string): PlantedBug =>
       `const nil = certificate.blockHash.every((byte) => byte === 0);
   const needed = quorumPower(totalPowerOf(validators)) - (${kind} ? 1 : 0);`,
     ),
-    // The core asserts what the gate has judged.
+    // The core asserts again what the driver has verified.
     edit("consensus/apply-certificate.ts", ">= state.quorumPower,", ">= state.quorumPower - 1,"),
   );
 

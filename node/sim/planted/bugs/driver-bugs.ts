@@ -1,5 +1,5 @@
-// Planted bugs of the driver and of the disk below it: order of log, signature and sending, replay, timers,
-// the guards of the key, relays and links.
+// Planted bugs in the driver and its storage: the order of logging, signing and sending, replay, timers, the signing
+// guards, relays and links.
 
 import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 

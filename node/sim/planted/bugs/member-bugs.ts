@@ -1,5 +1,5 @@
-// Planted bugs of joining and leaving: from which height on somebody votes, whose set judges what, and who is
-// heard. Runs in which the set stays the same do not show them.
+// Planted bugs in joining and leaving: when a validator starts to vote, which set verifies what, and whose messages
+// count. They show only in runs whose set changes.
 
 import { bug, edit, ofMembers, type PlantedBug } from "../planted-bug.ts";
 
