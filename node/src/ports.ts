@@ -136,13 +136,13 @@ export interface Wal {
 export type SignStep = 1 | 2 | 3;
 
 /** A position in the signing order: by height, then round, then step. */
-export interface SignPlace {
+export interface SignPosition {
   readonly height: Height;
   readonly round: number;
   readonly step: SignStep;
 }
 
-export interface SignRequest extends SignPlace {
+export interface SignRequest extends SignPosition {
   readonly signBytes: Uint8Array;
 }
 
@@ -165,7 +165,7 @@ export interface Signer {
 /** A signer whose sign state survives a restart. */
 export interface LastingSigner extends Signer {
   /** The last position signed under this genesis, as far as this disk knows. */
-  readonly last: SignPlace | undefined;
+  readonly last: SignPosition | undefined;
   /** The key's earlier signatures are unknown, because an earlier sign state may have been lost. */
   readonly isLost: boolean;
   /** Nothing is signed at or below this height. */

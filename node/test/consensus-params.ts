@@ -1,4 +1,4 @@
-// Consensus parameters for tests of the core: short timeouts with room to grow, tight bounds of time.
+// Consensus parameters for tests of the core: short timeouts that can grow, and tight clock bounds.
 
 import type { ConsensusParams } from "../src/consensus/api.ts";
 

@@ -1,6 +1,5 @@
-// Whole nodes on one virtual clock and one network in memory: validators and full nodes with real keys and
-// signatures, links that can be cut, and peers that do what they like. A run is a function of its options, so a
-// failing test fails again.
+// Complete nodes on one virtual clock and one in-memory network: validators and full nodes with real signatures, links
+// that can be cut, and scripted peers. A run is a function of its options, so failures reproduce.
 
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -90,7 +89,7 @@ export class DriverNetwork {
   readonly genesisHash: Uint8Array;
   readonly set: ValidatorSet;
   readonly nodes: TestNode[] = [];
-  /** Two different signatures for one place, if there ever were. */
+  /** Each case of two different signatures for one position. */
   readonly doubleSigned: string[] = [];
   /** Every position that a validator signed, as "name/height/round/step", in order. */
   readonly signed: string[] = [];
@@ -194,7 +193,7 @@ export class DriverNetwork {
     this.until(`height ${height}`, () => awaited.every((node) => node.height >= height));
   }
 
-  /** From now on only nodes of the same group reach each other; standing links break. */
+  /** From now on only nodes of the same group reach each other. Other links break. */
   partition(...groups: readonly (readonly TestNode[])[]): void {
     this.#cut.clear();
     const groupOf = new Map(groups.flatMap((group, i) => group.map((node) => [node, i] as const)));

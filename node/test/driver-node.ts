@@ -35,13 +35,10 @@ import type { VirtualClock } from "./memory/virtual-clock.ts";
 import { RecordedMetrics } from "./recorded-metrics.ts";
 import { tracedSigner } from "./traced-signer.ts";
 
-/**
- * One memory of good signatures for all nodes of a test file: each signature is truly verified, once
- * instead of once per node and run, which was half of what these tests cost.
- */
+/** One signature cache for all nodes of a test file, which halves the time of these tests. */
 const { verify } = createVerifiedCache(verifySignature);
 
-/** Thrown by the port call at which the node was told to die. */
+/** Thrown by the port call at which the node is set to crash. */
 export class NodeCrash extends Error {
   constructor() {
     super("the simulated node dies here");
@@ -63,7 +60,7 @@ export interface TestNodeOptions {
   readonly key: SigningKey | undefined;
   /** How long a block takes to become durable. */
   readonly writeMs: number;
-  /** Told of every signature that left the signer. */
+  /** Called for every signature that leaves the signer. */
   readonly onSigned: (name: string, request: SignRequest) => void;
 }
 

@@ -55,7 +55,7 @@ export class FakeNode {
   readonly utxos: Utxo[] = [];
   readonly ejected: Ejected[] = [];
   readonly listeners = new Set<(height: number) => void>();
-  /** What `submit` answers; it admits by default. */
+  /** The result of `submit`, which admits by default. */
   submit: (transaction: Transaction) => Result<Uint8Array> = (transaction) => {
     const txid = txidOf(transaction.body);
     this.pending.set(toHex(txid), transaction);
@@ -156,7 +156,7 @@ export class FakeNode {
     this.utxos.push({ outPoint: { txid: fakeHash(n), index: 0 }, value, address, height: 0 });
   }
 
-  /** Puts `transactions` into a new block and tells the listeners. */
+  /** Puts `transactions` into a new block and notifies the listeners. */
   commit(transactions: readonly Transaction[]): void {
     const height = this.blocks.length + 1;
     const header = {

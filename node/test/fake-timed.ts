@@ -1,6 +1,6 @@
-// Stands in for timed in tests of the devnet: reads its configuration with the real loader, answers
-// /status with a height that has risen to 1, ends on SIGTERM. FAKE_TIMED makes it misbehave:
-// die (node-2 ends with code 3), deaf (ignores SIGTERM), stall (never makes a block).
+// Replaces timed in tests of the devnet. It reads its configuration with the real loader, serves /status with height 1,
+// and exits on SIGTERM. FAKE_TIMED makes it misbehave: die (node-2 exits with code 3), deaf (ignores SIGTERM), stall
+// (never makes a block).
 
 import { createServer } from "node:http";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";

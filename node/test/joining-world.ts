@@ -1,4 +1,4 @@
-// A node that joins by snapshot, among peers that answer as the test says.
+// A node that joins by snapshot, among scripted peers.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
@@ -80,10 +80,10 @@ function takeState(head: ChainHead, utxos: Utxo[]): void {
 
 await makeChain();
 
-/** What a peer says to what it is asked; undefined: nothing. */
-export type Answer = (asked: Message) => Message | undefined;
+/** A peer's response to a request; undefined sends nothing. */
+export type Responder = (asked: Message) => Message | undefined;
 
-export const honest: Answer = (asked) => {
+export const honest: Responder = (asked) => {
   if (asked.type === "getSnapshot") {
     const height = TAKEN.filter((one) => one <= asked.maxHeight).at(-1);
     const manifest = height === undefined ? undefined : states.get(height)?.manifest;
@@ -100,21 +100,21 @@ export const honest: Answer = (asked) => {
   return { type: "snapshotChunk", requestId, records: encodeOutputs(utxos) };
 };
 
-/** As an honest one, but for one kind of message. */
+/** Responds honestly, except for one type of message. */
 export const butFor =
   <T extends Message["type"]>(
     type: T,
-    change: (answer: Extract<Message, { type: T }>) => Message | undefined,
-  ): Answer =>
+    change: (response: Extract<Message, { type: T }>) => Message | undefined,
+  ): Responder =>
   (asked) => {
-    const answer = honest(asked);
-    return answer?.type === type ? change(answer as Extract<Message, { type: T }>) : answer;
+    const response = honest(asked);
+    return response?.type === type ? change(response as Extract<Message, { type: T }>) : response;
   };
 
 const DELAY_MS = 20;
 const ignore = (): void => {};
 
-/** A joining node and its peers, in virtual time. Each responses 20 ms after it was asked. */
+/** A joining node and its peers, in virtual time. Each peer responds after 20 ms. */
 export class JoiningWorld {
   readonly clock = new VirtualClock();
   readonly banned: string[] = [];
@@ -126,7 +126,7 @@ export class JoiningWorld {
     head: undefined,
   };
   outcome: string | CodedError | undefined;
-  readonly #answers = new Map<string, Answer>();
+  readonly #responses = new Map<string, Responder>();
   #events: TransportEvents | undefined;
   sync: StateSync;
 
@@ -162,8 +162,8 @@ export class JoiningWorld {
    * `claim`: what it says of its chain. An id that begins with "validator" is of the genesis and of the trusted block's
    * set, one with "departed" only of the genesis, one with "joined" only of that set.
    */
-  join(id: string, answer: Answer, claim = { height: TOP, baseHeight: 1 }, version = 2): void {
-    this.#answers.set(id, answer);
+  join(id: string, response: Responder, claim = { height: TOP, baseHeight: 1 }, version = 2): void {
+    this.#responses.set(id, response);
     const member = /^(validator|joined)/.test(id) ? VALIDATORS[0] : undefined;
     const peer: Peer = {
       id,
@@ -181,11 +181,11 @@ export class JoiningWorld {
 
   say(id: string, message: Message): void {
     const peer = { id } as Peer;
-    if (this.#answers.has(id)) this.#events?.frame(peer, encodeFrame(message));
+    if (this.#responses.has(id)) this.#events?.frame(peer, encodeFrame(message));
   }
 
   leave(id: string): void {
-    if (this.#answers.delete(id)) this.#events?.disconnected({ id } as Peer, "gone");
+    if (this.#responses.delete(id)) this.#events?.disconnected({ id } as Peer, "gone");
   }
 
   /** This long, or until it has ended. */
@@ -206,10 +206,10 @@ export class JoiningWorld {
       },
       send: (id: string, frame: Uint8Array) => {
         const message = decodeFrame(frame);
-        const answer = this.#answers.get(id)?.(message);
+        const response = this.#responses.get(id)?.(message);
         this.asked.push({ peer: id, message });
-        if (answer !== undefined) this.clock.startTimer(DELAY_MS, () => this.say(id, answer));
-        return this.#answers.has(id);
+        if (response !== undefined) this.clock.startTimer(DELAY_MS, () => this.say(id, response));
+        return this.#responses.has(id);
       },
       penalize: (id: string, { points }: { points: number }) => {
         this.points.set(id, (this.points.get(id) ?? 0) + points);
@@ -246,7 +246,7 @@ export class JoiningWorld {
   }
 }
 
-/** It has the state of this height, all of it and nothing else. */
+/** Asserts that the node has exactly the state of this height. */
 export function expectRestored(world: JoiningWorld, height: Height): void {
   expect(world.outcome).toBe("restored");
   const state = states.get(height);

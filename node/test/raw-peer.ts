@@ -1,5 +1,4 @@
-// A peer by hand, for tests of what the transport refuses: TLS with any certificate, a WebSocket, and
-// whatever hello or frame the test wants to send.
+// A raw peer for tests of what the transport rejects: TLS with any certificate, a WebSocket, and any hello or frame.
 
 import "reflect-metadata";
 import { webcrypto } from "node:crypto";
@@ -70,7 +69,7 @@ export async function rawPeer(
     throw new Error(`the node refused the link with ${String(code)}`);
   });
   await Promise.race([once(ws, "message"), refused]);
-  // A later close is the test's affair.
+  // The test handles a later close.
   refused.catch(() => undefined);
   return { ws, socket };
 }

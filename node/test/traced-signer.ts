@@ -1,5 +1,4 @@
-// A signer of a test node: a point at which the node can die before and after each write of its state, and
-// somebody who hears of every signature.
+// Wraps a test node's signer: adds crash points before and after each write, and reports every signature.
 
 import type { LastingSigner, SignRequest } from "../src/ports.ts";
 

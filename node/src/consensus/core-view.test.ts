@@ -22,7 +22,7 @@ function after(inputs: readonly Input[]): ConsensusState | undefined {
   }
 }
 
-/** All answers about these blocks and rounds. */
+/** All results for these blocks and rounds. */
 function askAll(core: CoreView, hashes: readonly Uint8Array[], rounds: readonly number[]) {
   return [
     core.context,

@@ -189,7 +189,7 @@ describe("step", () => {
     const state = initialState(TEST_PARAMS);
     const other: TimedInput = { nowMs: NOW, input: { type: "vote", vote: vote({}) } };
     expect(step(state, other).effects).toEqual([]);
-    const strangers: readonly Input[] = [
+    const untrustedPeers: readonly Input[] = [
       // A quorum for a block: here it would commit.
       ...[1, 2, 3].map((by): Input => {
         const parts = { type: 2, height: 2, blockHash: hashOf(1), validatorIndex: by } as const;
@@ -210,7 +210,7 @@ describe("step", () => {
         blockHash: hashOf(1),
       },
     ];
-    expect(play(strangers)).toHaveLength(1);
+    expect(play(untrustedPeers)).toHaveLength(1);
   });
 
   it("keeps a bounded number of rounds and blocks under a flood of rounds", () => {

@@ -1,4 +1,4 @@
-// A large set does not answer its own slowness with more frames (docs/adr/0045). Production drivers on the
+// A large set does not respond to its own slowness with more frames (docs/adr/0045). Production drivers on the
 // memory network.
 
 import type { CounterName } from "@timecoin/protocol/types/metrics";
@@ -47,14 +47,15 @@ describe("a large set", () => {
     expect(network.signed).not.toEqual([]);
   });
 
-  it("tells a third of the validators of each height that the leader has shown to all", () => {
+  it("notifies a third of the validators of each height that the leader has shown to all", () => {
     const network = new DriverNetwork({ validators: VALIDATORS });
     network.start();
     network.untilHeight(2);
-    const told = () => mostOf(network, "p2p_messages_total", { direction: "out", type: "status" });
-    const before = told();
+    const reported = () =>
+      mostOf(network, "p2p_messages_total", { direction: "out", type: "status" });
+    const before = reported();
     network.untilHeight(5);
-    expect(told() - before).toBe(VALIDATORS - 1);
+    expect(reported() - before).toBe(VALIDATORS - 1);
     const claims = network.at(0).node.driver.peers.all();
     network.clock.advance(10);
     expect(Math.min(...claims.map(({ height }) => height))).toBe(3);

@@ -1,4 +1,4 @@
-// What a running network tells the metrics. The recorder is as strict as the registry, so every other
+// What a running network reports to the metrics. The recorder is as strict as the registry, so every other
 // test of the driver also holds each written name and label to the table.
 
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";

@@ -86,7 +86,7 @@ it.each([
   ["one link lacks a direction", [2, 2, 2], [210, 210, 106], [2, 2, 2], [false, true]],
   ["they were as slow before", [210, 210, 210], [210, 210, 210], [210, 210, 210], [false, true]],
   ["they stay slow", [2, 2, 2], [210, 210, 210], [210, 210, 210], [true, false]],
-  ["nobody answers", [2, 2, 2], [], [], [false, false]],
+  ["nobody responds", [2, 2, 2], [], [], [false, false]],
 ])("proves a map link by link: %s", (...[, before, during, after, expected]) => {
   const hit = hitOf({ latency: AWS }, REGIONS);
   const { Tokyo: [from] = [], London = [] } = Object.groupBy(

@@ -46,7 +46,7 @@ describe("EvidencePool", () => {
   });
 
   it.each([
-    ["a stranger's", evidenceOf(walletOf(3).key, 90), "EVIDENCE_UNFIT"],
+    ["a non-validator's", evidenceOf(walletOf(3).key, 90), "EVIDENCE_UNFIT"],
     ["an old one's", evidenceOf(key(0), 101 - MAX_AGE - 1), "EVIDENCE_UNFIT"],
     ["a forged", { ...evidenceOf(key(0), 90), round: 4 }, "EVIDENCE_FALSE"],
   ])("takes no evidence that is %s", (_, evidence, code) => {

@@ -109,7 +109,7 @@ describe("a full mempool", () => {
   it("counts bytes too, and evicts as many as it takes", () => {
     const pool = poolOf({ maxBytes: 3 * 182 });
     for (const i of [0, 1, 2]) expect(admit(pool, payAll([coin(i)], 1))).toBe("admitted");
-    // Two inputs: 314 bytes need the room of two.
+    // Two inputs: 314 bytes need the space of two.
     expect(admit(pool, payAll([coin(5), coin(6)], 1, 90_000n))).toBe("admitted");
     expect(pool.size).toBe(2);
     expect(admit(pool, payAll([coin(7), coin(8), coin(9), coin(10), coin(11)], 1, 999_000n))).toBe(
@@ -173,7 +173,7 @@ describe("selection", () => {
     expect(selected(pool, 1_000_000, 10)).toEqual([cheap, dear, middle]);
   });
 
-  it("passes over a chain that does not fit, and goes on", () => {
+  it("skips a chain that does not fit, and goes on", () => {
     const pool = poolOf();
     const cheap = payAll([coin(0)], 1, 10_000n);
     const dear = payAll([outputOf(cheap, 0)], 2, 60_000n);

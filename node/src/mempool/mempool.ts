@@ -155,7 +155,7 @@ export class Mempool {
     const { bytes, rate } = packageOf(priced.value, ancestors);
     if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
       const most = `${maxAncestors} waiting transactions, or ${BLOCK_BYTES_FLOOR} bytes with them`;
-      return fail("TX_CHAIN_TOO_LONG", `stands on more than ${most}`);
+      return fail("TX_CHAIN_TOO_LONG", `depends on more than ${most}`);
     }
     const { maxDescendants } = this.limits;
     if (mostDescendants(ancestors) >= maxDescendants) {

@@ -152,7 +152,7 @@ function views(store: () => Store): void {
     const listed = [utxosOf(store(), owner)];
     // Lets the write begin.
     await Promise.resolve();
-    // The database has written by now and this process has not heard of it; the twin is done already.
+    // The database has written by now, but has not reported it. The memory store has already finished.
     if (!isReported) {
       for (let read = 0; read < READS_WHILE_WRITING; read++) {
         if (store().transaction(txid) !== undefined)

@@ -1,6 +1,5 @@
-// What every Transport must do, run by the real one (sockets on loopback) and by its twin in memory: the
-// simulator's findings hold for the daemon because both pass this suite. A world brings its own way to
-// wait, so the twin runs on virtual time and the real one awaits conditions.
+// The contract of the Transport port, run against the real transport on loopback and the in-memory one. The simulator's
+// findings apply to the daemon because both pass. Each world supplies its own way to wait.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
@@ -122,7 +121,7 @@ function frames(world: Worlds): void {
 }
 
 function linking(world: Worlds): void {
-  it("links a configured peer and tells both sides who the other is", async () => {
+  it("links a configured peer and reports to both sides who the other is", async () => {
     const [a, b] = await pairIn(world());
     expect(a.events.lines).toEqual([`connected ${b.id}`]);
     expect(b.events.lines).toEqual([`connected ${a.id}`]);
@@ -145,7 +144,7 @@ function linking(world: Worlds): void {
     expect(again.transport.send(b.id, Uint8Array.of(0x11, 7))).toBe(true);
     expect(b.transport.send(again.id, Uint8Array.of(0x11, 8))).toBe(true);
     const both = () => again.events.frames.length === 1 && b.events.frames.length === 1;
-    await world().until(both, "frames both ways on the link that stands");
+    await world().until(both, "frames both ways on the surviving link");
     expect(again.transport.peers()[0]?.outbound).not.toBe(b.transport.peers()[0]?.outbound);
   });
 
@@ -179,7 +178,7 @@ function ending(world: Worlds): void {
   it("refuses a banned peer and says so, then takes it back when the ban ends", async () => {
     const [a, b] = await pairIn(world());
     a.transport.disconnect(b.id, "bad", 700);
-    await world().until(() => b.events.reasons.includes("PEER_BANNED"), "told of the ban");
+    await world().until(() => b.events.reasons.includes("PEER_BANNED"), "the ban is reported");
     expect(a.transport.peers()).toEqual([]);
     await world().until(() => linked(a, b), "linked again after the ban");
     expect(a.events.count("connected", b.id)).toBe(2);
@@ -197,7 +196,7 @@ function ending(world: Worlds): void {
     await world().until(() => restarted.events.frames.length === 1, "frames flow again");
   });
 
-  it("lets work for a stranger wait once it has used its share, and nobody who is gone", async () => {
+  it("lets work for an untrusted peer wait once it has used its share, and nobody who is gone", async () => {
     const [a, b] = await pairIn(world());
     expect(a.transport.workWaitMs(b.id)).toBe(0);
     a.transport.worked(b.id, 10_000);

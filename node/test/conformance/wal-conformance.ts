@@ -1,4 +1,4 @@
-// What every Wal must do, run by the file and by its twin in memory.
+// The contract of the Wal port, run against the file and the in-memory log.
 
 import { describe, expect, it } from "vitest";
 import type { Wal } from "../../src/ports.ts";
@@ -128,7 +128,7 @@ function severalHeights(begin: () => Life): void {
     expect(life.wal.replay(6)).toEqual([bytes(2)]);
   });
 
-  it("still has the old height where the power fails before that sync", () => {
+  it("still has the old height if the power fails before that sync", () => {
     const life = begin();
     life.wal.reset(5);
     life.wal.append(bytes(1));
@@ -140,7 +140,7 @@ function severalHeights(begin: () => Life): void {
     expect(life.wal.replay(6)).toEqual([]);
   });
 
-  it("starts the same height anew, too", () => {
+  it("starts the same height again, too", () => {
     const life = begin();
     life.wal.reset(5);
     life.wal.append(bytes(1));

@@ -1,7 +1,6 @@
-// A disk in memory that tells written from durable, with the rules of a POSIX file system that promises
-// least: contents survive a crash only after sync(), a new or changed name only after syncDirectory(). It
-// counts its operations and dies before any one of them, so a test can visit every crash there is. What
-// was written and not synced may survive whole, in part or not at all; the test chooses.
+// An in-memory disk with the weakest guarantees of a POSIX file system: contents survive a crash only after sync(), and
+// a new or changed name only after syncDirectory(). It can crash before any numbered operation, so a test can visit
+// every possible crash. The test chooses how much unsynced data survives.
 
 import { concatBytes } from "@timecoin/protocol/codec/bytes";
 import { invariant } from "@timecoin/protocol/types/errors";
@@ -21,7 +20,7 @@ export class DiskCrash extends Error {
 }
 
 interface Inode {
-  /** The contents, and room to grow behind them. */
+  /** The contents, followed by spare capacity. */
   bytes: Uint8Array;
   sizeBytes: number;
   /** Behind what is durable: the same array while what lies before durableBytes is not written over. */
@@ -64,7 +63,7 @@ export class MemoryDisk implements Disk {
     this.#full = full;
   }
 
-  /** Power off and on: what was not durable is lost, or kept as told. */
+  /** Power loss. `keeps` selects how much unsynced data survives. */
   crash(keeps: CrashKeeps): void {
     const names = keeps === "nothing" ? this.#durableNames : this.#names;
     for (const inode of new Set([...names.values(), ...this.#durableNames.values()])) {
@@ -179,15 +178,15 @@ export class MemoryDisk implements Disk {
   }
 }
 
-/** Writes in place where that leaves alone what is durable, and into a copy with room otherwise. */
+/** Writes in place if that leaves the durable bytes intact, and into a larger copy otherwise. */
 function writeInto(inode: Inode, written: Uint8Array, position: number): void {
   const { bytes, sizeBytes, durable, durableBytes } = inode;
   const endBytes = position + written.length;
   const sparesDurable = durable !== bytes || Math.min(position, sizeBytes) >= durableBytes;
   if (!sparesDurable || endBytes > bytes.length) {
     // Files written once are as long as they are; the others grow by doubling.
-    const room = sizeBytes === 0 ? endBytes : 2 * Math.max(sizeBytes, endBytes);
-    inode.bytes = new Uint8Array(room);
+    const capacity = sizeBytes === 0 ? endBytes : 2 * Math.max(sizeBytes, endBytes);
+    inode.bytes = new Uint8Array(capacity);
     if (sizeBytes > 0) inode.bytes.set(bytes.subarray(0, sizeBytes));
   } else if (position > sizeBytes) inode.bytes.fill(0, sizeBytes, position);
   inode.bytes.set(written, position);

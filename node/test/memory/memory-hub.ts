@@ -1,7 +1,6 @@
-// A network in memory: every MemoryTransport of one process meets here. Delivery is an event of the
-// scheduler, after the delay that the link hook gives, so one seed is one order of events. A link is FIFO
-// as a TCP connection is, unless the hook's delays are meant to reorder (reorder: true). Loss is of whole
-// frames; a cut link ends on both sides.
+// An in-memory network that connects MemoryTransports. Frames are delivered by the scheduler after the hook's delay, so
+// one seed gives one order of events. A link is FIFO like TCP, unless `reorder` is set. Frames are lost whole, and a
+// cut link ends on both sides.
 
 import { invariant } from "@timecoin/protocol/types/errors";
 
@@ -83,7 +82,7 @@ export class MemoryHub {
     return route;
   }
 
-  /** Calls `arrive` once the frame has left and the link's delay is over; not at all if the hook loses it. */
+  /** Calls `arrive` once the frame has left and the link's delay is over, unless the hook drops it. */
   carry(route: Route, frame: Uint8Array | undefined, arrive: () => void): void {
     const delayMs = this.#delayMs(route.from, route.to, frame);
     if (delayMs === undefined) return;

@@ -1,5 +1,5 @@
-// The Signer's twin in memory: the same guard, a durable last place that survives crash(), and a switch
-// that makes the disk fail. Signing itself is given, so the simulator may use a cheap signature.
+// An in-memory Signer: the production guard, a last position that survives crash(), and a disk that can be made to
+// fail. The signing function is passed in, so the simulator can use a cheap one.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
@@ -13,7 +13,7 @@ export interface MemorySignerOptions {
   readonly isLost?: boolean;
 }
 
-/** When the simulated machine dies while it signs: before or after the place is durable. */
+/** When the simulated machine crashes while signing: before or after the position is durable. */
 export type SignCrash = "beforeDurable" | "afterDurable";
 
 export class MemorySigner implements LastingSigner {

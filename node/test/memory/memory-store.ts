@@ -1,6 +1,6 @@
-// The store's twin in memory, for tests and the simulator. Naive on purpose: lists and balances are computed from the
-// outputs at each request, so the conformance suite holds the database's indices to them. A write becomes visible
-// only when `defer` runs it, as on a disk; crash() loses those that have not run.
+// An in-memory Store. It is deliberately naive: lists and balances are computed from the outputs on each request, so
+// the conformance suite checks the database's indexes against them. A write becomes visible only when `defer` runs it,
+// and crash() loses those that have not run.
 
 import { compareBytes, equalBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -18,7 +18,7 @@ describe("memory transport", () => {
   };
   const numbers = (node: MemoryNode) => node.events.frames.map(({ frame }) => frame[1]);
 
-  it("keeps the order of a link whatever the delays, unless it is told not to", () => {
+  it("keeps the order of a link whatever the delays, unless reordering is on", () => {
     for (const reorder of [false, true]) {
       const random = new SeededRandom(5);
       const { a, b, clock } = pair({ reorder, delayMs: () => random.below(100) });

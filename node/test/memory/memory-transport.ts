@@ -1,6 +1,6 @@
-// The Transport's twin in memory: the same events in the same order for each peer, bans, retried dials,
-// learned addresses, one link per peer; no sockets, no cryptography, no time of its own. A dial is settled
-// in one event, so simultaneous dials cannot cross here; how they are settled is the real one's affair.
+// An in-memory Transport: the same events in the same order for each peer, bans, redials, learned addresses and one
+// link per peer, without sockets or cryptography. A dial completes in one event, so simultaneous dials cannot cross
+// here. Only the real transport's tests cover that.
 
 import { PROTOCOL_VERSION } from "../../src/adapters/ws-transport/handshake/hello.ts";
 import { DEFAULT_PEER_LIMITS } from "../../src/adapters/ws-transport/limits.ts";
@@ -52,7 +52,7 @@ export class MemoryTransport implements Transport {
   readonly #bannedUntilMs = new Map<string, number>();
   /** Addresses to stay connected to: configured and learned, in the order they came. */
   readonly #wanted: Set<string>;
-  /** Addresses behind links that stood once. */
+  /** Addresses that were connected at least once. */
   readonly #confirmed = new Set<string>();
   /** Addresses with a dial due: one at a time each. */
   readonly #redialing = new Set<string>();
@@ -185,7 +185,7 @@ export class MemoryTransport implements Transport {
     if (due || this.#stopped || this.#entries.has(peerId) || peerId === this.id) return;
     const route = this.#hub.route(this.id, peerId);
     this.#hub.carry(route, undefined, () => this.#reached(address, peerId));
-    // Whatever becomes of this attempt: look again later. A standing link makes it a no-op.
+    // Check again later, whatever the result of this attempt. That does nothing if the link is up.
     const redialMs = this.#options.redialMs ?? DEFAULT_REDIAL_MS;
     this.#redialing.add(address);
     this.#hub.scheduler.startTimer(redialMs, () => {

@@ -1,5 +1,4 @@
-// The Wal's twin in memory: the same promises, and a crash that keeps only what was synced. The simulator
-// keeps the MemoryWal across a node's restarts, as a disk would be.
+// An in-memory Wal: a crash keeps only what was synced. It outlives a node's restarts, as a disk would.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { Wal } from "../../src/ports.ts";

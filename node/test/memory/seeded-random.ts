@@ -1,5 +1,4 @@
-// The Random's twin: the same bytes for the same seed, forever. xoshiro128** (Blackman and Vigna) on a state drawn
-// from the seed by splitmix32. Not for secrets.
+// A seeded Random: xoshiro128** (Blackman and Vigna), with its state from splitmix32. Not for secrets.
 
 import type { Random } from "../../src/ports.ts";
 

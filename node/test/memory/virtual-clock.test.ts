@@ -29,7 +29,7 @@ describe("virtual clock", () => {
     );
   });
 
-  it("runs what a timer starts on the way, and is at the time it was told", () => {
+  it("runs what a timer starts on the way, and is at the requested time", () => {
     const clock = new VirtualClock();
     const at: number[] = [];
     const tick = (): void => {

@@ -1,5 +1,5 @@
-// The Clock's twin: time that moves only when told. Timers fire in the order of their times, those of the
-// same time in the order in which they were started, so a run depends on nothing but its inputs.
+// A virtual Clock, which moves only when it is advanced. Timers fire in time order, ties in the order in which they
+// were started, so a run depends only on its inputs.
 
 import type { Clock, Timer } from "../../src/ports.ts";
 

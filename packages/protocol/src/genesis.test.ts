@@ -302,7 +302,7 @@ describe("genesisHashOf", () => {
     expect(new Set(hashes).size).toBe(others.length);
   });
 
-  it("is the same where a default is written out", () => {
+  it("is the same if a default is written out", () => {
     const spelt = { ...FILE, parameters: { dust: "546", minFee: 1000, minBlockMs: 50 } };
     expect(genesisHashOf(parsed(spelt))).toEqual(genesisHashOf(parsed()));
   });

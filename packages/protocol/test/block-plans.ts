@@ -1,5 +1,5 @@
-// Random blocks as plans: what each is to hold, and what is to be wrong with it. The property of the two
-// ledgers (ledger/two-ledgers.test.ts) plays them; a plan knows no chain, so it shrinks well.
+// Plans for random blocks: their contents and their defects, for ledger/two-ledgers.test.ts. A plan does not refer to a
+// chain, so it shrinks well.
 
 import * as fc from "fast-check";
 import type { EvidenceKind } from "../src/types/evidence.ts";

@@ -114,7 +114,7 @@ export function ledgerWorld(genesis: Genesis = sampleGenesis()): LedgerWorld {
   return { ...genesisState(genesis, GENESIS_HASH), params, rules };
 }
 
-/** A validator's two signatures for one place: for the blocks 1 1 1 ... and 2 2 2 ... */
+/** Two conflicting signatures of a validator, for the blocks 1 1 1 ... and 2 2 2 ... */
 export function doubleSigned(
   key: SigningKey,
   place: Pick<Evidence, "kind" | "height" | "round">,
@@ -183,8 +183,8 @@ export function commitOf(height: number, blockHash: Uint8Array, round = 0): Cert
 }
 
 /**
- * Those that pass every rule, where each may spend what the ones before it make: what a mempool hands
- * on, except that two of them may spend one output.
+ * The transactions that satisfy every rule, if each may spend the outputs of earlier ones. Like a mempool's selection,
+ * except that two may spend the same output.
  */
 export function checkedOf(
   transactions: readonly Transaction[],

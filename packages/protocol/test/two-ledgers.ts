@@ -1,5 +1,5 @@
-// One chain under both ledgers: the same verdict on each block, the same state root after each. A bad block has
-// right roots wherever it can, so that only the broken rule can be the reason for its refusal.
+// Runs one chain through both ledgers, which must agree on each block's validity and state root. A bad block has
+// correct roots wherever possible, so that only the broken rule can cause its rejection.
 
 import { expect } from "vitest";
 import { compareBytes, equalBytes, ZERO_HASH } from "../src/codec/bytes.ts";
@@ -38,7 +38,6 @@ import {
 } from "./naive/naive-ledger.ts";
 import { plannedEvidence, plannedTx, spoil } from "./planned-blocks.ts";
 
-/** One chain under both ledgers. */
 export class TwoLedgers {
   readonly #world: LedgerWorld;
   readonly #coins: Map<string, Utxo>;
@@ -60,7 +59,7 @@ export class TwoLedgers {
       maxBlockBytes: 65_536,
       maxBlockTxs: 4,
       maxEvidenceAgeBlocks: MAX_EVIDENCE_AGE,
-      // A wallet can pay for Gold, and a twentieth of it has a rest.
+      // A wallet can afford Gold, and dividing this by 20 leaves a remainder.
       validatorBond: 50_007n,
       slotReward: 1_000_003n,
       rewardSlotMs: 4_000,
@@ -156,7 +155,7 @@ export class TwoLedgers {
     return set[round % set.length]?.publicKey ?? ZERO_HASH;
   }
 
-  /** In the order that a block demands, where no fault is planned against it. */
+  /** In the required order, unless the plan breaks it. */
   #evidence(plans: readonly EvidencePlan[]): Evidence[] {
     const pieces = plans.map((plan) => plannedEvidence(plan, this.#head.height + 1));
     const sorted = pieces.sort((a, b) => compareBytes(a.publicKey, b.publicKey));
@@ -222,7 +221,7 @@ export class TwoLedgers {
  */
 const isSpendable = ({ value }: Utxo): boolean => value >= 10_000n;
 
-/** The liar's root; where it has invented coins beyond 64 bits, any root will do. */
+/** The Byzantine proposer's root. If it has invented coins beyond 64 bits, any root will do. */
 function honestRoot(liar: NaiveLedger, block: RootlessBlock): Uint8Array {
   const root = liar.rootWithoutRules(block);
   const sane = liar.feePot >= 0n && liar.supply() < 2n ** 64n;

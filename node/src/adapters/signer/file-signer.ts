@@ -13,7 +13,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import type { LastingSigner, SignPlace, SignRequest, SignResult } from "../../ports.ts";
+import type { LastingSigner, SignPosition, SignRequest, SignResult } from "../../ports.ts";
 import { type Disk, systemDisk } from "../disk.ts";
 import { readSeedFile } from "./seed-file.ts";
 import { guardSigning, type LastSignature } from "./sign-guard.ts";
@@ -90,7 +90,7 @@ class StateGuardedSigner implements FileSigner {
     this.#persist = persist;
   }
 
-  get last(): SignPlace | undefined {
+  get last(): SignPosition | undefined {
     return lastSignatureOf(this.#state);
   }
 

@@ -88,11 +88,13 @@ export class Gate {
   }
 
   /** Like penalise, for behaviour that no honest peer repeats. */
-  accuse(peer: PeerAt, points: number, reason: string): "PEER_BANNED" | undefined {
+  penalizeMisbehavior(peer: PeerAt, points: number, reason: string): "PEER_BANNED" | undefined {
     const suspect = this.#suspect(peer);
     if (suspect.isProtected) return undefined;
     this.#reports.penalised(peer.peerId, points, reason);
-    return this.#isolation.accuse(suspect, points, reason) === "ban" ? "PEER_BANNED" : undefined;
+    return this.#isolation.penalizeMisbehavior(suspect, points, reason) === "ban"
+      ? "PEER_BANNED"
+      : undefined;
   }
 
   /** Bans the peer for a proven violation. */

@@ -180,7 +180,7 @@ export class WsTransport implements Transport {
     this.#table?.charge(peerId, reason, (peer) =>
       severity === "load"
         ? this.#gate.penalise(peer, points, reason)
-        : this.#gate.accuse(peer, points, reason),
+        : this.#gate.penalizeMisbehavior(peer, points, reason),
     );
   }
 

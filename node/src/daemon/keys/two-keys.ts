@@ -6,7 +6,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
-import type { LastingSigner, Log, SignPlace, SignRequest, SignResult } from "../../ports.ts";
+import type { LastingSigner, Log, SignPosition, SignRequest, SignResult } from "../../ports.ts";
 
 export interface TwoKeysOptions {
   readonly first: LastingSigner;
@@ -27,7 +27,7 @@ export class TwoKeys implements LastingSigner {
     return this.#signerAt(this.#options.chain.head.height + 1).publicKey;
   }
 
-  get last(): SignPlace | undefined {
+  get last(): SignPosition | undefined {
     const { first, next } = this.#options;
     return (next.last?.height ?? 0) > (first.last?.height ?? 0) ? next.last : first.last;
   }

@@ -101,7 +101,7 @@ describe("a run of certified blocks", () => {
 });
 
 describe("a node that catches up", () => {
-  it("writes many blocks at once, tells of each, and verifies no vote twice", () => {
+  it("writes many blocks at once, reports each, and verifies no vote twice", () => {
     const { network: made, late, chain } = network();
     const before = late.verifications;
     made.heal();

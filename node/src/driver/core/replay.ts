@@ -3,7 +3,7 @@
 // not yet signed (the signer returns the stored signature if there is one), a block to build.
 
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
-import type { SignPlace } from "../../ports.ts";
+import type { SignPosition } from "../../ports.ts";
 import { signPositionOf } from "./sign-position.ts";
 
 /** The effects that are still due after the inputs replayed so far. */
@@ -56,7 +56,7 @@ export class Outstanding {
    * Whether the replay reached the position of the last signature. An intact log always does, because it is synced
    * before signing. Otherwise locks may be missing from it.
    */
-  covers(last: SignPlace): boolean {
+  covers(last: SignPosition): boolean {
     return this.#asked.has(positionKey(last));
   }
 
@@ -84,7 +84,7 @@ export function replayLog(
   return outstanding;
 }
 
-const positionKey = ({ height, round, step }: SignPlace): string => `${height}/${round}/${step}`;
+const positionKey = ({ height, round, step }: SignPosition): string => `${height}/${round}/${step}`;
 const timeoutKey = (height: number, round: number, step: string): string =>
   `timeout/${height}/${round}/${step}`;
 const voteKey = (height: number, round: number, type: number): string =>

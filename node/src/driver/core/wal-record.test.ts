@@ -79,7 +79,7 @@ describe("a WAL record", () => {
     );
   });
 
-  it("is read where it lies, inside a longer buffer too", () => {
+  it("is read in place, inside a longer buffer too", () => {
     const given: TimedInput = { nowMs: 5, input: { type: "vote", vote: VOTE } };
     const record = encodeWalRecord(given) ?? new Uint8Array(0);
     const buffer = new Uint8Array(record.length + 20);

@@ -112,7 +112,7 @@ describe("a compact proposal", () => {
     expect(sent(world.leader, "blockTxs")).toBe(3);
   });
 
-  it("is waited for longer from round to round, so that slow answers come in time", () => {
+  it("is waited for longer from round to round, so that slow responses come in time", () => {
     const world = scene({
       // Three times what round 0 gives a peer for its response.
       delayMs: (_from, _to, frame) =>
@@ -258,7 +258,7 @@ describe("a leader that", () => {
   });
 });
 
-describe("answers and requests", () => {
+describe("responses and requests", () => {
   it("that nobody asked for are dropped", () => {
     const world = scene();
     const [a] = world.others;
@@ -269,24 +269,24 @@ describe("answers and requests", () => {
     expect(isLinked(peer, a)).toBe(true);
   });
 
-  it("are bounded for a validator, and not for anybody else at all", () => {
+  it("are bounded for a validator, and not for anybody else", () => {
     const world = scene();
     const [a] = world.others;
     const { peer } = puppet(world);
-    const stranger = world.network.loosePeer();
-    world.network.until("it is linked", () => isLinked(stranger, a));
+    const untrusted = world.network.loosePeer();
+    world.network.until("it is linked", () => isLinked(untrusted, a));
     const { height, blockHash } = a.node.chain.head;
     const asked = 200;
     for (let requestId = 0; requestId < asked; requestId++) {
       const request = { requestId, height, blockHash, indices: [] };
-      for (const asker of [peer, stranger]) asker.send(a, { type: "getBlockTxs", request });
+      for (const asker of [peer, untrusted]) asker.send(a, { type: "getBlockTxs", request });
     }
     world.network.run(20);
-    const answersTo = ({ heard }: LoosePeer) => heard.filter(({ type }) => type === "blockTxs");
-    // The burst, in answers that count for the least, and one of debt.
+    const responsesTo = ({ heard }: LoosePeer) => heard.filter(({ type }) => type === "blockTxs");
+    // The burst, in responses that count for the least, and one of debt.
     const burst = (4 * 1024 * 1024) / (32 * 1024) + 1;
-    expect(answersTo(peer).length).toBe(burst);
-    expect(answersTo(stranger)).toEqual([]);
+    expect(responsesTo(peer).length).toBe(burst);
+    expect(responsesTo(untrusted)).toEqual([]);
     const dropped = { reason: "blockTxsQuota" };
     expect(a.metrics.value("p2p_dropped_total", dropped)).toBe(2 * asked - burst);
     // It refills although the height stays the same.
@@ -297,7 +297,7 @@ describe("answers and requests", () => {
     });
     world.network.run(20);
     expect(a.node.chain.head.height).toBe(height);
-    expect(answersTo(peer).length).toBe(burst + 1);
+    expect(responsesTo(peer).length).toBe(burst + 1);
   });
 
   it("reach a node that is needed in the end, whatever its link lost before", () => {

@@ -46,7 +46,7 @@ interface Pending {
   /** The peers asked in this turn. */
   readonly asked: Set<string>;
   asks: number;
-  /** The peer that may answer, by request id. */
+  /** The peer that may respond, by request id. */
   readonly open: Map<number, string>;
   timer: Timer | undefined;
 }

@@ -154,12 +154,12 @@ describe("evidence from a peer", () => {
     twin.stop();
     const place = { kind: "doublePrecommit", height: 2, round: 0 } as const;
     const evidence = doubleSigned(network.keyOf(CULPRIT), place, network.genesisHash);
-    const stranger = network.loosePeer();
+    const untrusted = network.loosePeer();
     network.run(50);
-    stranger.send(network.at(1), { type: "evidence", evidence });
+    untrusted.send(network.at(1), { type: "evidence", evidence });
     const h = convicted(network, honest);
     expect(network.at(2).store.block(h)?.block.evidence).toEqual([evidence]);
-    expect(stranger.links).toHaveLength(3);
+    expect(untrusted.links).toHaveLength(3);
     network.checkSafety();
   });
 

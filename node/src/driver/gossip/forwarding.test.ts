@@ -28,7 +28,7 @@ const starAround =
   (from, to) =>
     from === centre || to === centre;
 
-/** A network whose links can change shape while it runs; standing links stay, and carry nothing. */
+/** A network whose links can change shape while it runs; open links stay, and carry nothing. */
 class ShapedNetwork {
   readonly network: DriverNetwork;
   readonly #slots = new Map<string, number>();
@@ -241,7 +241,7 @@ describe("a validator with fewer than f + 1 links", () => {
 describe("what it costs", () => {
   it("is one response for each rebroadcast, for a dishonest peer that names somebody new in each frame", () => {
     const { network, up } = begin(7, { down: 3, shape: mesh });
-    const liar = network.loosePeer(6);
+    const byzantine = network.loosePeer(6);
     network.run(5_000);
     const before = forwarded(up);
     for (let i = 0; i < 100; i++) {
@@ -249,7 +249,7 @@ describe("what it costs", () => {
         ...network.set.map(({ publicKey }) => publicKey),
         new Uint8Array(32).fill(i),
       ];
-      liar.send(network.at(0), { type: "reach", missing });
+      byzantine.send(network.at(0), { type: "reach", missing });
     }
     network.run(10);
     expect(forwarded(up) - before).toBeGreaterThan(0);
@@ -308,13 +308,13 @@ describe("what it costs", () => {
     const up = network.nodes.slice(0, 3);
     network.start(...up);
     network.untilHeight(2, ...up);
-    const liar = network.loosePeer(3);
-    network.until("linked", () => liar.links.length === 3);
+    const byzantine = network.loosePeer(3);
+    network.until("linked", () => byzantine.links.length === 3);
     const missing = network.set.map(({ publicKey }) => publicKey);
-    for (const node of up) liar.send(node, { type: "reach", missing });
+    for (const node of up) byzantine.send(node, { type: "reach", missing });
     goesOn(network, up, 20);
     const copies = new Map<string, number>();
-    for (const message of liar.heard) {
+    for (const message of byzantine.heard) {
       if (message.type !== "vote") continue;
       const signature = toHex(message.vote.signature);
       copies.set(signature, (copies.get(signature) ?? 0) + 1);

@@ -194,7 +194,7 @@ describe("a set that shrinks with the next height", () => {
 });
 
 describe("a vote that comes after the decision", () => {
-  it("and says the same again accuses nobody, of whatever round", () => {
+  it("and says the same again yields no evidence, of whatever round", () => {
     const world = worldOf();
     const { network, twin, node } = world;
     const height = nextHeight(node);
@@ -216,7 +216,7 @@ describe("a vote that comes after the decision", () => {
     expectNobodyAccused(world);
   });
 
-  it("with a wrong signature costs its sender the link and accuses nobody", () => {
+  it("with a wrong signature costs its sender the link and yields no evidence", () => {
     const world = worldOf();
     const { network, twin, node } = world;
     const height = nextHeight(node);
@@ -232,7 +232,7 @@ describe("a vote that comes after the decision", () => {
     expectNobodyAccused(world);
   });
 
-  it("of the height before the last accuses nobody", () => {
+  it("of the height before the last yields no evidence", () => {
     const world = worldOf();
     const height = nextHeight(world.node);
     sign(world, PREVOTE, height, OTHER);
@@ -241,7 +241,7 @@ describe("a vote that comes after the decision", () => {
     expectNobodyAccused(world);
   });
 
-  it("does not make a node accuse its own key", () => {
+  it("does not make a node report its own key", () => {
     const world = worldOf();
     const { network, twin, node } = world;
     const height = nextHeight(node);

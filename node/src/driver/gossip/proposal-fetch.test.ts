@@ -74,8 +74,8 @@ describe("a request for a proposal", () => {
     });
     network.at(place).crash();
     const peer = network.loosePeer(place);
-    const stranger = network.loosePeer();
-    network.until("both are linked", () => peer.links.length + stranger.links.length === 6, 5_000);
+    const untrusted = network.loosePeer();
+    network.until("both are linked", () => peer.links.length + untrusted.links.length === 6, 5_000);
     const a = network.nodes[place === 0 ? 1 : 0];
     invariant(a !== undefined, "another node");
     peer.send(a, { type: "proposal", proposal: network.proposalOf(block, 0) });
@@ -88,14 +88,14 @@ describe("a request for a proposal", () => {
     peer.send(a, ask(new Uint8Array(32)));
     peer.send(a, ask(blockHash, 4));
     const asked = 200;
-    for (let i = 0; i < asked; i++) for (const by of [peer, stranger]) by.send(a, ask(blockHash));
+    for (let i = 0; i < asked; i++) for (const by of [peer, untrusted]) by.send(a, ask(blockHash));
     network.run(20);
     const quota = peer.heard.filter(({ type }) => type === "proposal");
-    // The burst, in answers that count for the least, and one of debt; what is not held costs nothing.
+    // The burst, in responses that count for the least, and one of debt; what is not held costs nothing.
     const burst = (4 * 1024 * 1024) / (32 * 1024) + 1;
     expect(quota.length).toBe(burst);
     expect(quota[0]).toEqual({ type: "proposal", proposal: network.proposalOf(block, 0) });
-    expect(stranger.heard.filter(({ type }) => type === "proposal")).toEqual([]);
+    expect(untrusted.heard.filter(({ type }) => type === "proposal")).toEqual([]);
     expect(a.metrics.value("p2p_dropped_total", { reason: "proposalQuota" })).toBe(
       2 * asked - burst,
     );

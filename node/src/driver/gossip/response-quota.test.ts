@@ -11,7 +11,7 @@ import { ResponseQuota } from "./response-quota.ts";
 const BURST_BYTES = 4 * 1024 * 1024;
 const BYTES_PER_SECOND = 256 * 1024;
 const LEAST_BYTES = 32 * 1024;
-const ANSWER: Message = { type: "ping", nonce: 0 };
+const RESPONSE: Message = { type: "ping", nonce: 0 };
 const keyOf = (i: number): Uint8Array => new Uint8Array(32).fill(i);
 const peerOf = (i: number): Peer => ({
   id: `p${i}`,
@@ -34,11 +34,11 @@ function quota() {
     link.tries++;
     return link.bytes;
   };
-  const answers = new ResponseQuota({ clock, peers, outbound: { measured } });
+  const responses = new ResponseQuota({ clock, peers, outbound: { measured } });
   /** True if a response was made, taken by the link or not. */
   const ask = (i: number): boolean => {
-    const admitted = answers.admits(peerOf(i));
-    if (admitted) answers.respond(peerOf(i), ANSWER);
+    const admitted = responses.admits(peerOf(i));
+    if (admitted) responses.respond(peerOf(i), RESPONSE);
     return admitted;
   };
   /** Asks until it gets no response; how many it got. */

@@ -10,13 +10,13 @@ import { EVERY_MS } from "./untrusted-messages.ts";
 
 const ZEROS = new Uint8Array(32);
 
-function withStranger() {
+function withUntrustedPeer() {
   const network = new DriverNetwork();
   network.start();
   network.untilHeight(5);
-  const stranger = network.loosePeer();
-  network.until("it is linked", () => stranger.links.length >= 4);
-  return { network, stranger, node: network.at(0) };
+  const untrusted = network.loosePeer();
+  network.until("it is linked", () => untrusted.links.length >= 4);
+  return { network, untrusted, node: network.at(0) };
 }
 
 const isLinked = (peer: LoosePeer, { options }: TestNode): boolean =>
@@ -76,44 +76,44 @@ const FORGERIES: readonly (readonly [
 
 describe("an untrusted peer", () => {
   it.each(FORGERIES)("that forges %s is banned", (_, forge) => {
-    const { network, stranger, node } = withStranger();
-    stranger.send(node, forge(network, node.height + 1));
+    const { network, untrusted, node } = withUntrustedPeer();
+    untrusted.send(node, forge(network, node.height + 1));
     network.run(EVERY_MS);
-    expect(isLinked(stranger, node)).toBe(true);
-    stranger.send(node, forge(network, node.height + 1));
+    expect(isLinked(untrusted, node)).toBe(true);
+    untrusted.send(node, forge(network, node.height + 1));
     network.run(50);
-    expect(isLinked(stranger, node)).toBe(false);
+    expect(isLinked(untrusted, node)).toBe(false);
     expect(node.metrics.value("p2p_bans_total", { reason: "protocol" })).toBe(1);
     network.untilHeight(node.height + 3);
     network.checkSafety();
   });
 
   it("that floods forged certificates has one verified", () => {
-    const { network, stranger, node } = withStranger();
+    const { network, untrusted, node } = withUntrustedPeer();
     const certificate = certificateOf(node, 3);
     const flood = (): void => {
       for (let round = 1; round <= 500; round++)
-        stranger.send(node, forged(certificate, { round }));
+        untrusted.send(node, forged(certificate, { round }));
     };
     flood();
     network.run(EVERY_MS);
     flood();
     network.run(50);
-    expect(isLinked(stranger, node)).toBe(false);
+    expect(isLinked(untrusted, node)).toBe(false);
     expect(node.metrics.value("p2p_dropped_total", { reason: "notValidator" })).toBe(999);
   });
 
   it("that shows the certificate of each height keeps its link, also of heights that have not come here", () => {
-    const { network, stranger, node } = withStranger();
+    const { network, untrusted, node } = withUntrustedPeer();
     network.untilHeight(100);
     for (const height of [1, 5, node.height, node.height - 20]) {
-      stranger.send(node, { type: "certificate", certificate: certificateOf(node, height) });
+      untrusted.send(node, { type: "certificate", certificate: certificateOf(node, height) });
       network.run(6_000);
     }
     const ahead = forged(certificateOf(node, 9), { height: node.height + 1_000 });
-    stranger.send(node, ahead);
+    untrusted.send(node, ahead);
     network.run(6_000);
-    expect(isLinked(stranger, node)).toBe(true);
+    expect(isLinked(untrusted, node)).toBe(true);
     expect(node.metrics.value("p2p_bans_total", { reason: "protocol" })).toBe(0);
     network.checkSafety();
   });

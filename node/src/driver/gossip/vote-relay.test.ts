@@ -55,7 +55,7 @@ describe("relayed votes", () => {
     expect(mesh).toBeCloseTo(91, 0);
   });
 
-  it("are for large sets only, unless told", () => {
+  it("are for large sets only, unless configured", () => {
     const network = started("auto");
     network.untilHeight(5);
     expect(network.at(0).metrics.value("consensus_vote_relay")).toBe(0);

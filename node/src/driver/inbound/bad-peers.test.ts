@@ -212,9 +212,9 @@ describe("a peer that", () => {
   });
 });
 
-/** A full node that starts while all it can reach first is a peer that answers wrongly. */
+/** A full node that starts while all it can reach first is a peer that responds wrongly. */
 function expectSyncDespite(
-  answer: (network: DriverNetwork, from: number) => CertifiedBlock[],
+  response: (network: DriverNetwork, from: number) => CertifiedBlock[],
 ): void {
   const { network, peer } = withLoosePeer();
   network.untilHeight(30);
@@ -229,7 +229,7 @@ function expectSyncDespite(
     () => {
       const requests = peer.heard.filter((message) => message.type === "getBlocks");
       for (const { request } of requests.slice(seen)) {
-        const blocks = answer(network, request.fromHeight);
+        const blocks = response(network, request.fromHeight);
         peer.send(late, { type: "blocks", requestId: request.requestId, blocks });
         peer.send(late, { type: "status", status });
       }
@@ -243,22 +243,22 @@ function expectSyncDespite(
 }
 
 describe("catch-up goes on beside a peer that", () => {
-  it("answers with other heights than asked for", () => {
+  it("responds with other heights than asked for", () => {
     expectSyncDespite((network) => [blockOf(network.at(0), 29)]);
   });
 
-  it("answers with nothing, again and again", () => {
+  it("responds with nothing, again and again", () => {
     expectSyncDespite(() => []);
   });
 
-  it("answers with a certificate of another block", () => {
+  it("responds with a certificate of another block", () => {
     expectSyncDespite((network, from) => {
       const certified = blockOf(network.at(0), Math.min(from, 29));
       return [{ ...certified, certificate: blockOf(network.at(0), 28).certificate }];
     });
   });
 
-  it("answers with forged signatures", () => {
+  it("responds with forged signatures", () => {
     expectSyncDespite((network, from) => {
       const { block, certificate } = blockOf(network.at(0), Math.min(from, 29));
       const signatures = certificate.signatures.map(() => new Uint8Array(64).fill(5));
@@ -266,7 +266,7 @@ describe("catch-up goes on beside a peer that", () => {
     });
   });
 
-  it("answers with another block under a true certificate", () => {
+  it("responds with another block under a true certificate", () => {
     expectSyncDespite((network, from) => {
       const { block, certificate } = blockOf(network.at(0), Math.min(from, 29));
       return [{ block: { ...block, transactions: [network.payment(2, 3)] }, certificate }];

@@ -31,11 +31,11 @@ function charged(frame: Uint8Array, isAsked = false) {
   return charges;
 }
 
-const ANSWER = encodeFrame({ type: "blocks", requestId: 1, blocks: [] });
+const RESPONSE = encodeFrame({ type: "blocks", requestId: 1, blocks: [] });
 
 it("an unsolicited response is misbehavior", () => {
-  expect(charged(ANSWER)).toMatchObject([{ severity: "misbehavior", points: 5 }]);
-  expect(charged(ANSWER, true)).toEqual([]);
+  expect(charged(RESPONSE)).toMatchObject([{ severity: "misbehavior", points: 5 }]);
+  expect(charged(RESPONSE, true)).toEqual([]);
 });
 
 it("a frame of consensus that is not looked at counts as next to nothing", () => {

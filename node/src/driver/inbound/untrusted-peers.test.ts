@@ -13,26 +13,26 @@ import type { TestNode } from "../../../test/driver-node.ts";
 const FLOOD_MS = 5_000;
 const EVERY_MS = 50;
 
-function withStrangers(count: number, fullNodes = 0) {
+function withUntrustedPeers(count: number, fullNodes = 0) {
   const network = new DriverNetwork({ fullNodes });
   network.start();
   network.untilHeight(3);
-  const strangers = Array.from({ length: count }, () => network.loosePeer());
+  const untrustedPeers = Array.from({ length: count }, () => network.loosePeer());
   network.until("they are linked", () =>
-    strangers.every(({ links }) => links.length >= network.nodes.length),
+    untrustedPeers.every(({ links }) => links.length >= network.nodes.length),
   );
-  return { network, strangers };
+  return { network, untrustedPeers };
 }
 
 /** Each untrusted peer sends each node these messages, again and again. */
 function flood(
-  { network, strangers }: ReturnType<typeof withStrangers>,
-  burst: (nth: number, stranger: LoosePeer) => readonly Message[],
+  { network, untrustedPeers }: ReturnType<typeof withUntrustedPeers>,
+  burst: (nth: number, untrusted: LoosePeer) => readonly Message[],
 ): void {
   for (let nth = 0; nth < FLOOD_MS / EVERY_MS; nth++) {
-    for (const stranger of strangers)
-      for (const message of burst(nth, stranger))
-        for (const node of network.validators) stranger.sendBytes(node, encodeFrame(message));
+    for (const untrusted of untrustedPeers)
+      for (const message of burst(nth, untrusted))
+        for (const node of network.validators) untrusted.sendBytes(node, encodeFrame(message));
     network.run(EVERY_MS);
   }
 }
@@ -40,7 +40,7 @@ function flood(
 /** How many heights a network goes in that time that nobody disturbs. */
 let undisturbed = 0;
 beforeAll(() => {
-  const { network } = withStrangers(0);
+  const { network } = withUntrustedPeers(0);
   const before = network.at(0).height;
   network.run(FLOOD_MS);
   undisturbed = network.at(0).height - before;
@@ -89,7 +89,7 @@ const KINDS: readonly (readonly [string, () => readonly Message[]])[] = [
 
 describe("untrusted peers that flood", () => {
   it.each(KINDS)("%s: heights keep their pace, and the work stays within a fifth", (_, burst) => {
-    const world = withStrangers(3);
+    const world = withUntrustedPeers(3);
     const { network } = world;
     const before = network.at(0).height;
     flood(world, burst);
@@ -102,34 +102,34 @@ describe("untrusted peers that flood", () => {
   });
 
   it("block requests are banned for it, and few are answered", () => {
-    const world = withStrangers(2);
-    const answers = { direction: "out", type: "blocks" };
+    const world = withUntrustedPeers(2);
+    const responses = { direction: "out", type: "blocks" };
     flood(world, () => blockRequests);
     const [node] = world.network.nodes;
-    expect(node?.metrics.value("p2p_messages_total", answers)).toBeLessThan(500);
-    for (const stranger of world.strangers)
-      expect(isBanned(stranger, world.network.at(0))).toBe(true);
+    expect(node?.metrics.value("p2p_messages_total", responses)).toBeLessThan(500);
+    for (const untrusted of world.untrustedPeers)
+      expect(isBanned(untrusted, world.network.at(0))).toBe(true);
     expect(world.network.at(0).node.transport.peers().length).toBe(3);
   });
 
   it("with false ids are banned, and keep no payment from the validators", () => {
-    const world = withStrangers(2, 1);
-    const { network, strangers } = world;
+    const world = withUntrustedPeers(2, 1);
+    const { network, untrustedPeers } = world;
     const payments = Array.from({ length: 5 }, (_, i) => network.payment(i, 60 + i));
     const [, , , , full] = network.nodes;
     if (full === undefined) throw new Error("the network has a full node");
     flood(world, (nth, by) => {
       const payment = nth % 10 === 0 ? payments[nth / 10] : undefined;
-      if (payment !== undefined && by === strangers[0]) full.node.driver.submit(payment);
+      if (payment !== undefined && by === untrustedPeers[0]) full.node.driver.submit(payment);
       return [{ type: "txIds", witnessIds: falseIds() }];
     });
     for (const payment of payments)
       expect(network.at(0).store.transaction(txidOf(payment.body))).toBeDefined();
     // They go on, slower.
-    const areBanned = () => strangers.every((stranger) => isBanned(stranger, network.at(0)));
+    const areBanned = () => untrustedPeers.every((untrusted) => isBanned(untrusted, network.at(0)));
     for (let second = 0; second < 60 && !areBanned(); second++) {
       const witnessIds = falseIds().slice(0, 100);
-      for (const each of strangers) each.send(network.at(0), { type: "txIds", witnessIds });
+      for (const each of untrustedPeers) each.send(network.at(0), { type: "txIds", witnessIds });
       network.run(1_000);
     }
     expect(areBanned()).toBe(true);
@@ -137,8 +137,8 @@ describe("untrusted peers that flood", () => {
   });
 
   it("with bad transactions lose the link with the first one that is verified", () => {
-    const { network, strangers } = withStrangers(1);
-    const [stranger] = strangers;
+    const { network, untrustedPeers } = withUntrustedPeers(1);
+    const [untrusted] = untrustedPeers;
     const node = network.at(0);
     const good = network.payment(0, 60);
     const bad: Transaction[] = Array.from({ length: 50 }, (_, i) => ({
@@ -148,11 +148,11 @@ describe("untrusted peers that flood", () => {
         signature: new Uint8Array(64).fill(i + 1),
       })),
     }));
-    stranger?.send(node, { type: "txIds", witnessIds: bad.map(witnessIdOf) });
+    untrusted?.send(node, { type: "txIds", witnessIds: bad.map(witnessIdOf) });
     network.run(20);
     const verified = node.verifications;
-    stranger?.send(node, { type: "txs", transactions: bad });
-    network.until("the link is closed", () => stranger !== undefined && isBanned(stranger, node));
+    untrusted?.send(node, { type: "txs", transactions: bad });
+    network.until("the link is closed", () => untrusted !== undefined && isBanned(untrusted, node));
     expect(node.metrics.value("mempool_rejected_total", { reason: "TX_SIGNATURE" })).toBe(1);
     expect(node.verifications - verified).toBeLessThan(40);
     network.checkSafety();

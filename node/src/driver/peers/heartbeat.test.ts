@@ -3,22 +3,22 @@
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 
-it("tells a new link of addresses when it has more, and then every minute", () => {
+it("sends a new link addresses when it has more, and then every minute", () => {
   const network = new DriverNetwork({ validators: 1 });
   network.start();
   network.untilHeight(2);
   const peer = network.loosePeer();
   network.until("the peer is linked", () => peer.links.length === 1);
-  const told = (): number => peer.heard.filter(({ type }) => type === "peers").length;
+  const reported = (): number => peer.heard.filter(({ type }) => type === "peers").length;
   network.run(12_000);
-  expect(told()).toBe(1);
+  expect(reported()).toBe(1);
   const other = network.loosePeer();
   network.until("another peer is linked", () => other.links.length === 1);
   network.run(18_000);
-  const atFirst = told();
+  const atFirst = reported();
   expect(atFirst).toBe(2);
   network.run(180_000);
-  const later = told() - atFirst;
+  const later = reported() - atFirst;
   expect(later).toBeGreaterThanOrEqual(2);
   expect(later).toBeLessThanOrEqual(5);
 });

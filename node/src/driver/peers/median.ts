@@ -1,6 +1,6 @@
 // The median of recent measurements, for the responses of a link and for the votes of a validator. RFC 6298 uses
 // moving averages instead. With those, one late response in a hundred would stretch every timeout for seconds. A
-// median ignores that answer. It follows a change in speed once half of the window shows the change.
+// median ignores that sample. It follows a change in speed once half of the window shows the change.
 
 /** Samples that count. Odd, so that there is one in the middle. */
 const WINDOW = 9;

@@ -7,27 +7,27 @@ const ping: Message = { type: "ping", nonce: 1 };
 
 describe("OpenRequests", () => {
   it("take one response for each request, of its own kind and from its own peer", () => {
-    const questions = new OpenRequests();
-    questions.asked("a", getTxs);
-    expect(questions.answered("b", "txs")).toBe(false);
-    expect(questions.answered("a", "pong")).toBe(false);
-    expect(questions.answered("a", "txs")).toBe(true);
-    expect(questions.answered("a", "txs")).toBe(false);
+    const requests = new OpenRequests();
+    requests.asked("a", getTxs);
+    expect(requests.answered("b", "txs")).toBe(false);
+    expect(requests.answered("a", "pong")).toBe(false);
+    expect(requests.answered("a", "txs")).toBe(true);
+    expect(requests.answered("a", "txs")).toBe(false);
   });
 
   it("end with the link", () => {
-    const questions = new OpenRequests();
-    questions.asked("a", ping);
-    questions.disconnected("a");
-    expect(questions.answered("a", "pong")).toBe(false);
+    const requests = new OpenRequests();
+    requests.asked("a", ping);
+    requests.disconnected("a");
+    expect(requests.answered("a", "pong")).toBe(false);
   });
 
-  it("are remembered up to a bound, however many nobody answers", () => {
-    const questions = new OpenRequests();
-    for (let i = 0; i < 1_000; i++) questions.asked("a", getTxs);
-    let answers = 0;
-    while (questions.answered("a", "txs")) answers++;
-    expect(answers).toBe(32);
+  it("are remembered up to a bound, however many nobody responds", () => {
+    const requests = new OpenRequests();
+    for (let i = 0; i < 1_000; i++) requests.asked("a", getTxs);
+    let responses = 0;
+    while (requests.answered("a", "txs")) responses++;
+    expect(responses).toBe(32);
   });
 
   it("know what is a response and what asks for none", () => {
@@ -37,8 +37,8 @@ describe("OpenRequests", () => {
     expect(
       ["proposal", "vote", "status", "getBlocks"].some((type) => isResponse(type as "vote")),
     ).toBe(false);
-    const questions = new OpenRequests();
-    questions.asked("a", { type: "txIds", witnessIds: [] });
-    expect(questions.answered("a", "txIds")).toBe(false);
+    const requests = new OpenRequests();
+    requests.asked("a", { type: "txIds", witnessIds: [] });
+    expect(requests.answered("a", "txIds")).toBe(false);
   });
 });

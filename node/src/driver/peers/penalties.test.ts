@@ -56,9 +56,9 @@ it("a flood of frames that do not decode is one ban", () => {
   const network = new DriverNetwork();
   network.start();
   network.untilHeight(2);
-  const stranger = network.loosePeer();
-  network.until("it is linked", () => stranger.links.length >= 4);
-  for (let i = 0; i < 200; i++) stranger.sendBytes(network.at(0), Uint8Array.of(0x40));
+  const untrusted = network.loosePeer();
+  network.until("it is linked", () => untrusted.links.length >= 4);
+  for (let i = 0; i < 200; i++) untrusted.sendBytes(network.at(0), Uint8Array.of(0x40));
   network.run(50);
   expect(network.at(0).metrics.value("p2p_bans_total", { reason: "protocol" })).toBe(1);
 });

@@ -121,7 +121,7 @@ export class Reachability {
     return this.#missing.size > 0 || this.#silent.size > 0;
   }
 
-  /** Whether the peer hears this node and is heard by it, as far as is known: so it can answer a request. */
+  /** Whether the peer hears this node and is heard by it, as far as is known: so it can respond to a request. */
   isMutual(peerId: string): boolean {
     const { chain } = this.#options;
     const own = chain.selfIndex === undefined ? undefined : chain.validators[chain.selfIndex];

@@ -34,9 +34,10 @@ describe("medianOffsetMs", () => {
   it("cannot be moved beyond the honest clocks by f Byzantine validators among at least 2f + 1", () => {
     const offset = fc.integer({ min: -1_000_000, max: 1_000_000 });
     fc.assert(
-      fc.property(fc.array(offset, { maxLength: 10 }), fc.array(offset), (liars, honest) => {
-        fc.pre(honest.length > liars.length);
-        const median = medianOffsetMs(of(...liars, ...honest), 2 * liars.length + 1) ?? Number.NaN;
+      fc.property(fc.array(offset, { maxLength: 10 }), fc.array(offset), (byzantines, honest) => {
+        fc.pre(honest.length > byzantines.length);
+        const median =
+          medianOffsetMs(of(...byzantines, ...honest), 2 * byzantines.length + 1) ?? Number.NaN;
         expect(median).toBeGreaterThanOrEqual(Math.min(...honest));
         expect(median).toBeLessThanOrEqual(Math.max(...honest));
       }),
@@ -92,10 +93,10 @@ describe("the verdict on a clock", () => {
     const off = fc.integer({ min: -PRECISION_MS, max: PRECISION_MS });
     const honest = fc.array(fc.record({ off, link }), { minLength: 1, maxLength: 12 });
     fc.assert(
-      fc.property(honest, lies(12), (heard, liars) => {
-        fc.pre(liars.length <= heard.length);
+      fc.property(honest, lies(12), (heard, byzantines) => {
+        fc.pre(byzantines.length <= heard.length);
         const shown = heard.map((one) => heardOf(one.off, one.link));
-        const median = medianOffsetMs(of(...shown, ...liars), 2 * liars.length);
+        const median = medianOffsetMs(of(...shown, ...byzantines), 2 * byzantines.length);
         expect(judgeClock(median ?? Number.NaN, PRECISION_MS)).not.toBe("off");
       }),
       { numRuns: 2_000 },
@@ -104,16 +105,22 @@ describe("the verdict on a clock", () => {
 
   it("finds one further off than precision and round trip, if more are honest than lie", () => {
     fc.assert(
-      fc.property(links, lies(11), ms(100_000), fc.boolean(), (there, liars, moreMs, isAhead) => {
-        fc.pre(liars.length < there.length);
-        const shown = there.map((one) => {
-          const offMs = PRECISION_MS + one.thereMs + one.backMs + 1 + moreMs;
-          return heardOf(isAhead ? offMs : -offMs, one);
-        });
-        const median = medianOffsetMs(of(...shown, ...liars), 1) ?? 0;
-        expect(judgeClock(median, PRECISION_MS)).toBe("off");
-        expect(median > 0).toBe(isAhead);
-      }),
+      fc.property(
+        links,
+        lies(11),
+        ms(100_000),
+        fc.boolean(),
+        (there, byzantines, moreMs, isAhead) => {
+          fc.pre(byzantines.length < there.length);
+          const shown = there.map((one) => {
+            const offMs = PRECISION_MS + one.thereMs + one.backMs + 1 + moreMs;
+            return heardOf(isAhead ? offMs : -offMs, one);
+          });
+          const median = medianOffsetMs(of(...shown, ...byzantines), 1) ?? 0;
+          expect(judgeClock(median, PRECISION_MS)).toBe("off");
+          expect(median > 0).toBe(isAhead);
+        },
+      ),
       { numRuns: 2_000 },
     );
   });
@@ -176,7 +183,7 @@ describe("the guard of one of four", () => {
     expect(pauses.at(-1)).toBeUndefined();
   });
 
-  it("goes by the quickest of the last four answers of each", () => {
+  it("goes by the quickest of the last four responses of each", () => {
     const { guard, heard } = guardOfFour();
     for (const index of [1, 2, 3]) heard(index, 800, 10);
     for (let i = 0; i < 3; i++) for (const index of [1, 2, 3]) heard(index, 0, 2_000);

@@ -39,7 +39,7 @@ describe("the first minute of a network of four", () => {
     },
   );
 
-  it("goes on where one is killed before the late one is there", () => {
+  it("goes on if one is killed before the late one is there", () => {
     const { network, late } = staggered(0);
     network.untilHeight(2, network.at(0));
     network.at(0).crash();
@@ -51,7 +51,7 @@ describe("the first minute of a network of four", () => {
     network.checkSafety();
   });
 
-  it("goes on where all come up seconds apart and one is killed at any moment", () => {
+  it("goes on if all come up seconds apart and one is killed at any moment", () => {
     for (let killAtMs = 0; killAtMs < 15_000; killAtMs += 750) {
       const network = new DriverNetwork();
       const starts = [0, 1_700, 3_400, 5_000];
@@ -118,8 +118,8 @@ describe("a network in which more than f sign states are lost", () => {
     for (const node of [network.at(2), network.at(3)]) {
       const { signing } = node.node.driver;
       expect(signing.refusal).toContain("timed init --signed-up-to");
-      expect(signing.refusal).toContain("the chain stands still");
-      const said = node.log.filter(({ message }) => message.includes("the chain stands still"));
+      expect(signing.refusal).toContain("the chain is halted");
+      const said = node.log.filter(({ message }) => message.includes("the chain is halted"));
       expect(said).toHaveLength(1);
     }
     expect(network.at(0).node.driver.signing.refusal).toBeUndefined();
@@ -131,7 +131,7 @@ describe("a network in which more than f sign states are lost", () => {
     network.start();
     network.run(200_000);
     const says = network.nodes.flatMap(({ log }) =>
-      log.filter(({ message }) => message.includes("stands still")),
+      log.filter(({ message }) => message.includes("is halted")),
     );
     expect(network.at(0).height).toBeGreaterThan(HOLD);
     expect(says).toEqual([]);

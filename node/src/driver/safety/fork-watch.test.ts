@@ -87,7 +87,7 @@ function otherBlock(network: DriverNetwork, height: number, round: number): Cert
 const isLinked = (peer: LoosePeer, node: TestNode): boolean =>
   peer.links.some(({ id }) => id === node.options.id);
 
-/** The node has stopped for the fork, told of it once, and signs nothing more. */
+/** The node has stopped for the fork, reported it once, and signs nothing more. */
 function expectHalted(network: DriverNetwork, node: TestNode): void {
   const [error] = node.fatal;
   expect(error).toBeInstanceOf(CodedError);
@@ -311,12 +311,12 @@ describe("a status with another block at a height that is decided", () => {
         return [{ block, certificate: { ...certificate, round: 7 } }];
       },
     ],
-  ])("and %s to show for it loses the link", (_, answer) => {
+  ])("and %s to show for it loses the link", (_, response) => {
     const { network, peer, node } = linked();
     claim(peer, node, 3);
     network.until("it is asked", () => asked(peer, 3).length > 0);
     const requestId = asked(peer, 3)[0]?.requestId ?? 0;
-    peer.send(node, { type: "blocks", requestId, blocks: answer(network) });
+    peer.send(node, { type: "blocks", requestId, blocks: response(network) });
     network.run(10);
     expect(isLinked(peer, node)).toBe(false);
     expect(isLinked(peer, network.at(1))).toBe(true);
@@ -367,7 +367,7 @@ describe("a status with another block at a height that is decided", () => {
     expect(claims(node, "asked")).toBe(1);
   });
 
-  it("is heard though many who do not answer claim others", () => {
+  it("is heard though many who do not respond claim others", () => {
     const { network, peer, node } = linked();
     const silent = Array.from({ length: 20 }, () => network.loosePeer());
     network.until("they are linked", () => silent.every((each) => isLinked(each, node)));

@@ -9,7 +9,7 @@
 //
 // A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The
 // node asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
-// certificate, or does not answer, is penalized for breaking the protocol. Only a verified certificate stops the
+// certificate, or does not respond, is penalized for breaking the protocol. Only a verified certificate stops the
 // node.
 //
 // Bounds:
@@ -20,7 +20,7 @@
 //
 // Example, with ASKED = 3 and MAX_OPEN = 16: peer A claims a different block at height 90. The node asks A, B and C
 // for block 90. Only the requests to B and C count towards the 16. If 16 were already open, only A would be asked. If
-// A claims height 91 before it answers, that claim is ignored. If nobody answers in time, only A is penalized.
+// A claims height 91 before it responds, that claim is ignored. If nobody responds in time, only A is penalized.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";

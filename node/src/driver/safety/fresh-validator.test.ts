@@ -63,24 +63,26 @@ describe("a validator that has lost its sign state", () => {
     wiped.start();
     // One validator that lies: it says it has only what it serves, and serves the true past as it was
     // said then: the first block for catch-up, every later one as proposal and certificate.
-    const liar = network.loosePeer(2);
-    network.until("they are linked", () => liar.links.some(({ id }) => id === wiped.options.id));
+    const byzantine = network.loosePeer(2);
+    network.until("they are linked", () =>
+      byzantine.links.some(({ id }) => id === wiped.options.id),
+    );
     for (let height = 1; height <= 25; height++) {
       const past = network.at(0).store.block(height);
       if (past === undefined) throw new Error(`no block ${height}`);
       const { block, certificate } = past;
       const { blockHash, round } = certificate;
-      liar.send(wiped, { type: "status", status: { height, baseHeight: 1, blockHash } });
+      byzantine.send(wiped, { type: "status", status: { height, baseHeight: 1, blockHash } });
       if (height > 1) {
-        liar.send(wiped, { type: "proposal", proposal: network.proposalOf(block, round) });
+        byzantine.send(wiped, { type: "proposal", proposal: network.proposalOf(block, round) });
         network.run(300);
-        liar.send(wiped, { type: "certificate", certificate });
+        byzantine.send(wiped, { type: "certificate", certificate });
       }
       network.run(20);
-      const asked = liar.heard.findLast((message) => message.type === "getBlocks");
+      const asked = byzantine.heard.findLast((message) => message.type === "getBlocks");
       if (height === 1 && asked !== undefined) {
         const { requestId } = asked.request;
-        liar.send(wiped, { type: "blocks", requestId, blocks: [past] });
+        byzantine.send(wiped, { type: "blocks", requestId, blocks: [past] });
         network.run(20);
       }
     }

@@ -41,7 +41,7 @@ describe("a height report", () => {
     expect(signsAfter([reportOf(1)])).toBe(true);
   });
 
-  it("does not count if it answers an earlier start, however new its time is", () => {
+  it("does not count if it responds to an earlier start, however new its time is", () => {
     const { network, questions, reportOf, signsAfter } = waiting();
     network.at(0).crash();
     network.start(network.at(0));

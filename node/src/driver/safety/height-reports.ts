@@ -108,7 +108,7 @@ export class HeightReports {
     }
   }
 
-  /** Called periodically. Asks, answers, and passes on what is new. */
+  /** Called periodically. Sends this node's challenge and responses, and forwards new reports. */
   check(): void {
     const { chain, clock, hold } = this.#options;
     if (chain.selfIndex === undefined) return;

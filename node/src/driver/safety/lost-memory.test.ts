@@ -247,7 +247,7 @@ describe("an honest crash", () => {
 });
 
 describe("a validator that restarts", () => {
-  it("signs nothing before f + 1 others have said where they are, and then what it had to", () => {
+  it("signs nothing before f + 1 others have reported their heights, and then what it had to", () => {
     const network = new DriverNetwork();
     network.start();
     network.untilHeight(4);

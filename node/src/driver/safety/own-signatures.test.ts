@@ -7,7 +7,7 @@ import type { LastingSigner } from "../../ports.ts";
 import { OwnSignatures, type OwnSignaturesOptions } from "./own-signatures.ts";
 
 /**
- * The heights that are taken for signed elsewhere, and those told to the signer, if every certificate holds an own
+ * The heights that are taken for signed elsewhere, and those reported to the signer, if every certificate holds an own
  * signature.
  */
 function elsewhere(last: number | undefined, minHeight: number, isNew = true) {

@@ -15,12 +15,12 @@ function queueWith(
   refusal: string | undefined,
   onSign: (effect: { round: number }) => void = () => undefined,
 ) {
-  const hold = { answer: refusal };
+  const hold = { response: refusal };
   const signed: number[] = [];
   const said: string[] = [];
   const say = (_fields: object, message: string): void => void said.push(message);
   const log = { debug: say, info: say, warn: say, error: say };
-  const queue = new SignQueue({ hold: { refusal: () => hold.answer }, log }, (effect) => {
+  const queue = new SignQueue({ hold: { refusal: () => hold.response }, log }, (effect) => {
     signed.push(effect.round);
     onSign(effect);
   });
@@ -39,7 +39,7 @@ describe("SignQueue", () => {
     const { queue, hold, signed, said } = queueWith("not yet");
     for (const round of [0, 1, 2]) queue.add(vote(round));
     expect(signed).toEqual([]);
-    hold.answer = undefined;
+    hold.response = undefined;
     queue.release();
     queue.release();
     expect(signed).toEqual([0, 1, 2]);
@@ -52,7 +52,7 @@ describe("SignQueue", () => {
     });
     queue.add(vote(0));
     queue.add(vote(1));
-    hold.answer = undefined;
+    hold.response = undefined;
     queue.release();
     expect(signed).toEqual([0, 1, 9]);
   });
@@ -62,7 +62,7 @@ describe("SignQueue", () => {
     queue.add(vote(0));
     queue.clear();
     for (let round = 1; round <= 100; round++) queue.add(vote(round));
-    hold.answer = undefined;
+    hold.response = undefined;
     queue.release();
     expect(signed).toEqual(Array.from({ length: 64 }, (_, i) => i + 37));
   });

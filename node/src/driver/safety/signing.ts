@@ -6,7 +6,7 @@ import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { invariant } from "@timecoin/protocol/types/errors";
-import type { Log, Metrics, Signer, SignPlace } from "../../ports.ts";
+import type { Log, Metrics, Signer, SignPosition } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
 import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
@@ -58,7 +58,7 @@ export class Signing {
     return index;
   }
 
-  #sign(position: SignPlace, signBytes: Uint8Array): Uint8Array | undefined {
+  #sign(position: SignPosition, signBytes: Uint8Array): Uint8Array | undefined {
     const { signer, log, metrics } = this.#options;
     if (signer === undefined) return undefined;
     const result = signer.sign({ ...position, signBytes });

@@ -28,10 +28,10 @@ export class Standstill {
     this.#options = options;
   }
 
-  /** What the status adds to why the node does not sign; undefined while the chain moves, or it may sign. */
+  /** Advice for the status of a node that may not sign. Undefined while the chain advances or the node may sign. */
   get advice(): string | undefined {
     return this.#logged
-      ? "the chain stands still: where more than f validators wait like this, it cannot go on. Put back the sign states that were lost; or, on each validator whose key has certainly signed nothing above a height H (0: nothing at all), stop it, run `timed init --signed-up-to H` and start it"
+      ? "the chain is halted: it cannot continue while more than f validators wait like this. Restore the lost sign states. Or stop each validator whose key has certainly signed nothing above a height H (0 if it has never signed), run `timed init --signed-up-to H` and start it"
       : undefined;
   }
 

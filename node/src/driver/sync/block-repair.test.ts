@@ -63,30 +63,36 @@ describe("blocks that a disk has lost", () => {
     const peer = network.loosePeer();
     network.until("the peer is linked", () => peer.links.some(({ id }) => id === node.options.id));
     peer.send(node, { type: "getBlocks", request: { requestId: 1, fromHeight: 4, count: 2 } });
-    const answers = () => peer.heard.filter(({ type }) => type === "blocks");
-    network.until("it answers", () => answers().length > 0);
-    expect(answers()).toMatchObject([{ requestId: 1, blocks: [] }]);
+    const responses = () => peer.heard.filter(({ type }) => type === "blocks");
+    network.until("it answers", () => responses().length > 0);
+    expect(responses()).toMatchObject([{ requestId: 1, blocks: [] }]);
     expect([node.fatal, peer.links.some(({ id }) => id === node.options.id)]).toEqual([[], true]);
   });
 
   it("are taken as the chain has them, and from the next peer if one shows others", () => {
     const { network, node } = damaged(5);
     network.partition([node], network.nodes.slice(1));
-    const liar = network.loosePeer();
-    network.until("the peer is linked", () => liar.links.some(({ id }) => id === node.options.id));
+    const byzantine = network.loosePeer();
+    network.until("the peer is linked", () =>
+      byzantine.links.some(({ id }) => id === node.options.id),
+    );
     const sound = network.at(1).store.block(5) as CertifiedBlock;
     const { head } = node.node.chain;
     const claim = { height: head.height, baseHeight: 1, blockHash: head.blockHash };
-    liar.send(node, { type: "status", status: claim });
+    byzantine.send(node, { type: "status", status: claim });
     for (const [count, wrong] of wrongBlocks(network, sound).entries()) {
-      network.until("the dishonest peer is asked", () => requestsOf(liar).length > count);
-      const { requestId } = requestsOf(liar).at(-1) as BlocksRequest;
-      liar.send(node, { type: "blocks", requestId, blocks: wrong });
+      network.until("the dishonest peer is asked", () => requestsOf(byzantine).length > count);
+      const { requestId } = requestsOf(byzantine).at(-1) as BlocksRequest;
+      byzantine.send(node, { type: "blocks", requestId, blocks: wrong });
     }
-    network.until("it is asked again", () => requestsOf(liar).length > 3);
+    network.until("it is asked again", () => requestsOf(byzantine).length > 3);
     expect([...node.store.holes()]).toEqual([5]);
-    const { requestId } = requestsOf(liar).at(-1) as BlocksRequest;
-    liar.send(node, { type: "blocks", requestId, blocks: [withForgedCertificate(network, sound)] });
+    const { requestId } = requestsOf(byzantine).at(-1) as BlocksRequest;
+    byzantine.send(node, {
+      type: "blocks",
+      requestId,
+      blocks: [withForgedCertificate(network, sound)],
+    });
     network.until("the node has all blocks again", () => isWhole(node));
     expect(node.store.block(5)).toEqual(provenAt(network, 5));
     expect(node.fatal).toEqual([]);
@@ -122,7 +128,7 @@ describe("blocks that a disk has lost", () => {
   });
 });
 
-/** Answers that must not be written: none, another height, another body. */
+/** Responses that must not be written: none, another height, another body. */
 function wrongBlocks(network: DriverNetwork, sound: CertifiedBlock): CertifiedBlock[][] {
   const { block, certificate } = sound;
   const other = network.at(1).store.block(6) as CertifiedBlock;

@@ -77,7 +77,7 @@ describe("a response with blocks", () => {
   });
 });
 
-describe("room for a response", () => {
+describe("capacity for a response", () => {
   const peerOf = (id: string): Peer => ({
     id,
     nodeKey: new Uint8Array(32).fill(id.length),
@@ -91,7 +91,7 @@ describe("room for a response", () => {
   it("is none if the peer has not read the last ones", () => {
     const peers = new PeerBook([]);
     peers.connected(peerOf("a"));
-    const roomWith = (queuedBytes: number): boolean =>
+    const hasCapacityWith = (queuedBytes: number): boolean =>
       hasSendCapacity(
         {
           peers,
@@ -100,17 +100,17 @@ describe("room for a response", () => {
         },
         "a",
       );
-    expect(roomWith(0)).toBe(true);
-    expect(roomWith(MAX_SYNC_ANSWER_BYTES)).toBe(false);
+    expect(hasCapacityWith(0)).toBe(true);
+    expect(hasCapacityWith(MAX_SYNC_ANSWER_BYTES)).toBe(false);
   });
 
   it("is bounded for all untrusted peers together, and validators do not count", () => {
     const [validator] = network.set;
     if (validator === undefined) throw new Error("the set has a validator");
     const peers = new PeerBook(network.set);
-    for (let i = 0; i < 100; i++) peers.connected(peerOf(`stranger-${i}`));
+    for (let i = 0; i < 100; i++) peers.connected(peerOf(`untrusted-${i}`));
     peers.connected({ ...peerOf("validator"), nodeKey: validator.nodeKey });
-    const roomWith = (queuedBytes: number, peerId: string): boolean =>
+    const hasCapacityWith = (queuedBytes: number, peerId: string): boolean =>
       hasSendCapacity(
         {
           peers,
@@ -119,8 +119,8 @@ describe("room for a response", () => {
         },
         peerId,
       );
-    expect(roomWith(100_000, "stranger-1")).toBe(true);
-    expect(roomWith(400_000, "stranger-1")).toBe(false);
-    expect(roomWith(400_000, "validator")).toBe(true);
+    expect(hasCapacityWith(100_000, "stranger-1")).toBe(true);
+    expect(hasCapacityWith(400_000, "stranger-1")).toBe(false);
+    expect(hasCapacityWith(400_000, "validator")).toBe(true);
   });
 });

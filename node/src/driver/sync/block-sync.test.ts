@@ -104,10 +104,10 @@ describe("BlockSync", () => {
   it.each([
     ["more blocks", blocks(1, 5)],
     ["other heights", blocks(2, 4)],
-  ])("asks others first after a response with %s than asked for", (what, answer) => {
+  ])("asks others first after a response with %s than asked for", (what, response) => {
     const { asked, respond, advance } = world("a", "b");
     advance();
-    expect(respond("a", asked[0]?.request.requestId ?? 0, answer)).toContain(what);
+    expect(respond("a", asked[0]?.request.requestId ?? 0, response)).toContain(what);
     expect(respond("b", asked[1]?.request.requestId ?? 0, blocks(5, 4))).toBeUndefined();
     asked.length = 0;
     advance();

@@ -70,21 +70,21 @@ function world() {
     },
   });
   catchUp.advance();
-  const answer = (...blocks: readonly CertifiedBlock[]) => {
+  const response = (...blocks: readonly CertifiedBlock[]) => {
     const request = requester.take(peer.id, asked.at(-1)?.requestId ?? 0);
     const fault = request === undefined ? "no open request" : sync.onBlocks(request, blocks);
     catchUp.deliver();
     catchUp.advance();
     return fault;
   };
-  return { catchUp, asked, fed, penalized, answer };
+  return { catchUp, asked, fed, penalized, response };
 }
 
 describe("CatchUp", () => {
   it("hands the next block to the core, once, and asks for what follows", () => {
-    const { catchUp, asked, fed, answer } = world();
+    const { catchUp, asked, fed, response } = world();
     expect(asked).toMatchObject([{ fromHeight: 1, count: 3 }]);
-    expect(answer(blockAt(1), blockAt(2), blockAt(3))).toBeUndefined();
+    expect(response(blockAt(1), blockAt(2), blockAt(3))).toBeUndefined();
     expect(fed).toMatchObject([{ type: "certifiedBlock", certified: blockAt(1) }]);
     expect(catchUp.brought(1)).toBe(true);
     expect(catchUp.brought(2)).toBe(false);
@@ -104,8 +104,8 @@ describe("CatchUp", () => {
   ];
 
   it.each(bad)("penalizes who sends a block whose certificate fails: %s", (reason, make) => {
-    const { catchUp, fed, penalized, answer } = world();
-    answer(make());
+    const { catchUp, fed, penalized, response } = world();
+    response(make());
     expect(fed).toEqual([]);
     expect(penalized.length).toBe(1);
     expect(penalized[0]).toContain(reason);
@@ -114,11 +114,11 @@ describe("CatchUp", () => {
 
   it("does not take another body under a header that was judged before", () => {
     const first = world();
-    first.answer(blockAt(1));
+    first.response(blockAt(1));
     expect(first.fed.length).toBe(1);
-    const { fed, penalized, answer } = world();
+    const { fed, penalized, response } = world();
     const { block, certificate } = blockAt(1);
-    answer({ certificate, block: { ...block, transactions: [network.payment(0, 1)] } });
+    response({ certificate, block: { ...block, transactions: [network.payment(0, 1)] } });
     expect(fed).toEqual([]);
     expect(penalized[0]).toContain("its body is not its header's");
   });

@@ -1,4 +1,4 @@
-// When heights begin (docs/reference/protocol.md#pacing): blocks are stamped as their height begins, so the stamps tell.
+// When heights begin (docs/reference/protocol.md#pacing): blocks are stamped as their height begins, so the stamps show it.
 
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -101,19 +101,20 @@ describe("a validator that wants blocks faster than due", () => {
         return isOwn && !sent.has(toHex(frame)) ? undefined : 2;
       },
     });
-    const liar = network.at(3);
-    own.id = liar.options.id;
+    const byzantine = network.at(3);
+    own.id = byzantine.options.id;
     network.start();
     network.untilHeight(2);
     const endMs = network.clock.monotonicMs() + 20_000;
     for (let height = 0; network.clock.monotonicMs() < endMs; network.clock.next()) {
-      if (liar.height === height || liar.height !== liar.node.chain.head.height) continue;
-      height = liar.height;
-      const { chain, transport } = liar.node;
+      if (byzantine.height === height || byzantine.height !== byzantine.node.chain.head.height)
+        continue;
+      height = byzantine.height;
+      const { chain, transport } = byzantine.node;
       for (const round of rounds) {
         if (leaderOf(chain.nextContext(), round) !== chain.selfIndex) continue;
         const payments = txs.map((wallet) => network.payment(wallet, 5));
-        const candidates = network.checked(liar, payments);
+        const candidates = network.checked(byzantine, payments);
         const draft = { candidates, evidence: [] };
         const { block } = chain.build(round, network.clock.nowMs(), draft);
         const frame = encodeFrame({ type: "proposal", proposal: network.proposalOf(block, round) });

@@ -48,13 +48,13 @@ describe("ProposalTimes", () => {
 
   it("stays among the honest times, whatever f leaders do", () => {
     const world = fc.integer({ min: 4, max: 31 }).chain((count) => {
-      const liars = faultyPower(count);
+      const byzantines = faultyPower(count);
       return fc.record({
         honest: fc.array(fc.nat(5_000), {
-          minLength: count - liars - 1,
-          maxLength: count - liars - 1,
+          minLength: count - byzantines - 1,
+          maxLength: count - byzantines - 1,
         }),
-        lies: fc.array(fc.constantFrom(0, 1e9), { minLength: liars, maxLength: liars }),
+        lies: fc.array(fc.constantFrom(0, 1e9), { minLength: byzantines, maxLength: byzantines }),
       });
     });
     fc.assert(
@@ -146,11 +146,12 @@ describe("T_propose", () => {
     );
     fc.assert(
       fc.property(world, ({ count, honestMs, late, first }) => {
-        const isLiar = (leader: number) => (leader - first + count) % count < faultyPower(count);
+        const isByzantine = (leader: number) =>
+          (leader - first + count) % count < faultyPower(count);
         const waits = lead(count, 12 * count, (leader, proposeMs) =>
-          isLiar(leader) ? late * proposeMs : (honestMs[leader] ?? 0),
+          isByzantine(leader) ? late * proposeMs : (honestMs[leader] ?? 0),
         );
-        const slowest = Math.max(...honestMs.filter((_, leader) => !isLiar(leader)));
+        const slowest = Math.max(...honestMs.filter((_, leader) => !isByzantine(leader)));
         const most = Math.max(FLOOR.proposeMs, Math.round(1.25 * slowest));
         expect(Math.max(...waits)).toBeLessThanOrEqual(most);
       }),

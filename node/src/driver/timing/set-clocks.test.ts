@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 
 const HOUR_MS = 3_600_000;
-/** The next pings tell that the others' clocks were set, too. */
+/** The next pings show that the others' clocks were set, too. */
 const PINGS_MS = 6_000;
 const INTERVAL_MS = 200;
 

@@ -14,7 +14,7 @@ import { delayTo, Timing, timeoutsFor } from "./timing.ts";
 const FLOOR = { proposeMs: 300, voteMs: 100 };
 
 describe("quorumDelayMs", () => {
-  it("is the delay within which a quorum answers", () => {
+  it("is the delay within which a quorum responds", () => {
     const samples = [0, 40, 10, 90].map((delayMs) => ({ power: 1, delayMs }));
     expect(quorumDelayMs(samples, 3)).toBe(40);
     expect(quorumDelayMs(samples, 4)).toBe(90);
@@ -70,7 +70,7 @@ describe("delayTo", () => {
       return { publicKey: key, nodeKey: key, power: 1 };
     });
 
-  /** D of validator 0 after each of the others has answered with these round trips. */
+  /** D of validator 0 after each of the others has responded with these round trips. */
   function delayAfter(count: number, roundTripsMs: readonly number[]): number | undefined {
     const validators = validatorsOf(count);
     const book = new PeerBook(validators);
@@ -110,7 +110,7 @@ describe("delayTo", () => {
     expect(delayAfter(4, steady)).toBe(50);
   });
 
-  it("is unknown before a quorum has answered", () => {
+  it("is unknown before a quorum has responded", () => {
     expect(delayAfter(4, [])).toBeUndefined();
   });
 });

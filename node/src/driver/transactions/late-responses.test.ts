@@ -6,7 +6,7 @@ const ASKED_MS = 2_000;
 const lateAt = (nowMs: number) => ({ sentAtMs: nowMs - ASKED_MS, nowMs });
 
 describe("late responses", () => {
-  it("keep their peer from being asked anything else, as long as there is patience", () => {
+  it("keep their peer from being asked anything else, during the grace period", () => {
     const late = new LateResponses();
     expect(late.isAwaited("a", 0)).toBe(false);
     late.add("a", new Set(["x", "y"]), lateAt(0));
@@ -41,7 +41,7 @@ describe("late responses", () => {
     [18_000, 1],
     [30_000, 3],
   ])(
-    "of a peer that answers within %i ms are %i lies at most, as it is known how slow it is then",
+    "of a peer that responds within %i ms are %i lies at most, as it is known how slow it is then",
     (slowestMs, most) => {
       fc.assert(
         fc.property(fc.integer({ min: ASKED_MS, max: slowestMs }), (delayMs) => {

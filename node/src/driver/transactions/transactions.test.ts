@@ -80,7 +80,7 @@ describe("transactions", () => {
     network.checkSafety();
   });
 
-  it("that wait are told to a peer that comes later", () => {
+  it("that wait are announced to a peer that comes later", () => {
     const network = new DriverNetwork({ fullNodes: 1 });
     const [first, full] = [network.at(0), network.at(4)];
     network.start(first);

@@ -147,7 +147,7 @@ const first = (peers: readonly Peer[]): Peer => peers[0] ?? peerOf("none");
 const second = (peers: readonly Peer[]): Peer => peers[1] ?? peerOf("none");
 
 describe("TxRelay", () => {
-  it("answers a submission with the txid, or with why not", () => {
+  it("responds to a submission with the txid, or with why not", () => {
     const { relay } = world();
     expect(relay.submit(txOf(0))).toEqual({ ok: true, value: txidOf(txOf(0).body) });
     expect(relay.submit(txOf(0))).toMatchObject({ code: "TX_KNOWN" });
@@ -155,14 +155,14 @@ describe("TxRelay", () => {
 
   it("has a validator's new transactions verified ahead, one response's worth, and no untrusted peer's", () => {
     const txs = Array.from({ length: 300 }, (_, i) => txOf(i));
-    const [validators, strangers] = [world(1, { areValidators: true }), world(1)];
-    for (const { relay, receive, all } of [validators, strangers]) {
+    const [validators, untrustedPeers] = [world(1, { areValidators: true }), world(1)];
+    for (const { relay, receive, all } of [validators, untrustedPeers]) {
       relay.submit(txOf(0));
       receive(first(all), txs);
     }
     expect(validators.ahead).toEqual(txs.slice(1, 250));
     expect([...validators.held.keys()]).toEqual(txs.map(idOf));
-    expect(strangers.ahead).toEqual([]);
+    expect(untrustedPeers.ahead).toEqual([]);
   });
 
   it("announces what comes to a quiet node at once, then what came within a tenth of a second", () => {
@@ -197,7 +197,7 @@ describe("TxRelay", () => {
     ]);
   });
 
-  it("tells eight links at a time, and over time every one", () => {
+  it("announces to eight links at a time, and over time every one", () => {
     const { clock, relay, idsSent } = world(20);
     for (let batch = 0; batch < 3; batch++) {
       relay.submit(txOf(batch));
@@ -207,7 +207,7 @@ describe("TxRelay", () => {
     expect(new Set(idsSent("txIds").map(([to]) => to)).size).toBe(20);
   });
 
-  it("asks one peer for what it lacks, and the next one when the first has not answered", () => {
+  it("asks one peer for what it lacks, and the next one when the first has not responded", () => {
     const { clock, relay, all, idsSent, held } = world();
     const [known, unknown] = [txOf(0), txOf(1)];
     held.set(idOf(known), entryOf(known));
@@ -257,12 +257,12 @@ describe("TxRelay", () => {
 
   it("asks for a payment at once, whatever others announce that they do not have", () => {
     const { relay, receive, all, held } = world(20);
-    for (const liar of all.slice(1)) {
+    for (const byzantine of all.slice(1)) {
       for (let i = 0; i < 5; i++) {
         const ids = Array.from({ length: MAX_TX_IDS }, (_, j) =>
-          sha256(Uint8Array.of(all.indexOf(liar), i, j & 255, j >> 8)),
+          sha256(Uint8Array.of(all.indexOf(byzantine), i, j & 255, j >> 8)),
         );
-        relay.announced(liar, ids);
+        relay.announced(byzantine, ids);
       }
     }
     const payment = txOf(1);
@@ -327,8 +327,8 @@ describe("TxRelay", () => {
       );
       tick(LATE_MS);
       // It answers every request, each 9 s after it was put or later.
-      const questions = sent.flatMap(({ message }) => (message.type === "getTxs" ? [message] : []));
-      for (const { witnessIds } of questions.slice(answered)) {
+      const requests = sent.flatMap(({ message }) => (message.type === "getTxs" ? [message] : []));
+      for (const { witnessIds } of requests.slice(answered)) {
         const wanted = new Set(witnessIds.map(toHex));
         const bodies = Array.from({ length: 100 * (i + 1) }, (_, n) => txOf(n));
         receive(
@@ -336,7 +336,7 @@ describe("TxRelay", () => {
           bodies.filter((tx) => wanted.has(idOf(tx))),
         );
       }
-      answered = questions.length;
+      answered = requests.length;
     }
     expect(held.size).toBeGreaterThan(5_000);
     expect(charges.filter(({ points }) => points > 0)).toEqual([]);
@@ -464,7 +464,7 @@ describe("TxRelay", () => {
     ]);
   });
 
-  it("answers with what it has, within the size of one response", () => {
+  it("responds with what it has, within the size of one response", () => {
     const { relay, all, held, sent } = world();
     const large = (i: number): Transaction => {
       const tx = txOf(i);
@@ -508,7 +508,7 @@ describe("a block that overtakes a response", () => {
     witnessIds: txs.map(witnessIdOf),
   });
 
-  it("does not hold up the peer that answers", () => {
+  it("does not hold up the peer that responds", () => {
     const [taken, left] = [txOf(0), txOf(1)];
     const { relay, all, receive, charges, held } = world(1, {
       refuse: (tx) => (tx === taken ? "TX_INPUT_MISSING" : undefined),

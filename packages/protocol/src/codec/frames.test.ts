@@ -45,7 +45,7 @@ const certificate: fc.Arbitrary<Certificate> = fc
     signatures: rest.signers.filter(Boolean).map((_, i) => seed.map((byte) => byte ^ i)),
   }));
 
-/** Each of up to 20 validators stands in one of four groups, or in none. */
+/** Each of up to 20 validators is in one of four groups, or in none. */
 const roundCertificate: fc.Arbitrary<RoundCertificate> = fc
   .record({
     kind: fc.constantFrom<RoundReason>("precommits", "noQuorum", "higherVotes"),
@@ -352,7 +352,7 @@ describe("frames", () => {
     }
   };
 
-  it("tell their type by the first byte", () => {
+  it("show their type by the first byte", () => {
     for (const message of Object.values(MESSAGES))
       expect(frameTypeOf(encodeFrame(message))).toBe(message.type);
     expect(frameTypeOf(Uint8Array.of(0xff))).toBeUndefined();

@@ -57,7 +57,7 @@ describe("a round certificate on the wire", () => {
     expect(largest.length).toBeLessThan(64 * 1024);
   });
 
-  it("costs about two kilobytes where all of 31 validators have voted in three ways", () => {
+  it("costs about two kilobytes if all of 31 validators have voted in three ways", () => {
     const of31 = (...signers: readonly number[]) => ({
       ...signedBy({ ...nil, signers: Array<boolean>(31).fill(false) }, ...signers),
     });

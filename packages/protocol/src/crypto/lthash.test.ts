@@ -75,7 +75,7 @@ describe("LtHash", () => {
     );
   });
 
-  it("tells different sets apart", () => {
+  it("distinguishes different sets", () => {
     fc.assert(
       fc.property(elements, elements, (a, b) => {
         const names = (list: Uint8Array[]) => JSON.stringify(list.map(toHex).toSorted());

@@ -52,7 +52,7 @@ describe("merkleRoot", () => {
     );
   });
 
-  it("tells a list from the same list with its end doubled, and a leaf from a node", () => {
+  it("distinguishes a list from the same list with its end doubled, and a leaf from a node", () => {
     fc.assert(
       fc.property(lists, fc.integer({ min: 1, max: 70 }), (leaves, count) => {
         const doubled = [...leaves, ...leaves.slice(-count)];

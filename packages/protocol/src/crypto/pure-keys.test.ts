@@ -95,7 +95,7 @@ describe.each([
     expect(isPossessed(signWithSeed(seed, context), publicKey, context)).toBe(false);
   });
 
-  it("refuses a key with torsion, even where its signature is valid", () => {
+  it("refuses a key with torsion, even if its signature is valid", () => {
     // Order 2: the challenge cancels it for every second context.
     const recipe = { a: scalarOf(1), r: scalarOf(2), torsionA: 4 };
     const { publicKey: mixed } = forge({ ...recipe, message: context });

@@ -78,7 +78,7 @@ describe("a round certificate of seven validators, q = 5 and f = 2", () => {
     );
   });
 
-  it("holds of prevotes only where the strongest and the missing are below a quorum", () => {
+  it("holds of prevotes only if the strongest and the missing are below a quorum", () => {
     expect(judge(proof("noQuorum", prevotes(0, 0, 1), prevotes(8, 2), prevotes(9, 3, 4)))).toBe(5);
     expect(judge(proof("noQuorum", prevotes(0, 0, 1), prevotes(9, 2, 3, 4)))).toBe(
       "CERTIFICATE_POWER",

@@ -201,7 +201,7 @@ describe("applyBlock refuses", () => {
     ["a time not after its parent's", { timestampMs: world.head.timestampMs }, "BLOCK_TIME"],
     ["another validator set", { validatorsHash: other }, "BLOCK_VALIDATORS"],
     ["another next set", { nextValidatorsHash: other }, "BLOCK_VALIDATORS"],
-    ["a stranger's block", { proposer: other }, "BLOCK_PROPOSER"],
+    ["a non-validator's block", { proposer: other }, "BLOCK_PROPOSER"],
     ["a commit hash in block 1", { lastCommitHash: other }, "BLOCK_LAST_COMMIT"],
     ["another transaction root", { txRoot: other }, "BLOCK_TX_ROOT"],
     ["another state root", { stateRoot: other }, "BLOCK_STATE_ROOT"],

@@ -119,7 +119,7 @@ describe("a join", () => {
     expect(reasonOf(blockOn(head), ready(first.publicKey))).toMatch(/ready before/);
   });
 
-  it("is refused where there are as many members as there may be", () => {
+  it("is refused if there are as many members as there may be", () => {
     const [member] = headAt(9, [{}]).validatorState.members;
     const members = Array.from({ length: MAX_MEMBERS }, () => member as Member);
     const head = headAt(9, [], { members });
@@ -160,7 +160,7 @@ describe("an exit", () => {
 });
 
 describe("the changes of an epoch", () => {
-  it("are at most one, or a tenth of the set, and begin anew with the next", () => {
+  it("are at most one, or a tenth of the set, and begin again with the next", () => {
     const two = [{ from: NEVER }, { from: NEVER }];
     const block = blockOn(headAt(9, two));
     expect(reasonOf(block, ready(keyOf(0)))).toBe("taken");

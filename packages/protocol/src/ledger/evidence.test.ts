@@ -175,7 +175,7 @@ describe("a block's evidence", () => {
     expect(selectEvidence(all, { ...context, rules: { ...world.rules, params } })).toHaveLength(2);
   });
 
-  it("takes no vote from a stranger, nor from a validator that has left", () => {
+  it("takes no vote from a non-validator, nor from a validator that has left", () => {
     const stranger = doubleSigned(walletOf(1).key, place);
     const alone = { ...context, state: { ...state, nextValidators: VALIDATORS.slice(3) } };
     expect(convict([stranger], alone)).toMatchObject({
@@ -199,7 +199,7 @@ describe("a block's evidence", () => {
     expect(selectEvidence(both, rotated)).toHaveLength(1);
   });
 
-  it("spares the last validator, also where its key changes at the next height", () => {
+  it("spares the last validator, also if its key changes at the next height", () => {
     const old = walletOf(1).key;
     const rotated = withMember({ former: { publicKey: old.publicKey, until: context.height + 1 } });
     const alone = { ...rotated.state, nextValidators: VALIDATORS.slice(1, 2) };

@@ -97,7 +97,7 @@ describe("skippedLeaders", () => {
     ),
   });
 
-  it("never passes over more than f, nor everybody, and cares for no order of what it is given", () => {
+  it("never skips more than f, nor everybody, and cares for no order of what it is given", () => {
     fc.assert(
       fc.property(plan, ({ n, height, failed }) => {
         const validators = setOf(n);

@@ -77,7 +77,7 @@ describe("ejection", () => {
     }
   });
 
-  it("lets everybody lead where all that remain are convicted", () => {
+  it("lets everybody lead if all that remain are convicted", () => {
     const jailed = {
       ...state(4),
       members: state(4).members.map((member) => ({ ...member, convictedAt: 4 })),

@@ -20,7 +20,7 @@ describe("ip addresses", () => {
     );
   });
 
-  it("are refused where the system refuses them", () => {
+  it("are refused if the system refuses them", () => {
     const texts = ["", "1.2.3", "1.2.3.256", "01.2.3.4", "1.2.3.4.5", "::1::", "1:2:3:4:5:6:7"];
     const more = [
       "1:2:3:4:5:6:7:8:9",

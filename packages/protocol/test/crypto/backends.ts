@@ -1,4 +1,4 @@
-// The three implementations of the one verify rule, for tests that hold them against each other.
+// The three implementations of the verification rule, for differential tests.
 
 import { verifyPure } from "../../src/crypto/pure-keys.ts";
 import { type VerifyFunction, verifySignature } from "../../src/crypto/verify/verify.ts";

@@ -74,7 +74,7 @@ export interface Recipe {
 }
 
 export interface Forged extends SignatureCase {
-  /** True where R + [k]A - [S]B is the identity, and not only of small order. */
+  /** Whether R + [k]A - [S]B is the identity, and not only of small order. */
   readonly isCofactorless: boolean;
   /** The challenge k = SHA-512(R ‖ A ‖ message) mod L. */
   readonly challenge: bigint;

@@ -1,7 +1,6 @@
-// The network's verify rule a second time, by OpenSSL behind node:crypto, for tests. OpenSSL checks the
-// cofactorless equation. Which encodings it refuses has changed between its releases, so the pre-checks
-// run first and decide them. The differential tests hold it against verify.ts, and the naive ledger uses
-// it. The node never does: two implementations in one network could split it.
+// A second implementation of the verification rule, by OpenSSL, for the differential tests and the naive ledger.
+// OpenSSL checks the cofactorless equation. The encodings that it rejects vary between releases, so the pre-checks
+// decide those first. The node never uses it: two implementations could split a network.
 
 import { createPublicKey, verify } from "node:crypto";
 import { concatBytes } from "../../src/codec/bytes.ts";

@@ -1,8 +1,7 @@
-// Block application a second time, deliberately naive: a map of strings, bytes put together by hand,
-// the accumulator summed anew over all outputs at every block, signatures by OpenSSL, the validators
-// worked out from the whole history (naive-validators.ts). It shares only
-// types with src/ledger, so that an error has to be made twice to stay unseen. Tests use it, and the simulator
-// as the judge of decided blocks, with its own scheme of signatures.
+// A second, deliberately naive ledger: a map of strings, bytes assembled by hand, the accumulator recomputed at every
+// block, signatures by OpenSSL, and validators derived from the whole history (naive-validators.ts). It shares only
+// types with src/ledger, so a mistake must be made twice to go unnoticed. The simulator also checks decided blocks with
+// it.
 
 import { createHash } from "node:crypto";
 import type { LedgerParams } from "../../src/ledger/params.ts";
@@ -166,7 +165,7 @@ export class NaiveLedger {
     );
   }
 
-  /** The root that a liar would put into the header of a block that breaks the rules. */
+  /** The root that a Byzantine proposer would put into the header of an invalid block. */
   rootWithoutRules(block: RootlessBlock): Buffer {
     const before = this.#coinsNow();
     this.#applyWithoutRules(block.transactions);
@@ -178,7 +177,7 @@ export class NaiveLedger {
     return { feePot: this.feePot, all: this.supply() + this.feePot + this.bonds() };
   }
 
-  /** The validators move on, members gone for long enough are paid off, and a new slot pays for the last. */
+  /** Advances the validators, releases expired bonds, and pays the rewards of a finished slot. */
   #advance(block: RootlessBlock, before: { feePot: bigint; all: bigint }): void {
     const { timestampMs: timeMs } = block.header;
     const proposer = hexOf(block.header.proposer);
@@ -213,7 +212,7 @@ export class NaiveLedger {
     return BigInt(wishIn(body.payload)?.bonds ?? 0) * this.#params.validatorBond;
   }
 
-  /** Spends and makes coins with no rule at all. */
+  /** Spends and creates coins without checking any rule. */
   #applyWithoutRules(transactions: readonly Transaction[]): void {
     for (const tx of transactions) {
       for (const { txid, index } of tx.body.inputs) {
@@ -244,7 +243,7 @@ export class NaiveLedger {
     return other;
   }
 
-  /** Undefined where the block is valid, which is then applied; otherwise what is wrong. */
+  /** Applies the block if it is valid. Otherwise returns why not. */
   apply(block: Block): string | undefined {
     const fault = this.#headerFault(block) ?? this.#bodyFault(block) ?? this.#evidenceFault(block);
     if (fault !== undefined) return fault;

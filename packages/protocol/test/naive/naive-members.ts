@@ -1,5 +1,5 @@
-// Joins and exits as the naive ledger sees them (naive-validators.ts): people who came and went, told again
-// from the first block each time. Shares only types with src/ledger.
+// Joins and exits in the naive ledger (naive-validators.ts), recomputed from the first block each time. Shares only
+// types with src/ledger.
 
 import type { LedgerParams } from "../../src/ledger/params.ts";
 import type { Validator, ValidatorSet } from "../../src/types/chain.ts";
@@ -209,7 +209,7 @@ export class NaiveMembers {
     const epochOf = (at: number) => Math.floor((at - 1) / 60);
     const moves = this.people().flatMap(({ registered, joins, leaves, guilty, isSilent }) => [
       ...(registered > 0 && joins !== NONE ? [joins - 2] : []),
-      // A member that never came does not leave, and a member that is thrown out does not go. An exit before that counts.
+      // Only voluntary exits of members that voted count, including an exit before an ejection.
       ...(joins !== NONE && leaves !== NONE && leaves !== guilty + 2 && isSilent !== true
         ? [leaves - 2]
         : []),
@@ -291,6 +291,6 @@ export class NaiveMembers {
   }
 }
 
-/** Where the mark of a key stands. */
+/** The outpoint of a used key's marker. */
 export const markOf = (key: string): string =>
   `${hexOf(sha(tag("TIME/used-key/1"), Buffer.from(key, "hex")))}/0`;

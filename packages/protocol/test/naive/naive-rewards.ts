@@ -1,5 +1,5 @@
-// What validators earn, as the naive ledger sees it (naive-ledger.ts): each block's time and signers are kept, and
-// every slot is counted anew from the first block. Shares only types with src/ledger.
+// Rewards in the naive ledger (naive-ledger.ts). It keeps each block's time and signers, and recounts every slot from
+// the first block. Shares only types with src/ledger.
 
 import type { LedgerParams } from "../../src/ledger/params.ts";
 import { hexOf, little, sha, tag } from "./naive-bytes.ts";
@@ -107,6 +107,6 @@ export class NaiveRewards {
   }
 }
 
-/** Where the `index`th coin stands that a block pays out by itself. */
+/** The outpoint of a block's `index`th payout. */
 export const payKey = ([address, value]: Pay, height: number, index: number): string =>
   `${hexOf(sha(tag("TIME/payout/1"), little(height, 8), little(value, 8), Buffer.from(address, "hex")))}/${index}`;

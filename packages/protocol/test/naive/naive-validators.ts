@@ -1,5 +1,5 @@
-// The validators' part of the naive ledger (naive-ledger.ts): nothing is kept but the history of the
-// chain, and every answer is worked out from its beginning each time. Shares only types with src/ledger.
+// The validators of the naive ledger (naive-ledger.ts). It keeps only the chain's history, and recomputes every result
+// from the start. Shares only types with src/ledger.
 
 import type { Block, Validator, ValidatorSet } from "../../src/types/chain.ts";
 import type { Evidence, SignedStatement } from "../../src/types/evidence.ts";

@@ -1,5 +1,4 @@
-// What transactions ask for, as the naive ledger reads it: payloads are taken apart by hand. Shares only types with
-// src/ledger.
+// Validator requests ("wishes") in the naive ledger, decoded by hand. Shares only types with src/ledger.
 
 import { Point } from "@noble/ed25519";
 import type { LedgerParams } from "../../src/ledger/params.ts";

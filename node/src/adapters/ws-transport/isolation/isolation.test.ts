@@ -110,7 +110,7 @@ describe("an untrusted peer", () => {
 
 describe("a dishonest peer", () => {
   const lie = (isolation: Isolation, number: number, ip: string, points = 25) =>
-    isolation.accuse(suspect(number, ip), points, "a lie");
+    isolation.penalizeMisbehavior(suspect(number, ip), points, "a lie");
 
   it("is banned at 100 points, and keeps its link until then", () => {
     const { isolation } = openIsolation();
@@ -150,7 +150,9 @@ describe("a dishonest peer", () => {
           lie(isolation, number, `198.51.${third}.7`, points);
         }
         const honest = suspect(99_999, "198.51.251.1");
-        expect(isolation.accuse(honest, 25, "it did not bring a hundred ids")).toBe("none");
+        expect(isolation.penalizeMisbehavior(honest, 25, "it did not bring a hundred ids")).toBe(
+          "none",
+        );
         const slow = suspect(99_998, "198.51.252.1");
         expect(isolation.penalise(slow, 20, "it does not read what it is sent")).toBe("none");
         expect([honest, slow].map((peer) => isolation.refuses(peer))).toEqual([false, false]);
@@ -167,7 +169,7 @@ describe("validators and configured peers", () => {
         const peer = suspect(1, "198.51.100.7", true);
         for (const points of charges) {
           expect(isolation.penalise(peer, points, "load")).toBe("none");
-          expect(isolation.accuse(peer, points, "ids that do not come")).toBe("none");
+          expect(isolation.penalizeMisbehavior(peer, points, "ids that do not come")).toBe("none");
         }
         expect(isolation.refuses(peer)).toBe(false);
         expect(isolation.list()).toEqual([]);

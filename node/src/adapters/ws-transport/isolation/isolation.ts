@@ -105,7 +105,11 @@ export class Isolation implements Bans {
    * Penalizes behaviour that no honest peer repeats. The link ends only with a ban: after a mere
    * disconnect, the peer would return with a new key before it was ever banned.
    */
-  accuse({ peerId, ip, isProtected }: Suspect, points: number, reason: string): Sentence {
+  penalizeMisbehavior(
+    { peerId, ip, isProtected }: Suspect,
+    points: number,
+    reason: string,
+  ): Sentence {
     if (isProtected) return "none";
     const nowMs = this.#options.clock.monotonicMs();
     const weight = this.#weightOf(ip);

@@ -51,7 +51,7 @@ describe("planRequests", () => {
     ]);
   });
 
-  it("asks validators first, then peers that have answered, then untrusted peers; each failure costs a place", () => {
+  it("asks validators first, then peers that have responded, then untrusted peers; each failure costs a place", () => {
     const peers = [
       peer("untrusted", 290, { tier: "untrusted" }),
       peer("proven", 250, { tier: "proven" }),
@@ -69,13 +69,13 @@ describe("planRequests", () => {
   });
 
   it("leaves untrusted peers no more than two requests, whatever they claim", () => {
-    const strangers = Array.from({ length: 8 }, (_, i) =>
+    const untrustedPeers = Array.from({ length: 8 }, (_, i) =>
       peer(`s${i}`, 2 ** 40, { tier: "untrusted" }),
     );
-    const plan = planRequests(facts({ peers: [...strangers, peer("v", 30)] }));
+    const plan = planRequests(facts({ peers: [...untrustedPeers, peer("v", 30)] }));
     expect(plan.map(({ peerId }) => peerId)).toEqual(["v", "s0", "s1"]);
     const open = plan.slice(1).map((range) => request(range.peerId, range.fromHeight));
-    expect(planRequests(facts({ peers: [...strangers, peer("v", 60)], open }))).toMatchObject([
+    expect(planRequests(facts({ peers: [...untrustedPeers, peer("v", 60)], open }))).toMatchObject([
       { peerId: "v", fromHeight: 11 },
     ]);
   });

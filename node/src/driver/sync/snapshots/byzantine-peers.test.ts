@@ -6,11 +6,11 @@ import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { SnapshotChunk, SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { beforeEach, describe, expect, it } from "vitest";
 import {
-  type Answer,
   butFor,
   expectRestored,
   honest,
   JoiningWorld,
+  type Responder,
   states,
   TOP,
 } from "../../../../test/joining-world.ts";
@@ -27,14 +27,14 @@ beforeEach(() => {
 
 describe("a node among dishonest peers", () => {
   const otherManifest =
-    (change: (manifest: SnapshotManifest) => Partial<SnapshotManifest>): Answer =>
+    (change: (manifest: SnapshotManifest) => Partial<SnapshotManifest>): Responder =>
     (asked) => {
-      const answer = honest(asked);
-      return answer?.type === "snapshot" && answer.manifest !== undefined
-        ? { ...answer, manifest: { ...answer.manifest, ...change(answer.manifest) } }
-        : answer;
+      const response = honest(asked);
+      return response?.type === "snapshot" && response.manifest !== undefined
+        ? { ...response, manifest: { ...response.manifest, ...change(response.manifest) } }
+        : response;
     };
-  const LIES: Readonly<Record<string, Answer>> = {
+  const LIES: Readonly<Record<string, Responder>> = {
     "more coins": otherManifest(({ supply }) => ({ supply: supply + 1n })),
     "no outputs": otherManifest(() => ({ chunks: [] })),
     "another block": otherManifest(() => ({ blockHash: new Uint8Array(32).fill(9) })),
@@ -46,17 +46,17 @@ describe("a node among dishonest peers", () => {
       requestId,
       records: encodeOutputs(states.get(20)?.chunks[0] ?? []),
     })),
-    "a chunk that is no records": butFor("snapshotChunk", (answer) => ({
-      ...answer,
-      records: answer.records.subarray(1),
+    "a chunk that is no records": butFor("snapshotChunk", (response) => ({
+      ...response,
+      records: response.records.subarray(1),
     })),
-    "a block with another body": butFor("blocks", (answer) => ({
-      ...answer,
-      blocks: answer.blocks.map((one) => ({ ...one, block: { ...one.block, transactions: [] } })),
+    "a block with another body": butFor("blocks", (response) => ({
+      ...response,
+      blocks: response.blocks.map((one) => ({ ...one, block: { ...one.block, transactions: [] } })),
     })),
-    "blocks of other heights": butFor("blocks", (answer) => ({
-      ...answer,
-      blocks: answer.blocks.toReversed(),
+    "blocks of other heights": butFor("blocks", (response) => ({
+      ...response,
+      blocks: response.blocks.toReversed(),
     })),
   };
 
@@ -77,21 +77,21 @@ describe("a node among dishonest peers", () => {
     expect(other).toBeDefined();
     let asked = 0;
     world.join("validator", (message) => {
-      const answer = honest(message);
+      const response = honest(message);
       const isLate =
         message.type === "getSnapshotChunk" &&
         message.request.height === 40 &&
         message.request.index === other;
       // The response is on its way when the other snapshot is chosen.
-      if (isLate && ++asked === 1 && answer !== undefined)
-        world.clock.startTimer(14_900, () => world.say("validator", answer));
-      return isLate ? undefined : answer;
+      if (isLate && ++asked === 1 && response !== undefined)
+        world.clock.startTimer(14_900, () => world.say("validator", response));
+      return isLate ? undefined : response;
     });
     world.join("a", (message) => {
       if (message.type === "getSnapshot") return honest({ ...message, maxHeight: 20 });
-      const answer = honest(message);
-      if (message.type !== "getSnapshotChunk" || answer === undefined) return answer;
-      world.clock.startTimer(1_500, () => world.say("a", answer));
+      const response = honest(message);
+      if (message.type !== "getSnapshotChunk" || response === undefined) return response;
+      world.clock.startTimer(1_500, () => world.say("a", response));
       return undefined;
     });
     world.run(300_000);
@@ -101,7 +101,7 @@ describe("a node among dishonest peers", () => {
   });
 
   /** As an honest one, but with something moved from the sum of the first chunk to that of the second. */
-  const shifted = (by: number): Answer =>
+  const shifted = (by: number): Responder =>
     otherManifest(({ chunks }) => {
       const [first, second, ...rest] = chunks as [SnapshotChunk, SnapshotChunk, ...SnapshotChunk[]];
       const [less, more] = [
@@ -120,12 +120,12 @@ describe("a node among dishonest peers", () => {
       };
     });
   const silentOnChunks =
-    (answer: Answer): Answer =>
+    (response: Responder): Responder =>
     (asked) =>
-      asked.type === "getSnapshotChunk" ? undefined : answer(asked);
+      asked.type === "getSnapshotChunk" ? undefined : response(asked);
 
   it("that cut the snapshot into chunks that never come takes the validators' one", () => {
-    for (let i = 0; i < 20; i++) world.join(`liar${i}`, silentOnChunks(shifted(1)));
+    for (let i = 0; i < 20; i++) world.join(`byzantine${i}`, silentOnChunks(shifted(1)));
     world.join("validator", honest);
     world.run();
     expectRestored(world, 40);
@@ -156,24 +156,25 @@ describe("a node among dishonest peers", () => {
 
   it("loses seconds by each set of them, however many there are", () => {
     for (let set = 1; set <= 4; set++)
-      for (let i = 0; i < 5 - set; i++) world.join(`liar${set}.${i}`, silentOnChunks(shifted(set)));
+      for (let i = 0; i < 5 - set; i++)
+        world.join(`byzantine${set}.${i}`, silentOnChunks(shifted(set)));
     world.join("a", honest);
     world.run(300_000);
     expectRestored(world, 40);
     expect(world.clock.monotonicMs()).toBeLessThan(60_000);
   });
 
-  it.each<[string, Answer]>([
-    ["never answer", () => undefined],
-    ["answer without it", butFor("blocks", (answer) => ({ ...answer, blocks: [] }))],
+  it.each<[string, Responder]>([
+    ["never respond", () => undefined],
+    ["respond without it", butFor("blocks", (response) => ({ ...response, blocks: [] }))],
     ["bring another one", butFor("blocks", (a) => ({ ...a, blocks: a.blocks.map(otherBlock) }))],
   ])("that claim to have block 1 and %s is not sent there, and waits for a snapshot", (_, lie) => {
     let isMade = false;
     const later =
-      (answer: Answer): Answer =>
+      (response: Responder): Responder =>
       (asked) => {
         const isEarly = asked.type === "getSnapshot" && !isMade;
-        return isEarly ? honest({ ...asked, maxHeight: 0 }) : answer(asked);
+        return isEarly ? honest({ ...asked, maxHeight: 0 }) : response(asked);
       };
     world.join("liar", later(lie));
     world.join("a", later(honest), { height: TOP, baseHeight: 30 });
@@ -184,7 +185,7 @@ describe("a node among dishonest peers", () => {
     expectRestored(world, 40);
   });
 
-  it("that claim to keep older blocks and never answer does without these", () => {
+  it("that claim to keep older blocks and never respond does without these", () => {
     for (const id of ["liar0", "liar1", "liar2"]) world.join(id, () => undefined);
     world.join("a", honest, { height: TOP, baseHeight: 39 });
     world.run();
@@ -215,9 +216,9 @@ describe("a node among dishonest peers", () => {
 
   it("that all take 20 s for a chunk waits longer for them", () => {
     world.join("slow", (asked) => {
-      const answer = honest(asked);
-      if (answer === undefined || asked.type !== "getSnapshotChunk") return answer;
-      world.clock.startTimer(20_000, () => world.say("slow", answer));
+      const response = honest(asked);
+      if (response === undefined || asked.type !== "getSnapshotChunk") return response;
+      world.clock.startTimer(20_000, () => world.say("slow", response));
       return undefined;
     });
     world.run(600_000);
@@ -226,11 +227,11 @@ describe("a node among dishonest peers", () => {
 
   it("that are slow is not held up by them", () => {
     world = new JoiningWorld(TOP);
-    const slowly: Answer = (asked) => {
-      const answer = honest(asked);
-      if (answer === undefined || asked.type === "getSnapshot") return answer;
+    const slowly: Responder = (asked) => {
+      const response = honest(asked);
+      if (response === undefined || asked.type === "getSnapshot") return response;
       const first =
-        answer.type === "blocks" ? { ...answer, blocks: answer.blocks.slice(-1) } : answer;
+        response.type === "blocks" ? { ...response, blocks: response.blocks.slice(-1) } : response;
       world.clock.startTimer(4_900, () => world.say("slow", first));
       return undefined;
     };
@@ -243,9 +244,9 @@ describe("a node among dishonest peers", () => {
   });
 
   it("bans whoever made up a block below the trusted one", () => {
-    const forged = butFor("blocks", (answer) => ({
-      ...answer,
-      blocks: answer.blocks.map((one) => {
+    const forged = butFor("blocks", (response) => ({
+      ...response,
+      blocks: response.blocks.map((one) => {
         const { header } = one.block;
         const changed = header.height === 45 ? { ...header, timestampMs: 1 } : header;
         return { ...one, block: { ...one.block, header: changed } };
@@ -262,9 +263,9 @@ describe("a node among dishonest peers", () => {
   it.each([42, 40, 38, 36])(
     "keeps what it has proven if block %i of a response is forged",
     (at) => {
-      const forged = butFor("blocks", (answer) => ({
-        ...answer,
-        blocks: answer.blocks.map((one) => {
+      const forged = butFor("blocks", (response) => ({
+        ...response,
+        blocks: response.blocks.map((one) => {
           const isForged = one.block.header.height === at;
           return isForged ? { ...one, block: { ...one.block, transactions: [] } } : one;
         }),
@@ -279,9 +280,9 @@ describe("a node among dishonest peers", () => {
   );
 
   it("that say another block is the trusted one asks others, and blames nobody", () => {
-    const other = butFor("blocks", (answer) => ({
-      ...answer,
-      blocks: answer.blocks.map((one) => ({
+    const other = butFor("blocks", (response) => ({
+      ...response,
+      blocks: response.blocks.map((one) => ({
         ...one,
         block: { ...one.block, header: { ...one.block.header, timestampMs: 1 } },
       })),
@@ -294,7 +295,7 @@ describe("a node among dishonest peers", () => {
     expect(world.banned).toEqual([]);
   });
 
-  it("refuses to go on where all peers have another block than the trusted one", () => {
+  it("refuses to go on if all peers have another block than the trusted one", () => {
     world = new JoiningWorld(50, new Uint8Array(32).fill(1));
     for (const id of ["a", "b", "c"]) world.join(id, honest);
     world.run();

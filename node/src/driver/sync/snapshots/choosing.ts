@@ -1,4 +1,4 @@
-// Joining by snapshot, step 1: choose the snapshot. The node gives its peers time to answer. Then it takes the highest
+// Joining by snapshot, step 1: choose the snapshot. The node gives its peers time to respond. Then it takes the highest
 // snapshot below the trusted block. If any validator offers one, only validators' offers count. An offer is not checked
 // until the header of its block is proven. If no peer offers a snapshot, the node follows the chain from block 1. It
 // first waits until a peer has sent that block, because any peer can claim to have it.

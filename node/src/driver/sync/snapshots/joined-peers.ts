@@ -48,7 +48,7 @@ export class JoinedPeer {
   readonly peer: Peer;
   /** Undefined before its first status. */
   claim: { readonly height: Height; readonly baseHeight: Height } | undefined;
-  /** "none": it has no snapshot that serves; undefined: it has not answered. */
+  /** "none": it has no snapshot that serves; undefined: it has not responded. */
   offer: Offer | "none" | undefined;
   /** It has another block at the trusted height. */
   disagrees = false;

@@ -19,8 +19,11 @@ const CHANGES: Record<string, (state: ValidatorState) => Partial<ValidatorState>
 
 it.each(Object.entries(CHANGES))("refuses a manifest with another %s", (_, change) => {
   const manifest = states.get(40)?.manifest;
-  const answer = honest({ type: "getBlocks", request: { requestId: 1, fromHeight: 40, count: 1 } });
-  const header = answer?.type === "blocks" ? answer.blocks[0]?.block.header : undefined;
+  const response = honest({
+    type: "getBlocks",
+    request: { requestId: 1, fromHeight: 40, count: 1 },
+  });
+  const header = response?.type === "blocks" ? response.blocks[0]?.block.header : undefined;
   if (manifest === undefined || header === undefined) throw new Error("no snapshot 40");
   expect(headOfSnapshot(manifest, header).ok).toBe(true);
   const validatorState = { ...manifest.validatorState, ...change(manifest.validatorState) };

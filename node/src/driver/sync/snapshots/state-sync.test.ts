@@ -36,16 +36,16 @@ describe("a node that joins", () => {
     expectRestored(world, 20);
   });
 
-  it.each([1, 3])("makes do with answers that hold %i blocks at most", (most) => {
+  it.each([1, 3])("makes do with responses that hold %i blocks at most", (most) => {
     world.join(
       "a",
-      butFor("blocks", (answer) => ({ ...answer, blocks: answer.blocks.slice(0, most) })),
+      butFor("blocks", (response) => ({ ...response, blocks: response.blocks.slice(0, most) })),
     );
     world.run();
     expectRestored(world, 40);
   });
 
-  it("asks for more blocks at a time if answers are whole, and for none below those that it keeps", () => {
+  it("asks for more blocks at a time if responses are whole, and for none below those that it keeps", () => {
     world = new JoiningWorld(60, undefined, 39);
     world.join("a", honest);
     world.run();
@@ -127,7 +127,7 @@ describe("a node that joins", () => {
     expect(heights).toEqual([40, 39]);
   });
 
-  it("asks again, and follows from block 1, even if a peer never answers", () => {
+  it("asks again, and follows from block 1, even if a peer never responds", () => {
     let isLow = false;
     world = new JoiningWorld(12);
     world.join("silent", () => undefined, { height: TOP, baseHeight: 30 });

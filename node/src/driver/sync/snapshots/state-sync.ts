@@ -33,7 +33,7 @@ export interface StateSyncOptions
     "clock" | "log" | "metrics" | "trust" | "refuseFirst" | "keepBlocks" | "sink"
   > {
   readonly transport: Transport;
-  /** Whether it is a validator's node, as far as the genesis tells. */
+  /** Whether it is a validator's node, according to the genesis. */
   readonly isValidator: (peer: Peer) => boolean;
   readonly done: (outcome: StateSyncOutcome) => void;
   /** It cannot go on. */

@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from "vitest";
 import {
-  type Answer,
   expectRestored,
   honest,
   JoiningWorld,
+  type Responder,
   states,
   TOP,
 } from "../../../../test/joining-world.ts";
@@ -17,20 +17,20 @@ const PRUNED = { height: TOP, baseHeight: 30 };
 const BEHIND = { height: 25, baseHeight: 1 };
 
 /** Keeps only the snapshot of 40. */
-const pruning: Answer = (asked) =>
+const pruning: Responder = (asked) =>
   asked.type === "getSnapshot" && asked.maxHeight < 40
     ? { type: "snapshot", requestId: asked.requestId, manifest: undefined }
     : honest(asked);
 
 /** Offers a made-up snapshot of height 1, and has no block. */
-const madeUp: Answer = (asked) => {
+const madeUp: Responder = (asked) => {
   const manifest = states.get(20)?.manifest;
   return asked.type === "getSnapshot" && manifest !== undefined
     ? { type: "snapshot", requestId: asked.requestId, manifest: { ...manifest, height: 1 } }
     : undefined;
 };
 
-const old: Answer = (asked) =>
+const old: Responder = (asked) =>
   asked.type === "getSnapshot" ? honest({ ...asked, maxHeight: 20 }) : undefined;
 
 describe.each([
@@ -46,7 +46,7 @@ describe.each([
     expectRestored(world, 40);
   });
 
-  it("is not chosen before a full node that links a moment later has answered", () => {
+  it("is not chosen before a full node that links a moment later has responded", () => {
     const world = new JoiningWorld(TRUSTED);
     world.join("first", first, BEHIND);
     world.run(100);
@@ -78,11 +78,11 @@ describe.each([
 });
 
 it("the present validators are those of the trusted header, also once blocks below it are linked", () => {
-  const answer = honest({
+  const response = honest({
     type: "getBlocks",
     request: { requestId: 1, fromHeight: TRUSTED - 1, count: 2 },
   });
-  const blocks = answer?.type === "blocks" ? answer.blocks : [];
+  const blocks = response?.type === "blocks" ? response.blocks : [];
   const hash = blocks[1]?.certificate.blockHash ?? new Uint8Array();
   const links = new TrustedLinks({
     trust: { height: TRUSTED, hash },

@@ -83,7 +83,7 @@ const cases = fc.oneof(
 );
 
 describe("one rule, three implementations", () => {
-  it("libsodium and OpenSSL with pre-checks agree, and both answers occur", () => {
+  it("libsodium and OpenSSL with pre-checks agree, and both results occur", () => {
     let accepted = 0;
     const runs = 2_000;
     fc.assert(

@@ -45,7 +45,7 @@ describe("assertVerifyRule", () => {
     expect(error.action).toContain("npm ci");
   });
 
-  it("counts a throw as a wrong answer", () => {
+  it("counts a throw as a wrong result", () => {
     const error = refusalOf((s, m, k) => {
       if (verifySignature(s, m, k)) return true;
       throw new Error("refused loudly");

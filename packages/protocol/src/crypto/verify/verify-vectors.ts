@@ -1,6 +1,6 @@
-// The vectors of the start-up self-test: one row for each way in which signature backends differ, with
-// the verdict of this network's rule. The RFC 8032 rows are the standard's; the others are made by
-// packages/protocol/test/crypto/cases.ts, and a test holds this table against that maker.
+// The vectors of the startup self-test: one for each way in which signature backends differ, with the result under this
+// network's rule. The RFC 8032 rows are from the standard. test/crypto/cases.ts generates the others, and a test
+// compares this table with it.
 
 export interface VerifyVector {
   readonly name: string;

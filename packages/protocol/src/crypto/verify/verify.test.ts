@@ -56,7 +56,7 @@ describe.each(BACKENDS)("%s", (_name, verify) => {
     }
   });
 
-  it("accepts torsion in A or in both exactly where it cancels", () => {
+  it("accepts torsion in A or in both exactly if it cancels", () => {
     let accepted = 0;
     for (let i = 0; i < 64; i++) {
       const torsionA = 1 + (i % 7);
@@ -159,7 +159,7 @@ describe.each(BACKENDS)("%s, categories of malformed signatures", (_name, verify
 });
 
 describe("the vectors themselves", () => {
-  it("satisfy the cofactored equation, so that a lenient verifier is told apart", () => {
+  it("satisfy the cofactored equation, so that a lenient verifier is detected", () => {
     const accepts = (c: { signature: Uint8Array; message: Uint8Array; publicKey: Uint8Array }) =>
       verifyNoble(c.signature, c.message, c.publicKey, { zip215: true });
     expect(zip215.every(accepts)).toBe(true);
@@ -188,7 +188,7 @@ describe("odd inputs", () => {
     ["a view into a larger buffer", offset],
     ["a resizable buffer", resizable],
     ["a Buffer", (bytes: Uint8Array): Uint8Array => Buffer.from(bytes)],
-  ])("gives the same answer for %s", (_kind, wrap) => {
+  ])("gives the same result for %s", (_kind, wrap) => {
     for (const verify of [verifySignature, verifyByOpenSsl]) {
       expect(verify(wrap(signature), wrap(message), wrap(publicKey))).toBe(true);
       expect(verify(wrap(flipBit(signature, 5)), wrap(message), wrap(publicKey))).toBe(false);
