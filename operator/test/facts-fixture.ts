@@ -12,8 +12,7 @@ import { firstRoster, withGroups } from "../src/desired/roster.ts";
 import type { ChainFacts, Facts, MemberFacts, PodFacts } from "../src/plan/facts.ts";
 import { membersOf } from "../src/plan/membership/members.ts";
 import { plan } from "../src/plan/plan.ts";
-import type { Assessment } from "../src/status/conditions.ts";
-import { assess } from "../src/status/conditions.ts";
+import { type Assessment, assess } from "../src/status/conditions.ts";
 
 export const NOW_MS = Date.parse("2026-11-22T10:00:00Z");
 export const HEIGHT = 1000;

@@ -173,6 +173,8 @@ export function finalStatusOf(object: unknown): TaskStatus | undefined {
   return faults === "" && status.completionTime !== undefined ? status : undefined;
 }
 
-/** Whether the plan with this hash may be carried out. A rotation and a backup lose nothing, so they need no approval. */
+/**
+ * Whether the plan with this hash may be carried out. A rotation and a backup lose nothing, so they need no approval.
+ */
 export const isApproved = ({ action, approvedPlan }: TaskSpec, planHash: string): boolean =>
   action === "RotateKey" || action === "Snapshot" || approvedPlan === planHash;

@@ -14,12 +14,10 @@ import {
   validatorBudget,
 } from "./budgets.ts";
 import { claim } from "./claim.ts";
-import type { BuildContext } from "./context.ts";
-import { ownedUnless } from "./context.ts";
+import { type BuildContext, ownedUnless } from "./context.ts";
 import { withIntentHash } from "./intent-hash.ts";
 import { memberLabels, networkLabels } from "./labels.ts";
-import type { Member } from "./names.ts";
-import { accountName, workloadName } from "./names.ts";
+import { accountName, type Member, workloadName } from "./names.ts";
 import { networkPolicy } from "./network-policy.ts";
 import { type PodInput, type PodTemplate, podTemplate } from "./pod-template.ts";
 import { p2pService, rpcIngress, rpcService, runnerService } from "./services.ts";

@@ -1,7 +1,7 @@
 /**
- * The Services and the Ingress of a network. The headless ones publish every pod immediately, because peers must find each other before
- * any is ready. They declare every port that is called by pod address, because a service mesh uses mTLS only for
- * declared ports. The RPC Service routes clients to ready pods.
+ * The Services and the Ingress of a network. The headless ones publish every pod immediately, because peers must find
+ * each other before any is ready. They declare every port that is called by pod address, because a service mesh uses
+ * mTLS only for declared ports. The RPC Service routes clients to ready pods.
  */
 
 import { RUNNER_PORT } from "@timecoin/chaos/plan/runner-protocol";

@@ -21,7 +21,7 @@ let failure: KubeError | undefined;
 let stop: AbortController;
 let recorder: EventRecorder;
 
-const answer = async (object: KubeObject): Promise<KubeObject> => {
+const respond = async (object: KubeObject): Promise<KubeObject> => {
   if (failure !== undefined) throw failure;
   return object;
 };
@@ -31,11 +31,11 @@ function recorderOf(maxPending?: number): EventRecorder {
     http: {
       create: (_, event) => {
         created.push(event);
-        return answer(event);
+        return respond(event);
       },
       mergePatch: (ref, patch) => {
         patches.push({ ref, patch });
-        return answer(regarding);
+        return respond(regarding);
       },
     },
     clock,

@@ -19,7 +19,7 @@ describe("LeaderElector under any network faults", () => {
   const network = fc.array(passage, { minLength: 1, maxLength: 12 });
   const happening = fc.record({
     waitMs: fc.integer({ min: 0, max: 30_000 }),
-    kind: fc.constantFrom("cut", "mend", "delete", "stop", "nothing"),
+    kind: fc.constantFrom("cut", "reconnect", "delete", "stop", "nothing"),
     who: fc.integer({ min: 0, max: 2 }),
   });
 
@@ -44,7 +44,7 @@ describe("LeaderElector under any network faults", () => {
           for (const { waitMs, kind, who } of happenings) {
             const candidate = candidates[who];
             if (kind === "cut" && candidate !== undefined) candidate.network.cut = true;
-            if (kind === "mend" && candidate !== undefined) candidate.network.cut = false;
+            if (kind === "reconnect" && candidate !== undefined) candidate.network.cut = false;
             // A candidate that has never seen the lease, or missed that it came back, cannot know that one was deleted.
             const known = candidates.every(({ elector }) => elector.holder() !== "");
             if (kind === "delete" && known && !deleted) server.lease = undefined;

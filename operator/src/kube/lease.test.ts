@@ -49,10 +49,10 @@ describe("LeaderElector", () => {
     const two = new Candidate("two", server, { clock });
     await clock.advance(5_000);
     const holder = before.elector.isLeader() ? "one" : "two";
-    const anew = new Candidate(holder, server, { clock });
+    const restarted = new Candidate(holder, server, { clock });
     await clock.advance(100);
-    expect(anew.log).toEqual(["started"]);
-    for (const each of [before, two, anew]) each.stop();
+    expect(restarted.log).toEqual(["started"]);
+    for (const each of [before, two, restarted]) each.stop();
     await clock.advance(MINUTE_MS);
   });
 

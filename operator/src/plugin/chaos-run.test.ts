@@ -83,7 +83,7 @@ async function kubectl(args: readonly string[], input = ""): Promise<unknown> {
 
 async function chaosRun(...words: readonly string[]) {
   const [out, err]: [string[], string[]] = [[], []];
-  const refuse = () => Promise.reject(new Error("no pod answers"));
+  const refuse = () => Promise.reject(new Error("no pod responds"));
   const run = async (args: readonly string[], options?: { input?: string }) =>
     JSON.stringify(await kubectl(args, options?.input));
   const code = await runPlugin(
@@ -148,7 +148,7 @@ it("replaces a finished run only with --replace, and keeps nothing of its verdic
 it("never replaces an unfinished run", async () => {
   await chaosRun(FILE);
   change({ status: {} });
-  operator = () => unfinished("Running", "the runner answers");
+  operator = () => unfinished("Running", "the runner responds");
   expect(await chaosRun(FILE, "--replace")).toEqual(failure(5, "has not finished"));
 });
 
@@ -164,20 +164,20 @@ it("takes neither the verdict nor the report of another run", async () => {
 
 it("aborts on Ctrl-C, which also ends kubectl, and waits for the report", async () => {
   const hit = { step: "crash", repetition: 1, kind: "Kill", members: ["val-1"], power: 1 };
-  const running = unfinished("Running", "the runner answers", {
+  const running = unfinished("Running", "the runner responds", {
     resolved: [{ ...hit, predicted: "SafeAndLive" }],
   });
   operator = () => {
     operator = (chaos) => (chaos.spec?.abort ? ending("Inconclusive")(chaos) : running);
     // Only the plugin's listener: other tests share this process.
     process.listeners("SIGINT").at(-1)?.("SIGINT");
-    throw new PluginError("PLUGIN_KUBECTL", "kubectl get: no answer");
+    throw new PluginError("PLUGIN_KUBECTL", "kubectl get: no output");
   };
   const { code, out, err } = await chaosRun(FILE);
   expect(code).toBe(2);
   expect(err + out).toBe(`==> created experiment chain/leader-crash; Ctrl-C aborts it
-==> kubectl get: no answer; trying again
-==> Running: the runner answers
+==> kubectl get: no output; trying again
+==> Running: the runner responds
 ==> step crash, run 1: Kill at val-1
 ==> aborting: clearing the faults, then the report follows; press Ctrl-C again to stop waiting
 ==> Finished: the verdict is Inconclusive

@@ -50,7 +50,7 @@ async function plugin(...args: readonly string[]) {
   const out = (more: string) => {
     text += more;
   };
-  const refuse = () => Promise.reject(new Error("no pod answers"));
+  const refuse = () => Promise.reject(new Error("no pod responds"));
   const connect = () => ({ run, show: refuse, forward: refuse });
   const code = await runPlugin({ connect, out, err: out }, args);
   return { code, text };
@@ -207,7 +207,7 @@ it("reads a Secret for an export only, and overwrites no file", async () => {
   );
   await plugin("plan", "demo");
   await plugin("diagnose", "demo", "--out", bundle);
-  expect(readFileSync(bundle, "utf8")).toContain("no pod answers");
+  expect(readFileSync(bundle, "utf8")).toContain("no pod responds");
   expect(readFileSync(bundle, "utf8")).not.toContain("NODE_OPTIONS");
   expect(calls.join()).not.toContain("secrets");
   const exporting = ["keys", "demo", "val-0", "--export", key, "--json"];

@@ -1,6 +1,6 @@
 /**
  * Lists in pages and watches from a revision. A paged list keeps one snapshot; a watch replays the
- * history after its resourceVersion, then follows, and turns changes into ADDED or DELETED where an
+ * history after its resourceVersion, then follows, and turns changes into ADDED or DELETED when an
  * object enters or leaves its selection.
  */
 import type { Writable } from "node:stream";

@@ -8,7 +8,7 @@ import { Reflector, type ReflectorOptions } from "./reflector.ts";
 import { type Change, ObjectStore } from "./store.ts";
 
 const scope = { kind: KINDS.ConfigMap, namespace: NAMESPACE };
-const PATIENCE = { timeout: 60_000, interval: 10 };
+const WAIT = { timeout: 60_000, interval: 10 };
 const QUICK = { backoffBaseMs: 1, backoffMaxMs: 5 };
 
 let fake: FakeApiServer;
@@ -52,7 +52,7 @@ async function level({ reflector }: Running): Promise<void> {
     ) => objects.map(({ metadata }) => `${metadata.name} ${metadata.resourceVersion}`).sort();
     expect(versions(reflector.store.all())).toEqual(versions(fake.table.all(scope.kind)));
     expect(fake.watches.size).toBe(1);
-  }, PATIENCE);
+  }, WAIT);
 }
 
 const admin = () => clientOf(fake);
@@ -161,12 +161,9 @@ describe("Reflector", () => {
     await admin().create(KINDS.Secret, { ...configMap("other"), kind: "Secret" });
     const before = running.reflector.lastEventAtMs ?? 0;
     fake.bookmark();
-    await vi.waitFor(
-      () => expect(running.reflector.lastEventAtMs).toBeGreaterThan(before),
-      PATIENCE,
-    );
+    await vi.waitFor(() => expect(running.reflector.lastEventAtMs).toBeGreaterThan(before), WAIT);
     for (const watch of fake.watches) watch.close();
-    await vi.waitFor(() => expect(fake.seenBy("watch")).toHaveLength(2), PATIENCE);
+    await vi.waitFor(() => expect(fake.seenBy("watch")).toHaveLength(2), WAIT);
     expect(fake.seenBy("watch")[1]?.url).toContain(`resourceVersion=${fake.table.revision}&`);
     expect(fake.seenBy("list")).toHaveLength(1);
   });
@@ -179,7 +176,7 @@ describe("Reflector", () => {
       { type: "status", status: 504, reason: "Timeout" },
     );
     for (const watch of fake.watches) watch.reset();
-    await vi.waitFor(() => expect(fake.seenBy("list")).toHaveLength(2), PATIENCE);
+    await vi.waitFor(() => expect(fake.seenBy("list")).toHaveLength(2), WAIT);
     await level(running);
   });
 
@@ -202,7 +199,7 @@ describe("Reflector", () => {
     await level(running);
     stop.abort();
     await running.done;
-    await vi.waitFor(() => expect(fake.watches.size).toBe(0), PATIENCE);
+    await vi.waitFor(() => expect(fake.watches.size).toBe(0), WAIT);
   });
 
   it("converges to the server's state after any writes under any faults", async () => {
