@@ -28,6 +28,7 @@ export function queryMembers<T>(
           return await boundedText(response, path, MAX_RESPONSE_BYTES);
         }),
       );
+      // `diagnose` writes this key to its file.
       return { name, answer };
     } catch (error) {
       return { name, error: (error as Error).message };
