@@ -1,4 +1,4 @@
-// That each way in which a certificate can fail to prove a commit is seen.
+// The check detects every defect of a commit certificate.
 
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { Certificate } from "@timecoin/protocol/types/chain";

@@ -1,4 +1,4 @@
-// That each misbehaviour of an honest validator is detected.
+// The check detects each misbehaviour of an honest validator.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Block } from "@timecoin/protocol/types/chain";

@@ -1,4 +1,4 @@
-// That a round without a reason can be seen, and that each reason is one.
+// The check detects an unjustified round, and accepts each justification.
 
 import type { VoteType } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";

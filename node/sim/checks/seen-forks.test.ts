@@ -1,4 +1,4 @@
-// That a node which decides beside two commits can be seen.
+// The check detects a node that decides despite two commits.
 
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { Certificate } from "@timecoin/protocol/types/chain";

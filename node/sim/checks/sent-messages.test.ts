@@ -1,4 +1,4 @@
-// That a node which shows something false can be seen, and one that lets itself be lied to.
+// The check detects a node that sends an invalid message, and one that accepts it.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";

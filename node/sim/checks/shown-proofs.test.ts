@@ -1,4 +1,4 @@
-// That a node which does not use what it was shown can be seen, and that nothing follows from less.
+// The check detects a node that ignores a proof, and demands nothing without one.
 
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import type { Certificate, VoteType } from "@timecoin/protocol/types/chain";

@@ -1,4 +1,4 @@
-// That each rule for signatures can be seen to be broken.
+// The check detects a violation of each signing rule.
 
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { describe, expect, it } from "vitest";

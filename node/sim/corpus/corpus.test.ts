@@ -1,5 +1,4 @@
-// Runs that found something once are run forever, fast and whole. Each is a plan by itself, not a seed, so that it
-// stays what it is when other faults are drawn.
+// Regression runs, fast and whole. Each is a plan, not a seed, so that changes to the drawing do not affect it.
 
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,5 @@
-// That plans are drawn as they say: each part by itself, within what the protocol bears, and that links which are
-// dead permanently leave the honest connected.
+// Each part of a plan is drawn independently and within what the protocol tolerates. Dead links leave the honest
+// validators connected.
 
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import { describe, expect, it } from "vitest";

@@ -151,7 +151,11 @@ describe("parseGenesis", () => {
     ["a long chain id", { ...FILE, chainId: "a".repeat(49) }, "chainId: must be"],
     ["a short nonce", { ...FILE, nonce: "07" }, "nonce: must be 64"],
     ["no validator", { ...FILE, validators: [] }, "validators: "],
-    ["faults on mainnet", { ...FILE, ...PROPOSAL }, "parameters.faultInjection: never on Mainnet"],
+    [
+      "faults on mainnet",
+      { ...FILE, ...PROPOSAL },
+      "parameters.faultInjection: is not allowed on Mainnet",
+    ],
     [
       "heartbeats faster than blocks",
       { ...FILE, parameters: { minBlockMs: 2000 } },
@@ -189,7 +193,7 @@ describe("parseGenesis", () => {
     [
       "an admission key that nobody can sign with",
       { ...FILE, parameters: { admissionKey: "00".repeat(32) } },
-      "parameters.admissionKey: is no sound public key",
+      "parameters.admissionKey: is not a valid public key",
     ],
     [
       "an owner of another network",

@@ -174,7 +174,7 @@ type ParsedPlan = Omit<ParsedGenesisFile, "validators">;
 function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Array | undefined {
   if (parameters.admissionKey === undefined) return undefined;
   const key = fromHex(parameters.admissionKey, 32);
-  if (!isTorsionFree(key)) faults.push("parameters.admissionKey: is no sound public key");
+  if (!isTorsionFree(key)) faults.push("parameters.admissionKey: is not a valid public key");
   return key;
 }
 
@@ -184,7 +184,7 @@ const minBlockMsOf = ({ parameters }: ParsedPlan, validators: number): number =>
 function checkParameters(file: ParsedPlan, validators: number, faults: string[]): void {
   const { parameters, profile } = file;
   if (parameters.faultInjection && profile === "Mainnet") {
-    faults.push("parameters.faultInjection: never on Mainnet");
+    faults.push("parameters.faultInjection: is not allowed on Mainnet");
   }
   if (parameters.validatorBond < parameters.dust) {
     faults.push("parameters.validatorBond: is below dust");

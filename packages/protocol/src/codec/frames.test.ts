@@ -252,7 +252,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
   }),
 );
 
-/** The whole promise of the decoder: a coded refusal, or a value that has exactly these bytes. */
+/** The decoder's contract: a coded error, or a value that encodes to exactly these bytes. */
 function refusesOrRestores(frame: Uint8Array): "refused" | "restored" {
   let decoded: Message;
   try {

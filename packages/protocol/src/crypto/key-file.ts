@@ -33,7 +33,7 @@ export function loadSeed(
 ): Result<KeyPair, "KEY_FILE_DAMAGED"> {
   const damaged = (reason: string) => fail("KEY_FILE_DAMAGED", `${path}: ${reason}`);
   if (text.length > MAX_KEY_FILE_CHARACTERS) {
-    return damaged(`longer than ${MAX_KEY_FILE_CHARACTERS} characters, so it is no key file`);
+    return damaged(`longer than ${MAX_KEY_FILE_CHARACTERS} characters, so it is not a key file`);
   }
   const file = parseObject(text);
   if (file === undefined) return damaged("not a JSON object");

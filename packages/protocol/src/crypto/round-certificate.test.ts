@@ -1,5 +1,5 @@
-// What a round certificate proves, and what nobody can make it prove. Signatures are stand-ins that bind
-// key and bytes; the real ones are certificate.test.ts's business.
+// What a round certificate proves, and what cannot be forged. Signatures are fakes that bind key and bytes;
+// certificate.test.ts covers real ones.
 
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";

@@ -72,7 +72,7 @@ export const GenesisFileSchema = z.strictObject({
     .string()
     .regex(
       new RegExp(`^[a-z0-9][a-z0-9-]{0,${MAX_CHAIN_ID_BYTES - 1}}$`),
-      "must be 1 to 48 lowercase letters, digits or dashes and start with no dash",
+      "must be 1 to 48 lowercase letters, digits or dashes and not start with a dash",
     ),
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   nonce: hex(32),

@@ -179,7 +179,7 @@ describe("applyBlock on what buildBlock made", () => {
       header: { ...block.header, lastCommitHash: certificateHashOf(other) },
     });
     expect(codeOf(swap(lastCommit), head)).toBe("accepted");
-    // Which round decided says whose leader slots failed, and that is part of the state.
+    // The deciding round determines whose leader slots failed, which is part of the state.
     expect(codeOf(swap({ ...lastCommit, round: 1 }), head)).toBe("BLOCK_STATE_ROOT");
     expect(codeOf(swap({ ...lastCommit, type: 1 }), head)).toBe("BLOCK_LAST_COMMIT");
     expect(codeOf(swap({ ...lastCommit, height: 5 }), head)).toBe("BLOCK_LAST_COMMIT");

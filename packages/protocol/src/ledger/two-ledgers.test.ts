@@ -21,7 +21,7 @@ describe("two ledgers", () => {
       }),
       { numRuns: 150 },
     );
-    // The generator is worth something only while it makes plenty of both kinds.
+    // The generator is useful only if it makes plenty of both kinds.
     expect(accepted).toBeGreaterThan(played / 10);
     expect(accepted).toBeLessThan((played * 9) / 10);
     expect(convicted).toBeGreaterThan(0);

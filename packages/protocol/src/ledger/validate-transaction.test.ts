@@ -49,13 +49,13 @@ describe("the rules of a transaction", () => {
       ok: true,
       value: { ...named, fee: 30_000n, spent: [coin(0), coin(1)] },
     });
-    // What depends on the view does not go on.
+    // Nothing that depends on the view is kept.
     expect(check(tx, view, rules)).toEqual({ ok: true, value: { ...named, fee: 30_000n } });
   });
 
   it("are the only way to a candidate for a block", () => {
     type IsCandidate<T> = T extends BlockDraft["candidates"][number] ? true : false;
-    // The types say it: this does not compile where a transaction that was not checked is taken.
+    // This must not compile: an unchecked transaction is not a CheckedTransaction.
     const uncheckedIs: IsCandidate<IdentifiedTx & Pick<CheckedTransaction, "fee">> = false;
     const checkedIs: IsCandidate<CheckedTransaction> = true;
     expect([uncheckedIs, checkedIs]).toEqual([false, true]);

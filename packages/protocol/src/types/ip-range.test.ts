@@ -57,7 +57,7 @@ describe("ip ranges", () => {
         list.addSubnet(base, bits, family);
         const near = flip(base, flipped);
         for (const text of [base, near, other]) {
-          // The system counts all of IPv4 to ::/0, too; here the two are apart.
+          // The system includes all of IPv4 in ::/0. Here the two families are separate.
           if (familyOf(text) !== family) continue;
           const bytes = parseIp(text) ?? [];
           const inside = list.check(text, familyOf(text));
@@ -85,7 +85,7 @@ describe("ip ranges", () => {
   ])("%s is written %s", (text, expected) => expect(parseIpRange(text)?.text).toBe(expected));
 });
 
-/** The address with one bit turned over. */
+/** The address with one bit flipped. */
 function flip(text: string, bit: number): string {
   const range = parseIpRange(text);
   const bytes = [...(range?.bytes ?? [])];
