@@ -1,5 +1,5 @@
-// The chaos benchmarks that need a cluster: latency, crashes, Byzantine validators, load and random seeds. Each row is one experiment, which
-// must be Passed and keep the row's own figures.
+// The chaos benchmarks that need a cluster: latency, crashes, Byzantine validators, load and random seeds. Each row is
+// one experiment, which must pass and meet the row's own targets.
 
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { experiment as random } from "../../scenarios/random.ts";
@@ -124,13 +124,13 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
   ];
 }
 
-type Lie = "Silent" | "Equivocate" | "DoubleVote";
+type Behaviour = "Silent" | "Equivocate" | "DoubleVote";
 
 /** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/generated/consensus.md). */
 const VIEW_CHANGE_MS = 1_000;
 
 /** The proof is the evidence against every Byzantine validator. One that equivocates must lead for that, so its step is longer. */
-async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Row> {
+async function byzantineRow(run: Run, validators: number, behaviour: Behaviour): Promise<Row> {
   const faults = [{ target: { size: "MaxTolerated" }, byzantine: { behaviour } } as const];
   const lengthSeconds = behaviour === "Equivocate" ? 4 * validators : Math.min(30, 4 * validators);
   const ran = await run(`${behaviour.toLowerCase()}-${validators}`, {
@@ -147,8 +147,8 @@ async function liarRow(run: Run, validators: number, behaviour: Lie): Promise<Ro
   });
 }
 
-/** Who is ejected stays so: one network serves one lie that ejects. */
-const LIES: readonly (readonly Lie[])[] = [["Silent", "Equivocate"], ["DoubleVote"]];
+/** Ejection is permanent, so each behaviour that leads to it needs its own network. */
+const BEHAVIOURS: readonly (readonly Behaviour[])[] = [["Silent", "Equivocate"], ["DoubleVote"]];
 
 /** Rates that two cores carry, also as pairs, which are twice as many payments (docs/benchmarks/chaos.md). */
 const LOADS = [
@@ -216,8 +216,10 @@ export const CHAOS_CLUSTER_BENCHMARKS: readonly Benchmark[] = [
     what: "as many as may fail of 4, 7, 16 and 50 are silent, equivocate, or vote twice",
     measure: onNetworks((withNetwork, scale) =>
       inTurn(shareOf(scale, [4, 7, 16, FIFTY]), (validators) =>
-        inTurn(LIES, (lies) =>
-          withNetwork(validators, (run) => inTurn(lies, (lie) => liarRow(run, validators, lie))),
+        inTurn(BEHAVIOURS, (lies) =>
+          withNetwork(validators, (run) =>
+            inTurn(lies, (lie) => byzantineRow(run, validators, lie)),
+          ),
         ),
       ),
     ),
@@ -242,14 +244,14 @@ export const CHAOS_CLUSTER_BENCHMARKS: readonly Benchmark[] = [
     measure: onNetworks(async (withNetwork, scale) => {
       const seeds = Array.from(
         { length: 25 },
-        (_, place) => Math.floor(Date.now() / 60_000) + place,
+        (_, index) => Math.floor(Date.now() / 60_000) + index,
       );
       const parts = [...Map.groupBy(shareOf(scale, seeds), (seed) => seed % 3).values()];
-      const rowsOf = (part: readonly number[], place: number) =>
+      const rowsOf = (part: readonly number[], index: number) =>
         withNetwork(
           4,
           (run) => inTurn(part, (seed) => randomRow(run, seed, scale)),
-          `part-${place}`,
+          `part-${index}`,
         );
       return (await Promise.all(parts.map(rowsOf))).flat();
     }),

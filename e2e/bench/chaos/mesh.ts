@@ -139,7 +139,7 @@ async function delayRows(kube: KubeAccess, run: Run): Promise<Row[]> {
 export const CHAOS_MESH_BENCHMARK: Benchmark = {
   name: "chaos.mesh",
   target:
-    "refused where Chaos Mesh is missing or not allowed; Passed where its fault bites; Inconclusive where not; no fault stays",
+    "refused if Chaos Mesh is missing or not allowed; Passed if its fault has an effect, otherwise Inconclusive; no fault remains",
   what: "4 validators and the real Chaos Mesh, built from its Go module, on a kind cluster of its own",
   measure: async (say, scale) => {
     if (givenCluster(process.env) !== undefined) {

@@ -1,9 +1,7 @@
-// chaos.mutation: can the verdict fail? Four real daemons run experiments. If no node receives its fault, none
-// may count as proved. With a Byzantine validator that the experiment does not know of, and with each of mutations.ts, the run must be
-// Failed by the check that is there for it.
-//
-// These rows try the runner and the judge, and not the nodes. A node that counts a fault's hits and does nothing is
-// found by the tests in node/src/faults.
+// chaos.mutation: tests that a verdict can fail, on four real daemons. If no node receives its fault, no fault may
+// count as proven. With a Byzantine validator that the experiment does not know of, and with each mutation of
+// mutations.ts, the matching check must fail. This tests the runner and the judge; the tests in node/src/faults cover
+// the faults themselves.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -56,7 +54,7 @@ async function run(
 }
 
 const failedBy = (check: string, what: string, { outcome, checks }: Verdict): Row => ({
-  name: `${check}, where ${what}`,
+  name: `${check}, if ${what}`,
   seen: outcome,
   misses: missed({
     "the check did not fail": checks.some(
@@ -102,19 +100,19 @@ const EVERY_FAULT: readonly (readonly Fault[])[] = [
 ];
 
 async function switchedOff(say: Say): Promise<readonly Row[]> {
-  const steps = EVERY_FAULT.map((faults, place) => ({
-    name: `off-${place}`,
+  const steps = EVERY_FAULT.map((faults, index) => ({
+    name: `off-${index}`,
     for: "3s",
     faults: [...faults],
   }));
   const { seen, verdict } = await run(say, { steps }, () => ({ inject: () => Promise.resolve() }));
   const injections = seen.steps.flatMap((step) => step.injections);
   const doubts = verdict.reasons.filter((reason) => reason.startsWith("a fault had no effect"));
-  return EVERY_FAULT.flat().map((fault, place) => ({
+  return EVERY_FAULT.flat().map((fault, index) => ({
     name: `${JSON.stringify({ ...fault, target: undefined })}, never begun`,
     seen: verdict.outcome,
     misses: missed({
-      "it counts as proved, or was not run": injections[place]?.hasBitten === false,
+      "it counts as proved, or was not run": injections[index]?.hasBitten === false,
       "the verdict does not name every fault": doubts.length === injections.length,
       "the run is not Inconclusive": verdict.outcome === "Inconclusive",
     }),

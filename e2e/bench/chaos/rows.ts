@@ -6,7 +6,7 @@ export interface Row {
   readonly name: string;
   /** What was measured, as people read it. */
   readonly seen: string;
-  /** Empty where the row holds. */
+  /** Empty if the row holds. */
   readonly misses: readonly string[];
 }
 
@@ -14,7 +14,7 @@ export interface Row {
 export const missed = (conditions: Readonly<Record<string, boolean>>): readonly string[] =>
   Object.keys(conditions).filter((text) => conditions[text] === false);
 
-/** Never a figure where there is no sample. */
+/** Reports no figure if there is no sample. */
 export const longestOf = (timesMs: readonly number[]): string =>
   timesMs.length === 0
     ? "not measured"

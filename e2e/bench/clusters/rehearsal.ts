@@ -24,7 +24,7 @@ import { type ReleaseHost, startReleaseHost } from "./release-host.ts";
 const CLUSTER = "rehearsal";
 const NODE = `${CLUSTER}-control-plane`;
 const CONDA_TOOLS = { cosign: "3.0.4", actionlint: "1.7.12" };
-const BAR_MS = 20 * 60_000;
+const TARGET_MS = 20 * 60_000;
 const LIMIT = { timeoutMs: 900_000 };
 
 interface Stage {
@@ -87,7 +87,7 @@ async function rehearse(say: (line: string) => void): Promise<Measurement> {
   const failed = checks.filter(({ holds }) => !holds).map(({ what }) => what);
   return {
     figure: `${checks.length - failed.length} of ${checks.length} checks in ${seconds(elapsedMs)}`,
-    pass: failed.length === 0 && elapsedMs < BAR_MS,
+    pass: failed.length === 0 && elapsedMs < TARGET_MS,
     detail: [summary, ...failed.map((what) => `failed: ${what}`)].join("; "),
     tables: { checks, steps: progress.timings },
   };

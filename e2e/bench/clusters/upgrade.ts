@@ -46,7 +46,7 @@ class PaidNetwork extends SpreadNetwork {
     // A canary would judge the pace of a busy machine, too.
     await this.kube.apply(smallNetwork(this.name, image, { chain, upgrade: { canary: 0 } }));
     const { reason } = await this.waitForRest(SETTLED_MS);
-    if (reason === "Complete") await this.isWell();
+    if (reason === "Complete") await this.waitUntilHealthy();
     return reason;
   }
 

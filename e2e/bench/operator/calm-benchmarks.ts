@@ -1,6 +1,6 @@
-// operator.calm: how little the operator sends and says for a network that cannot be made, because a Service has its
-// name. operator.rest: the same for one in which nothing happens. operator.starved: how often a condition turns while
-// fifty members have too little CPU.
+// operator.calm: the requests and log lines for a network that cannot be created, because a Service has its name.
+// operator.rest: the writes for an idle network. operator.starved: how often conditions change while fifty members have
+// too little CPU.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
@@ -12,8 +12,8 @@ import { smallNetwork } from "../../tools/network/small-network.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
-import { operatorMetrics, operatorOf, type Sent, sentBetween } from "./operator-metrics.ts";
-import { onOwnCluster, SETTLED_MS } from "./workers.ts";
+import { operatorMetrics, type Sent, sentBetween } from "./operator-metrics.ts";
+import { onOwnCluster, operatorOf, SETTLED_MS } from "./workers.ts";
 
 const WATCHED_MS = 600_000;
 const MEMBERS = 50;
@@ -22,10 +22,10 @@ const FLAP_MS = 60_000;
 const SAMPLE_MS = 2_000;
 /** One worker only: on a small machine each further kubelet takes CPU that the members need to start. */
 const STARVED_CLUSTER = { name: "timecoin-starved", workers: 1 };
-/** Of 100 ms, for the worker with all its pods, the operator among them. */
+/** CPU time per 100 ms for the worker with all its pods, including the operator. */
 const STARVED_MS = 100;
 
-/** One a minute, and whichever minute the watch begins in. */
+/** One per minute, plus one for the minute in which the observation starts. */
 const REST_WRITES = 11;
 const REFUSED_REQUESTS = 20;
 const REFUSED_LINES = 20;
@@ -42,15 +42,15 @@ async function sentIn(
   return sentBetween(before, await operatorMetrics(kube), say);
 }
 
-type Place = Parameters<typeof sentIn>[1];
+type Context = Parameters<typeof sentIn>[1];
 
-/** A network that cannot be made: all requests for it, and all that is said of it. */
+/** Counts the requests and log lines for a network that cannot be created. */
 async function refused(
-  place: Place,
+  context: Context,
   product: InstalledProduct,
   watchedMs: number,
 ): Promise<{ readonly requests: number; readonly lines: number }> {
-  const { kube } = place;
+  const { kube } = context;
   const metadata = { name: "taken-rpc" };
   await kube.apply({
     apiVersion: "v1",
@@ -61,7 +61,7 @@ async function refused(
   await kube.apply(smallNetwork("taken", product));
   const network = new NetworkHandle(kube, "taken");
   await network.waitForCondition("Accepted", "False", SETTLED_MS);
-  const { reads, writes } = await sentIn(watchedMs, place);
+  const { reads, writes } = await sentIn(watchedMs, context);
   const since = `--since=${Math.round(watchedMs / 1_000)}s`;
   const { stdout } = await operatorOf(kube).run(["logs", "deployment/timecoin-operator", since]);
   await network.delete();
@@ -70,17 +70,21 @@ async function refused(
 }
 
 /** A network of four in which nothing happens. */
-async function atRest(place: Place, product: InstalledProduct, watchedMs: number): Promise<Sent> {
-  await place.kube.apply(smallNetwork("calm", product));
-  const network = new NetworkHandle(place.kube, "calm");
+async function atRest(
+  context: Context,
+  product: InstalledProduct,
+  watchedMs: number,
+): Promise<Sent> {
+  await context.kube.apply(smallNetwork("calm", product));
+  const network = new NetworkHandle(context.kube, "calm");
   await network.waitForCondition("Ready", "True", SETTLED_MS);
   await network.waitForCondition("Progressing", "False", SETTLED_MS);
-  const sent = await sentIn(watchedMs, place);
+  const sent = await sentIn(watchedMs, context);
   await network.delete();
   return sent;
 }
 
-/** Gives the worker so much CPU; undefined for all. */
+/** Limits the worker's CPU; undefined removes the limit. */
 async function limitWorker(ofHundredMs: number | undefined): Promise<void> {
   const quota = ofHundredMs === undefined ? -1 : ofHundredMs * 1_000;
   const limits = ["--cpu-period=100000", `--cpu-quota=${quota}`];
@@ -94,7 +98,7 @@ const conditionsOf = async (network: NetworkHandle): Promise<ReadonlyMap<string,
   return new Map((status?.conditions ?? []).map(({ type, status }) => [type, status]));
 };
 
-/** How often a condition of the starved network turns, and how often within a minute of its last turn. */
+/** How often a condition changes, and how often within a minute of its previous change. */
 async function starved(
   { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
   product: InstalledProduct,
@@ -116,10 +120,10 @@ async function starved(
       const now = await conditionsOf(network);
       const turned = [...now].filter(([type, status]) => before.get(type) !== status);
       for (const [type, status] of turned) {
-        const stoodMs = performance.now() - (turnedAtMs.get(type) ?? -Infinity);
+        const heldMs = performance.now() - (turnedAtMs.get(type) ?? -Infinity);
         // Each turn is seen up to one sample late.
-        if (stoodMs < FLAP_MS - SAMPLE_MS) flaps++;
-        say(`${type} turned ${status}${turnedAtMs.has(type) ? ` after ${seconds(stoodMs)}` : ""}`);
+        if (heldMs < FLAP_MS - SAMPLE_MS) flaps++;
+        say(`${type} turned ${status}${turnedAtMs.has(type) ? ` after ${seconds(heldMs)}` : ""}`);
         turnedAtMs.set(type, performance.now());
       }
       changes += turned.length;

@@ -1,4 +1,4 @@
-// operator.rollout, operator.scale and operator.bad-image: what a chain under load feels of a change of its spec.
+// operator.rollout, operator.scale and operator.bad-image: how a change of the spec affects a chain under load.
 
 import { loadVariant } from "../../tools/network/image-variants.ts";
 import type { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -13,11 +13,11 @@ function measurement(figures: LoadFigures, more: string, holds: boolean): Measur
   return {
     figure: `${lost} lost, longest interval ${seconds(longestIntervalMs)}, ${more}`,
     pass: holds && lost === 0 && refused < sent / 10 && longestIntervalMs <= INTERVAL_MS,
-    detail: `${sent} payments in ${seconds(tookMs)}, of which no node took ${refused}`,
+    detail: `${sent} payments in ${seconds(tookMs)}, of which the nodes rejected ${refused}`,
   };
 }
 
-/** Changes the spec and waits until the operator rests; why it does, and how many pods of before were touched. */
+/** Changes the spec and waits until the operator is idle. Returns its reason, and how many existing pods restarted. */
 async function changed(network: NetworkHandle, args: readonly string[], say: Say) {
   const before = await network.lives();
   const startedMs = performance.now();

@@ -1,6 +1,6 @@
-// operator.control-plane: what Kubernetes itself may do to a network. The API server is away, etcd gets an older state
-// back, the operator reaches no pod, two operators lead at once, the custom resources are deleted in the middle of a
-// rollout. The chain, its keys, claims and genesis stay.
+// operator.control-plane: failures of Kubernetes itself. The API server is down, etcd is restored to an older state,
+// the operator reaches no pod, two operators lead at once, and the CRDs are deleted during a rollout. The chain, keys,
+// claims and genesis must survive.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -14,7 +14,14 @@ import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { onNode, restoreAfter, withoutParts } from "./control-plane-node.ts";
-import { isReady, onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+import {
+  isReady,
+  onOwnCluster,
+  operatorRolledOut,
+  rollOut,
+  SETTLED_MS,
+  SpreadNetwork,
+} from "./workers.ts";
 
 const AWAY_MS = 600_000;
 const INTERVAL_MS = 5_000;
@@ -26,14 +33,9 @@ interface Scene {
   readonly say: Say;
 }
 
-/** Changes where a pod is replaced or its container starts again. */
-async function livesOf(network: NetworkHandle): Promise<string> {
-  const lives = (await network.pods()).map(({ metadata, status }) => {
-    const containers = (status?.["containerStatuses"] ?? []) as readonly { restartCount: number }[];
-    return [metadata.uid, containers.map(({ restartCount }) => restartCount)];
-  });
-  return JSON.stringify(lives);
-}
+/** Changes if a pod is replaced or its container restarts. */
+const livesOf = async (network: NetworkHandle): Promise<string> =>
+  JSON.stringify(await network.lives());
 
 /** The longest time between two blocks while nobody could reach the API server, and until all was well again. */
 async function apiServerAway({ network, say }: Scene, awayMs: number): Promise<number> {
@@ -50,28 +52,21 @@ async function apiServerAway({ network, say }: Scene, awayMs: number): Promise<n
     const blocks = (await askNode()) - before;
     say(`without an API server for ${seconds(awayMs)}: ${blocks} blocks`);
   });
-  await network.isWell();
+  await network.waitUntilHealthy();
   if ((await livesOf(network)) !== lives) throw new Error("a member was stopped without need");
   return await network.longestIntervalMs(height);
 }
 
-const change = async (network: NetworkHandle, cpu: string): Promise<void> => {
-  const resources = { requests: { cpu, memory: "96Mi" } };
-  const patch = JSON.stringify({ spec: { template: { resources } } });
-  await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", patch]);
-  await network.waitForCondition("Progressing", "True", SETTLED_MS);
-};
-
-/** The spec and all pods are of a time that etcd knows no longer. */
+/** Restores etcd to a state from before the current spec and pods. */
 async function olderState({ network, say }: Scene): Promise<void> {
   await restoreAfter(network.kube, async () => {
-    await change(network, "52m");
-    await network.isWell();
+    await rollOut(network, "52m");
+    await network.waitUntilHealthy();
   });
-  await network.isWell();
-  // Whoever goes by what he remembers does not see this change.
-  await change(network, "53m");
-  await network.isWell();
+  await network.waitUntilHealthy();
+  // An operator that relied on a stale cache would miss this change.
+  await rollOut(network, "53m");
+  await network.waitUntilHealthy();
   say("etcd had a state from before a rollout again: the network is well, and takes a change");
 }
 
@@ -86,22 +81,20 @@ async function cutOff({ network, operator, say }: Scene): Promise<void> {
   await allow(egress);
   try {
     await operator.run(["rollout", "restart", "deployment/timecoin-operator"]);
-    await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
-      timeoutMs: SETTLED_MS,
-    });
+    await operatorRolledOut(operator);
     const before = await livesOf(network);
-    await change(network, "54m");
+    await rollOut(network, "54m");
     const blocked = await network.waitForCondition("DisruptionBlocked", "True", SETTLED_MS);
     if ((await livesOf(network)) !== before)
-      throw new Error("a member was stopped by who could not ask it");
+      throw new Error("a member was stopped by an operator that could not probe it");
     say(`the operator reaches no pod: it stops nobody, and says ${blocked.reason}`);
   } finally {
     await allow([{}]);
   }
-  await network.isWell();
+  await network.waitUntilHealthy();
 }
 
-/** A second operator that asks nobody whether it may lead, during a rollout; the most members away at once. */
+/** Runs a second operator without leader election during a rollout. Returns the most members that were down at once. */
 async function twoOperators({ network, operator, say }: Scene): Promise<number> {
   const deployment = await operator.find("deployment", "timecoin-operator");
   const text = JSON.stringify({ ...deployment, status: undefined })
@@ -114,7 +107,7 @@ async function twoOperators({ network, operator, say }: Scene): Promise<number> 
   await operator.apply({ ...second, metadata: { name: "second" } });
   try {
     await operator.run(["rollout", "status", "deployment/second"], { timeoutMs: SETTLED_MS });
-    await change(network, "55m");
+    await rollOut(network, "55m");
     let mostAway = 0;
     await waitFor("the rollout ends", SETTLED_MS, async () => {
       mostAway = Math.max(mostAway, 4 - (await network.pods()).filter(isReady).length);
@@ -138,19 +131,19 @@ async function namespaceDeleted({ network, product, say }: Scene): Promise<void>
   );
   await other.kube.ensureNamespace();
   await other.start(product);
-  await change(other, "52m");
+  await rollOut(other, "52m");
   const startedMs = performance.now();
   await other.kube.run(["delete", "namespace", other.kube.namespace], { timeoutMs: SETTLED_MS });
   say(
     `a namespace deleted during a rollout was gone after ${seconds(performance.now() - startedMs)}`,
   );
-  await network.isWell();
+  await network.waitUntilHealthy();
 }
 
 /** All custom resources are gone in the middle of a rollout; then they are installed, and the network applied, again. */
 async function definitionsDeleted({ network, product, say }: Scene): Promise<void> {
   const { kube } = network;
-  await change(network, "56m");
+  await rollOut(network, "56m");
   const kinds = ["timecoinnetworks.timecoin.dev", "timecoinnodes.timecoin.dev"];
   await kube.run(["delete", "crd", ...kinds], { timeoutMs: SETTLED_MS });
   await installOperator(kube.cluster, new Progress());
@@ -164,7 +157,7 @@ async function measureControlPlane(say: Say, scale: number): Promise<Measurement
     const operator = new KubeAccess(kube.cluster, OPERATOR_NAMESPACE);
     const scene = { network, product, operator, say };
     await network.start(product);
-    const before = await network.treasures();
+    const before = await network.fingerprint();
     await cutOff(scene);
     const mostAway = await twoOperators(scene);
     await olderState(scene);
@@ -173,7 +166,7 @@ async function measureControlPlane(say: Say, scale: number): Promise<Measurement
     await namespaceDeleted(scene);
     await definitionsDeleted(scene);
     await network.waitForHeight(height + 1, SETTLED_MS);
-    const isKept = (await network.treasures()) === before;
+    const isKept = (await network.fingerprint()) === before;
     return {
       figure: isKept ? "nothing lost" : "something lost",
       pass: scale === 1 && isKept && longestMs <= INTERVAL_MS && mostAway <= 1,

@@ -1,5 +1,4 @@
-// The node of the control plane, as its administrator has it: stops parts of Kubernetes, and puts an older state of
-// etcd back.
+// Administers the control plane's node: stops Kubernetes components, and restores etcd to an older state.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -68,7 +67,7 @@ export async function restoreAfter(
   const workers = [...Array(OWN_CLUSTER.workers).keys()].map((i) => (i === 0 ? "" : `${i + 1}`));
   const nodes = [CONTROL_PLANE, ...workers.map((number) => `${OWN_CLUSTER.name}-worker${number}`)];
   for (const node of nodes) await on(node, ["systemctl", "restart", "kubelet"]);
-  // They know pods that are gone, and let none of the others through.
+  // Their caches hold pods that no longer exist, and they would block traffic to the new ones.
   for (const kind of ["daemonset", "deployment"]) {
     await kube.run(["--namespace", "kube-system", "rollout", "restart", kind]);
   }

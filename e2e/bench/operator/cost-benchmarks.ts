@@ -61,7 +61,7 @@ async function measureCost(say: Say, scale: number): Promise<Measurement> {
 
 const PODS = 1_000;
 const PODS_A_NETWORK = 100;
-const PASS_MS = 500;
+const RECONCILE_MS = 500;
 /** Gives each reconcile a change to process. */
 const DELETE_EVERY_MS = 5_000;
 
@@ -113,7 +113,7 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
       const { reconciles, p99Ms } = reconcilesBetween(made, watched);
       return {
         figure: `99 % of ${reconciles} reconciles within ${p99Ms} ms`,
-        pass: scale === 1 && p99Ms <= PASS_MS,
+        pass: scale === 1 && p99Ms <= RECONCILE_MS,
         detail: `${pods} pods, one deleted every ${seconds(DELETE_EVERY_MS)}; while they were made, within ${reconcilesBetween(before, made).p99Ms} ms; the operator has ${residentMbOf(watched)} MB`,
       };
     }),
@@ -131,7 +131,7 @@ export const OPERATOR_COST_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.thousand-pods",
     target: "99 % of the reconciles within 500 ms",
-    what: "ten networks of 100 pods on nodes that kwok plays",
+    what: "ten networks of 100 pods on nodes simulated by kwok",
     measure: measureThousand,
   },
 ];

@@ -2,7 +2,7 @@
 // (operator/test/crash-trials.ts). On the fake API server, with the real ledger behind fake members.
 
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
+import { resultOf } from "../own-program.ts";
 
 interface Trial {
   readonly change: string;
@@ -12,9 +12,7 @@ interface Trial {
 
 async function measureCrash(say: Say, scale: number): Promise<Measurement> {
   const stride = Math.round(1 / scale);
-  const { code, output } = await runProgram(["operator/test/crash-trials.ts", `${stride}`], say);
-  if (code !== 0) throw new Error(`the trials ended with code ${code}`);
-  const trials = JSON.parse(output) as readonly Trial[];
+  const trials = await resultOf<Trial[]>(["operator/test/crash-trials.ts", `${stride}`], say);
   const deaths = trials.reduce((sum, trial) => sum + trial.deaths, 0);
   const failures = trials.flatMap((trial) => trial.failures);
   for (const failure of failures) say(failure);

@@ -1,15 +1,14 @@
-// operator.drain: one of three workers is drained and comes back, as for an update of its kernel. Then with a validator
-// that serves and signs nothing: its own worker can be drained, and no other, because the rest is needed. At the end
-// a worker is switched off, and its validator is moved as the guide says. operator.drain-replace: the same drain with
-// `onDrain: Replace`, where nobody helps.
+// operator.drain: one of three workers is drained and uncordoned, as for a kernel update. Then one validator serves but
+// does not sign: only its own worker may be drained, because the other validators are needed. Finally a worker is
+// switched off, and its validator is moved by following the guide. operator.drain-replace: the same drain with
+// `onDrain: Replace` and no manual step.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import { followGuide } from "../../tools/network/guides.ts";
-import { KubeAccess } from "../../tools/network/kube-access.ts";
-import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+import { onOwnCluster, SETTLED_MS, SpreadNetwork, scaleOperator } from "./workers.ts";
 
 const INTERVAL_MS = 5_000;
 const DRAINED_MS = 120_000;
@@ -18,24 +17,17 @@ const REFUSED_MS = 15_000;
 const CONFIG = "timecoin.dev/config";
 
 /**
- * Restarts the container of a member without its validator key. The operator is away meanwhile, else it would fix
+ * Restarts the container of a member without its validator key. The operator is stopped meanwhile, or it would fix
  * that first. Afterwards all objects are as before, so nothing but the member's own status shows that it signs nothing.
  */
 async function silence(network: SpreadNetwork, member: string): Promise<void> {
   const { kube } = network;
-  const operator = new KubeAccess(kube.cluster, OPERATOR_NAMESPACE);
-  const scale = async (replicas: number) => {
-    await operator.run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
-    await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
-      timeoutMs: SETTLED_MS,
-    });
-  };
   const name = `demo-${member}-0`;
   const inPod = async (command: string) =>
     await kube.run(["exec", name, "--", "sh", "-c", command], { allowFailure: true });
   const configure = async (config: string) =>
     await kube.run(["annotate", `pod/${name}`, "--overwrite", `${CONFIG}=${config}`]);
-  await scale(0);
+  await scaleOperator(kube, 0);
   try {
     const config = (await kube.find("pod", name))?.metadata.annotations?.[CONFIG] ?? "";
     await configure(config.replace(/^ *validatorKeyFile:.*\n/m, ""));
@@ -50,7 +42,7 @@ async function silence(network: SpreadNetwork, member: string): Promise<void> {
     });
     await configure(config);
   } finally {
-    await scale(1);
+    await scaleOperator(kube, 1);
   }
 }
 
@@ -75,7 +67,7 @@ async function emptyCrowded(network: SpreadNetwork, say: Say): Promise<void> {
   if (!(await drained)) throw new Error("the guide did not end the drain");
   say(`drained ${seconds(performance.now() - startedMs)} after the guide's commands`);
   await network.uncordon(worker);
-  await network.isWell();
+  await network.waitUntilHealthy();
 }
 
 async function loseWorker(network: SpreadNetwork, say: Say): Promise<void> {
@@ -87,7 +79,7 @@ async function loseWorker(network: SpreadNetwork, say: Say): Promise<void> {
     const { message } = await network.waitForCondition("Ready", "False", SETTLED_MS);
     const startedMs = performance.now();
     await followGuide(network.kube, "A worker that is gone", { member, timeoutMs: SETTLED_MS });
-    await network.isWell();
+    await network.waitUntilHealthy();
     const took = seconds(performance.now() - startedMs);
     say(`a worker is off (${message}): all sign ${took} after the guide's commands began`);
   } finally {
@@ -117,7 +109,7 @@ async function measureDrain(say: Say): Promise<Measurement> {
     await expectDrain("another one beside it", other, false);
     await network.uncordon(other);
     await network.uncordon(worker);
-    await network.isWell();
+    await network.waitUntilHealthy();
     const [pod] = (await network.byWorker()).get(worker) ?? [];
     const member = pod?.metadata.labels?.["timecoin.dev/member"] ?? "";
     await silence(network, member);
@@ -129,7 +121,7 @@ async function measureDrain(say: Say): Promise<Measurement> {
     await network.uncordon(other);
     await expectDrain("the worker of a validator that signs nothing", worker, true);
     await network.uncordon(worker);
-    await network.isWell();
+    await network.waitUntilHealthy();
     await emptyCrowded(network, say);
     await loseWorker(network, say);
     const longestMs = await network.longestIntervalMs(height);
@@ -138,7 +130,7 @@ async function measureDrain(say: Say): Promise<Measurement> {
       pass: longestMs <= INTERVAL_MS && faults.length === 0,
       detail:
         faults.length === 0
-          ? "each drain took whom the others could spare, and nobody else"
+          ? "each drain evicted only validators that the quorum could spare"
           : faults.join("; "),
     };
   };
@@ -162,7 +154,7 @@ async function measureReplace(say: Say): Promise<Measurement> {
     if (await network.drain(crowded, 7_000)) throw new Error("two of four were drained");
     await reported("DisruptionBlocked", "finds no node");
     await network.uncordon(crowded);
-    await network.isWell();
+    await network.waitUntilHealthy();
     const guide = { page: "drain", member: "", timeoutMs: SETTLED_MS };
     await followGuide(kube, "Let the operator move the validators", guide);
     const height = await network.height();
@@ -176,7 +168,7 @@ async function measureReplace(say: Say): Promise<Measurement> {
     const took = seconds(performance.now() - startedMs);
     await network.waitForRest(SETTLED_MS);
     await network.uncordon(crowded);
-    await network.isWell();
+    await network.waitUntilHealthy();
     const after = await network.lives();
     const touched = Object.keys(before).filter((name) => before[name] !== after[name]);
     const longestMs = await network.longestIntervalMs(height);

@@ -1,7 +1,7 @@
-// operator.drift: everything that somebody can do to the parts of a running network with kubectl, one edit at a time,
-// first on a network at rest, then while its members are replaced. Each must be refused by the API server or put
-// back. Then come three losses that only a person can fix: each must be reported, and is fixed as the guide says.
-// Meanwhile a watcher looks for a network that says Ready beside a member that is not.
+// operator.drift: edits a running network's objects with kubectl, one at a time, first at rest and then during
+// rollouts. The API server must reject each edit, or the operator must revert it. Then come three losses that need a
+// person: each must be reported, and is fixed by following the guide. Meanwhile a watcher checks that the network is
+// never Ready while a member is failing.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { EDITS, partsOf } from "../../tools/network/edits.ts";
@@ -11,7 +11,7 @@ import type { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { isReady, onOwnCluster, SpreadNetwork } from "./workers.ts";
+import { isReady, onOwnCluster, rollOut, SpreadNetwork } from "./workers.ts";
 
 const LIMIT_MS = 60_000;
 const SETTLED_MS = 300_000;
@@ -27,7 +27,7 @@ interface Outcome {
   readonly repairedAfterMs: number | undefined;
 }
 
-/** What a rollout changes by itself is not looked at. */
+/** Ignores what a rollout changes. */
 const steady = (part: string): string =>
   part.replace(/"cpu":"\d+m"/, "").replace(/"timecoin.dev\/template":"[^"]*"/, "");
 
@@ -59,7 +59,7 @@ async function tryEdit(
   return { edit: name, repairedAfterMs: performance.now() - startedMs };
 }
 
-/** Looks every second whether the network is Ready while a pod has not been for a minute; the moments it was. */
+/** Records each moment at which the network is Ready although a pod has been unready for a minute. */
 class FalseReady {
   readonly found: string[] = [];
   readonly #network: NetworkHandle;
@@ -97,14 +97,11 @@ class FalseReady {
   }
 }
 
-/** Starts a rollout where none is on its way. */
+/** Starts a rollout unless one is in progress. */
 async function keepRolling(network: NetworkHandle): Promise<void> {
   if ((await network.condition("Progressing"))?.status === "True") return;
   const generation = (await network.object())?.metadata.generation ?? 0;
-  const resources = { requests: { cpu: `${51 + (generation % 9)}m`, memory: "96Mi" } };
-  const change = JSON.stringify({ spec: { template: { resources } } });
-  await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", change]);
-  await network.waitForCondition("Progressing", "True", LIMIT_MS);
+  await rollOut(network, `${51 + (generation % 9)}m`);
 }
 
 interface Loss {
@@ -163,7 +160,7 @@ async function reportedAfterMs(
   });
   const tookMs = performance.now() - startedMs;
   await fix(network.kube, member);
-  await network.isWell();
+  await network.waitUntilHealthy();
   return tookMs;
 }
 
@@ -190,10 +187,10 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
       return sets.includes("--init") ? { waiting: "a first start" } : { done: undefined };
     });
     const before = await partsOf(kube);
-    const treasures = await network.treasures();
+    const fingerprint = await network.fingerprint();
     const pods = (await network.pods()).map(({ metadata }) => metadata.name);
-    const lies = new FalseReady(network);
-    const watching = lies.watch(pods);
+    const falseReady = new FalseReady(network);
+    const watching = falseReady.watch(pods);
     const outcomes: Outcome[] = [];
     const edits = EDITS.slice(0, Math.ceil(EDITS.length * scale));
     for (const isRolling of [false, true]) {
@@ -210,28 +207,28 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
       await network.waitForCondition("Progressing", "False", SETTLED_MS);
     }
     const reportedMs = await tryLosses(network, say);
-    lies.end();
+    falseReady.end();
     await watching;
-    if ((await network.treasures()) !== treasures)
+    if ((await network.fingerprint()) !== fingerprint)
       throw new Error("a key, claim or genesis is lost");
-    return verdictOf({ outcomes, reportedMs, lies: lies.found }, scale);
+    return verdictOf({ outcomes, reportedMs, falseReady: falseReady.found }, scale);
   });
 }
 
 interface Findings {
   readonly outcomes: readonly Outcome[];
   readonly reportedMs: readonly number[];
-  readonly lies: readonly string[];
+  readonly falseReady: readonly string[];
 }
 
-function verdictOf({ outcomes, reportedMs, lies }: Findings, scale: number): Measurement {
+function verdictOf({ outcomes, reportedMs, falseReady }: Findings, scale: number): Measurement {
   const times = outcomes.map(({ repairedAfterMs }) => repairedAfterMs ?? 0);
   const refused = outcomes.filter(({ repairedAfterMs }) => repairedAfterMs === undefined).length;
   const worstMs = Math.max(...times, ...reportedMs);
   return {
     figure: `max ${seconds(worstMs)}`,
-    pass: scale === 1 && worstMs <= LIMIT_MS && lies.length === 0,
-    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; ${reportedMs.length} losses reported; Ready beside a failing member: ${lies.length} times; every key, claim and genesis is there`,
+    pass: scale === 1 && worstMs <= LIMIT_MS && falseReady.length === 0,
+    detail: `${outcomes.length} edits and deletions: ${refused} refused, ${outcomes.length - refused} put back; ${reportedMs.length} losses reported; Ready beside a failing member: ${falseReady.length} times; every key, claim and genesis is there`,
   };
 }
 

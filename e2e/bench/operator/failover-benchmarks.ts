@@ -1,5 +1,5 @@
-// operator.failover: two operators, and the one that leads goes away: by SIGKILL, by an ordinary deletion, and then
-// both. "Acts" is measured by what a user sees: a budget that was deleted is there again.
+// operator.failover: of two operators, the leader is killed, then deleted normally, and then both are stopped. The
+// takeover is measured as a user sees it: a deleted disruption budget is recreated.
 
 import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -8,21 +8,14 @@ import { killPodProcesses } from "../../tools/network/pod-processes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { onOwnCluster } from "./workers.ts";
+import { onOwnCluster, scaleOperator } from "./workers.ts";
 
 const KILLED_MS = 20_000;
 const STOPPED_MS = 2_000;
-/** One stop says little: a new pod starts beside each, on the same cores. The slowest counts. */
+/** Each stop starts a new pod on the same cores, so times vary. The slowest counts. */
 const STOPS = 10;
 const SETTLED_MS = 180_000;
 const BUDGET = "pdb/demo-validators";
-
-async function scaleOperator(operator: KubeAccess, replicas: number): Promise<void> {
-  await operator.run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
-  await operator.run(["rollout", "status", "deployment/timecoin-operator", "--timeout=170s"], {
-    timeoutMs: SETTLED_MS,
-  });
-}
 
 /** The name of the pod that holds the Lease; "" for none. */
 async function holderOf(operator: KubeAccess): Promise<string> {

@@ -1,5 +1,5 @@
-// Nodes without kubelets in a real cluster. kwok runs on this machine and says that their pods run; no process does.
-// Only pods that ask for these nodes get there.
+// Nodes without kubelets in a real cluster. kwok runs on this machine and reports their pods as running, but no process
+// runs. Only pods that select these nodes are scheduled there.
 
 import { spawn } from "node:child_process";
 import { openSync } from "node:fs";
@@ -52,7 +52,7 @@ function nodeOf(index: number): object {
     kind: "Node",
     metadata: { name, labels: { ...labels, "kubernetes.io/hostname": name } },
     spec: { taints: [{ key: MARK, effect: "NoSchedule" }] },
-    status: { capacity: capacity, allocatable: capacity },
+    status: { capacity, allocatable: capacity },
   };
 }
 

@@ -1,4 +1,5 @@
-// The mishaps of operator.races, one function each. Each ends when its cause is gone; the network has to fix itself.
+// The disruptions of operator.races. Each function returns once its cause is gone, and the network must then recover by
+// itself.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
@@ -6,7 +7,7 @@ import { fullImageName } from "../../tools/cluster/images/load-image.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import { SETTLED_MS, type SpreadNetwork } from "./workers.ts";
+import { patchSpec, SETTLED_MS, type SpreadNetwork } from "./workers.ts";
 
 export interface Mishap {
   readonly what: string;
@@ -14,11 +15,6 @@ export interface Mishap {
 }
 
 const FROZEN_MS = 90_000;
-
-const patchNetwork = async (network: SpreadNetwork, spec: object): Promise<void> => {
-  const change = JSON.stringify({ spec });
-  await network.kube.run(["patch", `tcn/${network.name}`, "--type=merge", "-p", change]);
-};
 
 /** A worker with one validator, and the pod of that. */
 async function loneValidator(network: SpreadNetwork) {
@@ -41,7 +37,7 @@ async function allAtOnce(network: SpreadNetwork): Promise<void> {
   const before = await network.pods();
   const drained = network.drain(worker, SETTLED_MS);
   const resources = { requests: { cpu: "51m", memory: "96Mi" } };
-  await patchNetwork(network, { template: { resources }, restartedAt: new Date().toISOString() });
+  await patchSpec(network, { template: { resources }, restartedAt: new Date().toISOString() });
   if (!(await drained)) throw new Error(`${worker} could not be drained`);
   await network.uncordon(worker);
   for (const pod of before) await untilGone(network.kube, pod);
@@ -115,12 +111,12 @@ async function cpuBeside(kube: KubeAccess, worker: string, pod: KubeJson): Promi
   const { items } = JSON.parse((await kube.run(["get", "pods", ...filter, "-o", "json"])).stdout);
   const asked = (items as readonly KubeJson[])
     .filter(({ metadata }) => metadata.uid !== pod.metadata.uid)
-    .flatMap(({ spec }) => (spec as { containers: readonly Asking[] }).containers)
+    .flatMap(({ spec }) => (spec as { containers: readonly Container[] }).containers)
     .map(({ resources }) => milliCpu(resources?.requests?.cpu ?? "0"));
   return milliCpu(cpu) - asked.reduce((sum, each) => sum + each, 0);
 }
 
-interface Asking {
+interface Container {
   readonly resources?: { readonly requests?: { readonly cpu?: string } };
 }
 
@@ -155,12 +151,12 @@ async function missingImage(network: SpreadNetwork, product: InstalledProduct): 
   }
 }
 
-/** The fifth member has no place in the quota. */
+/** The fifth member exceeds the quota. */
 async function quota(network: SpreadNetwork): Promise<void> {
   const { kube } = network;
   await kube.run(["create", "quota", "four", "--hard=pods=4"]);
   try {
-    await patchNetwork(network, { fullNodes: [{ name: "rpc", replicas: 1 }] });
+    await patchSpec(network, { fullNodes: [{ name: "rpc", replicas: 1 }] });
     await waitFor("the network says that the quota refuses a pod", SETTLED_MS, async () => {
       const text = JSON.stringify((await network.object())?.status);
       return text.includes("quota") ? { done: undefined } : { waiting: text };
@@ -169,7 +165,7 @@ async function quota(network: SpreadNetwork): Promise<void> {
     await kube.run(["delete", "quota", "four"]);
   }
   await network.waitForCondition("Ready", "True", SETTLED_MS);
-  await patchNetwork(network, { fullNodes: [] });
+  await patchSpec(network, { fullNodes: [] });
   await waitFor("the fifth member is gone", SETTLED_MS, async () => {
     const { length } = await network.pods();
     return length === 4 ? { done: undefined } : { waiting: `${length} pods` };
@@ -187,7 +183,7 @@ async function sidecar(network: SpreadNetwork, product: InstalledProduct): Promi
   const workload = `sts/${name.replace(/-0$/, "")}`;
   await kube.run(["patch", workload, "-p", JSON.stringify({ spec })]);
   await kube.run(["delete", `pod/${name}`], { timeoutMs: SETTLED_MS });
-  await network.isWell();
+  await network.waitUntilHealthy();
   const before = await kube.find("pod", name);
   if (!JSON.stringify(before?.spec).includes('"mesh"')) throw new Error("the sidecar is gone");
   await delay(30_000);
@@ -197,7 +193,7 @@ async function sidecar(network: SpreadNetwork, product: InstalledProduct): Promi
 
 export const MISHAPS: readonly Mishap[] = [
   { what: "a drain, a rollout and a restart at once", happens: allAtOnce },
-  { what: "a worker that nobody may stay on", happens: noExecute },
+  { what: "a NoExecute taint", happens: noExecute },
   { what: "a worker that is low on memory", happens: nodePressure },
   { what: "a pod that is preempted", happens: preemption },
   { what: "a frozen worker", happens: frozenWorker },

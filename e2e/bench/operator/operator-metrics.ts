@@ -1,14 +1,12 @@
-// What the running operator has counted of itself, and what that says of the time between two readings.
+// Reads the operator's metrics, and computes what happened between two readings.
 
-import { KubeAccess } from "../../tools/network/kube-access.ts";
-import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import type { Say } from "../benchmark.ts";
+import { operatorOf } from "./workers.ts";
 
 const FETCH = `fetch("http://127.0.0.1:8080/metrics").then((r) => r.text()).then((t) => console.log(t))`;
 const REQUESTS = /api_request_duration_seconds_count{verb="(\w+)",resource="([\w/]+)",.*} (\d+)/g;
 const RECONCILES = /reconcile_duration_seconds_bucket{le="([^"]+)",controller="network"} (\d+)/g;
-
-export const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
 
 /** The text of its /metrics. */
 export async function operatorMetrics(kube: KubeAccess): Promise<string> {
@@ -37,7 +35,7 @@ export interface Sent {
   readonly writes: number;
 }
 
-/** Requests to the API server, without watches and the Lease. It says each kind. */
+/** Requests to the API server, without watches and the Lease. Prints the count of each kind. */
 export function sentBetween(before: string, after: string, say: Say): Sent {
   const sent = growth(REQUESTS, before, after).filter(
     ([name, count]) => count > 0 && !name.endsWith(" leases"),

@@ -1,5 +1,5 @@
-// operator.races: what else happens to the pods and workers of a network while the operator works. The chain goes on
-// through each of it, and afterwards every validator signs again, with nobody's help.
+// operator.races: disruptions of pods and workers while the operator works. The chain must continue through each, and
+// afterwards every validator must sign again without manual help.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
@@ -7,7 +7,7 @@ import { MISHAPS } from "./mishaps.ts";
 import { onOwnCluster, SpreadNetwork } from "./workers.ts";
 
 const INTERVAL_MS = 10_000;
-/** A verdict on a moment in which nothing happens yet is none. */
+/** Gives a disruption time to take effect before recovery is checked. */
 const BETWEEN_MS = 5_000;
 
 async function measureRaces(say: Say, scale: number): Promise<Measurement> {
@@ -21,7 +21,7 @@ async function measureRaces(say: Say, scale: number): Promise<Measurement> {
       const startedMs = performance.now();
       await happens(network, product);
       await delay(BETWEEN_MS);
-      await network.isWell();
+      await network.waitUntilHealthy();
       const longestMs = await network.longestIntervalMs(height);
       const tookMs = performance.now() - startedMs;
       say(`${what}: longest interval ${seconds(longestMs)}, well after ${seconds(tookMs)}`);

@@ -1,6 +1,5 @@
-// operator.specs: what becomes of forty specs that cannot work. Each must be refused by the API server, or reported in the
-// condition Accepted, with the field or the thing that is wrong. Nothing may be made for it, and corrected in place it
-// becomes a network.
+// operator.specs: forty specs that cannot work. The API server must reject each, or the condition Accepted must name
+// what is wrong. No object may be created for it, and correcting it in place must yield a working network.
 
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -20,17 +19,17 @@ interface Outcome {
   readonly reportedAfterMs: number;
   /** Undefined if the API server took no such object. */
   readonly quorateAfterMs: number | undefined;
-  /** What was not as it must be; empty where all was. */
+  /** What went wrong; empty if nothing did. */
   readonly fault: string;
 }
 
-interface Place {
+interface Context {
   readonly kube: KubeAccess;
   readonly product: InstalledProduct;
 }
 
 async function trySpec(
-  { kube, product }: Place,
+  { kube, product }: Context,
   spec: ImpossibleSpec,
   i: number,
 ): Promise<Outcome> {

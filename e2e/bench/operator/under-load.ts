@@ -1,5 +1,5 @@
-// A network on the cluster that gets payments at an even rate while the operator changes it, and what became of
-// them. Each payment is sent once. One counts as lost where a node took it and no block has it.
+// A network on the cluster that receives payments at a constant rate while the operator changes it. Each payment is
+// sent once, and counts as lost if a node accepted it and no block contains it.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";

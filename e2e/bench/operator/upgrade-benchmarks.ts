@@ -1,21 +1,16 @@
-// operator.upgrade: the operator is upgraded, taken back, and upgraded again under a running network. The earlier one
-// is that of before the last change of what operators make (operator/test/golden), so members are replaced each time.
+// operator.upgrade: the operator is upgraded, downgraded and upgraded again under a running network. The earlier
+// version precedes the last change of operator/test/golden, so that members are replaced each time.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KubeAccess } from "../../tools/network/kube-access.ts";
-import {
-  type InstalledProduct,
-  installOperator,
-  OPERATOR_NAMESPACE,
-} from "../../tools/network/operator-release.ts";
+import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { checkOutBefore } from "../earlier-checkout.ts";
-import { onOwnCluster, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+import { onOwnCluster, operatorRolledOut, SETTLED_MS, SpreadNetwork } from "./workers.ts";
 
 const INTERVAL_MS = 10_000;
 
@@ -26,16 +21,13 @@ export async function settleUnder(
 ): Promise<InstalledProduct> {
   const { cluster } = network.kube;
   const product = await installOperator(cluster, new Progress(), checkout);
-  const operator = new KubeAccess(cluster, OPERATOR_NAMESPACE);
-  await operator.run(["rollout", "status", "deployment/timecoin-operator"], {
-    timeoutMs: SETTLED_MS,
-  });
+  await operatorRolledOut(network.kube);
   const installedMs = Date.now();
   await waitFor("the operator has seen the network", SETTLED_MS, async () => {
     const { observedAt = "" } = ((await network.object())?.status ?? {}) as { observedAt?: string };
     return Date.parse(observedAt) > installedMs ? { done: undefined } : { waiting: observedAt };
   });
-  await network.isWell();
+  await network.waitUntilHealthy();
   return product;
 }
 
@@ -47,7 +39,7 @@ async function measureUpgrade(say: Say): Promise<Measurement> {
       const network = new SpreadNetwork(kube, "demo");
       await installOperator(kube.cluster, new Progress(), folder);
       await network.start(product);
-      const treasures = await network.treasures();
+      const fingerprint = await network.fingerprint();
       const longest: number[] = [];
       for (const [what, checkout] of [
         ["upgraded", fromRoot()],
@@ -62,7 +54,7 @@ async function measureUpgrade(say: Say): Promise<Measurement> {
         say(`${what}: ${replaced.length} pods replaced, longest interval ${seconds(longestMs)}`);
         longest.push(longestMs);
       }
-      const isKept = (await network.treasures()) === treasures;
+      const isKept = (await network.fingerprint()) === fingerprint;
       const worstMs = Math.max(...longest);
       return {
         figure: `longest interval ${seconds(worstMs)}, ${isKept ? "nothing" : "something"} lost`,

@@ -1,10 +1,9 @@
-// The cluster of the benchmarks of the operator, and four validators on its three workers, each with its data on its
-// own node. The cluster is one of its own, because these benchmarks drain nodes, stop the operator and delete the
-// custom resources. `npm run down` removes it.
+// A separate cluster for the operator's benchmarks, which drain nodes, stop the operator and delete the CRDs. Four
+// validators run on its three workers, each with its data on its own node. `npm run down` removes it.
 
-import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
 import { NetworkHandle, RPC_PORT } from "../../tools/network/network-handle.ts";
-import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { onCluster } from "../on-cluster.ts";
@@ -19,6 +18,28 @@ export const onOwnCluster = <T>(
   namespace: string,
   measure: (kube: KubeAccess, product: InstalledProduct) => Promise<T>,
 ): Promise<T> => onCluster(namespace, measure, OWN_CLUSTER);
+
+export const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
+
+export async function operatorRolledOut(kube: KubeAccess): Promise<void> {
+  const status = ["rollout", "status", "deployment/timecoin-operator"];
+  await operatorOf(kube).run(status, { timeoutMs: SETTLED_MS });
+}
+
+export async function scaleOperator(kube: KubeAccess, replicas: number): Promise<void> {
+  await operatorOf(kube).run(["scale", "deployment/timecoin-operator", `--replicas=${replicas}`]);
+  await operatorRolledOut(kube);
+}
+
+export async function patchSpec({ kube, name }: NetworkHandle, spec: object): Promise<void> {
+  await kube.run(["patch", `tcn/${name}`, "--type=merge", "-p", JSON.stringify({ spec })]);
+}
+
+/** Starts a rollout by changing the CPU request. */
+export async function rollOut(network: NetworkHandle, cpu: string): Promise<void> {
+  await patchSpec(network, { template: { resources: { requests: { cpu, memory: "96Mi" } } } });
+  await network.waitForCondition("Progressing", "True", SETTLED_MS);
+}
 
 /** Reads the times of all blocks from a height on; prints the longest time between two, in ms. */
 const LONGEST_INTERVAL = `
@@ -50,11 +71,11 @@ export class SpreadNetwork extends NetworkHandle {
       },
     };
     await this.kube.apply(smallNetwork(this.name, product, { template }));
-    await this.isWell();
+    await this.waitUntilHealthy();
   }
 
-  /** Waits until all is as it should be: every validator signs, and nothing is left to do. */
-  async isWell(): Promise<void> {
+  /** Waits until every validator signs and the operator has nothing left to do. */
+  async waitUntilHealthy(): Promise<void> {
     await this.waitForCondition("Ready", "True", SETTLED_MS);
     const height = await this.height();
     await waitFor("all validators sign", SETTLED_MS, async () => {
@@ -67,8 +88,8 @@ export class SpreadNetwork extends NetworkHandle {
     await this.waitForCondition("Progressing", "False", SETTLED_MS);
   }
 
-  /** Data of keys and genesis, and the volumes of the claims: what cannot be made again. */
-  async treasures(): Promise<string> {
+  /** A fingerprint of what cannot be recreated: keys, genesis and the claims' volumes. */
+  async fingerprint(): Promise<string> {
     const { stdout } = await this.kube.run(["get", "secret,configmap,pvc", "-o", "json"]);
     const { items } = JSON.parse(stdout) as { items: readonly KubeJson[] };
     const kept = items.map(({ kind, metadata: { name }, data, spec }) => ({
@@ -102,14 +123,14 @@ export class SpreadNetwork extends NetworkHandle {
     return workers;
   }
 
-  /** Workers with so many validators. */
+  /** The workers that run exactly this many validators. */
   async workersWith(count: number): Promise<readonly string[]> {
     return [...(await this.byWorker())]
       .filter(([, pods]) => pods.length === count)
       .map(([worker]) => worker);
   }
 
-  /** `kubectl drain`: whether it came to its end in time. */
+  /** Whether `kubectl drain` finished in time. */
   async drain(worker: string, limitMs: number): Promise<boolean> {
     const flags = ["--ignore-daemonsets", "--delete-emptydir-data", "--force"];
     const { exitCode } = await this.kube.run(

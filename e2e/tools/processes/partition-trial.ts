@@ -111,7 +111,8 @@ async function cutAndHeal(
 ): Promise<CutReport> {
   const begunMs = Date.now();
   const isFlapping = FLAPPING.includes(shape);
-  for (let flap = 1; isFlapping && flap < FLAPS; flap++) {
+  const flaps = isFlapping ? FLAPS : 1;
+  for (let flap = 1; flap < flaps; flap++) {
     links.cut(shape);
     await sleep(FLAP_CUT_MS * share);
     links.heal();
