@@ -5,9 +5,9 @@ import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import {
+  type AttackerLink,
   link,
-  newStranger,
-  type StrangerLink,
+  newIdentity,
   type Target,
 } from "../tools/processes/strangers/stranger.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -47,8 +47,8 @@ async function targetOf(node: LocalNode): Promise<Target> {
 async function stranger(
   node: LocalNode,
   answer: (asked: Message) => Message | undefined,
-): Promise<StrangerLink> {
-  const one = await link(newStranger(), await targetOf(node), "127.0.0.1");
+): Promise<AttackerLink> {
+  const one = await link(newIdentity(), await targetOf(node), "127.0.0.1");
   if (one === undefined) throw new Error(`${node.plan.name} takes no stranger`);
   one.ws.on("message", (data: Buffer) => {
     const said = answer(decodeFrame(new Uint8Array(data)));

@@ -19,11 +19,7 @@ export const GUARDS = {
   "a stop waits for a task": ["permits/holder.ts", '["Experiment", "Task"]', '["Experiment"]'],
   "a stop waits for an experiment": ["permits/holder.ts", '["Experiment", "Task"]', '["Task"]'],
   "responses are fresh": ["health/health.ts", "response.ageMs > maxAgeMs", "false"],
-  "a second ruling before the eviction": [
-    "permits/rollout.ts",
-    "if (!ruling.allowed)",
-    "if (false)",
-  ],
+  "a second ruling before the eviction": ["permits/rollout.ts", "if (!stop.allowed)", "if (false)"],
   "the controller has seen the template": [
     "permits/rollout.ts",
     "subject.workload?.observed !== true",
@@ -78,7 +74,7 @@ export const GUARDS = {
   "the budget keeps the reserve": ["drain/budget.ts", "health, health.reserve)", "health, 0)"],
   "ready is not signing": ["drain/budget.ts", "!signs(each) &&", "false &&"],
   "the budget takes no old signature": ["drain/budget.ts", "<= RECENT_MS", "<= 60_000"],
-  "a task asks the arbiter": ["permits/tasks.ts", "if (ruling.allowed)", "if (true)"],
+  "a task asks the arbiter": ["permits/tasks.ts", "if (stop.allowed)", "if (true)"],
   "a second ruling before a task's stop": [
     "permits/tasks.ts",
     "holder !== undefined &&",
