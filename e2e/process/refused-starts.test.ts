@@ -5,8 +5,8 @@ import { execFile } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { haltMarkerOf, writeHaltMarker } from "@timecoin/node/halt-marker";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { haltMarkerOf, writeHaltMarker } from "../../node/deprecated/former-names.ts";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
 
 const WAIT_MS = 60_000;

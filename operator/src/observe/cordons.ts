@@ -7,7 +7,7 @@
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { claimName } from "../desired/names.ts";
-import { KubeHttp } from "../kube/http.ts";
+import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import { isRefusal } from "../kube/refusal.ts";

@@ -1,13 +1,13 @@
 /** What the observe step works with, and what it returns. */
 
 import type { Clock } from "../kube/clock.ts";
-import { KubeHttp } from "../kube/http.ts";
+import type { KubeHttp } from "../kube/http.ts";
 import type { KubeObject } from "../kube/types.ts";
 import type { Facts } from "../plan/facts.ts";
-import { NodeCollector } from "./collector.ts";
-import { GenesisReader } from "./genesis-reader.ts";
-import { KeyCustody } from "./key-custody.ts";
-import { NamespaceReader } from "./namespace-facts.ts";
+import type { NodeCollector } from "./collector.ts";
+import type { GenesisReader } from "./genesis-reader.ts";
+import type { KeyCustody } from "./key-custody.ts";
+import type { NamespaceReader } from "./namespace-facts.ts";
 import type { ParsedNodes } from "./object-facts.ts";
 import type { Reflectors } from "./stores.ts";
 

@@ -69,7 +69,7 @@ it.each([{ keys: { source: "Import" } }, { membership: { mode: "Manual" } }] as 
   async (fields) => {
     bench.applyNetwork({ spec: { validators: { replicas: 4, ...fields } } });
     await tasks.turns(6);
-    expect(tasks.state()).toContain("Make Secret demo-val-2-keys-2");
+    expect(tasks.state()).toContain("Create Secret demo-val-2-keys-2");
     expect([bench.object("Secret", "demo-val-2-keys-2"), chain()?.requests]).toEqual([
       undefined,
       [],
