@@ -1,6 +1,6 @@
 /**
  * Bundles the operator for its image, so that it needs no node_modules at run time. What only a kubeconfig needs is a
- * file of its own, which a pod never loads (docs/adr/0060). Called by `npm run build` and by the Dockerfile.
+ * file of its own, which a pod never loads (docs/adr/0060).
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -14,7 +14,7 @@ import manifest from "./package.json" with { type: "json" };
 
 const outdir = join(import.meta.dirname, "dist");
 
-/** Leaves out what an import brings along and nobody uses. */
+/** Leaves out unused code that imports would pull in. */
 const lean: Plugin = {
   name: "lean",
   setup(bundler) {
@@ -51,7 +51,7 @@ const { outputFiles, metafile } = await build({
   },
 });
 mkdirSync(outdir, { recursive: true });
-// Only the last bundle goes: pack.ts puts the files of a release here, too.
+// Remove only the previous bundle: `npm run package` writes here too.
 for (const name of readdirSync(outdir)) if (name.endsWith(".mjs")) rmSync(join(outdir, name));
 for (const { path, text } of outputFiles) {
   // With one character beyond ASCII, V8 keeps the whole file with two bytes for each.

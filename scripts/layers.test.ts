@@ -78,6 +78,20 @@ describe("packages", () => {
   });
 });
 
+it("no file imports itself through others, not even for types", () => {
+  const targets = Map.groupBy(productImports, ({ from }) => from);
+  const [done, cycles] = [new Set<string>(), [] as string[]];
+  const visit = (file: string, path: readonly string[]): void => {
+    if (path.includes(file)) cycles.push([...path.slice(path.indexOf(file)), file].join(" -> "));
+    else if (!done.has(file)) {
+      for (const { to } of targets.get(file) ?? []) visit(to, [...path, file]);
+      done.add(file);
+    }
+  };
+  for (const file of sources) visit(file, []);
+  expect(cycles).toEqual([]);
+});
+
 describe.each(Object.entries(LAYERS))("the modules of %s", (folder, layers) => {
   const longestFirst = Object.keys(layers).toSorted((a, b) => b.length - a.length);
   const moduleOf = (path: string): string =>
