@@ -23,6 +23,7 @@ import { bondOfTier } from "./types/tiers.ts";
 import { shortened } from "./types/user-text.ts";
 
 export { type GenesisFile, GenesisFileSchema } from "./genesis/genesis-file.ts";
+/** @public possessionContext has no user here, but it is a released export. */
 export { genesisValidatorOf, type MemberSeeds, possessionContext } from "./genesis/possession.ts";
 export type {
   Genesis,
