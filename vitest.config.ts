@@ -1,10 +1,20 @@
+import { join } from "node:path";
 import { defineConfig } from "vitest/config";
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { BUNDLES } from "./scripts/bundle-for-tests.ts";
 
-// One project a level (docs/adr/0002): what a level needs is known before it runs. A test's timeout
-// tells a hang, never a slow machine: each is many times what its slowest test takes.
-// Unit and integration tests share a process and its modules with other files, in no certain order: loading all
-// anew for each file was 40 % of their time. Nothing in them may change what is global.
-const SHARED = { isolate: false };
+// One project for each level (docs/adr/0002), so that what a level needs is known before it runs. A timeout detects a
+// hang, not a slow machine: each is many times what its slowest test takes.
+
+/**
+ * Unit and integration files share a process and its modules, in no fixed order, so they must not change global state.
+ * Loading the modules again for each file would take 40 % of their time. They allocate many short-lived objects: a
+ * large young generation saves collections, and with all cores busy the collector gains nothing from threads.
+ */
+const SHARED = {
+  isolate: false,
+  execArgv: ["--min-semi-space-size=32", "--max-semi-space-size=64", "--single-threaded-gc"],
+};
 const ALONE = { fileParallelism: false, maxWorkers: 1 };
 
 const project = (
@@ -17,11 +27,16 @@ const project = (
   test: { name, include, testTimeout, hookTimeout: testTimeout, ...options },
 });
 
-/** Rooms whose tests run networks of nodes, the operator on a fake API server, or real disks and sockets. */
+/** Tests that run networks of nodes, the operator on a fake API server, real disks and sockets, or long random histories. */
 const INTEGRATION = [
   "node/sim/**/*.test.ts",
   "node/src/{adapters,cli,devnet,driver,faults}/**/*.test.ts",
   "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
+  "operator/src/operator.test.ts",
+  "operator/src/plan/**/{rollout,upgrade}.test.ts",
+  "operator/test/{build,node-package}.test.ts",
+  "packages/protocol/src/**/{two-ledgers,verify-differential}.test.ts",
+  "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
 ];
 
 /** One kills the operator that all files share. The verdicts of the others depend on how long blocks take. */
@@ -30,12 +45,31 @@ const CLUSTER_ALONE = ["e2e/cluster/{chaos,network-life}.test.ts"];
 /** These tests mostly wait for blocks and for Kubernetes, so some run side by side. */
 const beside = (maxWorkers: number, exclude: string[]) => ({ maxWorkers, exclude });
 
+const BUNDLED = {
+  globalSetup: "scripts/bundle-for-tests.ts",
+  env: { E2E_BUNDLES: BUNDLES },
+};
+
+/** The longest process tests, which are among the smallest files. */
+const LONGEST = /process\/(npm-install|snapshot|withheld-blocks|surface|validators-guide)\.test/;
+
+/** A long file that starts last leaves the other workers idle. In a fresh clone, Vitest orders files by size. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = ({ moduleId }: TestSpecification): number => (LONGEST.test(moduleId) ? 0 : 1);
+    return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
+  }
+}
+
 export default defineConfig({
   test: {
     // All cores: by default one is left idle, which is half of a small machine.
     maxWorkers: "100%",
     // Node runs the sources itself, as in production. Vite's runner costs a getter call for each use of an import.
     experimental: { viteModuleRunner: false, nodeLoader: false },
+    // For the programs that tests start.
+    env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/tests") },
+    sequence: { sequencer: LongestFirst },
     expect: { poll: { timeout: 60_000 } },
     projects: [
       project(
@@ -51,8 +85,11 @@ export default defineConfig({
         { ...SHARED, exclude: INTEGRATION },
       ),
       project("integration", INTEGRATION, 180_000, SHARED),
-      project("process-alone", PROCESS_ALONE, 300_000),
-      project("process", ["e2e/process/**/*.test.ts"], 300_000, beside(3, PROCESS_ALONE)),
+      project("process-alone", PROCESS_ALONE, 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
+      project("process", ["e2e/process/**/*.test.ts"], 300_000, {
+        ...beside(4, PROCESS_ALONE),
+        ...BUNDLED,
+      }),
       project("image", ["e2e/image/**/*.test.ts"], 600_000),
       project("cluster-alone", CLUSTER_ALONE, 900_000),
       project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000, beside(3, CLUSTER_ALONE)),

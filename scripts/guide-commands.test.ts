@@ -14,9 +14,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "recovery: Recovery": SETS_VARIABLES,
   "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
   "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
-  "chaos/tutorial.md: Run an experiment on a devnet": `${PARSED}; e2e/process/chaos.test.ts runs a shorter experiment`,
   "chaos/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
-  "chaos/faults.md: The load": `${PARSED}; e2e/process/devnet.test.ts runs a shorter load`,
   "chaos/faults.md: Faults": "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
 };
 

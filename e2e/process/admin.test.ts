@@ -1,21 +1,20 @@
-// A running node that its operator changes: through the admin API with the real time-cli, and by SIGHUP.
+// An administrator changes a running node: through the admin API with time-cli, and by SIGHUP.
 
 import { execFile } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { callAdmin } from "@timecoin/sdk/admin-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { freePort } from "../tools/processes/free-port.ts";
-import { LocalNetwork, LocalNode, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, LocalNode, TIME_CLI } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const TIME_CLI = join(dirname(TIMED), "time-cli.ts");
 
-describe("a node and its operator", () => {
+describe("a node and its administrator", () => {
   let network: LocalNetwork;
   let admin: readonly string[];
 
@@ -38,7 +37,7 @@ describe("a node and its operator", () => {
     writeFileSync(path, stringify(config));
   }
 
-  // Not spawnSync: while it blocks, this process does not hear that the node closed an idle connection.
+  // Not spawnSync: while it blocks, this process does not notice that the node closed an idle connection.
   const cli = (...args: readonly string[]) =>
     new Promise<{ status: number; stdout: string; stderr: string }>((resolve) => {
       execFile(process.execPath, [TIME_CLI, "--json", ...args], (error, stdout, stderr) => {
@@ -46,8 +45,8 @@ describe("a node and its operator", () => {
       });
     });
 
-  /** The answer of an admin command, and what it printed besides, which must be nothing. */
-  async function asked(...args: readonly string[]): Promise<unknown> {
+  /** The result of an admin command, which must print nothing on standard error. */
+  async function adminCommand(...args: readonly string[]): Promise<unknown> {
     const { stdout, stderr } = await cli(...args, ...admin);
     expect(stderr).toBe("");
     return JSON.parse(stdout);
@@ -60,48 +59,50 @@ describe("a node and its operator", () => {
       ),
     );
 
-  it("shows its node id before it is told the token", async () => {
+  it("proves its node id before the client sends the token", async () => {
     const nodeId = (await network.node(0).answer()).self.nodeId;
-    expect(await asked("log-level", "--node-id", nodeId)).toEqual({ level: "info" });
+    expect(await adminCommand("log-level", "--node-id", nodeId)).toEqual({ level: "info" });
     const { status, stderr } = await cli("log-level", "--node-id", "ab".repeat(20), ...admin);
     expect([status, stderr.includes("ADMIN_IDENTITY")]).toEqual([4, true]);
   });
 
-  it("logs more when told to, in every part", async () => {
-    expect(await asked("log-level", "debug")).toEqual({ level: "debug" });
+  it("changes its log level", async () => {
+    expect(await adminCommand("log-level", "debug")).toEqual({ level: "debug" });
     await untilLogged('"level":"debug"');
   });
 
-  it("is not ready while it drains, and makes blocks all the same", async () => {
-    await asked("drain", "on");
+  it("is not ready while it drains, but keeps making blocks", async () => {
+    await adminCommand("drain", "on");
     const drained = await fetch(`${opsUrlOf(network.node(0).plan)}/readyz`);
     expect(drained.status).toBe(503);
     const height = (await network.node(0).answer()).height;
     await network.node(0).waitForHeight(height + 2, WAIT_MS);
-    await asked("drain", "off");
+    await adminCommand("drain", "off");
     expect((await fetch(`${opsUrlOf(network.node(0).plan)}/readyz`)).status).toBe(200);
   });
 
   it("keeps bans, and shows them by RPC", async () => {
     const target = "ef".repeat(20);
-    expect(await asked("set-ban", target, "60", "--reason", "tried it")).toMatchObject({ target });
+    expect(await adminCommand("set-ban", target, "60", "--reason", "tried it")).toMatchObject({
+      target,
+    });
     const { stdout } = await cli("-r", rpcUrlOf(network.node(0).plan), "list-banned");
     expect(JSON.parse(stdout)).toMatchObject([{ target, by: "operator", reason: "tried it" }]);
-    expect(await asked("lift-ban", target)).toEqual({ lifted: target });
-    expect(await asked("clear-bans")).toEqual({ ended: 0 });
+    expect(await adminCommand("lift-ban", target)).toEqual({ lifted: target });
+    expect(await adminCommand("clear-bans")).toEqual({ ended: 0 });
   });
 
-  it("reads its configuration again on SIGHUP, and outlives one that is wrong", async () => {
+  it("reads its configuration again on SIGHUP, and survives an invalid one", async () => {
     change((config) => Object.assign(config, { log: { level: "warn" }, shutdownTimeoutMs: 7000 }));
     network.node(0).signal("SIGHUP");
     await waitFor("level warn", WAIT_MS, async () => {
-      const { level } = (await asked("log-level")) as { level: string };
+      const { level } = (await adminCommand("log-level")) as { level: string };
       return level === "warn" ? { done: undefined } : { waiting: level };
     });
     change((config) => Object.assign(config, { prc: 1 }));
     network.node(0).signal("SIGHUP");
     await untilLogged("CONFIG_INVALID");
-    expect(await asked("log-level")).toEqual({ level: "warn" });
+    expect(await adminCommand("log-level")).toEqual({ level: "warn" });
     const { status, stderr } = await cli("reload", ...admin);
     expect([status, stderr.includes("CONFIG_INVALID")]).toEqual([5, true]);
   });
@@ -114,7 +115,7 @@ describe("a node with a wallet", () => {
   const TOKEN = "w".repeat(40);
   const inDirectory = (file: string) => join(network.directory, file);
 
-  interface Answer {
+  interface RpcResponse {
     readonly result?: { readonly status: string; readonly txid?: string };
     readonly error?: { readonly data: { readonly code: string } };
   }
@@ -122,12 +123,12 @@ describe("a node with a wallet", () => {
     (await callAdmin(
       { url, nodeId: undefined, token },
       { method: "POST", path: "/rpc", body: { jsonrpc: "2.0", id: 1, method, params } },
-    )) as Answer;
+    )) as RpcResponse;
   const untilDone = (method: string) =>
     waitFor(`${method} is done`, WAIT_MS, async () => {
-      const answer = await call(method);
-      expect(answer.result?.status).toMatch(/pending|done/);
-      return answer.result?.status === "done" ? { done: undefined } : { waiting: "pending" };
+      const response = await call(method);
+      expect(response.result?.status).toMatch(/pending|done/);
+      return response.result?.status === "done" ? { done: undefined } : { waiting: "pending" };
     });
   const states = async () =>
     (await joiner.rpc<{ members: readonly { state: string }[] }>("getvalidators")).members
@@ -184,7 +185,7 @@ describe("a node with a wallet", () => {
     await network.remove();
   });
 
-  it("spends nothing without the token, also on loopback, and says what it lacks", async () => {
+  it("spends nothing without the token, also on loopback, and reports a missing key", async () => {
     expect((await call("registervalidator")).error?.data.code).toBe("WALLET_UNUSABLE");
     writeFileSync(inDirectory("payer.json"), network.payerKeyText, { mode: 0o600 });
     for (const method of ["registervalidator", "readyvalidator", "exitvalidator"]) {
@@ -197,19 +198,19 @@ describe("a node with a wallet", () => {
     expect(cheap.error?.data.code).toBe("FEE_TOO_HIGH");
   });
 
-  it("locks one bond, however often it is asked", async () => {
+  it("locks one bond, however often it is called", async () => {
     // No block comes meanwhile, so the first request still waits.
     network.node(0).signal("SIGSTOP");
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       [1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })),
     );
     const others = [{ tier: "Silver" }, { owner: network.plan.accounts[1]?.address }];
     const refusals = () => Promise.all(others.map((terms) => call("registervalidator", terms)));
     const whileItWaits = await refusals();
     network.node(0).signal("SIGCONT");
-    const statuses = answers.map(({ result, error }) => result?.status ?? JSON.stringify(error));
+    const statuses = responses.map(({ result, error }) => result?.status ?? JSON.stringify(error));
     expect(statuses.toSorted()).toEqual(["pending", "pending", "sent"]);
-    expect(new Set(answers.map(({ result }) => result?.txid)).size).toBe(1);
+    expect(new Set(responses.map(({ result }) => result?.txid)).size).toBe(1);
     await untilDone("registervalidator");
     for (const { error } of [...whileItWaits, ...(await refusals())])
       expect(error?.data.code).toBe("RPC_INVALID_PARAMS");

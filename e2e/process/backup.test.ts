@@ -51,7 +51,7 @@ const besideChain = (folder: string) =>
   readdirSync(folder).filter((name) => name.startsWith("chain."));
 const signState = () => readFileSync(join(data, "sign-state"), "utf8");
 
-/** It starts, signs a new block, and is stopped again. */
+/** Starts the validator, waits until it signs a new block, and stops it. */
 async function signsAgain(): Promise<void> {
   const node = network.node(3);
   const before = (await network.node(0).answer()).height;
@@ -74,7 +74,7 @@ it("saves the chain of a node that is down, without its sign state, and never ov
   expect(chain("save", backup)).toContain("holds another backup");
 });
 
-it("keeps the chain where the backup is missing or damaged", () => {
+it("keeps the chain if the backup is missing or damaged", () => {
   const before = readdirSync(join(data, "chain"));
   const damaged = `${backup}-damaged`;
   for (const command of ["restore", "check"])
@@ -88,7 +88,7 @@ it("keeps the chain where the backup is missing or damaged", () => {
   expect(besideChain(data)).toEqual([]);
 });
 
-it("mends no backup that has lost a block, and leaves no copy of it", async () => {
+it("refuses a backup that has lost a block, and leaves no copy of it", async () => {
   const holed = `${backup}-holed`;
   cpSync(backup, holed, { recursive: true });
   const db = await openDatabase(join(holed, "chain"));
@@ -99,7 +99,7 @@ it("mends no backup that has lost a block, and leaves no copy of it", async () =
   expect([besideChain(data), besideChain(holed)]).toEqual([[], []]);
 });
 
-it("restores no backup with a false signature, or with another last block than is named", async () => {
+it("refuses a backup with a forged signature, or whose last block is not the given one", async () => {
   const forged = `${backup}-forged`;
   cpSync(backup, forged, { recursive: true });
   const [db, key] = [await openDatabase(join(forged, "chain")), KEYS.block(2)];
@@ -116,13 +116,13 @@ it("restores no backup with a false signature, or with another last block than i
     expect(chain(command, forged)).toContain("error BACKUP_UNPROVEN: block 2: ");
   expect(chain("restore", backup, "--last-hash", "ab".repeat(32))).toContain("BACKUP_UNPROVEN");
   vi.stubEnv("TIMED_LAST_HASH", "cd".repeat(32));
-  const told = chain("check", backup);
+  const printed = chain("check", backup);
   vi.unstubAllEnvs();
-  expect(told).toContain(", not cdcd");
+  expect(printed).toContain(", not cdcd");
   expect([readdirSync(join(data, "chain")), besideChain(data)]).toEqual([before, []]);
 });
 
-it("takes over no index of a backup, as no signature covers it", async () => {
+it("rebuilds the indexes of a backup, because no signature covers them", async () => {
   const forged = `${backup}-indexed`;
   cpSync(backup, forged, { recursive: true });
   const db = await openDatabase(join(forged, "chain"));
@@ -146,7 +146,7 @@ it("takes over no index of a backup, as no signature covers it", async () => {
   expect(besideChain(data)).toEqual([]);
 });
 
-it("forgets a block that the node was to trust only for --last-hash", () => {
+it("drops a pending trusted block only with --last-hash", () => {
   writeFileSync(join(data, "pending-trust.json"), "");
   const [hash = ""] = /[0-9a-f]{64}/.exec(chain("restore", backup)) ?? [];
   expect(readdirSync(data)).toContain("pending-trust.json");
@@ -161,12 +161,12 @@ it("checks a backup, and changes nothing", () => {
   expect([files(), besideChain(data)]).toEqual([before, []]);
 });
 
-it("restores after a try that was cut off while it deleted the old chain", () => {
+it("restores after an attempt that was interrupted while it deleted the old chain", () => {
   cpSync(join(data, "chain"), join(data, "chain.replaced"), { recursive: true });
   expect(chain("restore", backup)).toContain("restored blocks");
 });
 
-it("sets the old chain aside where it is told to, and never over an older one", () => {
+it("sets the old chain aside with --keep-old, and never over an older one", () => {
   const before = readdirSync(join(data, "chain"));
   expect(chain("drop", undefined, "--keep-old")).toContain("chain.before-restore-1");
   expect(chain("restore", backup, "--keep-old")).toContain("chain.before-restore-2");
@@ -176,17 +176,17 @@ it("sets the old chain aside where it is told to, and never over an older one", 
 it.each([
   ["restore", "restored blocks 1 to"],
   ["drop", "dropped the chain"],
-])("after %s the validator has its sign state, and signs", async (command, words) => {
+])("after %s the validator has its sign state, and signs", async (command, text) => {
   const before = signState();
-  expect(chain(command, command === "restore" ? backup : undefined)).toContain(words);
+  expect(chain(command, command === "restore" ? backup : undefined)).toContain(text);
   expect(signState()).toBe(before);
   await signsAgain();
   expect((await network.node(0).answer()).validators.ejected).toEqual([]);
 });
 
-it("restores into an empty directory, where the validator waits and then signs", async () => {
+it("restores into an empty directory, after which the validator waits and then signs", async () => {
   network.node(3).start();
-  const publicKey = await waitFor("node-4 answers", WAIT_MS, async () => {
+  const publicKey = await waitFor("node-4 responds", WAIT_MS, async () => {
     const key = (await network.node(3).status())?.self.publicKey;
     return typeof key === "string" ? { done: key } : { waiting: "no status" };
   });

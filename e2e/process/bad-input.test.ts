@@ -1,18 +1,17 @@
-// What a node does with what is wrong: it refuses with a stable code and the next step, and loses
-// nothing. Every case is the real program with a real file, port, lock or peer.
+// A node refuses bad input with a stable code and the next step, and loses no data. Each case runs the real program
+// with a real file, port, lock or peer.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const TIME_CLI = join(dirname(TIMED), "time-cli.ts");
 
 const spawned = (program: string, args: readonly string[], stdout: "pipe" | number = "pipe") =>
   spawnSync(process.execPath, [program, ...args], {
@@ -23,7 +22,7 @@ const spawned = (program: string, args: readonly string[], stdout: "pipe" | numb
 
 const timed = (...args: readonly string[]) => spawned(TIMED, args);
 
-describe("a command line that is wrong", () => {
+describe("an invalid command line", () => {
   it.each([
     [["inti"], 'there is no command "inti"; did you mean init?'],
     [["bogus"], 'there is no command "bogus"'],
@@ -37,7 +36,7 @@ describe("a command line that is wrong", () => {
     expect(status).toBe(2);
   });
 
-  it("a mistyped data directory is no halted node, and is not made", () => {
+  it("a mistyped data directory is reported as missing, and is not created", () => {
     const typo = join(tmpdir(), `timecoin-typo-${process.pid}`);
     for (const command of ["show", "clear"]) {
       const { status, stderr } = timed("halt", command, "-d", typo);
@@ -75,7 +74,7 @@ describe("a node with bad input", () => {
     await network.remove();
   });
 
-  /** Runs a node to its end and gives what it said. */
+  /** Runs a node until it exits. */
   const run = (config: string) => timed("run", "--config", config);
 
   const configPath = (): string => network.paths.config("node-1");
@@ -89,12 +88,13 @@ describe("a node with bad input", () => {
     return path;
   };
 
-  const expectRefusal = (config: string, code: string, ...words: string[]): void => {
+  const expectRefusal = (config: string, code: string, ...texts: string[]): string => {
     const { status, stderr } = run(config);
     expect(stderr).toContain(`error ${code}`);
     expect(stderr).toContain("next: ");
-    for (const word of words) expect(stderr).toContain(word);
+    for (const text of texts) expect(stderr).toContain(text);
     expect(status).toBe(1);
+    return stderr;
   };
 
   it("refuses an unknown key and names the one that was meant", () => {
@@ -114,12 +114,12 @@ describe("a node with bad input", () => {
     const seed = (JSON.parse(original) as { seed: string }).seed;
     const damaged = original.replace(seed, `${seed[0] === "0" ? "1" : "0"}${seed.slice(1)}`);
     writeFileSync(path, damaged);
-    expectRefusal(network.paths.config("node-2"), "KEY_FILE_DAMAGED", path);
-    expect(run(network.paths.config("node-2")).stderr).not.toContain(seed.slice(8));
+    const stderr = expectRefusal(network.paths.config("node-2"), "KEY_FILE_DAMAGED", path);
+    expect(stderr).not.toContain(seed.slice(8));
     writeFileSync(path, original);
   });
 
-  it("tells a key file that is not there from a damaged one", () => {
+  it("distinguishes a missing key file from a damaged one", () => {
     const path = changed((config) =>
       Object.assign(config, { keys: { ...(config.keys as object), nodeKeyFile: "nod-key.json" } }),
     );
@@ -134,7 +134,7 @@ describe("a node with bad input", () => {
     expectRefusal(path, "KEY_PAIR_MISMATCH", "node-1", nodeKeyFile);
   });
 
-  it("begins no sign state for a key that is no validator", () => {
+  it("creates no sign state for a key that is not a validator", () => {
     const validatorKeyFile = network.paths.nodeKey("node-1");
     const dataDir = "fresh";
     const path = changed((config) =>
@@ -145,7 +145,7 @@ describe("a node with bad input", () => {
     expect([status, stdout]).toEqual([1, ""]);
   });
 
-  it("refuses a genesis that is not there", () => {
+  it("refuses a missing genesis", () => {
     const path = changed((config) => Object.assign(config, { genesisFile: "missing.json" }));
     expectRefusal(path, "GENESIS_INVALID", "missing.json");
   });
@@ -158,7 +158,7 @@ describe("a node with bad input", () => {
     expectRefusal(path, "GENESIS_INVALID", "validators[0].possession", "for this chain");
   });
 
-  it("names an occupied port and what holds it back", async () => {
+  it("names a port that is in use", async () => {
     const { host, rpcPort } = network.node(0).plan;
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(rpcPort, host, resolve));
@@ -194,28 +194,28 @@ describe("a node with bad input", () => {
     }
   });
 
-  it("refuses a peer of another genesis, and both say why", async () => {
-    const stranger = await LocalNetwork.create(1);
+  it("refuses a peer of another genesis, and both log why", async () => {
+    const other = await LocalNetwork.create(1);
     try {
       const nodeId = (await network.node(0).status())?.self.nodeId;
       const { host, p2pPort } = network.node(0).plan;
-      const path = stranger.paths.config("node-1");
+      const path = other.paths.config("node-1");
       const config = parse(readFileSync(path, "utf8")) as { p2p: object };
       const p2p = { ...config.p2p, peers: [`${nodeId}@${host}:${p2pPort}`] };
       writeFileSync(path, stringify({ ...config, p2p }));
-      stranger.startAll();
-      for (const node of [stranger.node(0), network.node(0)]) {
+      other.startAll();
+      for (const node of [other.node(0), network.node(0)]) {
         await waitFor("the reason in the log", WAIT_MS, () => {
-          const said = /PEER_(CHAIN|GENESIS)_MISMATCH/.test(node.log());
-          return Promise.resolve(said ? { done: undefined } : { waiting: "not said yet" });
+          const isLogged = /PEER_(CHAIN|GENESIS)_MISMATCH/.test(node.log());
+          return Promise.resolve(isLogged ? { done: undefined } : { waiting: "not logged yet" });
         });
       }
     } finally {
-      await stranger.remove();
+      await other.remove();
     }
   });
 
-  it("answers a malformed or oversized RPC body with an error, and goes on", async () => {
+  it("rejects a malformed or oversized RPC body, and keeps running", async () => {
     const { host, rpcPort } = network.node(0).plan;
     const post = async (body: string) =>
       await fetch(`http://${host}:${rpcPort}`, { method: "POST", body });

@@ -1,21 +1,18 @@
-// An experiment from its file to its verdict, on real daemons: with the program that users call, and its exit codes.
+// Experiments from file to verdict, on real daemons, with time-cli and its exit codes. They mostly wait, so three run at
+// a time. Other test files would slow the blocks that their verdicts judge.
 
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { fromRoot } from "../tools/network/product-images.ts";
-
-const TIME_CLI = fromRoot("node/src/time-cli.ts");
+import { blocksOf } from "../tools/network/guides.ts";
+import { TIME_CLI } from "../tools/processes/local-network.ts";
 
 const EXPERIMENT = `
-baseline: 2s
+baseline: 1s
 load: {ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50}
 steps:
-- name: crash
-  for: 5s
-  faults: [{target: {leader: Current}, process: {action: Kill}}]
 - name: far
   for: 5s
   faults: [{target: {all: true}, network: {delay: 100ms, direction: Egress}}]
@@ -30,6 +27,7 @@ steps:
 interface Report {
   readonly outcome: string;
   readonly reasons: readonly string[];
+  readonly checks: readonly { readonly name: string; readonly result: string }[];
   readonly load: { readonly final: number };
   readonly steps: readonly { readonly injections: readonly { readonly hasBitten: boolean }[] }[];
 }
@@ -40,84 +38,45 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-function chaos(text: string, out: string) {
-  const file = join(directory, `${out}.yaml`);
-  writeFileSync(file, text);
-  const args = ["chaos", "run", file, "--devnet", "--out", join(directory, out)];
+/** Runs a command line that writes its report to `out`. */
+function run(command: string, out: string) {
+  const line = `${command} --out '${join(directory, out)}'`;
   return new Promise<{ status: number; stderr: string }>((resolve) => {
-    execFile(process.execPath, [TIME_CLI, ...args], (error, _stdout, stderr) => {
+    execFile("bash", ["-euc", line], (error, _stdout, stderr) => {
       resolve({ status: Number(error?.code ?? 0), stderr });
     });
   });
 }
 
-it("kills, delays, cuts off and freezes members, and says Passed", async () => {
-  const { status, stderr } = await chaos(`${EXPERIMENT}slo: {viewChange: 15s}`, "good");
+const CLI = `'${process.execPath}' '${TIME_CLI}'`;
+
+function chaos(text: string, out: string) {
+  const file = join(directory, `${out}.yaml`);
+  writeFileSync(file, text);
+  return run(`${CLI} chaos run '${file}' --devnet`, out);
+}
+
+const reportIn = (out: string): Report =>
+  JSON.parse(readFileSync(join(directory, out, "report.json"), "utf8")) as Report;
+
+it.concurrent("passes the tutorial's experiment, which kills the leader three times", async () => {
+  const [block = ""] = blocksOf("chaos/tutorial.md", "Run an experiment on a devnet");
+  const { status, stderr } = await run(block.trim().replace("npm run -s time-cli --", CLI), "good");
   const read = (name: string): string => readFileSync(join(directory, "good", name), "utf8");
-  const report = JSON.parse(read("report.json")) as Report;
+  const report = reportIn("good");
   expect([report.outcome, report.reasons, status], stderr).toEqual(["Passed", [], 0]);
-  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
-    { kind: "process", hasBitten: true },
-    { kind: "network", hasBitten: true },
-    { kind: "partition", hasBitten: true },
-    { kind: "process", hasBitten: true },
-  ]);
+  const kill = { kind: "process", hasBitten: true };
+  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([kill, kill, kill]);
   expect(report.load.final).toBeGreaterThan(100);
   expect(read("junit.xml")).toContain('failures="0" errors="0"');
   expect(read("chart.svg")).toContain("</svg>");
   expect(existsSync(join(directory, "good", "devnet"))).toBe(false);
-  // This verdict must not stand for a later run that has none.
+  // A later run without a verdict must not leave this one behind.
   await chaos("no experiment", "good");
   expect(readdirSync(join(directory, "good"))).toEqual([]);
 });
 
-it("says Failed where the network does not do what was asked of it", async () => {
-  const { status } = await chaos(`${EXPERIMENT}slo: {finalityP99: 1ms}`, "bad");
-  expect(status).toBe(1);
-  expect(existsSync(join(directory, "bad", "devnet", "node-1", "node.log"))).toBe(true);
-  const kept = readdirSync(join(directory, "bad"), { recursive: true, encoding: "utf8" });
-  expect(kept.filter((path) => /-key|token|accounts\//.test(path))).toEqual([]);
-});
-
-it("starts nothing for an experiment that it refuses", async () => {
-  const { status, stderr } = await chaos(EXPERIMENT.replace("count: 1", "count: 2"), "refused");
-  expect([status, stderr]).toEqual([2, expect.stringContaining("CHAOS_QUORUM")]);
-  expect(existsSync(join(directory, "refused"))).toBe(false);
-});
-
-it("wipes and damages disks, and the members come back", async () => {
-  const text = `
-baseline: 1s
-load: {ratePerSecond: 20}
-steps:
-- {name: wipe, for: 3s, faults: [{target: {count: 1}, disk: {action: Wipe}}]}
-- {name: damage, for: 3s, faults: [{target: {count: 1}, disk: {action: Damage}}]}
-`;
-  const { status, stderr } = await chaos(text, "disks");
-  const report = JSON.parse(
-    readFileSync(join(directory, "disks", "report.json"), "utf8"),
-  ) as Report;
-  expect([report.reasons, status], stderr).toEqual([[], 0]);
-  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
-    { during: "no answer", after: "Empty" },
-    { during: "no answer", after: "Damaged" },
-  ]);
-});
-
-it("restarts all members under a delay, which each of them has again afterwards", async () => {
-  const text = `
-baseline: 1s
-load: {ratePerSecond: 20}
-steps:
-- {name: roll, for: 3m, change: Rollout, faults: [{target: {all: true}, network: {delay: 50ms}}]}
-`;
-  const { status, stderr } = await chaos(text, "roll");
-  const report = JSON.parse(readFileSync(join(directory, "roll", "report.json"), "utf8")) as Report;
-  expect([report.reasons, status], stderr).toEqual([[], 0]);
-  expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
-});
-
-it("proves loss by pings and a DNS fault, and ejects more liars than may fail", async () => {
+it.concurrent("proves loss by pings and a DNS fault, and ejects more Byzantine validators than are tolerated", async () => {
   const text = `
 allowQuorumLoss: true
 baseline: 1s
@@ -127,10 +86,10 @@ steps:
 - name: no-names
   for: 4s
   faults: [{target: {count: 1}, process: {action: Kill}}, {target: {all: true}, dns: {action: Fail}}]
-- {name: liars, for: 4s, faults: [{target: {size: MinBreaking}, byzantine: {behaviour: DoubleVote}}]}
+- {name: byzantine, for: 4s, faults: [{target: {size: MinBreaking}, byzantine: {behaviour: DoubleVote}}]}
 `;
   const { status, stderr } = await chaos(text, "more");
-  const report = JSON.parse(readFileSync(join(directory, "more", "report.json"), "utf8")) as Report;
+  const report = reportIn("more");
   expect([report.reasons, status], stderr).toEqual([[], 0]);
   expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
     { during: expect.stringMatching(/ms; [1-9]\d* of \d+; /) as string },
@@ -139,4 +98,57 @@ steps:
     { kind: "dns", during: "3 of 3" },
     { kind: "byzantine", after: "2 of 2" },
   ]);
+});
+
+it.concurrent("delays, cuts off and freezes members, and fails only the target that cannot be met", async () => {
+  const { status, stderr } = await chaos(`${EXPERIMENT}slo: {finalityP99: 1ms}`, "bad");
+  const report = reportIn("bad");
+  expect([report.outcome, status], stderr).toEqual(["Failed", 1]);
+  expect(report.checks.filter(({ result }) => result !== "Pass")).toMatchObject([
+    { name: expect.stringMatching(/finality/i) as string },
+  ]);
+  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
+    { kind: "network", hasBitten: true },
+    { kind: "partition", hasBitten: true },
+    { kind: "process", hasBitten: true },
+  ]);
+  expect(existsSync(join(directory, "bad", "devnet", "node-1", "node.log"))).toBe(true);
+  const kept = readdirSync(join(directory, "bad"), { recursive: true, encoding: "utf8" });
+  expect(kept.filter((path) => /-key|token|accounts\//.test(path))).toEqual([]);
+});
+
+it.concurrent("starts nothing for an experiment that it refuses", async () => {
+  const { status, stderr } = await chaos(EXPERIMENT.replace("count: 1", "count: 2"), "refused");
+  expect([status, stderr]).toEqual([2, expect.stringContaining("CHAOS_QUORUM")]);
+  expect(existsSync(join(directory, "refused"))).toBe(false);
+});
+
+it.concurrent("wipes and damages disks, and the members come back", async () => {
+  const text = `
+baseline: 1s
+load: {ratePerSecond: 20}
+steps:
+- {name: wipe, for: 3s, faults: [{target: {count: 1}, disk: {action: Wipe}}]}
+- {name: damage, for: 3s, faults: [{target: {count: 1}, disk: {action: Damage}}]}
+`;
+  const { status, stderr } = await chaos(text, "disks");
+  const report = reportIn("disks");
+  expect([report.reasons, status], stderr).toEqual([[], 0]);
+  expect(report.steps.flatMap(({ injections }) => injections)).toMatchObject([
+    { during: "no answer", after: "Empty" },
+    { during: "no answer", after: "Damaged" },
+  ]);
+});
+
+it.concurrent("restarts all members under a delay, which each of them has again afterwards", async () => {
+  const text = `
+baseline: 1s
+load: {ratePerSecond: 20}
+steps:
+- {name: roll, for: 3m, change: Rollout, faults: [{target: {all: true}, network: {delay: 50ms}}]}
+`;
+  const { status, stderr } = await chaos(text, "roll");
+  const report = reportIn("roll");
+  expect([report.reasons, status], stderr).toEqual([[], 0]);
+  expect(report.steps).toMatchObject([{ change: { made: 4, isFinished: true } }]);
 });

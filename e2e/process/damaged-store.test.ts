@@ -1,6 +1,6 @@
-// Bytes of a real daemon's chain database change while it is stopped, at places spread over the largest table.
-// Started again it has the whole chain after a while, or says that the database is damaged and ends. Nobody
-// who asks it for a block ends it, and no answer is wrong.
+// Bytes of a stopped daemon's chain database are changed, at positions spread over the largest table. After a restart
+// the daemon either repairs its chain, or reports the damage and exits. No request for a block crashes it, and no
+// response is wrong.
 
 import { closeSync, cpSync, openSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.t
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const PLACES = [0.1, 0.25, 0.4, 0.55, 0.7, 0.85];
+const POSITIONS = [0.1, 0.25, 0.4, 0.55, 0.7, 0.85];
 const HEIGHT = 60;
 
 let network: LocalNetwork;
@@ -35,8 +35,8 @@ beforeAll(async () => {
 
 afterAll(() => network.remove());
 
-/** Four bytes of the largest table, at a part of its length. */
-function flipAt(place: number): void {
+/** Overwrites four bytes of the largest table, at a fraction of its length. */
+function flipAt(position: number): void {
   const chain = join(data, "chain");
   const [largest] = readdirSync(chain)
     .filter((name) => name.endsWith(".ldb"))
@@ -44,12 +44,12 @@ function flipAt(place: number): void {
     .sort((a, b) => b.sizeBytes - a.sizeBytes);
   if (largest === undefined) throw new Error("the database has a table");
   const file = openSync(largest.path, "r+");
-  writeSync(file, Buffer.from([0x5a, 0xa5, 0x3c, 0xc3]), 0, 4, largest.sizeBytes * place);
+  writeSync(file, Buffer.from([0x5a, 0xa5, 0x3c, 0xc3]), 0, 4, largest.sizeBytes * position);
   closeSync(file);
 }
 
-/** The hash that the node gives for each height; undefined where it has lost the block. */
-const answersOf = (node: LocalNode): Promise<(string | undefined)[]> =>
+/** The hash that the node returns for each height; undefined if it has lost the block. */
+const hashesOf = (node: LocalNode): Promise<(string | undefined)[]> =>
   Promise.all(
     hashes.map((_, i) =>
       node.rpc<string>("getblockhash", [i + 1]).catch((error: unknown) => {
@@ -59,27 +59,31 @@ const answersOf = (node: LocalNode): Promise<(string | undefined)[]> =>
     ),
   );
 
-it("is mended from peers or refused, wherever its bytes change", async () => {
+it("is repaired from peers or refused, wherever its bytes change", async () => {
   const endings = new Map<number, string>();
-  for (const place of PLACES) {
+  for (const position of POSITIONS) {
     rmSync(data, { recursive: true });
     cpSync(`${data}.sound`, data, { recursive: true });
-    flipAt(place);
+    flipAt(position);
     const before = victim.log().length;
     victim.start();
     const ended = victim.ended();
-    const end = await waitFor(`damaged at ${place}: it has the whole chain`, WAIT_MS, async () => {
-      const code = await Promise.race([ended, victim.status()]);
-      if (code !== undefined && "signal" in code) return { done: "refused" };
-      if (code === undefined) return { waiting: "no status yet" };
-      const answers = await answersOf(victim);
-      for (const [i, answer] of answers.entries()) expect([hashes[i], undefined]).toContain(answer);
-      return answers.includes(undefined) ? { waiting: "blocks are lost" } : { done: "mended" };
-    });
-    const said = victim.log().slice(before);
-    endings.set(place, said.includes("blocks are lost") ? `${end}, blocks were lost` : end);
-    if (end === "refused") expect(said).toContain("STORE_CORRUPT");
+    const end = await waitFor(
+      `damaged at ${position}: it has the whole chain`,
+      WAIT_MS,
+      async () => {
+        const code = await Promise.race([ended, victim.status()]);
+        if (code !== undefined && "signal" in code) return { done: "refused" };
+        if (code === undefined) return { waiting: "no status yet" };
+        const served = await hashesOf(victim);
+        for (const [i, hash] of served.entries()) expect([hashes[i], undefined]).toContain(hash);
+        return served.includes(undefined) ? { waiting: "blocks are lost" } : { done: "repaired" };
+      },
+    );
+    const logged = victim.log().slice(before);
+    endings.set(position, logged.includes("blocks are lost") ? `${end}, blocks were lost` : end);
+    if (end === "refused") expect(logged).toContain("STORE_CORRUPT");
     else await victim.end("SIGTERM");
   }
-  expect([...endings.values()]).toContain("mended, blocks were lost");
+  expect([...endings.values()]).toContain("repaired, blocks were lost");
 });

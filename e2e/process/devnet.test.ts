@@ -1,5 +1,5 @@
-// `npm run devnet` as a developer meets it: a running network with funded accounts, one payment by
-// time-cli, and a Ctrl-C that leaves nothing behind.
+// `npm run devnet` as a developer uses it: a running network with funded accounts, a payment by time-cli, and a Ctrl-C
+// that leaves no process behind.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -11,9 +11,10 @@ import { devnetPaths, opsUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-pl
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { blocksOf } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
+// From the sources, as the npm scripts run them.
+const TIMED = fromRoot("node/src/timed.ts");
 const TIME_CLI = fromRoot("node/src/time-cli.ts");
 
 describe("the devnet", () => {
@@ -41,19 +42,13 @@ describe("the devnet", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  const timeCli = (...args: string[]) =>
-    spawnSync(process.execPath, [TIME_CLI, ...args], {
-      encoding: "utf8",
-      timeout: 60_000,
-    });
-
   const plan = () => {
     const found = readDevnet(directory);
     if (found === undefined) throw new Error("the devnet has no plan yet");
     return found;
   };
 
-  it("says when the first block is there, and lists nodes and funded accounts", async () => {
+  it("reports the first block, and lists nodes and funded accounts", async () => {
     await waitFor("the first block", 60_000, () =>
       Promise.resolve(
         lines.some((line) => /first block/i.test(line))
@@ -88,8 +83,17 @@ describe("the devnet", () => {
     const { accounts, nodes } = plan();
     const key = devnetPaths(directory).accountKey(accounts[0]?.name ?? "");
     const [url = "", ...others] = nodes.map(rpcUrlOf);
-    const options = ["--key", key, "--rate", "10", "--seconds", "2", "--also", ...others];
-    const { status, stdout, stderr } = timeCli("--rpc-url", url, "--json", "load", ...options);
+    const [block = ""] = blocksOf("chaos/faults.md", "The load");
+    const command = block
+      .trim()
+      .replace("time-cli", `'${process.execPath}' '${TIME_CLI}' --json`)
+      .replace("http://127.0.0.1:24101", url)
+      .replace("account.json", key)
+      .replace(/--seconds \d+/, `--seconds 1 --also ${others.join(" ")}`);
+    const { status, stdout, stderr } = spawnSync("bash", ["-euc", command], {
+      encoding: "utf8",
+      timeout: 60_000,
+    });
     expect(status, stderr).toBe(0);
     const summary = JSON.parse(stdout) as { readonly offered: number };
     const { offered } = summary;
@@ -98,7 +102,7 @@ describe("the devnet", () => {
     expect(Number((summary as { readonly returned?: string }).returned)).toBeGreaterThan(0);
   });
 
-  it("ends everything on Ctrl-C with code 0", async () => {
+  it("stops all nodes on Ctrl-C with code 0", async () => {
     const nodes = plan().nodes;
     const code = await new Promise<number | null>((resolve) => {
       devnet.once("exit", resolve);

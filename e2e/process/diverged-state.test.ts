@@ -1,5 +1,5 @@
-// The state of a real validator is altered while it is stopped, checksum and all. It halts at the next block,
-// says so, and refuses to start; `timed halt clear` sets its chain aside, and it comes back from its peers.
+// The state of a stopped validator is altered, together with its checksum. It halts at the next block, logs why, and
+// refuses to start. `timed halt clear` sets its chain aside, and it syncs again from its peers.
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";

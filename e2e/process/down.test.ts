@@ -1,5 +1,5 @@
-// `npm run down` while no engine answers: the cluster's containers outlive their engine, so it is an error,
-// and what the cache knows of the cluster stays for the next run.
+// `npm run down` without a reachable container engine. The cluster's containers outlive their engine, so this is an
+// error, and the cache keeps its record of the cluster for the next run.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,13 +17,13 @@ const down = () =>
     encoding: "utf8",
   });
 
-it("needs no engine where no cluster was made", () => {
+it("needs no engine if no cluster was created", () => {
   const { status, stderr } = down();
   expect(stderr).toContain("none of this cache is there");
   expect(status).toBe(0);
 });
 
-it("asks for the engine where a cluster was made, and forgets nothing", () => {
+it("needs the engine if a cluster was created, and keeps its record", () => {
   const record = join(cache, "clusters", "one", "content-key");
   mkdirSync(join(cache, "clusters", "one"), { recursive: true });
   writeFileSync(record, "a key");

@@ -1,6 +1,7 @@
-// The exit code of a daemon that is told to stop, with and without a step that fails.
+// The exit code of a daemon whose shutdown fails. It runs from the sources, because a bundle cannot be patched.
 
 import { expect, it, onTestFinished } from "vitest";
+import { fromRoot } from "../tools/network/product-images.ts";
 import { LocalNetwork } from "../tools/processes/local-network.ts";
 
 const THREADS = new URL(
@@ -10,15 +11,14 @@ const THREADS = new URL(
 const BREAK = `import { VerifyThreads } from "${THREADS.href}";
 VerifyThreads.prototype.stop = () => Promise.reject(new Error("broken"));`;
 
-it.each([
-  [0, "no step", []],
-  [70, "a step", ["--import", `data:text/javascript,${encodeURIComponent(BREAK)}`]],
-])("is %i where %s of the stop fails", async (code, _, nodeFlags) => {
-  const network = await LocalNetwork.create(1, {}, { nodeFlags });
+it("is 70 if a shutdown step fails", async () => {
+  const nodeFlags = ["--import", `data:text/javascript,${encodeURIComponent(BREAK)}`];
+  const entry = fromRoot("node/src/timed.ts");
+  const network = await LocalNetwork.create(1, {}, { entry, nodeFlags });
   onTestFinished(() => network.remove());
   const node = network.node(0);
   node.start();
   await node.waitForHeight(1, 120_000);
-  expect(await node.end("SIGTERM")).toMatchObject({ code });
-  expect(node.log().includes("a shutdown step failed")).toBe(code !== 0);
+  expect(await node.end("SIGTERM")).toMatchObject({ code: 70 });
+  expect(node.log()).toContain("a shutdown step failed");
 });

@@ -1,15 +1,14 @@
-// Faults in real daemons, asked for with the real time-cli: they bite, the chain goes on, and they end by themselves.
+// Faults injected into real daemons with time-cli: they take effect, the chain continues, and they expire.
 
 import { execFile } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const TIME_CLI = join(dirname(TIMED), "time-cli.ts");
 const VICTIM = 3;
 
 interface Links {
@@ -33,7 +32,7 @@ describe("four daemons, one of them with faults", () => {
   });
   afterAll(() => network.remove());
 
-  /** The port that the system gave it, as its log says. */
+  /** The operating system chose the port, so it is read from the log. */
   const adminUrl = (): string =>
     /"admin":"(https:[^"]+)"/.exec(network.node(VICTIM).log())?.[1] ?? "none";
 
@@ -50,7 +49,7 @@ describe("four daemons, one of them with faults", () => {
   const heightOf = async (index: number): Promise<number> =>
     (await network.node(index).status())?.height ?? 0;
 
-  it("go on while a quarter of a second lies between one and the others", async () => {
+  it("continue while the links of one are delayed by 250 ms", async () => {
     await cli("set-fault", "far", "network", "delayMs=250", "--ttl", "600");
     const { links } = (await cli("measure-links")) as Links;
     expect(links).toHaveLength(3);
@@ -64,15 +63,15 @@ describe("four daemons, one of them with faults", () => {
     expect(await cli("end-faults")).toEqual({ ended: 1 });
   });
 
-  it("go on without one that is cut off, which catches up when the fault is over", async () => {
+  it("continue without one that is cut off, which catches up when the fault is over", async () => {
     await cli("set-fault", "cut", "partition", "--ttl", "600");
     const cutAt = await heightOf(VICTIM);
     await network.node(0).waitForHeight(cutAt + 10, WAIT_MS);
     // What had arrived before may have decided one more.
     expect(await heightOf(VICTIM)).toBeLessThanOrEqual(cutAt + 1);
-    // The same name again: a fault with a new time, which is short.
+    // The same name replaces the fault, here with a short time to live.
     await cli("set-fault", "cut", "partition", "--ttl", "1");
-    await waitFor("the fault to end by itself", WAIT_MS, async () => {
+    await waitFor("the fault to expire", WAIT_MS, async () => {
       const count = (await network.node(VICTIM).status())?.faults.length;
       return count === 0 ? { done: undefined } : { waiting: `${count} faults` };
     });

@@ -1,5 +1,5 @@
-// The first start of validators by hand (docs/reference/cli.md): `timed init` before it, `timed run --init`,
-// or neither; what is said then, and how it is mended.
+// The first start of validators by hand (docs/reference/cli.md): after `timed init`, with `timed run --init`, or with
+// neither, in which case the node reports how to fix it.
 
 import { execFile } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -17,7 +17,7 @@ describe("validators that are started by hand", () => {
 
   beforeAll(async () => {
     network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 300 });
-    // As a person has them: keys, genesis and configuration, and nothing that the devnet began.
+    // Only keys, genesis and configuration remain, as in a manual installation.
     for (const { name } of network.plan.nodes) {
       rmSync(network.paths.dataDirectory(name), { recursive: true });
     }
@@ -34,20 +34,20 @@ describe("validators that are started by hand", () => {
     return `${stdout}${stderr}`;
   };
 
-  it("have signed nothing once they are initialised, and it is done once", async () => {
+  it("have signed nothing once they are initialised, and a second init changes nothing", async () => {
     expect(await init(0)).toContain("sign-state: created. The key has signed nothing");
     expect(await init(0)).toContain("nothing to do");
     expect(await init(1)).toContain("sign-state: created");
   });
 
-  it("wait where they were not, and say what to do", async () => {
+  it("wait if they were not initialised, and log what to do", async () => {
     const node = network.node(2);
     for (const index of [0, 1, 2]) network.node(index).start();
     const status = await waitFor("node-3 is linked", WAIT_MS, async () => {
-      const answer = await node.status();
-      if (answer === undefined) return { waiting: "no answer" };
-      const { validators } = answer.peers;
-      return validators === 2 ? { done: answer } : { waiting: `${validators} links` };
+      const current = await node.status();
+      if (current === undefined) return { waiting: "no response" };
+      const { validators } = current.peers;
+      return validators === 2 ? { done: current } : { waiting: `${validators} links` };
     });
     expect(status.height).toBe(0);
     expect(status.self).toMatchObject({ signState: "lost", signsFrom: 11 });
@@ -56,7 +56,7 @@ describe("validators that are started by hand", () => {
     expect((await network.node(0).answer()).self.signState).not.toBe("lost");
   });
 
-  it("begin when a person says what their keys have signed", async () => {
+  it("begin once an administrator states what their keys have signed", async () => {
     await network.node(2).end("SIGTERM");
     expect(await init(2)).toContain("error SIGN_STATE_UNKNOWN");
     expect(await init(2, "--signed-up-to", "0")).toContain("signs above height 0");
@@ -65,7 +65,7 @@ describe("validators that are started by hand", () => {
     await network.node(0).waitForHeight(3, WAIT_MS);
   });
 
-  it("come up late with `run --init`, and stand in for one that is killed", async () => {
+  it("start late with `run --init`, and keep the quorum when another is killed", async () => {
     network.node(3).start("--init");
     await network.node(3).waitForHeight(3, WAIT_MS);
     await network.node(0).end("SIGKILL");

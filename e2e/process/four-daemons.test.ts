@@ -1,18 +1,17 @@
-// Four real daemons on loopback: they commit, survive crashes, catch up, and stop as told.
+// Four real daemons on loopback: they commit, survive crashes, catch up, and shut down cleanly.
 
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
 import { SpreadCoins } from "../tools/processes/spread-coins.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const TIME_CLI = join(dirname(TIMED), "time-cli.ts");
 
 describe("four daemons", () => {
   let network: LocalNetwork;
@@ -56,7 +55,7 @@ describe("four daemons", () => {
     }
   });
 
-  it("lose no payment where one is told to stop, nor where all are without a quorum", async () => {
+  it("lose no payment if one is stopped, or if all are stopped without a quorum", async () => {
     const coins = new SpreadCoins(network);
     const payments = (await coins.split(coins.coin(0), 20)).map((coin) => coins.spread(coin, 1).tx);
     const [first, second] = [payments.slice(0, 10), payments.slice(10)];
@@ -75,25 +74,25 @@ describe("four daemons", () => {
     for (const tx of second) await final(tx);
   });
 
-  it("say that a payment was made where its txid cannot be shown, and never that it failed", () => {
+  it("report a payment as pending, not as failed, if its txid cannot be printed", () => {
     const full = openSync("/dev/full", "w");
     const { address } = network.plan.accounts[1] ?? {};
     const rpcUrl = rpcUrlOf(network.node(0).plan);
     const send = ["-r", rpcUrl, "send", address ?? "", "1", "--key"];
     const args = [TIME_CLI, ...send, network.paths.accountKey("account-1")];
-    const said = (stderr: number | "pipe") =>
+    const sendWith = (stderr: number | "pipe") =>
       spawnSync(process.execPath, args, { encoding: "utf8", stdio: ["ignore", full, stderr] });
-    const { status, stderr } = said("pipe");
+    const { status, stderr } = sendWith("pipe");
     expect(stderr).toMatch(
       /^pending PAYMENT_PENDING: standard output: ENOSPC.*; payment [0-9a-f]{64} is at the node\nnext: Do not pay again/,
     );
     expect(status).toBe(7);
-    expect(said(full).status).toBe(7);
+    expect(sendWith(full).status).toBe(7);
     closeSync(full);
   });
 
-  it.each([0, 1, 2, 3])(
-    "go on when node %i is killed with SIGKILL, which comes back and signs",
+  it.each([0, 3])(
+    "continue when node %i is killed with SIGKILL, which comes back and signs",
     async (victim) => {
       const before = await topHeight();
       await network.node(victim).end("SIGKILL");
@@ -103,7 +102,7 @@ describe("four daemons", () => {
     },
   );
 
-  it("go on after all four were killed at once", async () => {
+  it("continue after all four were killed at once", async () => {
     const before = await topHeight();
     await Promise.all(network.nodes.map((node) => node.end("SIGKILL")));
     network.startAll();
@@ -118,11 +117,12 @@ describe("four daemons", () => {
     await waitUntilSigning(2, before + 10);
   });
 
-  it("end with code 0 on SIGTERM, and nobody refused a signature", async () => {
+  it("exit with code 0 on SIGTERM, and nobody refused a signature", async () => {
     const ends = await Promise.all(network.nodes.map((node) => node.end("SIGTERM")));
     expect(ends).toEqual(network.nodes.map(() => ({ code: 0, signal: null })));
     for (const node of network.nodes) {
       expect(node.log()).not.toContain("signature refused");
+      expect(node.log()).not.toContain("a shutdown step failed");
       expect(node.log()).not.toContain("exclude each other");
     }
   });

@@ -1,12 +1,11 @@
-// A validator changes its key while the chain needs its every vote: of four, one never starts.
+// A validator rotates its key while the chain needs each of its votes: one of the four validators never starts.
 
 import { execFile } from "node:child_process";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI } from "../tools/processes/local-network.ts";
 
 const WAIT_MS = 120_000;
 
@@ -19,12 +18,12 @@ beforeAll(async () => {
 });
 afterAll(() => network.remove());
 
-it("signs every height across the change, and goes on after a kill and without the old key", async () => {
+it("signs every height across the change, and continues after a kill and without the old key", async () => {
   const node = network.node(0);
   const { name, host, rpcPort } = node.plan;
   const file = network.paths.config(name);
   const [cwd, config] = [dirname(file), readFileSync(file, "utf8")];
-  const program = [fromRoot("node/src/time-cli.ts"), "--rpc-url", `http://${host}:${rpcPort}`];
+  const program = [TIME_CLI, "--rpc-url", `http://${host}:${rpcPort}`];
   const cli = (...args: readonly string[]) =>
     promisify(execFile)(process.execPath, [...program, ...args], { cwd });
   const keys = ["--validator-key", "validator-key.json", "--new-key", "next.json"];
@@ -53,7 +52,7 @@ it("signs every height across the change, and goes on after a kill and without t
   expect(node.log()).toContain("signing with the next key");
 
   await restartWith(both, "SIGKILL");
-  // Whoever forgets to take the second line out has one key, and one sign state for it.
+  // If the second line is left in by mistake, the node has one key and one sign state.
   await restartWith("validatorKeyFile: next.json\n  nextValidatorKeyFile: next.json", "SIGKILL");
   expect(await self()).toMatchObject({ publicKey: newKey, nextPublicKey: null });
   const aside = readdirSync(join(cwd, "data")).filter((one) => one.startsWith("sign-state."));

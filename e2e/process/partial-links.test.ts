@@ -1,9 +1,9 @@
-// Four real daemons, one link dead for good and one of them killed: the chain goes on, over a third one.
+// Four real daemons in a ring, of which one is killed. Two of the rest have no link, so the third forwards for them.
 
 import { expect, it } from "vitest";
 import { partialLinksTrial } from "../tools/processes/partial-links.ts";
 
-it("goes on where one of four is killed and a link of the others is dead", async () => {
+it("continues if one of four is killed and two of the others have no link", async () => {
   const report = await partialLinksTrial({
     validators: 4,
     reach: 1,

@@ -1,5 +1,5 @@
-// All nodes of a network keep few blocks. They start again without those that they dropped. A node that was away for
-// long is told that nobody has its next block, and joins by snapshot once its old chain is moved away.
+// All nodes keep few blocks, and restart without the pruned ones. A node that was down for long logs that no peer has
+// its next block, and joins by snapshot once its old chain is moved away.
 
 import { renameSync } from "node:fs";
 import { join } from "node:path";
@@ -18,12 +18,12 @@ const FEW_BLOCKS = [
 let network: LocalNetwork;
 let servers: readonly LocalNode[] = [];
 
-/** It is away while the others go on. */
+/** It is down while the others continue. */
 const late = (): LocalNode => network.node(3);
 
-/** Waits until it says so, after what it had said before. */
-const says = (node: LocalNode, text: string, before = ""): Promise<void> =>
-  waitFor(`${node.plan.name} says "${text}"`, WAIT_MS, async () =>
+/** Waits for a text in the part of the log that follows `before`. */
+const untilLogged = (node: LocalNode, text: string, before = ""): Promise<void> =>
+  waitFor(`${node.plan.name} logs "${text}"`, WAIT_MS, async () =>
     node.log().slice(before.length).includes(text)
       ? { done: undefined }
       : { waiting: node.log().slice(-300) },
@@ -41,13 +41,13 @@ beforeAll(async () => {
 });
 afterAll(() => network.remove());
 
-it("goes on after a restart of all its nodes, without the blocks that they dropped", async () => {
-  // A snapshot that is offered keeps the blocks below it; it ends with its process.
+it("continues after a restart of all its nodes, without the blocks that they dropped", async () => {
+  // A snapshot that is offered keeps the blocks below it; a restart discards it.
   await Promise.all(servers.map((server) => server.end("SIGTERM")));
   const logs = servers.map((server) => server.log());
   for (const server of servers) server.start(...FEW_BLOCKS);
   for (const [i, server] of servers.entries()) {
-    await says(server, "snapshot for joining nodes is ready", logs[i]);
+    await untilLogged(server, "snapshot for joining nodes is ready", logs[i]);
     const base = await baseOf(server);
     expect(base).toBeGreaterThan(1);
     await expect(server.rpc("getblockhash", [base - 1])).rejects.toThrow("keeps blocks from");
@@ -55,17 +55,17 @@ it("goes on after a restart of all its nodes, without the blocks that they dropp
   }
 });
 
-it("tells who was away for long that nobody has its next block, and lets it join by snapshot", async () => {
+it("lets a node that was down for long report that no peer has its next block, and join by snapshot", async () => {
   const node = late();
   node.start(...FEW_BLOCKS);
-  await says(node, "SYNC_PRUNED");
+  await untilLogged(node, "SYNC_PRUNED");
   await node.end("SIGTERM");
   const data = join(network.paths.nodeDirectory(node.plan.name), "data");
   renameSync(join(data, "chain"), join(data, "chain.old"));
   const height = await network.node(0).rpc<number>("getblockcount");
   const hash = await network.node(0).rpc<string>("getblockhash", [height]);
   node.start("--trust", `${height}:${hash}`, ...FEW_BLOCKS);
-  await says(node, "joined by snapshot");
+  await untilLogged(node, "joined by snapshot");
   await node.waitForHeight(height + 1, WAIT_MS);
   expect(await baseOf(node)).toBeGreaterThan(1);
 });

@@ -1,5 +1,5 @@
-// Daemons that must not sign: a halt marker, and a sign state that is gone beside the blocks that its key
-// has signed. Each refuses with its exit code and says what to do.
+// Daemons that must not sign: one has a halt marker, and one has lost its sign state but not the blocks that its key
+// signed. Each refuses to start, with its exit code and the next step.
 
 import { execFile } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -28,7 +28,7 @@ describe("a daemon that must not sign", () => {
     await network.remove();
   });
 
-  it("refuses beside a halt marker with code 71, names the culprits, and starts when it is cleared", async () => {
+  it("exits with 71 if it has a halt marker, names the culprits, and starts when it is cleared", async () => {
     const node = network.node(3);
     const certificate = {
       type: 2,
@@ -66,7 +66,7 @@ describe("a daemon that must not sign", () => {
     await node.waitForHeight(5, WAIT_MS);
   });
 
-  it("refuses without its sign state beside blocks that its key has signed", async () => {
+  it("refuses to start without its sign state if it has blocks that its key has signed", async () => {
     const node = network.node(2);
     expect(existsSync(join(dataDir(2), "sign-state"))).toBe(true);
     rmSync(join(dataDir(2), "sign-state"));

@@ -1,5 +1,5 @@
 // A real node joins by snapshot: it takes the state from its peers, follows from there, and signs. Old blocks are
-// dropped where the configuration says so. A node that is given a wrong block to trust follows nobody.
+// pruned as configured. A node with a wrong trusted block follows no peer.
 
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ import { waitFor } from "../tools/wait-for.ts";
 const WAIT_MS = 90_000;
 const EVERY = ["--store-snapshot-every-blocks", "40"];
 const FEW_BLOCKS = ["--store-snapshot-every-blocks", "10", "--store-retain-blocks", "30"];
-/** So far below the oldest snapshot that a node offers its blocks stay (node/src/daemon/sync/chain-upkeep.ts). */
+/** A node keeps this many blocks below the oldest snapshot that it offers (node/src/daemon/sync/chain-upkeep.ts). */
 const BELOW_SNAPSHOT = 100;
 
 interface ChainInfo {
@@ -68,7 +68,7 @@ describe("a node with a trusted block", () => {
     expect(await blockHash(joiner, height)).toBe(await blockHash(network.node(0), height));
   });
 
-  it("starts again from what it has, and drops the blocks that it is not to keep", async () => {
+  it("restarts from its own data, and prunes old blocks", async () => {
     const joiner = network.node(3);
     await joiner.waitForHeight(joinedBase + BELOW_SNAPSHOT + 30, WAIT_MS);
     await joiner.end("SIGTERM");
@@ -85,7 +85,7 @@ describe("a node with a trusted block", () => {
     expect((await of(joiner)).stateroot).toBe((await of(network.node(2))).stateroot);
   });
 
-  it("follows a node that keeps all blocks where no snapshot is below the trusted one", async () => {
+  it("follows a node that keeps all blocks if no snapshot is below the trusted one", async () => {
     const joiner = network.node(3);
     await joiner.end("SIGKILL");
     rmSync(join(dataOf(3), "chain"), { recursive: true });
@@ -95,7 +95,7 @@ describe("a node with a trusted block", () => {
     expect((await infoOf(joiner)).baseHeight).toBe(1);
   });
 
-  it("follows nobody where the trusted block is another one, and bans nobody", async () => {
+  it("follows no peer if the trusted block is wrong, and bans none", async () => {
     const joiner = network.node(3);
     await joiner.end("SIGKILL");
     const height = (await recentBlock(network.node(0))).height + 5;
@@ -104,7 +104,7 @@ describe("a node with a trusted block", () => {
     // It has blocks already, and reaches the height by consensus.
     expect(await joiner.ended()).toMatchObject({ code: 70 });
     expect(joiner.log()).toContain("TRUST_MISMATCH");
-    // It has not written that block, so it ends there again.
+    // It has not written that block, so it exits there again.
     joiner.start("--trust", wrong);
     expect(await joiner.ended()).toMatchObject({ code: 70 });
     rmSync(join(dataOf(3), "chain"), { recursive: true });

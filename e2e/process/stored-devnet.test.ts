@@ -1,5 +1,5 @@
 // The stopped devnets of earlier releases (fixtures/README.md) under today's programs: everything in them is as those
-// releases reported it, and the chain goes on. A file of an unknown version is refused and left as it is.
+// releases reported it, and the chain continues. A file of an unknown version is refused and left as it is.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,8 +9,7 @@ import { type NodePlan, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type DevnetFacts, fixturePaths, releases } from "../compatibility/fixtures.ts";
-import { fromRoot } from "../tools/network/product-images.ts";
-import { LocalNode, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
@@ -111,7 +110,7 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     expect(await first.rpc("getrawmempool")).toEqual([facts.waitingTxid]);
   });
 
-  it("goes on with every sign state, and the payment that waited becomes final", async () => {
+  it("continues with every sign state, and the payment that waited becomes final", async () => {
     const { nodeId } = (await first.answer()).self;
     const peer = `--p2p-peers=${nodeId}@${first.plan.host}:${first.plan.p2pPort}`;
     for (const node of others) node.start(...addressFlags(node.plan), peer);
@@ -128,9 +127,8 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
   it("lets an account pay with its old key, and has reported no damage", async () => {
     const [, to] = facts.answers.filter(({ method }) => method === "getbalance");
     const send = ["send", String(to?.params[0]), "1", "--key", "accounts/account-3.json"];
-    const cli = fromRoot("node/src/time-cli.ts");
     const pinned = ["--genesis", "genesis.json", "--json", "-r", rpcUrlOf(first.plan)];
-    expect(await program(cli, ...send, ...pinned)).toContain('"final":true');
+    expect(await program(TIME_CLI, ...send, ...pinned)).toContain('"final":true');
     for (const node of [first, ...others])
       expect(node.log()).not.toMatch(
         /"level":"(error|fatal)"|_UNREADABLE|SIGN_STATE|cannot be read/,

@@ -3,6 +3,7 @@
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { programPath } from "../program-path.ts";
 import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
@@ -32,8 +33,8 @@ export function blocksOf(page: string, heading: string, count = 1): readonly str
 
 /** Puts `timed` and `time-cli` of this checkout into a folder. */
 export function installPrograms(folder: string): void {
-  for (const name of ["timed", "time-cli"]) {
-    const program = `'${process.execPath}' '${fromRoot("node", "src", `${name}.ts`)}'`;
+  for (const name of ["timed", "time-cli"] as const) {
+    const program = `'${process.execPath}' '${programPath(name)}'`;
     writeFileSync(join(folder, name), `#!/bin/sh\nexec ${program} "$@"\n`, { mode: 0o755 });
   }
 }

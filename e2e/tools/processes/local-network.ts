@@ -23,11 +23,12 @@ import { type Fetch, send } from "@timecoin/sdk/http";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { readStatus } from "@timecoin/sdk/ops-client";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
-import { fromRoot } from "../network/product-images.ts";
+import { programPath } from "../program-path.ts";
 import { waitFor } from "../wait-for.ts";
 import { DaemonProcess } from "./daemon-process.ts";
 
-export const TIMED = fromRoot("node/src/timed.ts");
+export const TIMED = programPath("timed");
+export const TIME_CLI = programPath("time-cli");
 
 /** The node may close an idle connection just as it is reused, so a network error is retried once. */
 const fetchAgain: Fetch = (url, request) =>

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
+import { programPath } from "../program-path.ts";
 
 export const ROOT = join(import.meta.dirname, "../../..");
 
@@ -42,7 +43,10 @@ export function start(
   [program = "", ...args]: readonly string[],
   nodeFlags: readonly string[] = [],
 ) {
-  return execa(process.execPath, [...nodeFlags, entryOf(program), ...args], {
+  // A module that a flag preloads can patch only the sources.
+  const mayBeBundled = nodeFlags.length === 0 && (program === "timed" || program === "time-cli");
+  const entry = mayBeBundled ? programPath(program) : entryOf(program);
+  return execa(process.execPath, [...nodeFlags, entry, ...args], {
     cwd: folder,
     extendEnv: false,
     env: { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/surface") },

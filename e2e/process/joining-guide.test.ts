@@ -1,5 +1,4 @@
-// The pages joining-a-network.md and troubleshooting.md of docs/operations, done as they are written, in a network
-// of this machine.
+// Runs the commands of joining-a-network.md and troubleshooting.md in docs/operations, against a local network.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -43,7 +42,7 @@ afterAll(async () => {
   await network.remove();
 });
 
-it("leads to a node that has the network's blocks, and says so", async () => {
+it("leads to a node that has the network's blocks, and reports it", async () => {
   await reader.type(makeKey);
   const { host, p2pPort } = network.node(0).plan;
   const own = yaml
@@ -53,8 +52,8 @@ it("leads to a node that has the network's blocks, and says so", async () => {
   writeFileSync(join(reader.directory, "node.yaml"), own);
   await reader.start(start);
   expect(reader.log()).toContain(`${host}:${p2pPort}`);
-  const told = await reader.type(section("joining-a-network", "Check the node"));
-  expect(told).toMatch(new RegExp(`at block [1-9][^]*${nodeId}`));
+  const printed = await reader.type(section("joining-a-network", "Check the node"));
+  expect(printed).toMatch(new RegExp(`at block [1-9][^]*${nodeId}`));
   const seen = await reader.type(section("troubleshooting", "A node is behind, or does not sync"));
   expect(seen).toMatch(new RegExp(`"sync":[^]*${nodeId}`));
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });

@@ -1,5 +1,5 @@
-// No snapshot fits, and a stranger gives a joining node block 1, and nothing after it. The node goes back to joining
-// by itself, and joins by snapshot once its peers are there.
+// No snapshot fits, and an untrusted peer sends a joining node block 1 but nothing after it. The node restarts its join
+// by itself, and joins by snapshot once its other peers respond.
 
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -31,7 +31,7 @@ async function targetOf(node: LocalNode): Promise<Target> {
   const { host, p2pPort: port } = node.plan;
   const status = await waitFor("its status", WAIT_MS, async () => {
     const done = await node.status();
-    return done === undefined ? { waiting: "no answer" } : { done };
+    return done === undefined ? { waiting: "no response" } : { done };
   });
   const { chainId, genesisHash, self } = status;
   return {
@@ -43,16 +43,16 @@ async function targetOf(node: LocalNode): Promise<Target> {
   };
 }
 
-/** A stranger that says what `answer` says. */
-async function stranger(
+/** An untrusted peer that replies with what `respond` returns. */
+async function untrustedPeer(
   node: LocalNode,
-  answer: (asked: Message) => Message | undefined,
+  respond: (request: Message) => Message | undefined,
 ): Promise<AttackerLink> {
   const one = await link(newIdentity(), await targetOf(node), "127.0.0.1");
-  if (one === undefined) throw new Error(`${node.plan.name} takes no stranger`);
+  if (one === undefined) throw new Error(`${node.plan.name} accepts no untrusted peer`);
   one.ws.on("message", (data: Buffer) => {
-    const said = answer(decodeFrame(new Uint8Array(data)));
-    if (said !== undefined) one.ws.send(encodeFrame(said));
+    const message = respond(decodeFrame(new Uint8Array(data)));
+    if (message !== undefined) one.ws.send(encodeFrame(message));
   });
   return one;
 }
@@ -60,40 +60,40 @@ async function stranger(
 /** Block 1, as a server sends it. */
 async function firstBlock(): Promise<Extract<Message, { type: "blocks" }>> {
   const came = Promise.withResolvers<Extract<Message, { type: "blocks" }>>();
-  const one = await stranger(network.node(0), (said) => {
-    if (said.type === "blocks") came.resolve(said);
+  const one = await untrustedPeer(network.node(0), (message) => {
+    if (message.type === "blocks") came.resolve(message);
     return undefined;
   });
   one.ws.send(encodeFrame({ type: "getBlocks", request: { requestId: 1, ...FIRST } }));
-  const answer = await came.promise;
+  const response = await came.promise;
   one.socket.destroy();
-  return answer;
+  return response;
 }
 
-it("goes back to joining where nobody gives the blocks after the first", async () => {
+it("joins again if no peer sends the blocks after the first", async () => {
   const first = await firstBlock();
   const trust = `20:${await network.node(0).rpc<string>("getblockhash", [20])}`;
   for (const server of servers) server.signal("SIGSTOP");
   const joiner = network.node(3);
   joiner.start("--trust", trust, ...EVERY);
-  const says = (text: string) =>
-    waitFor(`it says "${text}"`, WAIT_MS, async () =>
+  const untilLogged = (text: string) =>
+    waitFor(`the log has "${text}"`, WAIT_MS, async () =>
       joiner.log().includes(text) ? { done: undefined } : { waiting: joiner.log().slice(-300) },
     );
-  let isGiven = false;
-  const liar = await stranger(joiner, (asked) => {
-    if (asked.type === "getSnapshot")
-      return { type: "snapshot", requestId: asked.requestId, manifest: undefined };
-    if (asked.type !== "getBlocks" || isGiven) return undefined;
-    isGiven = true;
-    return { ...first, requestId: asked.request.requestId };
+  let isSent = false;
+  const withholder = await untrustedPeer(joiner, (request) => {
+    if (request.type === "getSnapshot")
+      return { type: "snapshot", requestId: request.requestId, manifest: undefined };
+    if (request.type !== "getBlocks" || isSent) return undefined;
+    isSent = true;
+    return { ...first, requestId: request.request.requestId };
   });
   const status = { height: 1_000, baseHeight: 1, blockHash: new Uint8Array(32) };
-  liar.ws.send(encodeFrame({ type: "status", status }));
-  await says("following from block 1");
-  await says("restarting to join again");
+  withholder.ws.send(encodeFrame({ type: "status", status }));
+  await untilLogged("following from block 1");
+  await untilLogged("restarting to join again");
   for (const server of servers) server.signal("SIGCONT");
-  await says("joined by snapshot");
+  await untilLogged("joined by snapshot");
   await joiner.waitForHeight(21, WAIT_MS);
-  expect(isGiven).toBe(true);
+  expect(isSent).toBe(true);
 });

@@ -1,5 +1,5 @@
-// The page docs/operations/validators.md, done as it is written: a fifth daemon joins a running chain of four,
-// signs, changes its key, and leaves again while the others go on. What they earn is spent, and proven to somebody who trusts no node.
+// Runs the commands of docs/operations/validators.md: a fifth daemon joins a running chain of four, signs, rotates its
+// key and leaves. A reward is then spent, and the payment is verified without trusting a node.
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -68,7 +68,7 @@ afterAll(async () => {
   await network.remove();
 });
 
-it("leads to a validator that signs, and out again, while the chain goes on", async () => {
+it("leads to a validator that signs, and out again, while the chain continues", async () => {
   const { directory } = reader;
   cpSync(network.paths.genesis, join(directory, "genesis.json"));
   cpSync(network.paths.accountKey("account-1"), join(directory, "payer.json"));
@@ -90,16 +90,16 @@ it("leads to a validator that signs, and out again, while the chain goes on", as
     .replace("VALIDATOR_PUBLIC_KEY", firstKey)
     .replace("NODE_PUBLIC_KEY", nodeKey);
   const admission = (await reader.type(admit)).trim();
-  const told = await reader.type(joining.replace(" register", `$& --admission ${admission}`));
+  const printed = await reader.type(joining.replace(" register", `$& --admission ${admission}`));
   const { from = 0 } = (await members()).find((member) => member.publicKey === firstKey) ?? {};
-  expect(told).toContain(`votes from ${from}`);
+  expect(printed).toContain(`votes from ${from}`);
   expect((await commitWith(firstKey)).validators).toBe(5);
 
   await reader.type(makeNextKey);
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
   writeFileSync(join(directory, "node.yaml"), `${rest}${bothKeys}`);
   await reader.start(RUN);
-  // The page asks the validator's own node.
+  // The guide calls the validator's own node.
   await reader.type(`export TIME_RPC_URL=${rpcUrlOf(reader.plan)}\n${rotate}`);
   const { publicKey = "" } = (await members()).find((member) => member.from === from) ?? {};
   expect(publicKey).not.toBe(firstKey);
@@ -116,7 +116,7 @@ it("leads to a validator that signs, and out again, while the chain goes on", as
   expect(after.signers.map((signer) => signer.publicKey)).not.toContain(publicKey);
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
 
-  // The validators of the genesis have earned for the address of their own key. No node's word is needed for that.
+  // A validator of the genesis earns rewards at the address of its own key.
   const address = network.plan.accounts[0]?.address ?? "";
   const founder = network.paths.validatorKey("node-1");
   const sent = JSON.parse(await cli("--json", "send", address, "1", "--key", founder)) as {
