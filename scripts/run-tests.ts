@@ -18,6 +18,15 @@ interface Counts {
   failures: string[];
 }
 
+const noTests = (): Counts => ({ passed: 0, failed: 0, skipped: 0, failures: [] });
+
+function add(total: Counts, counts: Counts): void {
+  total.passed += counts.passed;
+  total.failed += counts.failed;
+  total.skipped += counts.skipped;
+  total.failures.push(...counts.failures);
+}
+
 interface Level {
   readonly name: string;
   run(): Promise<Counts>;
@@ -121,36 +130,55 @@ function reasonIn(message: string): string {
   return second.startsWith("{ seed:") ? `${first} ${second}` : first;
 }
 
-/**
- * A minute of seeds that are new every day, at the lowest priority beside the other levels: it takes
- * what they leave of the cores and nothing of their time. What it prints is shown when its turn comes.
- */
-function randomSeeds(): Level {
-  const mix = ["--seed", "today", "--seconds", "60", "--nodes", "4,7,10", "--idle"];
-  const args = ["node/sim/main.ts", ...mix];
-  const child = spawn("node", args, { stdio: ["ignore", "pipe", "pipe"] });
+/** Starts a command now, as one test. Its output is shown when its turn comes. */
+function inBackground(name: string, command: string, ...args: string[]): Level {
+  const child = spawn(command, args, { stdio: ["ignore", "pipe", "pipe"] });
   const printed: Buffer[] = [];
   child.stdout.on("data", (part: Buffer) => printed.push(part));
   child.stderr.on("data", (part: Buffer) => printed.push(part));
   const ended = new Promise<number>((resolve) => {
-    child.once("error", () => resolve(1));
+    child.once("error", (error) => {
+      printed.push(Buffer.from(`${error.message}\n`));
+      resolve(1);
+    });
     child.once("close", (code) => resolve(code ?? 1));
   });
   const run = async (): Promise<Counts> => {
     const isFine = (await ended) === 0;
     process.stdout.write(Buffer.concat(printed));
-    return oneTest(isFine, `node ${args.join(" ")} failed: see its lines above`);
+    return oneTest(isFine, `${[command, ...args].join(" ")} failed: see its output above`);
   };
-  return { name: "a minute of new seeds", run };
+  return { name, run };
 }
 
-const CHECK: readonly Level[] = [
-  tool("format", "biome", "check", "."),
-  tool("lint and layers", "oxlint", "--type-aware", "--deny-warnings"),
-  tool("types", "tsc", "--noEmit"),
-  tool("dead code", "knip"),
-  vitest("unit"),
-];
+/** Seeds that change daily. At the lowest priority, they use only the CPU time that the other levels leave. */
+const newSeeds = (): Level =>
+  inBackground(
+    "a minute of new seeds",
+    "node",
+    ..."node/sim/main.ts --seed today --seconds 60 --nodes 4,7,10 --idle".split(" "),
+  );
+
+/** No tool keeps all cores busy, so the four run side by side. */
+const tools: Level = {
+  name: "format, lint, types, knip",
+  run: async () => {
+    const started = [
+      inBackground("format", "biome", "check", "."),
+      inBackground("lint", "oxlint", "--type-aware", "--deny-warnings"),
+      inBackground("types", "tsc", "--noEmit"),
+      inBackground("dead code", "knip"),
+    ];
+    const counts = noTests();
+    for (const level of started) {
+      console.log(`--> ${level.name}`);
+      add(counts, await level.run());
+    }
+    return counts;
+  },
+};
+
+const CHECK: readonly Level[] = [tools, vitest("unit")];
 
 const clusterEnv = { TIMECOIN_CLUSTER_NAME: TEST_CLUSTER };
 const cluster = (...args: string[]): Level =>
@@ -198,20 +226,17 @@ if (levels === undefined) {
   process.exit(2);
 }
 
-const total: Counts = { passed: 0, failed: 0, skipped: 0, failures: [] };
+const total = noTests();
 const summary: string[] = [];
-const beside = asked === "long" ? [] : [randomSeeds()];
+const beside = asked === "long" ? [] : [newSeeds()];
 for (const level of [...levels, ...beside]) {
   console.log(`\n==> ${level.name}`);
   const startedMs = performance.now();
   const counts = await level.run();
   const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-  total.passed += counts.passed;
-  total.failed += counts.failed;
-  total.skipped += counts.skipped;
-  total.failures.push(...counts.failures);
+  add(total, counts);
   summary.push(
-    `${counts.failed === 0 ? "ok  " : "FAIL"} ${level.name.padEnd(24)} ${seconds.padStart(7)} s`,
+    `${counts.failed === 0 ? "ok  " : "FAIL"} ${level.name.padEnd(26)} ${seconds.padStart(7)} s`,
   );
 }
 rmSync(scratch, { recursive: true, force: true });
