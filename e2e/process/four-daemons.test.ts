@@ -2,7 +2,6 @@
 
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync, rmSync } from "node:fs";
-import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
