@@ -1,3 +1,5 @@
+// A bounded cache for what the operator remembers between reconciles.
+
 import { LRUCache } from "lru-cache";
 
 /** A cache of at most `maxEntries`. It grows on demand; the library's `max` would allocate every slot at once. */
