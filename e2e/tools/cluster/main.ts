@@ -96,10 +96,12 @@ async function main(): Promise<void> {
         workers: { type: "string", default: "0" },
         yes: { type: "boolean", default: false },
         "stop-engine": { type: "boolean", default: false },
+        help: { type: "boolean", short: "h", default: false },
       },
     },
     usage,
   );
+  if (values.help) return console.log(`Usage: ${usage}`);
   const command = commands[positionals[0] ?? ""];
   if (command === undefined || positionals.length !== 1)
     throw usageFailure("expected exactly one command", usage);
