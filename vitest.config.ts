@@ -39,9 +39,15 @@ const INTEGRATION = [
   "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
 ];
 
-/** One kills the operator that all files share. The verdicts of the others depend on how long blocks take. */
+/** Its verdicts depend on how long blocks take. */
 const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
-const CLUSTER_ALONE = ["e2e/cluster/{chaos,network-life}.test.ts"];
+/**
+ * So do those of the cluster's chaos test, which also kills the operator. One light file at a time runs beside it.
+ * A file that keeps cores busy outside the cluster, as admission.test.ts does, would starve its members.
+ */
+const CLUSTER_CHAOS = ["e2e/cluster/{chaos,deletion,kube-conformance,network-life}.test.ts"];
+/** The files of a worker share the cluster's setup. A poll costs a request, or even a kubectl process. */
+const ON_CLUSTER = { isolate: false, expect: { poll: { timeout: 60_000, interval: 500 } } };
 /** These tests mostly wait for blocks and for Kubernetes, so some run side by side. */
 const beside = (maxWorkers: number, exclude: string[]) => ({ maxWorkers, exclude });
 
@@ -50,13 +56,21 @@ const BUNDLED = {
   env: { E2E_BUNDLES: BUNDLES },
 };
 
-/** The longest process tests, which are among the smallest files. */
-const LONGEST = /process\/(npm-install|snapshot|withheld-blocks|surface|validators-guide)\.test/;
+/** The longest tests, from the longest down. Some are among the smallest files. */
+const LONGEST = [
+  /process\/(npm-install|snapshot|withheld-blocks|surface|validators-guide)\.test/,
+  /cluster\/(chaos|upgrading|tasks|groups)\.test/,
+  /cluster\/(keys|recovery|network-life)\.test/,
+  /cluster\/(scaling|drift|deletion)\.test/,
+];
 
 /** A long file that starts last leaves the other workers idle. In a fresh clone, Vitest orders files by size. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => (LONGEST.test(moduleId) ? 0 : 1);
+    const rank = ({ moduleId }: TestSpecification): number => {
+      const index = LONGEST.findIndex((pattern) => pattern.test(moduleId));
+      return index === -1 ? LONGEST.length : index;
+    };
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }
 }
@@ -91,8 +105,11 @@ export default defineConfig({
         ...BUNDLED,
       }),
       project("image", ["e2e/image/**/*.test.ts"], 600_000),
-      project("cluster-alone", CLUSTER_ALONE, 900_000),
-      project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000, beside(3, CLUSTER_ALONE)),
+      project("cluster-chaos", CLUSTER_CHAOS, 900_000, { ...ON_CLUSTER, maxWorkers: 2 }),
+      project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000, {
+        ...ON_CLUSTER,
+        ...beside(3, CLUSTER_CHAOS),
+      }),
     ],
   },
 });

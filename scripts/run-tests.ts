@@ -1,5 +1,5 @@
 // `npm run check`, `npm test` and `npm run test:long`: runs the levels of docs/development/testing.md one after the
-// other, tells how long each took, and ends with one line "N passed, N failed, N skipped" over all of
+// other, prints how long each took, and ends with one line "N passed, N failed, N skipped" over all of
 // them. A tool without cases of its own (format, lint, types, dead code) counts as one test.
 //
 // Later levels still run when an earlier one fails: one run shows everything that is wrong. Each failed
@@ -181,6 +181,13 @@ const tools: Level = {
 const CHECK: readonly Level[] = [tools, vitest("unit")];
 
 const clusterEnv = { TIMECOIN_CLUSTER_NAME: TEST_CLUSTER };
+const clusterUp: Level = {
+  name: "cluster up",
+  run: async () => {
+    const script = "e2e/cluster/prepare.ts";
+    return oneTest((await execute("node", [script], clusterEnv)) === 0, `node ${script} failed`);
+  },
+};
 const cluster = (...args: string[]): Level =>
   tool(
     `cluster ${args.join(" ")}`,
@@ -200,10 +207,9 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
     vitest("process"),
     // What an interrupted run left behind may be of another recipe.
     cluster("down"),
-    cluster("up", "--yes"),
+    clusterUp,
     vitest("image", clusterEnv),
-    // It also installs the operator, which the files of the next level share.
-    vitest("cluster-alone", clusterEnv),
+    vitest("cluster-chaos", clusterEnv),
     vitest("cluster", clusterEnv),
     cluster("down", "--stop-engine"),
   ],

@@ -267,7 +267,7 @@ describe("an invalid spec", () => {
     expect(said).not.toContain("<nil>");
   });
 
-  it("is answered with one error, which names spec.suspend, if it has no validator", async () => {
+  it("is refused with one error, which names spec.suspend, if it has no validator", async () => {
     await kube.apply(smallNetwork("unseen", product, { operatorClass: "nobody" }));
     const { stderr } = await kube.run(["scale", "tcn/unseen", "--replicas=0"], {
       allowFailure: true,
@@ -279,7 +279,7 @@ describe("an invalid spec", () => {
     expect(JSON.parse(status.stdout)).toEqual({ observedGeneration: 0 });
   });
 
-  it("is told in words and with an example, not by a pattern", async () => {
+  it("is explained in words and with an example, not by a pattern", async () => {
     const said = await refusal({ chain: { id: "No Spaces", profile: "Devnet" } });
     expect(said).toContain("must be lowercase letters, digits and dashes, e.g. demo-1");
     expect(said).not.toContain("should match");
@@ -311,7 +311,7 @@ describe("an invalid spec", () => {
   });
 });
 
-// Helm 4 applies on the server. Told not to, it patches as Helm 3 does.
+// Helm 4 applies on the server. With that turned off, it patches as Helm 3 does.
 describe.each(["server-side", "client-side"])("helm upgrade after a change by hand, %s", (name) => {
   const helm = (...args: string[]) =>
     run(server.helmPath, [...args, "--kubeconfig", server.kubeconfigPath], {

@@ -8,13 +8,17 @@ import { ChaosStatusSchema } from "@timecoin/operator/internal/api/chaos";
 import { execa } from "execa";
 import { afterAll, describe, expect, it } from "vitest";
 import { formatFailure } from "../tools/coded-error.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 180_000;
+/** Lenient, because another test file shares the cores. */
+const SLO = { noProgress: "60s" };
 const CHAIN = { id: "demo", profile: "Devnet", genesis: { create: { faultInjection: true } } };
 
 const step = (name: string, length: string, fault: object) => ({
@@ -23,9 +27,9 @@ const step = (name: string, length: string, fault: object) => ({
   faults: [{ target: { count: 1 }, ...fault }],
 });
 
-/** All that a command has said where it failed. */
+/** The whole output of a command that failed. */
 const refusalOf = (command: Promise<unknown>): Promise<string> =>
-  command.then(() => "it was taken", formatFailure);
+  command.then(() => "it was accepted", formatFailure);
 
 describe("experiments on a network of four validators", () => {
   const fixture = useCluster("chaos");
@@ -48,7 +52,7 @@ describe("experiments on a network of four validators", () => {
   function chaosRun(name: string, spec: object, ...flags: readonly string[]) {
     const { cluster, namespace } = fixture().kube;
     const file = join(folder, `${name}.yaml`);
-    writeFileSync(file, JSON.stringify({ baseline: "1s", ...spec }));
+    writeFileSync(file, JSON.stringify({ baseline: "1s", slo: SLO, ...spec }));
     const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
     return execa(
       fromRoot("operator/bin/kubectl-timecoin"),
@@ -85,7 +89,7 @@ describe("experiments on a network of four validators", () => {
     await kube.apply(smallNetwork("demo", product, { chain: CHAIN, fullNodes }));
   });
 
-  it("are taken as the scenario files have them, and not with two faults in one", async () => {
+  it("are accepted as the scenario files have them, but not with two kinds in one fault", async () => {
     await kubectl("apply", "--dry-run=server", "-f", fromRoot("e2e/scenarios"));
     const steps = [step("two", "1s", { partition: {}, clock: { skew: "1s" } })];
     expect(await refusalOf(apply("two", { steps }))).toContain("needs exactly one of");
@@ -98,7 +102,7 @@ describe("experiments on a network of four validators", () => {
     await until("often", "condition=Accepted");
   });
 
-  it("are refused where they would take the quorum, unless both file and owner allow it", async () => {
+  it("are refused if they would take the quorum, unless both file and owner allow it", async () => {
     await kubectl("apply", "-f", fromRoot("e2e/scenarios/quorum-lost.yaml"));
     expect((await completed("quorum-lost")).end).toMatch(
       /^Inconclusive, Refused: .*AllowQuorumLoss/,
@@ -110,16 +114,16 @@ describe("experiments on a network of four validators", () => {
   const faultsOf = async (): Promise<number> =>
     [...(await network().nodeStatuses()).values()].flatMap(({ faults }) => faults).length;
 
-  it("are Inconclusive where the runner dies; the member comes back, and no fault stays", async () => {
+  it("are Inconclusive if the runner dies; the member comes back, and no fault stays", async () => {
     const down = step("down", "10m", { process: { action: "PodDelete" } });
     const slow = { target: { count: 1 }, network: { delay: "10ms" } };
     await apply("dies", { steps: [{ ...down, faults: [...down.faults, slow] }] });
     await until("dies", "jsonpath={.status.down[*].action}=PodDelete");
-    await expect.poll(faultsOf, { timeout: WAIT_MS, interval: 500 }).toBe(1);
+    await expect.poll(faultsOf, { timeout: WAIT_MS }).toBe(1);
     const { kube } = fixture();
     await killAllProcesses(kube, await kube.list("pods", "timecoin.dev/experiment=dies"));
     expect((await completed("dies")).end).toMatch(/^Inconclusive, RunnerFailed: .*exit code 137/);
-    await expect.poll(faultsOf, { timeout: WAIT_MS, interval: 500 }).toBe(0);
+    await expect.poll(faultsOf, { timeout: WAIT_MS }).toBe(0);
   });
 
   /** Sets spec.latency, and waits until each validator has so many faults. */
@@ -139,7 +143,7 @@ describe("experiments on a network of four validators", () => {
     const running = chaosRun("long", {
       steps: [step("slow", "10m", { network: { delay: "20ms" } })],
     });
-    await expect.poll(() => fixture().kube.find("tcx", "long"), { interval: 500 }).toBeDefined();
+    await expect.poll(() => fixture().kube.find("tcx", "long")).toBeDefined();
     await until("long", "jsonpath={.status.step.name}=slow");
     const patch = (spec: object) =>
       kubectl("patch", "tcx/long", "--type=merge", "-p", JSON.stringify({ spec }));
@@ -156,7 +160,7 @@ describe("experiments on a network of four validators", () => {
     await setLatency(null, 0);
   });
 
-  it("are Passed where the network bears a killed leader and a partition", async () => {
+  it("are Passed if the network tolerates a killed leader and a partition", async () => {
     const before = (await network().pods()).map(({ metadata }) => metadata.uid);
     const { exitCode, all } = await chaosRun("twice", {
       load: { ratePerSecond: 5, conflictingPermille: 100, invalidPermille: 100 },
@@ -184,9 +188,9 @@ describe("experiments on a network of four validators", () => {
     expect(JSON.parse(saved("report.json"))).toMatchObject({ outcome: "Passed" });
   });
 
-  it("are Failed where a service level does not hold, also under the name of one that Passed", async () => {
+  it("are Failed if a service level does not hold, also under the name of one that Passed", async () => {
     const steps = [step("frozen", "5s", { process: { action: "Pause" } })];
-    const spec = { load: { ratePerSecond: 5 }, steps, slo: { finalityP99: "1ms" } };
+    const spec = { load: { ratePerSecond: 5 }, steps, slo: { ...SLO, finalityP99: "1ms" } };
     const { exitCode, all, stdout } = await chaosRun("twice", spec, "--replace", "--json");
     expect(exitCode, all).toBe(1);
     for (const json of [stdout, saved("report.json")])
@@ -221,10 +225,28 @@ describe("experiments on a network of four validators", () => {
     await expect.poll(() => network().pods(), { timeout: WAIT_MS }).toHaveLength(5);
   });
 
-  it("have been made by that schedule meanwhile, which keeps one and tells its verdict", async () => {
+  it("have been made by that schedule meanwhile, which keeps one and reports its verdict", async () => {
     await kubectl("wait", "tcx/often", "--for=condition=Passed=False", `--timeout=${WAIT_MS}ms`);
     const runs = () => fixture().kube.list("tcx", "timecoin.dev/schedule=often");
     await kubectl("patch", "tcx/often", "--type=merge", "-p", '{"spec":{"abort":true}}');
-    await expect.poll(runs, { timeout: WAIT_MS, interval: 500 }).toHaveLength(1);
+    await expect.poll(runs, { timeout: WAIT_MS }).toHaveLength(1);
+  });
+
+  it("leave a network that continues while the operator is killed, which restarts and reports", async () => {
+    const operator = new KubeAccess(fixture().kube.cluster, OPERATOR_NAMESPACE);
+    const pods = await operator.list("pods", "app.kubernetes.io/name=timecoin-operator");
+    expect(pods.length).toBeGreaterThan(0);
+    await killAllProcesses(operator, pods);
+    const later = (await network().waitForHeight(1, WAIT_MS)) + 5;
+    await network().waitForHeight(later, WAIT_MS);
+    const reported = async () =>
+      ((await network().object())?.status?.["chain"] as { height?: number } | undefined)?.height;
+    await expect.poll(reported, { timeout: WAIT_MS }).toBeGreaterThan(later);
+    await network().waitForCondition("Quorate", "True", WAIT_MS);
+    // A later file that found no available operator would install it again.
+    await operator.run(
+      ["wait", "deployment/timecoin-operator", "--for=condition=Available", "--timeout=120s"],
+      { timeoutMs: WAIT_MS },
+    );
   });
 });

@@ -51,7 +51,7 @@ describe("the charts", () => {
     expect(stdout).toContain("timecoinnetwork.timecoin.dev/");
   });
 
-  it("timecoin-operator may read Secrets in one namespace, unless it is told to serve all", async () => {
+  it("timecoin-operator may read Secrets in one namespace, unless it is set to serve all", async () => {
     const clusterWide = async (...args: string[]): Promise<readonly string[]> => {
       const objects = parseAllDocuments(await template("timecoin-operator", ...args));
       const roles = objects.map((object) => object.toJS() as Role | null);

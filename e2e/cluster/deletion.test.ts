@@ -11,6 +11,8 @@ import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 180_000;
+/** Kubernetes collects the objects of every member alike, so one is enough. */
+const SINGLE = { replicas: 1, allowNoFaultTolerance: true };
 
 describe("deleting a network", () => {
   const fixture = useCluster("deletion");
@@ -20,20 +22,19 @@ describe("deleting a network", () => {
   let heightBefore = 0;
   let publicKeys: readonly string[] = [];
 
-  /** A network is Quorate before its last member answers. */
-  const allFour = () => network().waitForMembers(4, WAIT_MS);
+  const members = () => network().waitForMembers(1, WAIT_MS);
   const keysOf = (statuses: readonly NodeStatus[]) =>
     statuses.map(({ self }) => self.publicKey ?? "").sort();
 
   const apply = async (): Promise<void> => {
-    await fixture().kube.apply(smallNetwork("kept", fixture().product));
+    await fixture().kube.apply(smallNetwork("kept", fixture().product, { validators: SINGLE }));
     await network().waitForCondition("Quorate", "True", WAIT_MS);
   };
 
   it("removes everything but key Secrets, treasury, genesis and claims", async () => {
     await apply();
     await network().waitForHeight(5, WAIT_MS);
-    const statuses = await allFour();
+    const statuses = await members();
     publicKeys = keysOf(statuses);
     genesisHash = statuses[0]?.genesisHash ?? "";
     heightBefore = Math.max(...statuses.map((status) => status.height));
@@ -55,19 +56,19 @@ describe("deleting a network", () => {
     const secrets = await kube.list("secrets", selector);
     expect(secrets.map(({ metadata }) => metadata.name).sort()).toEqual([
       "kept-treasury",
-      ...[0, 1, 2, 3].map((index) => `kept-val-${index}-keys`),
+      "kept-val-0-keys",
     ]);
-    expect(await kube.list("persistentvolumeclaims", selector)).toHaveLength(4);
+    expect(await kube.list("persistentvolumeclaims", selector)).toHaveLength(1);
     expect(await kube.find("configmap", "kept-genesis")).toBeDefined();
   });
 
-  it("goes on with the same chain when it is applied again", async () => {
+  it("continues the same chain when it is applied again", async () => {
     await apply();
     await network().waitForHeight(heightBefore + 1, WAIT_MS);
-    for (const status of await allFour()) expect(status.genesisHash).toBe(genesisHash);
+    for (const status of await members()) expect(status.genesisHash).toBe(genesisHash);
   });
 
-  it("makes a new genesis with the same identities where all claims are gone", async () => {
+  it("makes a new genesis with the same identities if all claims are gone", async () => {
     const { kube } = fixture();
     await network().delete();
     await kube.run(["delete", "persistentvolumeclaims", "-l", selector, "--wait=true"], {
@@ -75,7 +76,7 @@ describe("deleting a network", () => {
     });
     await apply();
     await network().waitForHeight(1, WAIT_MS);
-    const statuses = await allFour();
+    const statuses = await members();
     for (const status of statuses) expect(status.genesisHash).not.toBe(genesisHash);
     expect(keysOf(statuses)).toEqual(publicKeys);
   });
@@ -85,7 +86,7 @@ describe("deleting a network", () => {
     const doomed = new NetworkHandle(kube, "doomed");
     const withPolicy = (deletionPolicy: string) =>
       smallNetwork("doomed", product, {
-        validators: { replicas: 1, allowNoFaultTolerance: true, keys: { deletionPolicy } },
+        validators: { ...SINGLE, keys: { deletionPolicy } },
         template: {
           resources: { requests: { cpu: "50m", memory: "96Mi" } },
           storage: { deletionPolicy },
@@ -118,7 +119,7 @@ describe("deleting a network", () => {
     await follow("scaling", "Who pays");
     await kube.run(["create", "secret", "generic", "unrelated"]);
     const membership = { treasurySecretRef: { name: "bank" } };
-    const validators = { replicas: 1, allowNoFaultTolerance: true, membership };
+    const validators = { ...SINGLE, membership };
     await kube.apply(smallNetwork("demo", product, { validators }));
     await waitFor("the genesis is made", WAIT_MS, async () =>
       (await kube.find("configmap", "demo-genesis")) ? { done: undefined } : { waiting: "none" },

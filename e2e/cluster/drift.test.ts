@@ -35,7 +35,7 @@ describe("a network that somebody edits", () => {
   beforeAll(async () => {
     await fixture().kube.apply(smallNetwork("demo", fixture().product));
     await network().waitForCondition("Ready", "True", WAIT_MS);
-    // Until all first pods have answered, their StatefulSets still change.
+    // Until all first pods have responded, their StatefulSets still change.
     await network().waitForHeight(5, WAIT_MS);
     await waitFor("the StatefulSets are settled", WAIT_MS, async () => {
       const sets = JSON.stringify(await fixture().kube.list("statefulsets"));
@@ -48,7 +48,7 @@ describe("a network that somebody edits", () => {
     expect(before.size).toBeGreaterThan(20);
     await editAll();
     await isAsBefore();
-    const events = async () => (await fixture().kube.run(["get", "events", "-o", "json"])).stdout;
+    const events = async () => JSON.stringify(await fixture().kube.list("events"));
     // A busy operator finds several edits at once, and names them in one event.
     await expect
       .poll(events)
@@ -88,7 +88,7 @@ describe("a network that somebody edits", () => {
     await isAsBefore();
   });
 
-  it("is as it was also where it happens during a rollout", async () => {
+  it("is restored also if the edits happen during a rollout", async () => {
     const change = async (cpu: string) => {
       const resources = { requests: { cpu, memory: "96Mi" } };
       const change = JSON.stringify({ spec: { template: { resources } } });

@@ -1,4 +1,4 @@
-// What docs/operations/keys.md and joining-a-network.md tell a person to do, on one chain. Three members and a bare
+// The commands of docs/operations/keys.md and joining-a-network.md, on one chain. Three members and a bare
 // pod begin it in another namespace. The bare validator moves into a network of its own. A copy of that gets no pod.
 
 import { createHash } from "node:crypto";
@@ -9,12 +9,12 @@ import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file"
 import { genesisValidatorOf } from "@timecoin/protocol/genesis/possession";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { followGuide, installPrograms } from "../tools/network/guides.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../tools/network/operator-release.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { DirectAccess } from "./direct-access.ts";
+import { emptyNamespace, releaseNamespace, smallNetwork, useCluster } from "./setup.ts";
 
 const ELSEWHERE = "keys-elsewhere";
 const WAIT_MS = 240_000;
@@ -69,7 +69,7 @@ describe("keys and chains from elsewhere", () => {
   const fixture = useCluster("keys");
   const atHand = mkdtempSync(join(tmpdir(), "timecoin-keys-"));
   const variables: Record<string, string> = { CHAIN: "home", PROFILE: "Devnet" };
-  const far = () => new KubeAccess(fixture().kube.cluster, ELSEWHERE);
+  const far = () => new DirectAccess(fixture().kube.cluster, ELSEWHERE);
   const home = () => new NetworkHandle(far(), "home");
   const demo = (kube = fixture().kube) => new NetworkHandle(kube, "demo");
   const follow = (page: string, heading: string, kube = fixture().kube) => {
@@ -85,7 +85,7 @@ describe("keys and chains from elsewhere", () => {
   };
 
   beforeAll(async () => {
-    await far().ensureNamespace();
+    await emptyNamespace(fixture().kube.cluster, ELSEWHERE);
     const cli = join(atHand, "time-cli");
     installPrograms(atHand);
     for (const file of ["validator-key.json", "node-key.json"])
@@ -94,9 +94,7 @@ describe("keys and chains from elsewhere", () => {
   });
   afterAll(async () => {
     rmSync(atHand, { recursive: true });
-    await far().run(["delete", "namespace", ELSEWHERE, "--ignore-not-found"], {
-      timeoutMs: WAIT_MS,
-    });
+    await releaseNamespace(far());
   });
 
   const from = { configMapRef: { name: "given" }, sha256: "0".repeat(64) };
@@ -112,7 +110,7 @@ describe("keys and chains from elsewhere", () => {
     ],
     ["another name", { from: { ...from, configMapRef: { name: "bad-genesis" } } }, imported],
     ["must be at least 4", {}, imported],
-  ])("the API server refuses a spec and says: %s", async (words, genesis, validators) => {
+  ])("the API server refuses a spec with: %s", async (words, genesis, validators) => {
     const { kube, product } = fixture();
     const chain = { id: "bad", profile: "Devnet", genesis };
     const input = JSON.stringify(smallNetwork("bad", product, { chain, validators }));
@@ -204,12 +202,17 @@ describe("keys and chains from elsewhere", () => {
     expect(await kube.find("pod", "demo-val-0-0")).toBeUndefined();
   });
 
-  it("starts members again that refuse an old genesis, and vouches for them", async () => {
-    const kube = new KubeAccess(fixture().kube.cluster, "keys-old");
-    await kube.ensureNamespace();
-    onTestFinished(async () => {
-      await kube.run(["delete", "namespace", "keys-old", "--wait=false"]);
+  it("leaves no reservation of a deleted namespace", async () => {
+    await far().run(["delete", "namespace", ELSEWHERE, "--wait=false"]);
+    await until("all are released", async () => {
+      const all = await fixture().kube.list("tckey");
+      return !all.some(({ spec }) => JSON.stringify(spec).includes(ELSEWHERE));
     });
+  });
+
+  it("starts members again that refuse an old genesis, and vouches for them", async () => {
+    const kube = await emptyNamespace(fixture().kube.cluster, "keys-old");
+    onTestFinished(() => releaseNamespace(kube));
     const seedIn = (file: string) => readSeedFile(join(atHand, file)).seed;
     const seeds = {
       validatorSeed: seedIn("validator-key.json"),
@@ -234,13 +237,5 @@ describe("keys and chains from elsewhere", () => {
       async () => !JSON.stringify(await kube.list("statefulsets")).includes("--old-trust"),
     );
     expect(await demo(kube).lives()).toEqual(lives);
-  });
-
-  it("leaves no reservation of a deleted namespace", async () => {
-    await far().run(["delete", "namespace", ELSEWHERE, "--wait=false"]);
-    await until("all are released", async () => {
-      const all = await fixture().kube.list("tckey");
-      return !all.some(({ spec }) => JSON.stringify(spec).includes(ELSEWHERE));
-    });
   });
 });

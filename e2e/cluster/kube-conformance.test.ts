@@ -6,21 +6,20 @@ import { kubeEndpoint } from "@timecoin/operator/kube/connection/endpoint";
 import { loadKubeConfig } from "@timecoin/operator/kube/connection/kubeconfig";
 import { KubeHttp } from "@timecoin/operator/kube/http";
 import { ensureCluster } from "../tools/cluster/cluster.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
+import { emptyNamespace } from "./setup.ts";
 
 const NAMESPACE = "conformance";
 
 describeKubeConformance("kind", async () => {
   const cluster = await ensureCluster({ name: process.env["TIMECOIN_CLUSTER_NAME"], yes: true });
-  const access = new KubeAccess(cluster, NAMESPACE);
-  await access.ensureNamespace();
+  const access = await emptyNamespace(cluster, NAMESPACE);
   const { kubeconfigPath: path, context } = cluster;
   const endpoint = kubeEndpoint(loadKubeConfig({ path, context }));
   return {
     http: new KubeHttp({ endpoint, clock: systemClock, random: Math.random }),
     namespace: NAMESPACE,
     dispose: async () => {
-      await access.run(["delete", "namespace", NAMESPACE, "--wait=true"], { timeoutMs: 120_000 });
+      await access.run(["delete", "namespace", NAMESPACE, "--wait=false"]);
     },
   };
 });

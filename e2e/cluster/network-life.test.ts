@@ -1,132 +1,140 @@
-// From apply to a chain that commits, crashes that do not stop it, full nodes that join without a
-// restart of any member, and a transaction that becomes final.
+// The network of docs/ci.md from creation to deletion. In between: the troubleshooting guide's commands, a full node
+// that joins, a validator that crashes, and the NetworkPolicy on a cluster that enforces it.
 
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { type ObjectReader, waitForNetwork } from "@timecoin/operator/internal/client/client";
-import { describe, expect, it } from "vitest";
-import { Faucet } from "../tools/network/faucet.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
-import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { followGuide } from "../tools/network/guides.ts";
+import type { KubeAccess } from "../tools/network/kube-access.ts";
+import { NetworkHandle, OPS_PORT, RPC_PORT } from "../tools/network/network-handle.ts";
 import { killPodProcesses } from "../tools/network/pod-processes.ts";
-import { waitFor } from "../tools/wait-for.ts";
-import { smallNetwork, useCluster } from "./setup.ts";
+import { emptyNamespace, releaseNamespace, useCluster } from "./setup.ts";
 
 const NAMESPACE = "life";
-const QUORATE_MS = 180_000;
+const WAIT_MS = 360_000;
+const P2P_PORT = 24100;
 
-describe("a network of four validators", () => {
+/** No load and no time limits, because other test files share the cores. */
+const EXPERIMENT = `
+baseline: 1s
+steps: [{name: cut, for: 10s, faults: [{target: {count: 1}, partition: {}}]}]
+slo: {noProgress: 60s}
+`;
+
+/** Prints the ports of a host that accept a connection. A policy drops packets, so a closed port times out. */
+const CALLER = `
+const [host, ...ports] = process.argv.slice(1);
+const accepts = (port) => new Promise((resolve) => {
+  const socket = require("node:net").connect({ host, port, timeout: 2000 });
+  const end = (open) => () => { socket.destroy(); resolve(open); };
+  socket.on("connect", end(true)).on("error", end(false)).on("timeout", end(false));
+});
+Promise.all(ports.map(accepts)).then((open) => console.log(JSON.stringify(ports.filter((_, i) => open[i]).map(Number))));
+`;
+
+describe("the network of a pipeline", () => {
   const fixture = useCluster(NAMESPACE);
   const network = () => new NetworkHandle(fixture().kube, "demo");
-  let faucet: Faucet;
+  const atHand = mkdtempSync(join(tmpdir(), "timecoin-pipeline-"));
+  afterAll(() => rmSync(atHand, { recursive: true }));
+
+  const follow = (page: string, heading: string) =>
+    followGuide(fixture().kube, heading, {
+      page,
+      member: "val-0",
+      tag: fixture().product.tag,
+      atHand,
+      variables: { IMAGE: fixture().product.repository, EXPERIMENT: "cut.yaml" },
+      timeoutMs: WAIT_MS,
+    });
 
   const api: ObjectReader = {
-    getNamespacedCustomObject: async ({ plural, name }) =>
-      JSON.parse((await fixture().kube.run(["get", plural, name, "-o", "json"])).stdout),
+    getNamespacedCustomObject: ({ plural, name }) => fixture().kube.find(plural, name),
     listNamespacedCustomObject: async ({ plural, labelSelector }) => ({
       items: await fixture().kube.list(plural, labelSelector),
     }),
   };
   const once = (until: "serving" | "caughtUp" | "ready") =>
-    waitForNetwork(api, { namespace: NAMESPACE, name: "demo" }, { until, timeoutMs: QUORATE_MS });
+    waitForNetwork(api, { namespace: NAMESPACE, name: "demo" }, { until, timeoutMs: WAIT_MS });
 
-  it("is Quorate after kubectl apply, with all four signing", async () => {
-    const { kube, product } = fixture();
-    faucet = await Faucet.ensure(kube, "demo");
-    await kube.apply(
-      smallNetwork("demo", product, {
-        chain: {
-          id: "demo",
-          profile: "Devnet",
-          genesis: { create: { allocations: faucet.allocations("1000000") } },
-        },
-      }),
-    );
-    await network().waitForCondition("Quorate", "True", QUORATE_MS);
+  it("is Ready after kubectl apply, with four members on one chain", async () => {
+    await follow("ci.md", "Create");
+    expect(await follow("ci.md", "Wait")).toContain("demo-rpc.life.svc");
     await once("ready");
     expect((await once("serving")).endpoints).toEqual({ rpc: "http://demo-rpc.life.svc:24101" });
-    const statuses = await network().waitForMembers(4, QUORATE_MS);
+    const statuses = await network().waitForMembers(4, WAIT_MS);
     expect(new Set(statuses.map((status) => status.genesisHash)).size).toBe(1);
   });
 
-  it("shows in kubectl get what an SRE asks first", async () => {
+  it("shows its state in kubectl get and in the troubleshooting commands", async () => {
     const { stdout } = await fixture().kube.run(["get", "tcn", "demo"]);
-    expect(stdout.split("\n")[0]?.split(/\s{2,}/)).toEqual(
-      expect.arrayContaining([
-        "NAME",
-        "READY",
-        "QUORATE",
-        "MARGIN",
-        "VALIDATORS",
-        "HEIGHT",
-        "VERSION",
-        "AGE",
-      ]),
-    );
+    const columns = "NAME READY QUORATE MARGIN VALIDATORS HEIGHT VERSION AGE".split(" ");
+    expect(stdout.split("\n")[0]?.split(/\s{2,}/)).toEqual(expect.arrayContaining(columns));
+    expect(await follow("troubleshooting", "Ready is False")).toMatch(/^Accepted=True Valid: /m);
+    expect(await follow("troubleshooting", "The chain is halted")).toContain("val-3");
   });
 
-  it("makes a transaction final on every node", async () => {
-    const to = Faucet.newAddress();
-    const sent = await faucet.send(network(), to, "12.5");
-    await waitFor("the receiver's balance", 30_000, async () => {
-      const { amount } = await network().rpc<{ amount: string }>("getbalance", [to]);
-      return Number(amount) === 12.5 ? { done: undefined } : { waiting: amount };
-    });
-    expect(sent.height).toBeGreaterThan(0);
+  it("passes an experiment, and gives a diagnosis", async () => {
+    writeFileSync(join(atHand, "cut.yaml"), EXPERIMENT);
+    expect(await follow("ci.md", "Test")).toContain("Passed");
+    expect(await follow("ci.md", "Collect")).toContain("diagnosis.json");
   });
 
-  it("adds three full nodes without a restart of any running pod", async () => {
-    const { kube } = fixture();
+  it("adds a full node without a restart of any running pod", async () => {
     const before = await network().lives();
-    await kube.run([
-      "patch",
-      "timecoinnetworks",
-      "demo",
-      "--type=merge",
-      "-p",
-      JSON.stringify({ spec: { fullNodes: [{ name: "rpc", replicas: 3 }] } }),
-    ]);
+    const patch = JSON.stringify({ spec: { fullNodes: [{ name: "rpc", replicas: 1 }] } });
+    await fixture().kube.run(["patch", "tcn/demo", "--type=merge", "-p", patch]);
     await once("caughtUp");
     const following = async () =>
       [...(await network().nodeStatuses()).values()].filter(
         ({ sync, height }) => sync.state === "caughtUp" && height > 0,
       );
-    await expect.poll(following).toHaveLength(7);
-    const after = await network().lives();
-    expect(Object.keys(after)).toHaveLength(7);
-    expect(after).toEqual(expect.objectContaining(before));
+    await expect.poll(following).toHaveLength(5);
+    expect(await network().lives()).toEqual({ ...before, "demo-rpc-0-0": expect.any(String) });
   });
 
-  it("goes on while a validator is killed with SIGKILL, which comes back and signs", async () => {
-    const [victim] = (await network().pods()).filter((pod) => pod.metadata.name.includes("-val-2"));
-    if (victim === undefined) throw new Error("there is no pod of val-2");
-    const before = (await network().nodeStatus(victim.metadata.name)).height;
+  it("continues while a validator is killed with SIGKILL, which restarts and signs", async () => {
+    const victim = await fixture().kube.find("pod", "demo-val-2-0");
+    if (victim === undefined) throw new Error("val-2 has no pod");
+    const { height } = await network().nodeStatus("demo-val-2-0");
     await killPodProcesses(fixture().kube, victim);
-    await network().waitForHeight(before + 5, 60_000);
-    await waitFor("the killed validator signs again", 120_000, async () => {
-      const status = await network().nodeStatus(victim.metadata.name);
-      return status.self.lastSignedHeight > before
-        ? { done: undefined }
-        : { waiting: `signed ${status.self.lastSignedHeight}` };
-    });
+    await network().waitForHeight(height + 5, WAIT_MS);
+    const { self } = await network().waitForSigning("demo-val-2-0", WAIT_MS);
+    expect(self.lastSignedHeight).toBeGreaterThan(height + 5);
   });
 
-  it("goes on while the operator is killed, which comes back and reports", async () => {
-    const operator = new KubeAccess(fixture().kube.cluster, OPERATOR_NAMESPACE);
-    const pods = await operator.list("pods", "app.kubernetes.io/name=timecoin-operator");
-    expect(pods.length).toBeGreaterThan(0);
-    const before = await network().waitForHeight(1, 60_000);
-    for (const pod of pods) await killPodProcesses(operator, pod);
-    await network().waitForHeight(before + 5, 60_000);
-    await waitFor("the operator reports a later height", 300_000, async () => {
-      const object = await network().object();
-      const { chain } = (object?.status ?? {}) as { chain?: { height?: number } };
-      return (chain?.height ?? 0) > before + 5
-        ? { done: undefined }
-        : { waiting: `height ${chain?.height}` };
-    });
-    await network().waitForCondition("Quorate", "True", 60_000);
-    // Each later file that finds no available operator would install it, all at the same time.
-    const available = ["wait", "deployment/timecoin-operator", "--for=condition=Available"];
-    await operator.run([...available, "--timeout=120s"], { timeoutMs: QUORATE_MS });
+  /** Starts an idle pod, and returns a function that lists the ports of a member that the pod can reach. */
+  async function startCaller(kube: KubeAccess): Promise<() => Promise<unknown>> {
+    const { repository, tag } = fixture().product;
+    const command = ["node", "-e", "setInterval(() => {}, 60_000)"];
+    const containers = [{ name: "caller", image: `${repository}:${tag}`, command }];
+    const spec = { containers, terminationGracePeriodSeconds: 0 };
+    await kube.apply({ apiVersion: "v1", kind: "Pod", metadata: { name: "caller" }, spec });
+    const ready = ["wait", "--for=condition=Ready", "pod/caller", "--timeout=120s"];
+    await kube.run(ready, { timeoutMs: WAIT_MS });
+    const member = `demo-val-0-0.demo-p2p.${NAMESPACE}.svc.cluster.local.`;
+    const ports = [P2P_PORT, RPC_PORT, OPS_PORT].map(String);
+    const call = ["exec", "caller", "--", "node", "-e", CALLER, member, ...ports];
+    return async () => JSON.parse((await kube.run(call)).stdout);
+  }
+
+  it("opens each port only to the pods that its NetworkPolicy names", async () => {
+    const { kube } = fixture();
+    const elsewhere = await emptyNamespace(kube.cluster, `${NAMESPACE}-elsewhere`);
+    onTestFinished(() => releaseNamespace(elsewhere));
+    const [near, far] = await Promise.all([startCaller(kube), startCaller(elsewhere)]);
+    // The policy agent learns of a pod, or of its new label, a moment later.
+    await expect.poll(near).toEqual([RPC_PORT]);
+    await expect.poll(far).toEqual([]);
+    await elsewhere.run(["label", "pod/caller", "app.kubernetes.io/name=prometheus"]);
+    await expect.poll(far).toEqual([OPS_PORT]);
+  });
+
+  it("leaves no key or claim when it is deleted", async () => {
+    await follow("ci.md", "Delete");
+    const left = () => fixture().kube.list("secrets,pvc", "timecoin.dev/network=demo");
+    await expect.poll(left, { timeout: WAIT_MS }).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-// What docs/operations/recovery.md tells a person to do, run as it stands there on a network that has lost
+// The commands of docs/operations/recovery.md, each run as printed on a network that has lost
 // just that. And what an edit or a deletion of a child comes to on a real API server.
 
 import { randomUUID } from "node:crypto";
@@ -21,7 +21,10 @@ describe("a network that loses parts of itself", () => {
 
   beforeAll(async () => {
     const { kube, product } = fixture();
-    await kube.apply(smallNetwork("demo", product));
+    // Larger than the prepared volumes, so that the provisioner creates these and deletes them with their claims.
+    const resources = { requests: { cpu: "50m", memory: "96Mi" }, limits: { memory: "512Mi" } };
+    const template = { resources, storage: { size: "2Gi" } };
+    await kube.apply(smallNetwork("demo", product, { template }));
     await network().waitForCondition("Ready", "True", WAIT_MS);
   });
 
@@ -33,7 +36,7 @@ describe("a network that loses parts of itself", () => {
 
   const signsAgain = (pod: string) => network().waitForSigning(pod, WAIT_MS);
 
-  it("refuses to delete a key or a claim in use, and says what confirms it", async () => {
+  it("refuses to delete a key or a claim in use, and names what confirms it", async () => {
     for (const object of [
       "secret/demo-val-2-keys",
       "secret/demo-treasury",
@@ -139,7 +142,7 @@ describe("a network that loses parts of itself", () => {
     await signsAgain("demo-val-0-0");
   });
 
-  it("goes on after a validator has lost its claim for good", async () => {
+  it("continues after a validator has lost its claim permanently", async () => {
     await kubectl("annotate", "pvc/demo-val-3-data", CONFIRMED);
     await kubectl("delete", "pvc/demo-val-3-data", "--wait=false");
     await kubectl("delete", "pod/demo-val-3-0");
@@ -163,7 +166,7 @@ describe("a network that loses parts of itself", () => {
     },
   );
 
-  it("keeps its cluster from being made anew, although no Secret has a label", async () => {
+  it("keeps its cluster from being recreated, although no Secret has a label", async () => {
     const { kube } = fixture();
     await kube.run(["label", "secrets", "--all", "timecoin.dev/network-"]);
     expect(await holdsKeys(kube.cluster)).toBe(true);

@@ -3,10 +3,11 @@
 
 import { describe, expect, it } from "vitest";
 import { ToolingError } from "../tools/coded-error.ts";
-import { Faucet } from "../tools/network/faucet.ts";
+import { Faucet, type FinalPayment } from "../tools/network/faucet.ts";
 import { followGuide } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
+import { ApiError } from "./direct-access.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const NAMESPACE = "scaling";
@@ -22,7 +23,7 @@ describe("a network of four validators", () => {
     return followGuide(fixture().kube, heading, run);
   };
 
-  it("is Ready", async () => {
+  it("is Ready, and makes a payment final", async () => {
     const { kube, product } = fixture();
     faucet = await Faucet.ensure(kube, "demo");
     const genesis = {
@@ -31,15 +32,22 @@ describe("a network of four validators", () => {
     const chain = { id: "demo", profile: "Testnet", genesis };
     await kube.apply(smallNetwork("demo", product, { chain }));
     await network().waitForCondition("Ready", "True", READY_MS);
+    // The Service gets its endpoints a moment after the pods are Ready.
+    await expect.poll(() => network().rpc("getblockchaininfo")).toBeDefined();
+    const to = Faucet.newAddress();
+    expect((await pay(to, "12.5")).height).toBeGreaterThan(0);
+    const balance = () => network().rpc<{ amount: string }>("getbalance", [to]);
+    await expect.poll(async () => Number((await balance()).amount)).toBe(12.5);
   });
 
   /** A call may fail on its way through the API server. Then it is made once more, as a wallet does. */
-  async function pay(): Promise<void> {
+  async function pay(to = Faucet.newAddress(), amount = "1"): Promise<FinalPayment> {
     try {
-      await faucet.send(network(), Faucet.newAddress(), "1");
+      return await faucet.send(network(), to, amount);
     } catch (error) {
-      if (!(error instanceof ToolingError) || error.code !== "RUN_FAILED") throw error;
-      await faucet.send(network(), Faucet.newAddress(), "1");
+      const isFromKubectl = error instanceof ToolingError && error.code === "RUN_FAILED";
+      if (!isFromKubectl && !(error instanceof ApiError)) throw error;
+      return await faucet.send(network(), to, amount);
     }
   }
 
@@ -80,7 +88,7 @@ describe("a network of four validators", () => {
       return found === null ? { waiting: table } : { done: found };
     });
 
-  it("says what a newcomer waits for, where the treasury is not the one of the genesis, and that one is lost", async () => {
+  it("reports what a joining validator waits for, if the treasury of the genesis is lost and another is named", async () => {
     const patch = (validators: object) =>
       fixture().kube.run([
         "patch",

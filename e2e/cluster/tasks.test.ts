@@ -88,25 +88,25 @@ describe("tasks on a network of four", () => {
     const saved = /saved (blocks 1 to \d+)/.exec(
       await follow("backup", "Back up the chain", { member: "val-0" }),
     );
-    const told = await approve(await follow("backup", "Restore a member", { member: "val-2" }));
-    expect(told).toContain("a sign state too");
+    const output = await approve(await follow("backup", "Restore a member", { member: "val-2" }));
+    expect(output).toContain("a sign state too");
     const claim = await kubectl("get", "pvc/demo-backup-1", "-o=jsonpath={.metadata.annotations}");
-    expect(claim.stdout).toContain(`last-hash":"${/has the hash (\w+)/.exec(told)?.[1]}"`);
-    expect(told).toContain(`restored ${saved?.[1]};`);
+    expect(claim.stdout).toContain(`last-hash":"${/has the hash (\w+)/.exec(output)?.[1]}"`);
+    expect(output).toContain(`restored ${saved?.[1]};`);
     const back = await network().waitForSigning("demo-val-2-0", WAIT_MS);
     expect(back.self).toMatchObject({ signState: "kept", notSigning: null });
   });
 
   it("checks a backup before it deletes a claim for it", async () => {
     const backup = { claimName: "demo-backup-1" };
-    await create("anew", {
+    await create("fresh", {
       action: "Restore",
       member: "val-0",
       source: "Backup",
       backup,
       newClaim: true,
     });
-    expect(await approve("tct/anew")).toContain("step: Check the backup");
+    expect(await approve("tct/fresh")).toContain("step: Check the backup");
     // Where a block is late, the task ends before its member signs. The next test needs this sign state.
     await network().waitForSigning("demo-val-0-0", WAIT_MS);
   });

@@ -1,4 +1,4 @@
-// The commands of the guides to upgrades and to daily work, run as they stand there on a real network.
+// The commands of the guides to upgrades and to daily work, run as printed on a real network.
 
 import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";

@@ -1,5 +1,5 @@
 // Four containers from the node's image, as an operator of any container platform would run them: non-
-// root, read-only root file system, one killed and one told to stop; the chain goes on and both return.
+// root, read-only root file system, one killed and one stopped by SIGTERM; the chain continues and both return.
 
 import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -144,7 +144,7 @@ describe("the node's image", () => {
     for (let i = 0; i < NODES; i++) await waitUntilSigning(i, 3);
   });
 
-  it("goes on when one is killed with SIGKILL, which comes back and signs", async () => {
+  it("continues when one is killed with SIGKILL, which comes back and signs", async () => {
     const before = (await statusOf(1))?.height ?? 0;
     await engine(["kill", "--signal", "KILL"], 0);
     expect(await exitCodeOf(0)).toBe("137");
@@ -153,7 +153,7 @@ describe("the node's image", () => {
     await waitUntilSigning(0, before + 5);
   });
 
-  it("goes on when one is told to stop, which ends with code 0, comes back and signs", async () => {
+  it("continues when one gets SIGTERM, which ends with code 0, comes back and signs", async () => {
     const before = (await statusOf(1))?.height ?? 0;
     await engine(["kill", "--signal", "TERM"], 2);
     expect(await exitCodeOf(2)).toBe("0");

@@ -1,5 +1,5 @@
 // A node in a container with a read-only root file system, on a disk that fills up while it commits: it
-// ends with a code that says so, and when there is room again it goes on where it was. The disk is a
+// ends with a code that names the cause, and resumes when there is space again. The disk is a
 // small memory volume that a second container holds, fills and frees.
 
 import { randomBytes } from "node:crypto";
@@ -130,7 +130,7 @@ describe("a full disk", () => {
     expect(await logs()).toMatch(/(STORE|WAL)_DISK_FULL|SIGN_DISK/);
   });
 
-  it("loses nothing: with room again the chain goes on", async () => {
+  it("loses nothing: with free space the chain continues", async () => {
     const before = Math.max(...(await heights()));
     await onDisk(`fs.rmSync("${DATA}/filler")`);
     await engine("start", NAME);

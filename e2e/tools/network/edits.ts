@@ -91,8 +91,7 @@ export const EDITS: readonly (readonly string[])[] = [
 
 /** Every part of the network by kind and name, with or without its labels. */
 export async function partsOf(kube: KubeAccess): Promise<ReadonlyMap<string, string>> {
-  const { stdout } = await kube.run(["get", KINDS, "-o", "json"]);
-  const { items } = JSON.parse(stdout) as { items: readonly KubeJson[] };
+  const items = await kube.list(KINDS);
   const own = items.filter(({ metadata }) => /^demo(-|$)/.test(metadata.name));
   return new Map(
     own.map((each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)]),

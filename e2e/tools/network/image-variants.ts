@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { scratchFolder } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { docker } from "../cluster/docker.ts";
+import type { ImageSpec } from "../cluster/images/build-image.ts";
 import { fullImageName } from "../cluster/images/load-image.ts";
 import { KubeAccess } from "./kube-access.ts";
 import { nodeImage } from "./product-images.ts";
@@ -26,29 +27,27 @@ const VARIANTS = {
   } });`,
 };
 
-/** Builds the variant, loads it into the cluster, and returns its tag. */
-export async function loadVariant(
-  cluster: Cluster,
-  variant: keyof typeof VARIANTS,
-): Promise<string> {
-  const { spec, tag } = nodeImage();
-  const image = `${spec.image}-${variant}`;
+type Variant = keyof typeof VARIANTS;
+
+/** The variant's image. Its Dockerfile is in a scratch folder, which is removed when this process exits. */
+export function variantSpec(variant: Variant): ImageSpec {
+  const { image } = nodeImage().spec;
   const root = scratchFolder("variant");
-  try {
-    const script = `if (process.argv[2] === "run") { ${VARIANTS[variant]} }`;
-    const preload = `--import=data:text/javascript,${encodeURIComponent(script)}`;
-    const entry = ["node", "--max-semi-space-size=8", preload, "/app/dist/timed.js"];
-    writeFileSync(
-      join(root, "Dockerfile"),
-      `FROM ${spec.image}\nENTRYPOINT ${JSON.stringify(entry)}\n`,
-    );
-    await cluster.buildImage({ image, root, dockerfile: "Dockerfile", inputs: [] });
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
-  await cluster.loadImage(image);
-  if (variant === "pulled") await nameByDigest(cluster, fullImageName(image));
-  return `${tag}-${variant}`;
+  process.once("exit", () => rmSync(root, { recursive: true, force: true }));
+  const script = `if (process.argv[2] === "run") { ${VARIANTS[variant]} }`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(script)}`;
+  const entry = ["node", "--max-semi-space-size=8", preload, "/app/dist/timed.js"];
+  writeFileSync(join(root, "Dockerfile"), `FROM ${image}\nENTRYPOINT ${JSON.stringify(entry)}\n`);
+  return { image: `${image}-${variant}`, root, dockerfile: "Dockerfile", inputs: [] };
+}
+
+/** Builds the variant, loads it into the cluster, and returns its tag. */
+export async function loadVariant(cluster: Cluster, variant: Variant): Promise<string> {
+  const spec = variantSpec(variant);
+  await cluster.buildImage(spec);
+  await cluster.loadImage(spec.image);
+  if (variant === "pulled") await nameByDigest(cluster, fullImageName(spec.image));
+  return spec.image.slice(spec.image.lastIndexOf(":") + 1);
 }
 
 async function nameByDigest(cluster: Cluster, image: string): Promise<void> {

@@ -75,7 +75,14 @@ export class KubeAccess {
     path: string,
   ): Promise<string> {
     const url = `/api/v1/namespaces/${this.namespace}/${target}/proxy${path}`;
-    return (await this.run(["get", "--raw", url])).stdout;
+    return await this.request(url);
+  }
+
+  /** GET on a path of the API server, or POST if there is a body. Returns the body of the response. */
+  protected async request(path: string, body?: string): Promise<string> {
+    if (body === undefined) return (await this.run(["get", "--raw", path])).stdout;
+    const post = ["create", "--raw", path, "-f", "-"];
+    return (await this.run(post, { input: body, timeoutMs: 60_000 })).stdout;
   }
 
   /** JSON-RPC to the network's ready nodes. */
@@ -87,11 +94,7 @@ export class KubeAccess {
   ): Promise<T> {
     const url = `/api/v1/namespaces/${this.namespace}/services/${network}-rpc:${rpcPort}/proxy/`;
     const input = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const { stdout } = await this.run(["create", "--raw", url, "-f", "-"], {
-      input,
-      timeoutMs: 60_000,
-    });
-    const response = JSON.parse(stdout) as {
+    const response = JSON.parse(await this.request(url, input)) as {
       result?: T;
       error?: { code: number; message: string };
     };

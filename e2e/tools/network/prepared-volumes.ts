@@ -20,7 +20,7 @@ const onNode = async (node: string, script: string): Promise<void> => {
 };
 
 /** A volume for a folder that exists on the node, and that non-root pods can write. */
-export function volumeOf(node: string, index: number, owner: string): object {
+function volumeOf(node: string, index: number, owner: string, className: string): object {
   return {
     apiVersion: "v1",
     kind: "PersistentVolume",
@@ -29,7 +29,7 @@ export function volumeOf(node: string, index: number, owner: string): object {
       capacity: { storage: SIZE },
       accessModes: ["ReadWriteOnce"],
       persistentVolumeReclaimPolicy: "Retain",
-      storageClassName: PREPARED_CLASS,
+      storageClassName: className,
       hostPath: { path: `${FOLDER}/${owner}/${index}`, type: "Directory" },
       nodeAffinity: {
         required: {
@@ -61,8 +61,15 @@ export class PreparedVolumes {
     this.#nodes = nodes;
   }
 
-  /** Creates `count` volumes on each schedulable node, for the claims in the namespace of `kube`. */
-  static async make(kube: KubeAccess, count: number): Promise<PreparedVolumes> {
+  /**
+   * Creates `count` volumes on each schedulable node, for the claims in the namespace of `kube`. If `className` has a
+   * provisioner, that serves the claims for which no such volume is free or large enough.
+   */
+  static async make(
+    kube: KubeAccess,
+    count: number,
+    className = PREPARED_CLASS,
+  ): Promise<PreparedVolumes> {
     const open = (await kube.list("nodes"))
       .filter(isSchedulable)
       .map(({ metadata }) => metadata.name);
@@ -73,7 +80,7 @@ export class PreparedVolumes {
       await onNode(node, `for i in $(seq 0 ${count - 1}); do mkdir -m 0777 -p ${folder}/$i; done`);
     }
     const items = open.flatMap((node) =>
-      Array.from({ length: count }, (_, index) => volumeOf(node, index, kube.namespace)),
+      Array.from({ length: count }, (_, index) => volumeOf(node, index, kube.namespace, className)),
     );
     await kube.apply({ apiVersion: "v1", kind: "List", items: [STORAGE_CLASS, ...items] });
     return volumes;

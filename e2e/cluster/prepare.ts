@@ -1,0 +1,33 @@
+// Creates the cluster of `npm test` with every image that its tests need, and installs the operator. The images go in
+// one archive, so their common base is copied once. A test file that runs without this loads what it lacks.
+
+import { ensureCluster } from "../tools/cluster/cluster.ts";
+import { formatFailure } from "../tools/coded-error.ts";
+import { variantSpec } from "../tools/network/image-variants.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
+import { ensureOperator } from "../tools/network/operator-release.ts";
+import { PreparedVolumes } from "../tools/network/prepared-volumes.ts";
+import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
+import { Progress } from "../tools/progress.ts";
+
+/** More than the claims of 1 GiB in all tests. The provisioner would start a pod for each. */
+const VOLUMES = 50;
+
+const progress = new Progress();
+try {
+  const variants = (["snapshots", "pulled", "crashing"] as const).map(variantSpec);
+  await ensureCluster({
+    name: process.env["TIMECOIN_CLUSTER_NAME"],
+    yes: true,
+    progress,
+    images: [nodeImage().spec, operatorImage().spec, ...variants],
+    install: async (cluster) => {
+      await ensureOperator(cluster, progress);
+      await PreparedVolumes.make(new KubeAccess(cluster, "default"), VOLUMES, "standard");
+    },
+  });
+} catch (error) {
+  progress.fail(formatFailure(error));
+  // This also ends the steps that run beside the failed one.
+  process.exit(1);
+}
