@@ -163,7 +163,7 @@ describe("the tarballs of a fresh clone", () => {
     };
     writeFileSync(join(project, "kubeconfig"), JSON.stringify(kubeconfig));
     const port = await freePort();
-    start(
+    void start(
       project,
       NODE_24_ENV,
       "timecoin-operator",
