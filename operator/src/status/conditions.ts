@@ -36,7 +36,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
   Ready: [
     // Refused: a request of this reconcile was refused.
     ({ refused, accepted }) => accepted.status !== "False" && refused,
-    // ImageWithheld: nothing shows which image is right for the height of the chain.
+    // ImageWithheld: during an upgrade at a height, the operator cannot tell which image the chain needs.
     ({ lostUpgrade, accepted }) =>
       accepted.status === "True" && lostUpgrade?.status === "False" && lostUpgrade,
     // Suspending, Suspended, Resuming: plan/lifecycle/lifecycle.ts.

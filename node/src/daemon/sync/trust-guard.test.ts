@@ -132,6 +132,6 @@ it("is documented with the figures of a busy chain", () => {
   const minutesOf = (blocks: number) => Math.floor((blocks * defaults.minBlockMs) / 60_000);
   const page = new URL("../../../../docs/operations/joining-a-network.md", import.meta.url);
   const text = readFileSync(page, "utf8");
-  expect(text).toContain(`free after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`);
-  expect(text).toContain(`to trust for ${Math.floor(trustPeriodOf(defaults).ms / 60_000)} minutes`);
+  expect(text).toContain(`released after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`);
+  expect(text).toContain(`is ${Math.floor(trustPeriodOf(defaults).ms / 60_000)} minutes`);
 });
