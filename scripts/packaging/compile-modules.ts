@@ -1,8 +1,9 @@
 // Compiles the sources of a workspace to JavaScript and declarations, one file for each module.
 
 import { execFileSync } from "node:child_process";
-import { globSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { globSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { CHECKOUT } from "./bundled-packages.ts";
 
 export interface Compilation {
@@ -29,7 +30,11 @@ export function compileModules(compilation: Compilation): Record<string, string>
     .flatMap((each) => globSync(join(each, "src/**/*.ts"), { cwd: CHECKOUT }))
     .filter((file) => !file.endsWith(".test.ts"));
   const exported = exports.map(({ source }) => source).filter((file) => !file.includes("*"));
-  compile([...sources, ...exported], ["--rootDir", rootDir, "--outDir", outDir]);
+  // tsc does not emit a file that it happens to reach through node_modules first.
+  const paths = Object.fromEntries(
+    included.map((each) => [`@timecoin/${basename(each)}/*`, [join(CHECKOUT, each, "src/*.ts")]]),
+  );
+  compile([...sources, ...exported], { rootDir, outDir, paths });
   if (included.length > 0) importLibrariesByPath(outDir);
   const compiled = (source: string): string =>
     `./${join(basename(outDir), relative(rootDir, source)).replace(/\.ts$/, ".js")}`;
@@ -37,16 +42,20 @@ export function compileModules(compilation: Compilation): Record<string, string>
 }
 
 /** Emits JavaScript and declarations. `npm run types` does the checking. */
-export function compile(files: readonly string[], flags: readonly string[]): void {
-  const always = [
-    ["--ignoreConfig", "--declaration", "--noCheck", "--strict", "--exactOptionalPropertyTypes"],
-    ["--module", "nodenext", "--target", "es2024", "--lib", "es2024", "--types", "node"],
-    ["--verbatimModuleSyntax", "--rewriteRelativeImportExtensions"],
-  ].flat();
-  execFileSync(join(CHECKOUT, "node_modules/.bin/tsc"), [...always, ...flags, ...files], {
-    cwd: CHECKOUT,
-    stdio: "inherit",
-  });
+export function compile(files: readonly string[], options: object): void {
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-tsc-"));
+  const typeRoots = [join(CHECKOUT, "node_modules/@types")];
+  const config = {
+    extends: join(CHECKOUT, "tsconfig.base.json"),
+    compilerOptions: { declaration: true, noCheck: true, typeRoots, ...options },
+    files: files.map((file) => resolve(CHECKOUT, file)),
+  };
+  try {
+    writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(config));
+    execFileSync(join(CHECKOUT, "node_modules/.bin/tsc"), ["-p", folder], { stdio: "inherit" });
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
 function importLibrariesByPath(outDir: string): void {

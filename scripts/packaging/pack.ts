@@ -12,7 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
 import { build } from "esbuild";
 import { stringify } from "yaml";
@@ -38,7 +38,12 @@ async function packClient(stage: string, out: string): Promise<string[]> {
     format: "esm",
     legalComments: "inline",
   });
-  compile([source], ["--emitDeclarationOnly", "--noResolve", "--outDir", stage]);
+  compile([source], {
+    emitDeclarationOnly: true,
+    noResolve: true,
+    rootDir: dirname(source),
+    outDir: stage,
+  });
   const manifest = {
     name: "@timecoin/client",
     version,
