@@ -224,6 +224,10 @@ describe("a node with a wallet", () => {
       await untilDone(method);
     };
     await send("readyvalidator");
+    // The validator joins the set some heights after the block of its request.
+    await expect
+      .poll(() => joiner.rpc("getconsensusinfo"))
+      .toHaveProperty("self", expect.any(String));
     const rotate = ["--rpc-url", `http://127.0.0.1:${joiner.plan.rpcPort}`, "validator", "rotate"];
     const keys = ["--key", "payer.json", "--validator-key", "vote.json", "--new-key", "next.json"];
     const cwd = inDirectory(".");

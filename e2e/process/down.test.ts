@@ -19,7 +19,7 @@ const down = () =>
 
 it("needs no engine if no cluster was created", () => {
   const { status, stderr } = down();
-  expect(stderr).toContain("none of this cache is there");
+  expect(stderr).toContain("this cache has no cluster");
   expect(status).toBe(0);
 });
 

@@ -94,8 +94,8 @@ async function payOnDevnet(project: string, env: typeof USER_ENV): Promise<strin
   return (await cli("get-balance", `${payee?.address}`)).stdout;
 }
 
-// The working tree as one commit, so that uncommitted changes are tested too.
-beforeAll(async () => {
+/** Makes the clone from the working tree, so that uncommitted changes are tested too. */
+async function commitWorkingTree(): Promise<void> {
   const { stdout } = await shell(fromRoot())`git ls-files -z --cached --others --exclude-standard`;
   for (const file of stdout
     .split("\0")
@@ -106,23 +106,34 @@ beforeAll(async () => {
   await git`git init --quiet`;
   await git`git add --all`;
   await git`git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit --quiet --message test`;
-});
+}
+
+const fromGit = newProject("from git");
+const fromTarballs = newProject("from tarballs");
+let outputOfGitInstall = "";
+
+// Side by side, because one after the other they would outlast all other process tests.
+beforeAll(async () => {
+  await commitWorkingTree();
+  const installTarballs = async () => {
+    await follow("Build the tarballs", clone);
+    await follow("Install the tarballs", fromTarballs, NODE_24_ENV);
+  };
+  const [{ stdout }] = await Promise.all([
+    follow("From the repository", fromGit),
+    installTarballs(),
+  ]);
+  outputOfGitInstall = stdout;
+}, 1_200_000);
 
 it("installs three programs from git, whatever Node the machine has", async () => {
-  const project = newProject("from git");
-  const { stdout } = await follow("From the repository", project);
-  expect(stdout).toMatch(/^(\d+\.\d+\.\d+)\n\1\nUsage: kubectl timecoin/m);
-  expect(await payOnDevnet(project, USER_ENV)).toContain("1000002.5");
-}, 900_000);
+  expect(outputOfGitInstall).toMatch(/^(\d+\.\d+\.\d+)\n\1\nUsage: kubectl timecoin/m);
+  expect(await payOnDevnet(fromGit, USER_ENV)).toContain("1000002.5");
+});
 
 describe("the tarballs of a fresh clone", () => {
-  const project = newProject("from tarballs");
+  const project = fromTarballs;
   const inProject = shell(project, NODE_24_ENV);
-
-  beforeAll(async () => {
-    await follow("Build the tarballs", clone);
-    await follow("Install the tarballs", project, NODE_24_ENV);
-  }, 900_000);
 
   it("leave the clone unchanged, as does a pack that fails", async () => {
     const changes = async () => (await shell(clone)`git status --porcelain`).stdout;
