@@ -70,7 +70,7 @@ describe("an experiment", () => {
   it.each([
     [true, "Pass"],
     [false, "Fail"],
-  ])("lets a liar stay away only where it was ejected: %s", async (ejects, result) => {
+  ])("lets a Byzantine validator stay away only if it was ejected: %s", async (ejects, result) => {
     const faults = [{ target: { count: 1 }, byzantine: { behaviour: "Nil" } } as const];
     const { verdict } = await run({ steps: [{ ...CRASH, faults }] }, { staysAway: true, ejects });
     expect(verdict.checks.find(({ name }) => name === "CatchUp")?.result).toBe(result);
@@ -114,7 +114,7 @@ describe("an experiment", () => {
     expect(log.filter((line) => line.startsWith("+"))).toEqual(["+ node-2"]);
   });
 
-  it("remembers its liars where their step breaks off", async () => {
+  it("remembers its Byzantine validators if their step is aborted", async () => {
     const target = { members: ["node-2"] };
     const faults = [{ target, byzantine: { behaviour: "DoubleVote" } } as const];
     const { seen } = await run({ steps: [{ ...CRASH, faults }] }, { failsReadings: [2, 3] });
@@ -232,9 +232,9 @@ describe.each(["Wipe", "Damage"] as const)("a disk fault %s", (action) => {
     expect(verdict.reasons.join()).toContain("node-4 did not report the latest block");
   });
 
-  it("hits no more than may fail, liars included, whatever the experiment allows", async () => {
-    const liar = { target: { count: 1 }, byzantine: { behaviour: "FalseHeight" } } as const;
-    for (const faults of [[{ ...harm, target: { count: 2 } }], [harm, harm], [harm, liar]]) {
+  it("hits no more than may fail, Byzantine ones included, whatever the experiment allows", async () => {
+    const culprit = { target: { count: 1 }, byzantine: { behaviour: "FalseHeight" } } as const;
+    for (const faults of [[{ ...harm, target: { count: 2 } }], [harm, harm], [harm, culprit]]) {
       const refused = run({ steps: [{ ...short, faults }], allowQuorumLoss: true });
       await expect(refused).rejects.toThrow("2 of 4 votes would lose data or be Byzantine");
     }

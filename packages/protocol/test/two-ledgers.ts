@@ -222,8 +222,8 @@ export class TwoLedgers {
 const isSpendable = ({ value }: Utxo): boolean => value >= 10_000n;
 
 /** The Byzantine proposer's root. If it has invented coins beyond 64 bits, any root will do. */
-function honestRoot(liar: NaiveLedger, block: RootlessBlock): Uint8Array {
-  const root = liar.rootWithoutRules(block);
-  const sane = liar.feePot >= 0n && liar.supply() < 2n ** 64n;
+function honestRoot(culprit: NaiveLedger, block: RootlessBlock): Uint8Array {
+  const root = culprit.rootWithoutRules(block);
+  const sane = culprit.feePot >= 0n && culprit.supply() < 2n ** 64n;
   return sane ? root : ZERO_HASH;
 }

@@ -18,21 +18,24 @@ function waiting() {
     return { ...body, nodeKey: identity.nodeKey, signature };
   };
   network.start(node);
-  const liar = network.loosePeer(3);
-  network.until("linked", () => liar.links.length === 1);
-  liar.send(node, { type: "status", status: { height: 0, baseHeight: 0, blockHash: ZERO_HASH } });
+  const culprit = network.loosePeer(3);
+  network.until("linked", () => culprit.links.length === 1);
+  culprit.send(node, {
+    type: "status",
+    status: { height: 0, baseHeight: 0, blockHash: ZERO_HASH },
+  });
   network.run(5_000);
   const sent = () =>
-    liar.heard.flatMap((message) => (message.type === "heightReports" ? message.reports : []));
+    culprit.heard.flatMap((message) => (message.type === "heightReports" ? message.reports : []));
   const own = () =>
     sent().filter(({ nodeKey }) => equalBytes(nodeKey, node.options.identity.nodeKey));
   const questions = () => sent().map(({ question }) => question);
-  const signsAfter = (reports: readonly HeightReport[], from = liar): boolean => {
+  const signsAfter = (reports: readonly HeightReport[], from = culprit): boolean => {
     from.send(node, { type: "heightReports", reports });
     network.run(20);
     return node.node.driver.signing.refusal === undefined;
   };
-  return { network, liar, sent, own, questions, reportOf, signsAfter };
+  return { network, culprit, sent, own, questions, reportOf, signsAfter };
 }
 
 describe("a height report", () => {
@@ -116,26 +119,28 @@ describe("a height report", () => {
   });
 
   it("that was changed costs its sender the link", () => {
-    const { liar, reportOf, signsAfter } = waiting();
+    const { culprit, reportOf, signsAfter } = waiting();
     expect(signsAfter([{ ...reportOf(1, { height: 9 }), height: 0 }])).toBe(false);
-    expect(liar.links).toEqual([]);
+    expect(culprit.links).toEqual([]);
   });
 
   it("is not taken from a peer that is not a validator", () => {
     const { network, reportOf, signsAfter } = waiting();
-    const stranger = network.loosePeer();
-    network.until("linked", () => stranger.links.length === 1);
-    expect(signsAfter([reportOf(1)], stranger)).toBe(false);
+    const outsider = network.loosePeer();
+    network.until("linked", () => outsider.links.length === 1);
+    expect(signsAfter([reportOf(1)], outsider)).toBe(false);
   });
 
   it("costs a few verifications and two frames per second, however many come", () => {
-    const { network, liar, reportOf, signsAfter } = waiting();
-    const before = liar.heard.length;
+    const { network, culprit, reportOf, signsAfter } = waiting();
+    const before = culprit.heard.length;
     const verified = network.at(0).verifications;
     for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { question: 1n })]);
     network.run(100);
     expect(network.at(0).verifications - verified).toBeLessThan(7);
-    expect(liar.heard.slice(before).filter(({ type }) => type === "heightReports")).toHaveLength(2);
+    expect(culprit.heard.slice(before).filter(({ type }) => type === "heightReports")).toHaveLength(
+      2,
+    );
   });
 });
 

@@ -32,7 +32,8 @@ function answerTo(
   if (method === "getblockchaininfo")
     return { blocks: head, stateroot: `root ${head}`, supply, feePot: { satoshi: "0" } };
   const bond = { satoshi: head < CONVICTED_AT ? "1000" : "950" };
-  if (method === "getvalidators") return { height: head, members: [{ publicKey: "liar", bond }] };
+  if (method === "getvalidators")
+    return { height: head, members: [{ publicKey: "culprit", bond }] };
   if (height > head) return undefined;
   const blockhash = height.toString(16).padStart(64, "0");
   if (method === "getblockhash") return blockhash;
@@ -45,7 +46,7 @@ function answerTo(
       parameters.rewardSlotMs * (Number(height >= 2) + Number(height >= REWARDED_AT)),
     stateroot: `root ${height}`,
     tx: [`tx ${height}`],
-    evidence: height === CONVICTED_AT ? [{ publicKey: "liar" }] : [],
+    evidence: height === CONVICTED_AT ? [{ publicKey: "culprit" }] : [],
   };
 }
 
@@ -107,7 +108,7 @@ it("counts nothing as burned where a validator of the genesis has no bond", asyn
   const publicKey = toHex(genesis.validators[0]?.publicKey ?? new Uint8Array());
   const unbonded: typeof answerTo = (question, head, reward) => {
     const answer = answerTo(question, head, reward);
-    const text = JSON.stringify(answer).replace("liar", publicKey).replace('"950"', '"0"');
+    const text = JSON.stringify(answer).replace("culprit", publicKey).replace('"950"', '"0"');
     return JSON.parse(text) as unknown;
   };
   const url = await rpcAt(5, 0n, unbonded);
@@ -126,7 +127,7 @@ it.each([1n, 10n])(
       if (question.method === "getblockchaininfo")
         return { ...answer, supply: { satoshi: String(hasJoined ? 0n : bond) } };
       if (question.method !== "getvalidators") return answer;
-      const guest = { publicKey: "liar", bond: { satoshi: String(bond - bond / 20n) } };
+      const guest = { publicKey: "culprit", bond: { satoshi: String(bond - bond / 20n) } };
       return { ...answer, members: hasJoined ? [guest] : [] };
     };
     const reader = new ChainReader(genesis, twinMembers(1));

@@ -48,7 +48,7 @@ const CUT = { partition: {} };
 const SILENT = { byzantine: { behaviour: "Silent" } } as const;
 const CLOCK = { clock: { skew: "-2s" } };
 const DISK = { disk: { action: "Slow", delay: "20ms" } } as const;
-const LIAR = { byzantine: { behaviour: "DoubleVote" } } as const;
+const CULPRIT = { byzantine: { behaviour: "DoubleVote" } } as const;
 
 describe("a fault", () => {
   it.each([
@@ -59,8 +59,8 @@ describe("a fault", () => {
     // Another fault has taken its signatures away.
     [SILENT, { signing: 0 }, {}, [false, true]],
     [SILENT, { signing: 1, acting: 2 }, { signing: 0, faulty: 1 }, [false, false]],
-    [LIAR, {}, { convicted: 2 }, [true, true]],
-    [LIAR, {}, { convicted: 1, faulty: 1 }, [false, false]],
+    [CULPRIT, {}, { convicted: 2 }, [true, true]],
+    [CULPRIT, {}, { convicted: 1, faulty: 1 }, [false, false]],
     [CLOCK, { acting: 2 }, {}, [true, true]],
     [DISK, { acting: 1 }, { faulty: 1 }, [false, false]],
     [{ disk: { action: "Full" } }, { answering: 0 }, {}, [true, true]],

@@ -177,26 +177,26 @@ describe("nobody can forge", () => {
     .chain(({ powers: given, order }) => {
       const validators = setOf(given);
       const f = faultyPower(totalPowerOf(validators));
-      const liars = new Set<number>();
+      const culprits = new Set<number>();
       let power = 0;
       for (const place of order) {
         const index = place % given.length;
-        if (liars.has(index) || power + (given[index] ?? 0) > f) continue;
-        liars.add(index);
+        if (culprits.has(index) || power + (given[index] ?? 0) > f) continue;
+        culprits.add(index);
         power += given[index] ?? 0;
       }
       const shown = fc.array(fc.integer({ min: -1, max: 3 }), {
         minLength: given.length,
         maxLength: given.length,
       });
-      return shown.map((values) => ({ validators, liars, values }));
+      return shown.map((values) => ({ validators, culprits, values }));
     });
 
   it("that no value can reach a quorum, while all honest nodes prevote one", () => {
     fc.assert(
-      fc.property(forged, ({ validators, liars, values }) => {
+      fc.property(forged, ({ validators, culprits, values }) => {
         // -1: not shown. An honest vote is for value 1, whatever the forger would like.
-        const votes = values.map((value, i) => (value === -1 ? -1 : liars.has(i) ? value : 1));
+        const votes = values.map((value, i) => (value === -1 ? -1 : culprits.has(i) ? value : 1));
         const groups = [0, 1, 2, 3].flatMap((value) => {
           const signers = votes.flatMap((vote, index) => (vote === value ? [index] : []));
           return signers.length === 0 ? [] : [group(validators, { type: 1, value }, signers)];
@@ -209,8 +209,8 @@ describe("nobody can forge", () => {
 
   it("a quorum or a higher round alone: f power is neither", () => {
     fc.assert(
-      fc.property(forged, ({ validators, liars }) => {
-        const of = (cast: Cast) => group(validators, cast, [...liars]);
+      fc.property(forged, ({ validators, culprits }) => {
+        const of = (cast: Cast) => group(validators, cast, [...culprits]);
         const total = totalPowerOf(validators);
         expect(faultyPower(total)).toBeLessThan(quorumPower(total));
         const higher = proof("higherVotes", of({ round: ROUND + 1, value: 0 }));

@@ -78,8 +78,8 @@ describe("the rules of a transaction", () => {
   });
 
   const good = payAll([coin(0)], 5);
-  const stranger = walletOf(7).key;
-  const resigned = (key: typeof stranger, message: Uint8Array): Transaction => ({
+  const outsider = walletOf(7).key;
+  const resigned = (key: typeof outsider, message: Uint8Array): Transaction => ({
     ...good,
     witnesses: [{ publicKey: key.publicKey, signature: key.sign(message) }],
   });
@@ -107,7 +107,7 @@ describe("the rules of a transaction", () => {
     ],
     [
       "another owner's key",
-      resigned(stranger, txSignBytes(GENESIS_HASH, txidOf(good.body))),
+      resigned(outsider, txSignBytes(GENESIS_HASH, txidOf(good.body))),
       "TX_WITNESS_KEY",
     ],
     [

@@ -61,12 +61,12 @@ describe("a node among dishonest peers", () => {
   };
 
   it.each(Object.entries(LIES))("that send %s is not delayed for long, and bans them", (_, lie) => {
-    world.join("liar", lie);
+    world.join("culprit", lie);
     world.join("a", honest);
     world.join("b", honest);
     world.run();
     expectRestored(world, 40);
-    expect(world.banned).toEqual(["liar"]);
+    expect(world.banned).toEqual(["culprit"]);
     expect(world.clock.monotonicMs()).toBeLessThan(15_000);
   });
 
@@ -132,7 +132,7 @@ describe("a node among dishonest peers", () => {
     expect(world.clock.monotonicMs()).toBeLessThan(15_000);
   });
 
-  it.each(["liar", "validator"])(
+  it.each(["culprit", "validator"])(
     "of whom each %s offers chunks that never come takes another one after seconds",
     (kind) => {
       const ids = Array.from({ length: 30 }, (_, i) => `${kind}${i}`);
@@ -176,7 +176,7 @@ describe("a node among dishonest peers", () => {
         const isEarly = asked.type === "getSnapshot" && !isMade;
         return isEarly ? honest({ ...asked, maxHeight: 0 }) : response(asked);
       };
-    world.join("liar", later(lie));
+    world.join("culprit", later(lie));
     world.join("a", later(honest), { height: TOP, baseHeight: 30 });
     world.run();
     expect(world.outcome).toBeUndefined();
@@ -194,7 +194,7 @@ describe("a node among dishonest peers", () => {
   });
 
   it("takes a validator's older snapshot before a newer one of others", () => {
-    world.join("liar", silentOnChunks(honest));
+    world.join("culprit", silentOnChunks(honest));
     world.join("validator", (asked) =>
       asked.type === "getSnapshot" ? honest({ ...asked, maxHeight: 20 }) : honest(asked),
     );
@@ -252,12 +252,12 @@ describe("a node among dishonest peers", () => {
         return { ...one, block: { ...one.block, header: changed } };
       }),
     }));
-    world.join("liar", forged);
+    world.join("culprit", forged);
     world.run(3_000);
     world.join("a", honest);
     world.run();
     expectRestored(world, 40);
-    expect(world.banned).toEqual(["liar"]);
+    expect(world.banned).toEqual(["culprit"]);
   });
 
   it.each([42, 40, 38, 36])(
@@ -270,12 +270,12 @@ describe("a node among dishonest peers", () => {
           return isForged ? { ...one, block: { ...one.block, transactions: [] } } : one;
         }),
       }));
-      world.join("liar", forged);
+      world.join("culprit", forged);
       world.run(3_000);
       world.join("a", honest);
       world.run();
       expectRestored(world, 40);
-      expect(world.banned).toEqual(["liar"]);
+      expect(world.banned).toEqual(["culprit"]);
     },
   );
 
@@ -287,7 +287,7 @@ describe("a node among dishonest peers", () => {
         block: { ...one.block, header: { ...one.block.header, timestampMs: 1 } },
       })),
     }));
-    world.join("liar", other);
+    world.join("culprit", other);
     world.run(3_000);
     world.join("a", honest);
     world.run();
