@@ -97,7 +97,9 @@ export async function choosePorts(
     try {
       const claim = await claimPorts(nodes);
       const note =
-        firstFailure instanceof Error ? `${firstFailure.message}; using the ports from ${base} instead` : undefined;
+        firstFailure instanceof Error
+          ? `${firstFailure.message}; using the ports from ${base} instead`
+          : undefined;
       return { nodes, claim, note };
     } catch (error) {
       firstFailure ??= error;
