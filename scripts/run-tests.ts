@@ -159,26 +159,14 @@ const newSeeds = (): Level =>
     ..."node/sim/main.ts --seed today --seconds 60 --nodes 4,7,10 --idle".split(" "),
   );
 
-/** No tool keeps all cores busy, so the four run side by side. */
-const tools: Level = {
-  name: "format, lint, types, knip",
-  run: async () => {
-    const started = [
-      inBackground("format", "biome", "check", "."),
-      inBackground("lint", "oxlint", "--type-aware", "--deny-warnings"),
-      inBackground("types", "tsc", "--noEmit"),
-      inBackground("dead code", "knip"),
-    ];
-    const counts = noTests();
-    for (const level of started) {
-      console.log(`--> ${level.name}`);
-      add(counts, await level.run());
-    }
-    return counts;
-  },
-};
-
-const CHECK: readonly Level[] = [tools, vitest("unit")];
+/** Side by side, the tools take half as long again on two cores. */
+const CHECK: readonly Level[] = [
+  tool("format", "biome", "check", "."),
+  tool("lint", "oxlint", "--type-aware", "--deny-warnings"),
+  tool("types", "tsc", "--noEmit"),
+  tool("dead code", "knip"),
+  vitest("unit"),
+];
 
 const clusterEnv = { TIMECOIN_CLUSTER_NAME: TEST_CLUSTER };
 const clusterUp: Level = {
