@@ -14,9 +14,10 @@ import { MAX_CHAIN_ID_BYTES, MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/t
 import type { PeerRole } from "../../../ports.ts";
 
 /**
- * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports.
+ * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports,
+ * and 4 adds forwarded transactions.
  */
-export const PROTOCOL_VERSION = 3;
+export const PROTOCOL_VERSION = 4;
 export const OLDEST_PROTOCOL_VERSION = 1;
 export const EXPORTER_LABEL = "EXPORTER-timecoin-hello";
 export const EXPORTER_BYTES = 32;
