@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { toHex } from "../codec/hex.ts";
 import { InvariantError } from "../types/errors.ts";
 import { sha256, shake128 } from "./hash.ts";
@@ -50,6 +50,32 @@ describe("LtHash", () => {
       }),
       { numRuns: 20 },
     );
+  });
+
+  it("takes elements on both sides of SHAKE128's block size, in any mix", () => {
+    const list = [167, 168, 88, 169, 500, 0, 166].map((length) => new Uint8Array(length).fill(7));
+    expect(accumulatorOf(list).toBytes()).toStrictEqual(definition(list));
+  });
+
+  it("lets callers reuse an element's bytes, and alternate between accumulators", () => {
+    const [even, odd] = [LtHash.empty(), LtHash.empty()];
+    const element = new Uint8Array(1);
+    for (let i = 0; i < 5; i++) (i % 2 === 0 ? even : odd).add(element.fill(i));
+    expect(even.toBytes()).toStrictEqual(definition([0, 2, 4].map((i) => Uint8Array.of(i))));
+    expect(odd.toBytes()).toStrictEqual(definition([1, 3].map((i) => Uint8Array.of(i))));
+  });
+
+  it("gives the same bytes on a processor without SIMD", async () => {
+    const validate = vi.fn(() => false);
+    // The query makes it a second instance of the module, which has not compiled its kernel yet.
+    const url = new URL("lthash.ts?withoutSimd", import.meta.url);
+    const plain = ((await import(url.href)) as { LtHash: typeof LtHash }).LtHash.empty();
+    vi.stubGlobal("WebAssembly", { validate });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    const list = [1, 2, 3].map((byte) => Uint8Array.of(byte));
+    for (const element of list) plain.add(element);
+    expect(validate).toHaveBeenCalledOnce();
+    expect(plain.toBytes()).toStrictEqual(definition(list));
   });
 
   it("does not depend on order", () => {

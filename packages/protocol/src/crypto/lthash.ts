@@ -4,74 +4,109 @@
 //
 // The caller must add only absent elements and remove only present ones: an element added 65,536 times would vanish.
 // Each element's bytes carry their own domain.
+//
+// Elements are expanded in pairs by lthash-kernel.ts. Node's SHAKE128 expands the last of an odd number, long ones, and
+// all of them on a processor without SIMD. Both give the same bytes.
 
 import { invariant } from "../types/errors.ts";
 import { sha256, shake128 } from "./hash.ts";
+import { type AddPair, compileAddPair, MAX_PAIRED_BYTES, type Term } from "./lthash-kernel.ts";
 
 const LANES = 1024;
 
 /** The size of the accumulator in state and in snapshots: 1,024 lanes, little-endian. */
 export const LTHASH_BYTES = 2 * LANES;
 
-export class LtHash {
-  readonly #lanes: Uint16Array;
-  /** Buffer for one expanded element. */
-  readonly #stretched = Buffer.alloc(LTHASH_BYTES);
+/** Compiled for the first pair, so a program that hashes no outputs does not pay for it. */
+let kernel: { readonly addPair: AddPair | undefined } | undefined;
 
-  private constructor(lanes: Uint16Array) {
-    this.#lanes = lanes;
+/** Buffer for one expanded element. */
+const expanded = Buffer.alloc(LTHASH_BYTES);
+
+export class LtHash {
+  readonly #sum: Uint8Array;
+  /** An element that waits for a second one, and is not yet in the sum. A copy: callers may reuse their bytes. */
+  #waiting: Term | undefined;
+
+  private constructor(sum: Uint8Array) {
+    this.#sum = sum;
   }
 
   /** The accumulator of the empty set. */
   static empty(): LtHash {
-    return new LtHash(new Uint16Array(LANES));
+    return new LtHash(new Uint8Array(LTHASH_BYTES));
   }
 
   /** The accumulator that toBytes wrote. */
   static fromBytes(bytes: Uint8Array): LtHash {
-    const sum = LtHash.empty();
-    sum.addSet(bytes);
-    return sum;
+    invariant(bytes.length === LTHASH_BYTES, "an LtHash accumulator has 2,048 bytes");
+    return new LtHash(new Uint8Array(bytes));
   }
 
   add(element: Uint8Array): void {
-    this.#accumulate(shake128(this.#stretched, element), 1);
+    this.#take({ element, sign: 1 });
   }
 
   /** Undoes the addition of the same bytes. */
   remove(element: Uint8Array): void {
-    this.#accumulate(shake128(this.#stretched, element), -1);
+    this.#take({ element, sign: -1 });
   }
 
   /** Adds all elements of another set, given by its accumulator as toBytes wrote it. */
   addSet(accumulator: Uint8Array): void {
     invariant(accumulator.length === LTHASH_BYTES, "an LtHash accumulator has 2,048 bytes");
-    this.#accumulate(accumulator, 1);
+    this.#addLanes(accumulator, 1);
   }
 
   /** 2,048 bytes, the same on every platform. */
   toBytes(): Uint8Array {
-    const bytes = new Uint8Array(LTHASH_BYTES);
-    for (let i = 0; i < LANES; i++) {
-      const lane = this.#lanes[i] ?? 0;
-      bytes[2 * i] = lane;
-      bytes[2 * i + 1] = lane >> 8;
-    }
-    return bytes;
+    this.#addWaiting();
+    return this.#sum.slice();
   }
 
   /** SHA-256 of the accumulator: 32 bytes. */
   digest(): Uint8Array {
-    return sha256(this.toBytes());
+    this.#addWaiting();
+    return sha256(this.#sum);
   }
 
-  #accumulate(bytes: Uint8Array, sign: 1 | -1): void {
-    const lanes = this.#lanes;
+  #take(term: Term): void {
+    if (term.element.length > MAX_PAIRED_BYTES) {
+      this.#addAlone(term);
+    } else if (this.#waiting === undefined) {
+      this.#waiting = { element: Buffer.from(term.element), sign: term.sign };
+    } else {
+      this.#addBoth(this.#waiting, term);
+      this.#waiting = undefined;
+    }
+  }
+
+  #addBoth(first: Term, second: Term): void {
+    kernel ??= { addPair: compileAddPair() };
+    if (kernel.addPair !== undefined) {
+      kernel.addPair(this.#sum, first, second);
+    } else {
+      this.#addAlone(first);
+      this.#addAlone(second);
+    }
+  }
+
+  #addWaiting(): void {
+    if (this.#waiting !== undefined) this.#addAlone(this.#waiting);
+    this.#waiting = undefined;
+  }
+
+  #addAlone({ element, sign }: Term): void {
+    this.#addLanes(shake128(expanded, element), sign);
+  }
+
+  #addLanes(bytes: Uint8Array, sign: 1 | -1): void {
     // A DataView fixes the byte order, so the state root does not depend on the platform.
-    const numbers = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    for (let i = 0; i < LANES; i++) {
-      // The typed array keeps the low 16 bits: the sum modulo 2^16, for either sign.
-      lanes[i] = (lanes[i] ?? 0) + sign * numbers.getUint16(2 * i, true);
+    const sum = new DataView(this.#sum.buffer);
+    const lanes = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    for (let at = 0; at < LTHASH_BYTES; at += 2) {
+      // setUint16 keeps the low 16 bits: the sum modulo 2^16, for either sign.
+      sum.setUint16(at, sum.getUint16(at, true) + sign * lanes.getUint16(at, true), true);
     }
   }
 }
