@@ -4,6 +4,7 @@
 // pool is full, the peer with the most entries loses its oldest.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { detached } from "@timecoin/protocol/codec/transaction";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 
 const MAX_EARLY = 500;
@@ -44,7 +45,7 @@ export class EarlyTransactions {
 
   keep(early: EarlyTransaction, nowMs: number): void {
     if (this.#kept.has(early.witnessId)) return;
-    this.#kept.set(early.witnessId, { ...early, untilMs: nowMs + WAIT_MS });
+    this.#kept.set(early.witnessId, { ...early, tx: detached(early.tx), untilMs: nowMs + WAIT_MS });
     for (const parent of parentsOf(early.tx)) {
       const children = this.#children.get(parent) ?? new Set();
       this.#children.set(parent, children.add(early.witnessId));

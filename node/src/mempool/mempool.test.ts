@@ -1,3 +1,4 @@
+import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
@@ -12,7 +13,7 @@ import {
 } from "@timecoin/protocol/test/ledger-fixtures";
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool, type MempoolLimits } from "./mempool.ts";
 
 const world = ledgerWorld(sampleGenesis(60));
@@ -60,6 +61,15 @@ describe("admission", () => {
     expect([pool.size, pool.sizeBytes]).toEqual([1, 182]);
   });
 
+  it("does not keep the other transactions of a frame in memory", () => {
+    const transactions = [0, 1].map((i) => payAll([coin(i)], 1));
+    const frame = decodeFrame(encodeFrame({ type: "blockTxs", requestId: 1, transactions }));
+    const pool = poolOf();
+    for (const tx of frame.type === "blockTxs" ? frame.transactions : []) admit(pool, tx);
+    const held = [...pool.entries()].map(({ tx }) => tx.witnesses[0]?.signature.buffer.byteLength);
+    expect(held).toEqual([182, 182]);
+  });
+
   it("keeps the first of two that spend the same output, whatever the second pays", () => {
     const pool = poolOf();
     expect(admit(pool, payAll([coin(0)], 1))).toBe("admitted");
@@ -90,6 +100,39 @@ describe("admission", () => {
     const output = outputOf(parent, 0);
     const beyond = { ...output, outPoint: { ...output.outPoint, index: 1 } };
     expect(admit(pool, payAll([beyond], 2))).toBe("TX_INPUT_MISSING");
+  });
+});
+
+describe("a fee rate", () => {
+  it("is that of the admission, and costs no signature check", () => {
+    const verify = vi.fn(world.rules.verify);
+    const pool = new Mempool({ ...world.rules, verify });
+    const parent = payAll([coin(0)], 1, 10_000n);
+    const child = payAll([outputOf(parent, 0)], 1, 50_000n);
+    expect(pool.feeRateOf(identify(parent), view, 0)).toBe(10_000 / 182);
+    expect([pool.size, verify.mock.calls.length]).toEqual([0, 0]);
+    admit(pool, parent);
+    expect(pool.feeRateOf(identify(child), view, 0)).toBe(30_000 / 182);
+    admit(pool, child);
+    expect(pool.get(idOf(child))?.rate).toBe(30_000 / 182);
+  });
+
+  it("is undefined for a known, a conflicting and an invalid transaction", () => {
+    const pool = poolOf();
+    const known = payAll([coin(0)], 1);
+    admit(pool, known);
+    for (const tx of [known, payAll([coin(0)], 2), payAll([coin(1)], 1, 999n)])
+      expect(pool.feeRateOf(identify(tx), view, 0)).toBeUndefined();
+  });
+});
+
+describe("a target size", () => {
+  it("ends a selection with the package that reaches it, within the hard limits", () => {
+    const pool = poolOf();
+    for (const i of [0, 1, 2]) admit(pool, payAll([coin(i)], 1));
+    const counts = [0, 182, 183, 10_000].map((target) => pool.select(10_000, 10, target).length);
+    expect(counts).toEqual([1, 1, 2, 3]);
+    expect(pool.select(363, 10, 183)).toHaveLength(1);
   });
 });
 

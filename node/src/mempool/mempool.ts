@@ -11,13 +11,20 @@
 // every transaction that conflicts with the block is removed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { detached } from "@timecoin/protocol/codec/transaction";
 import { BLOCK_BYTES_FLOOR } from "@timecoin/protocol/ledger/params";
-import { outPointKey, outputOf, type UtxoView } from "@timecoin/protocol/ledger/utxo-view";
+import {
+  outPointKey,
+  outPointText,
+  outputOf,
+  type UtxoView,
+} from "@timecoin/protocol/ledger/utxo-view";
 import {
   type CheckedTransaction,
   checkSpend,
   checkWitnesses,
   type IdentifiedTx,
+  type PricedTx,
   type TxErrorCode,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
@@ -61,6 +68,12 @@ export type AdmitErrorCode =
 export interface Admission {
   readonly entry: MempoolEntry;
   readonly evicted: readonly MempoolEntry[];
+}
+
+/** A transaction that may wait in the pool if there is capacity and its signatures are valid. */
+interface Candidate extends Pick<MempoolEntry, "parents" | "rate"> {
+  readonly priced: PricedTx;
+  readonly ancestors: ReadonlySet<MempoolEntry>;
 }
 
 /** A committed transaction, as far as the mempool needs it. */
@@ -138,39 +151,18 @@ export class Mempool {
    * verified last, once it is certain that the transaction fits.
    */
   admit(named: IdentifiedTx, view: UtxoView, height: Height): Result<Admission, AdmitErrorCode> {
-    const { tx, sizeBytes } = named;
-    const id = toHex(named.witnessId);
-    if (this.#entries.has(id)) return fail("TX_KNOWN", `${id} is waiting already`);
-    for (const outPoint of tx.body.inputs) {
-      const rival = this.#spenders.get(outPointKey(outPoint));
-      if (rival !== undefined) {
-        return fail("TX_CONFLICT", `${outPointKey(outPoint)} is spent by waiting ${rival.txidHex}`);
-      }
-    }
-    const priced = checkSpend(named, this.#viewOver(view, height), this.#rules.params);
-    if (!priced.ok) return priced;
-    const parents = parentsOf(tx, this.#byTxid);
-    const ancestors = ancestorsFrom(parents, this.limits.maxAncestors);
-    const { maxAncestors } = this.limits;
-    const { bytes, rate } = packageOf(priced.value, ancestors);
-    if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
-      const most = `${maxAncestors} waiting transactions, or ${BLOCK_BYTES_FLOOR} bytes with them`;
-      return fail("TX_CHAIN_TOO_LONG", `depends on more than ${most}`);
-    }
-    const { maxDescendants } = this.limits;
-    if (mostDescendants(ancestors) >= maxDescendants) {
-      const reason = `${maxDescendants} waiting transactions build on one of its ancestors already`;
-      return fail("TX_CHAIN_TOO_LONG", reason);
-    }
+    const candidate = this.#price(named, view, height);
+    if (!candidate.ok) return candidate;
+    const { priced, parents, ancestors, rate } = candidate.value;
+    const { sizeBytes } = priced;
     const evicted = this.#evictionsFor({ rate, sizeBytes }, ancestors);
     if (evicted === undefined)
       return fail("MEMPOOL_FULL", `pays ${rate} satoshi a byte, too little`);
-    const checked = checkWitnesses(priced.value, this.#rules);
+    const checked = checkWitnesses(priced, this.#rules);
     if (!checked.ok) return checked;
     const entry: MempoolEntry = {
       ...checked.value,
-      id,
-      txidHex: toHex(named.txid),
+      tx: detached(named.tx),
       rate,
       arrival: this.#arrivals,
       admittedHeight: height,
@@ -184,10 +176,20 @@ export class Mempool {
   }
 
   /**
-   * The transactions for a block: by fee rate, each after its ancestors, as long as they fit. A transaction is
-   * skipped if it does not fit together with its ancestors.
+   * The rate that admit() would give a transaction, in satoshi per byte. Undefined if it is known, conflicting or
+   * invalid. No signature is verified, so the sender may be unable to pay that rate.
    */
-  select(maxBytes: number, maxTxs: number): CheckedTransaction[] {
+  feeRateOf(named: IdentifiedTx, view: UtxoView, height: Height): number | undefined {
+    const candidate = this.#price(named, view, height);
+    return candidate.ok ? candidate.value.rate : undefined;
+  }
+
+  /**
+   * The transactions for a block: by fee rate, each after its ancestors, as long as they fit. A transaction is
+   * skipped if it does not fit together with its ancestors. The selection ends once it has `targetBytes`, which its
+   * last transaction and that one's ancestors may exceed.
+   */
+  select(maxBytes: number, maxTxs: number, targetBytes: number = maxBytes): CheckedTransaction[] {
     const chosen = new Set<MempoolEntry>();
     let roomBytes = maxBytes;
     let misses = 0;
@@ -207,6 +209,7 @@ export class Mempool {
       }
       for (const part of batch) chosen.add(part);
       roomBytes -= batchBytes;
+      if (maxBytes - roomBytes >= targetBytes) break;
     }
     return [...chosen];
   }
@@ -272,6 +275,36 @@ export class Mempool {
     invariant(this.#sizeBytes <= this.limits.maxBytes, "the bytes are within their bound");
   }
 
+  /** Every check of admit() except capacity and signatures. It changes nothing. */
+  #price(named: IdentifiedTx, view: UtxoView, height: Height): Result<Candidate, AdmitErrorCode> {
+    const { tx, id, inputKeys } = named;
+    if (this.#entries.has(id)) return fail("TX_KNOWN", `${id} is waiting already`);
+    for (const [i, outPoint] of tx.body.inputs.entries()) {
+      const rival = this.#spenders.get(inputKeys[i] ?? "");
+      if (rival !== undefined) {
+        return fail(
+          "TX_CONFLICT",
+          `${outPointText(outPoint)} is spent by waiting ${rival.txidHex}`,
+        );
+      }
+    }
+    const priced = checkSpend(named, this.#viewOver(view, height), this.#rules.params);
+    if (!priced.ok) return priced;
+    const { maxAncestors, maxDescendants } = this.limits;
+    const parents = parentsOf(tx, this.#byTxid);
+    const ancestors = ancestorsFrom(parents, maxAncestors);
+    const { bytes, rate } = packageOf(priced.value, ancestors);
+    if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
+      const most = `${maxAncestors} waiting transactions, or ${BLOCK_BYTES_FLOOR} bytes with them`;
+      return fail("TX_CHAIN_TOO_LONG", `depends on more than ${most}`);
+    }
+    if (mostDescendants(ancestors) >= maxDescendants) {
+      const reason = `${maxDescendants} waiting transactions build on one of its ancestors already`;
+      return fail("TX_CHAIN_TOO_LONG", reason);
+    }
+    return ok({ priced: priced.value, parents, ancestors, rate });
+  }
+
   /** Committed outputs and those of waiting transactions, which the next block could make. */
   #viewOver(view: UtxoView, height: Height): UtxoView {
     return {
@@ -325,9 +358,7 @@ export class Mempool {
     this.#entries.set(entry.id, entry);
     this.#byTxid.set(entry.txidHex, entry);
     this.#byObject.set(entry.tx, entry);
-    for (const outPoint of entry.tx.body.inputs) {
-      this.#spenders.set(outPointKey(outPoint), entry);
-    }
+    for (const key of entry.inputKeys) this.#spenders.set(key, entry);
     for (const parent of entry.parents) parent.children.add(entry);
     this.#byRate.insert(entry);
     this.#sizeBytes += entry.sizeBytes;
@@ -345,9 +376,7 @@ export class Mempool {
     for (const parent of entry.parents) parent.children.delete(entry);
     this.#byTxid.delete(entry.txidHex);
     this.#byObject.delete(entry.tx);
-    for (const outPoint of entry.tx.body.inputs) {
-      this.#spenders.delete(outPointKey(outPoint));
-    }
+    for (const key of entry.inputKeys) this.#spenders.delete(key);
     this.#sizeBytes -= entry.sizeBytes;
   }
 

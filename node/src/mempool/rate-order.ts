@@ -3,13 +3,10 @@
 // signature that comes with it.
 
 import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
-import type { HashHex, Height } from "@timecoin/protocol/types/chain";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
 export interface MempoolEntry extends CheckedTransaction {
-  /** The witness id in hex. */
-  readonly id: HashHex;
-  readonly txidHex: HashHex;
   /** Satoshi per byte, or the combined rate with its ancestors if that is lower. Only RateOrder changes it. */
   rate: number;
   /** Grows with every admission. */

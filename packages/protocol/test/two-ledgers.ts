@@ -3,6 +3,7 @@
 
 import { expect } from "vitest";
 import { compareBytes, equalBytes, ZERO_HASH } from "../src/codec/bytes.ts";
+import { decodeBlock, encodeBlock } from "../src/codec/chain.ts";
 import { certificateHashOf, validatorsHashOf } from "../src/crypto/ids.ts";
 import type { Genesis } from "../src/genesis/types.ts";
 import { applyBlock } from "../src/ledger/apply-block.ts";
@@ -93,7 +94,10 @@ export class TwoLedgers {
   /** Runs one planned block through both. */
   play(plan: BlockPlan): void {
     const block = this.#blockOf(plan);
-    const real = applyBlock({ view: this.#view, head: this.#head, block }, this.#world.rules);
+    // The real ledger gets decoded transactions, the naive one plain objects. Some planned evidence cannot be decoded.
+    const { transactions } = decodeBlock(encodeBlock({ ...block, evidence: [] }));
+    const onHead = { view: this.#view, head: this.#head, block: { ...block, transactions } };
+    const real = applyBlock(onHead, this.#world.rules);
     const { minted } = this.#naive;
     const fault = this.#naive.apply(block);
     const verdict = real.ok ? "valid" : `${real.code}: ${real.reason}`;

@@ -20,10 +20,12 @@ import {
   BlockSchema,
   CertificateSchema,
   CertifiedBlockSchema,
+  ParsedTransactionSchema,
   TransactionBodySchema,
-  TransactionSchema,
   ValidatorSetSchema,
 } from "./schemas.ts";
+
+export { bodyWithin } from "./transaction.ts";
 
 export type BlockWire = ValueOf<typeof BlockSchema>;
 
@@ -53,26 +55,17 @@ export const encodeHeader = (header: BlockHeader): Uint8Array =>
 export const encodeTransactionBody = (body: TransactionBody): Uint8Array =>
   TransactionBodySchema.serialize(body as ValueOf<typeof TransactionBodySchema>);
 
+type TransactionWire = ValueOf<typeof ParsedTransactionSchema>;
+
 export const encodeTransaction = (tx: Transaction): Uint8Array =>
-  TransactionSchema.serialize(tx as ValueOf<typeof TransactionSchema>);
-
-/** Position of SSZ's second offset (little-endian), which marks the end of the body and the start of the witnesses. */
-const WITNESSES_OFFSET = 4;
-/** The body follows the two offsets. */
-const BODY_BEGIN = 8;
-
-/** The encoded body inside an encoded transaction, without a copy. */
-export function bodyWithin(transaction: Uint8Array): Uint8Array {
-  const view = new DataView(transaction.buffer, transaction.byteOffset, transaction.byteLength);
-  return transaction.subarray(BODY_BEGIN, view.getUint32(WITNESSES_OFFSET, true));
-}
+  ParsedTransactionSchema.serialize(tx as TransactionWire);
 
 /** The encoded size, computed without encoding. */
 export const transactionSizeBytes = (tx: Transaction): number =>
-  TransactionSchema.value_serializedSize(tx as ValueOf<typeof TransactionSchema>);
+  ParsedTransactionSchema.value_serializedSize(tx as TransactionWire);
 
 export const decodeTransaction = (bytes: Uint8Array): Transaction =>
-  decodeSsz(TransactionSchema, bytes, "transaction", MAX_TX_BYTES);
+  decodeSsz(ParsedTransactionSchema, bytes, "transaction", MAX_TX_BYTES);
 
 export const encodeCertificate = (certificate: Certificate): Uint8Array =>
   CertificateSchema.serialize(certificateToWire(certificate));

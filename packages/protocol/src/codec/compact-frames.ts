@@ -13,7 +13,7 @@ import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-
 import {
   bytes32,
   ProposalMessageSchema,
-  TransactionSchema,
+  TransactionListType,
   uint16,
   uint32,
   uint64,
@@ -59,7 +59,7 @@ const GetBlockTxsSchema = new ContainerType({
 });
 const BlockTxsSchema = new ContainerType({
   requestId: uint32,
-  transactions: new ListCompositeType(TransactionSchema, MAX_BLOCK_TXS),
+  transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
 });
 type ProposalWire = ValueOf<typeof ProposalMessageSchema>;
 type BlockTxsWire = ValueOf<typeof BlockTxsSchema>;

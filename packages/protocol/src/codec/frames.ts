@@ -32,7 +32,7 @@ import {
   PongSchema,
   RoundCertificateSchema,
   StatusSchema,
-  TransactionSchema,
+  TransactionListType,
   uint16,
   uint32,
   uint64,
@@ -85,7 +85,7 @@ const BlocksSchema = new ContainerType({
 });
 const IdsSchema = new ContainerType({ witnessIds: new ListCompositeType(bytes32, MAX_TX_IDS) });
 const TxsSchema = new ContainerType({
-  transactions: new ListCompositeType(TransactionSchema, MAX_TX_IDS),
+  transactions: new TransactionListType(MAX_TX_IDS, "separate"),
 });
 
 type TxsWire = ValueOf<typeof TxsSchema>;

@@ -6,13 +6,16 @@ import {
   BitListType,
   ByteListType,
   ByteVectorType,
+  type ByteViews,
   ContainerType,
   ListBasicType,
   ListCompositeType,
   OptionalType,
   UintBigintType,
   UintNumberType,
+  type ValueOf,
 } from "@chainsafe/ssz";
+import type { Transaction } from "../types/chain.ts";
 import {
   MAX_BLOCK_EVIDENCE,
   MAX_BLOCK_TXS,
@@ -24,6 +27,7 @@ import {
   MAX_VALIDATORS,
   RECENT_BLOCKS,
 } from "../types/limits.ts";
+import { ParsedTransaction } from "./transaction.ts";
 
 export const uint8 = new UintNumberType(1);
 export const uint16 = new UintNumberType(2);
@@ -52,6 +56,65 @@ export const TransactionSchema = new ContainerType({
   body: TransactionBodySchema,
   witnesses: new ListCompositeType(WitnessSchema, MAX_TX_INPUTS),
 });
+
+type TransactionWire = ValueOf<typeof TransactionSchema>;
+
+/** TransactionSchema with the parser of transaction.ts. A parsed transaction is written by copying its bytes. */
+class ParsedTransactionType extends ContainerType<typeof TransactionSchema.fields> {
+  override value_serializedSize(tx: TransactionWire): number {
+    return tx instanceof ParsedTransaction ? tx.bytes.length : super.value_serializedSize(tx);
+  }
+
+  override value_serializeToBytes(output: ByteViews, offset: number, tx: TransactionWire): number {
+    if (!(tx instanceof ParsedTransaction)) return super.value_serializeToBytes(output, offset, tx);
+    output.uint8Array.set(tx.bytes, offset);
+    return offset + tx.bytes.length;
+  }
+
+  /** With `reuseBytes` the transaction is a view of `data`; otherwise it gets a copy. */
+  override value_deserializeFromBytes(
+    data: ByteViews,
+    start: number,
+    end: number,
+    reuseBytes?: boolean,
+  ): TransactionWire {
+    const tx: Transaction = reuseBytes
+      ? new ParsedTransaction(data.dataView, start, end)
+      : new ParsedTransaction(copyOf(data, start, end).dataView);
+    return tx as TransactionWire;
+  }
+}
+
+export const ParsedTransactionSchema = new ParsedTransactionType(TransactionSchema.fields);
+
+/**
+ * Transactions that each get a copy of their bytes ("separate"), or that share one copy of the list ("shared").
+ * Sharing saves an allocation for each, and suits transactions that are dropped together, as those of a block are.
+ */
+export class TransactionListType extends ListCompositeType<ParsedTransactionType> {
+  readonly #memory: "separate" | "shared";
+
+  constructor(limit: number, memory: "separate" | "shared") {
+    super(ParsedTransactionSchema, limit);
+    this.#memory = memory;
+  }
+
+  override value_deserializeFromBytes(
+    data: ByteViews,
+    start: number,
+    end: number,
+  ): TransactionWire[] {
+    return this.#memory === "shared" && end > start
+      ? super.value_deserializeFromBytes(copyOf(data, start, end), 0, end - start, true)
+      : super.value_deserializeFromBytes(data, start, end, false);
+  }
+}
+
+function copyOf(data: ByteViews, start: number, end: number): ByteViews {
+  // Not slice(), which does not copy a Buffer.
+  const uint8Array = new Uint8Array(data.uint8Array.subarray(start, end));
+  return { uint8Array, dataView: new DataView(uint8Array.buffer) };
+}
 
 export const BlockHeaderSchema = new ContainerType({
   version: uint16,
@@ -101,7 +164,7 @@ export const BlockSchema = new ContainerType({
   header: BlockHeaderSchema,
   lastCommit: new OptionalType(CertificateSchema),
   evidence: new ListCompositeType(EvidenceSchema, MAX_BLOCK_EVIDENCE),
-  transactions: new ListCompositeType(TransactionSchema, MAX_BLOCK_TXS),
+  transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
 });
 
 export const CertifiedBlockSchema = new ContainerType({

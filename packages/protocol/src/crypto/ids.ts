@@ -2,7 +2,6 @@
 
 import type { ValueOf } from "@chainsafe/ssz";
 import {
-  bodyWithin,
   encodeCertificate,
   encodeHeader,
   encodeTransactionBody,
@@ -10,7 +9,10 @@ import {
 } from "../codec/chain.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
+import { toHex } from "../codec/hex.ts";
+import { outPointKey } from "../codec/out-point.ts";
 import { PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
+import { bodyWithin, ParsedTransaction } from "../codec/transaction.ts";
 import { encodeValidatorState } from "../codec/validator-state.ts";
 import type {
   BlockHeader,
@@ -18,6 +20,7 @@ import type {
   CertifiedBlock,
   Transaction,
   TransactionBody,
+  TransactionIds,
   ValidatorSet,
 } from "../types/chain.ts";
 import type { Evidence } from "../types/evidence.ts";
@@ -40,13 +43,24 @@ export const payoutIdOf = ({ height, value, address }: Omit<Utxo, "outPoint">): 
   sha256(DOMAINS.payout, PayoutSchema.serialize({ height, value, address }));
 
 /** Id of a transaction with its witnesses; blocks and gossip name transactions by it. 32 bytes. */
-export const witnessIdOf = (tx: Transaction): Uint8Array => sha256(DOMAINS.witness, bytesOf(tx));
+export const witnessIdOf = (tx: Transaction): Uint8Array =>
+  tx instanceof ParsedTransaction ? idsOf(tx).witnessId : sha256(DOMAINS.witness, bytesOf(tx));
 
-/** Both ids of a transaction and its size, from one encoding. */
-export function idsOf(tx: Transaction) {
-  const bytes = bytesOf(tx);
+/** A decoded transaction computes these once. Any other is encoded and hashed at each call. */
+export const idsOf = (tx: Transaction): TransactionIds =>
+  tx instanceof ParsedTransaction ? tx.ids(computeIds) : computeIds(tx, bytesOf(tx));
+
+function computeIds(tx: Transaction, bytes: Uint8Array): TransactionIds {
   const txid = sha256(DOMAINS.transaction, bodyWithin(bytes));
-  return { txid, witnessId: sha256(DOMAINS.witness, bytes), sizeBytes: bytes.length };
+  const witnessId = sha256(DOMAINS.witness, bytes);
+  return {
+    txid,
+    witnessId,
+    id: toHex(witnessId),
+    txidHex: toHex(txid),
+    inputKeys: tx.body.inputs.map(outPointKey),
+    sizeBytes: bytes.length,
+  };
 }
 
 /** The block hash. 32 bytes. */
@@ -57,7 +71,7 @@ export const blockHashOf = (header: BlockHeader): Uint8Array =>
 export const storedBlockOf = (certified: CertifiedBlock): StoredBlock => ({
   certified,
   blockHash: blockHashOf(certified.block.header),
-  txids: certified.block.transactions.map(({ body }) => txidOf(body)),
+  txids: certified.block.transactions.map((tx) => idsOf(tx).txid),
 });
 
 /** What header.lastCommitHash holds. 32 bytes. */

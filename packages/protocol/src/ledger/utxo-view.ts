@@ -1,17 +1,15 @@
 // The ledger's only read: the unspent output at an outpoint. The store provides it for the last committed block. The
 // mempool and a block being applied overlay their own changes.
 
-import { toHex } from "../codec/hex.ts";
 import type { Height, OutPoint, Transaction } from "../types/chain.ts";
 import type { Utxo } from "../types/ledger.ts";
+
+export { outPointKey, outPointText } from "../codec/out-point.ts";
 
 export interface UtxoView {
   /** Undefined if the output does not exist or is spent. */
   utxo(outPoint: OutPoint): Utxo | undefined;
 }
-
-/** An outpoint as a map key. */
-export const outPointKey = ({ txid, index }: OutPoint): string => `${toHex(txid)}:${index}`;
 
 /** One output of a transaction in block `height`, as the ledger stores it. */
 export function outputOf(

@@ -8,6 +8,7 @@ import {
   walletOf,
 } from "../../test/ledger-fixtures.ts";
 import { MAX_SATOSHI } from "../codec/amount.ts";
+import { toHex } from "../codec/hex.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
 import { txidOf, witnessIdOf } from "../crypto/ids.ts";
 import type { Transaction } from "../types/chain.ts";
@@ -44,7 +45,13 @@ const verdict = (tx: Transaction, over: UtxoView = view) => {
 describe("the rules of a transaction", () => {
   it("accept a transfer and say what it pays, spends and is called", () => {
     const tx = payAll([coin(0), coin(1)], 5, 30_000n);
-    const named = { tx, txid: txidOf(tx.body), witnessId: witnessIdOf(tx), sizeBytes: 314 };
+    const [txid, witnessId] = [txidOf(tx.body), witnessIdOf(tx)];
+    const keys = {
+      id: toHex(witnessId),
+      txidHex: toHex(txid),
+      inputKeys: tx.body.inputs.map(outPointKey),
+    };
+    const named = { tx, txid, witnessId, ...keys, sizeBytes: 314 };
     expect(checkSpend(identify(tx), view, rules.params)).toEqual({
       ok: true,
       value: { ...named, fee: 30_000n, spent: [coin(0), coin(1)] },

@@ -11,7 +11,7 @@ import { sha256 } from "../crypto/hash.ts";
 import { idsOf } from "../crypto/ids.ts";
 import { KEY_HASH_BYTES } from "../crypto/pure-keys.ts";
 import type { VerifyFunction } from "../crypto/verify/verify.ts";
-import type { Satoshi, Transaction } from "../types/chain.ts";
+import type { Satoshi, Transaction, TransactionIds } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../types/limits.ts";
@@ -19,7 +19,7 @@ import type { MemberRequest } from "../types/member-request.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { isProved, requestIn } from "./member-proofs.ts";
 import { type LedgerParams, minimumFee, TX_VERSION } from "./params.ts";
-import { outPointKey, type UtxoView } from "./utxo-view.ts";
+import { outPointText, type UtxoView } from "./utxo-view.ts";
 
 export type TxErrorCode =
   | "TX_VERSION"
@@ -38,13 +38,8 @@ export type TxErrorCode =
   | "TX_SIGNATURE";
 
 /** A transaction with its ids and encoded size, computed once. */
-export interface IdentifiedTx {
+export interface IdentifiedTx extends TransactionIds {
   readonly tx: Transaction;
-  /** 32 bytes. */
-  readonly txid: Uint8Array;
-  /** 32 bytes. */
-  readonly witnessId: Uint8Array;
-  readonly sizeBytes: number;
 }
 
 /** A transaction that satisfies every rule except the signatures. */
@@ -127,7 +122,7 @@ export function findSpent(
   for (const [i, outPoint] of inputs.entries()) {
     const utxo = view.utxo(outPoint);
     if (utxo === undefined) {
-      const reason = `input ${i} spends ${outPointKey(outPoint)}, which is not unspent`;
+      const reason = `input ${i} spends ${outPointText(outPoint)}, which is not unspent`;
       return fail("TX_INPUT_MISSING", reason);
     }
     spent.push(utxo);
@@ -141,7 +136,7 @@ interface Shape extends Pick<PricedTx, "request"> {
 
 /** The checks that need no view. */
 function checkShape(
-  { tx: { body, witnesses }, sizeBytes }: IdentifiedTx,
+  { tx: { body, witnesses }, inputKeys, sizeBytes }: IdentifiedTx,
   { dust }: LedgerParams,
 ): Result<Shape, TxErrorCode> {
   const { version, inputs, outputs, payload } = body;
@@ -160,7 +155,7 @@ function checkShape(
   if (witnesses.length !== inputs.length) {
     return fail("TX_WITNESS_COUNT", `${witnesses.length} witnesses for ${inputs.length} inputs`);
   }
-  if (inputs.length > 1 && new Set(inputs.map(outPointKey)).size !== inputs.length) {
+  if (inputs.length > 1 && new Set(inputKeys).size !== inputs.length) {
     return fail("TX_DUPLICATE_INPUT", "an output is spent twice");
   }
   const small = outputs.findIndex(({ value }) => value < dust);

@@ -48,6 +48,20 @@ export interface Transaction {
   readonly witnesses: readonly Witness[];
 }
 
+/** What names a transaction, in the forms that maps need. */
+export interface TransactionIds {
+  /** 32 bytes. */
+  readonly txid: Uint8Array;
+  /** 32 bytes. */
+  readonly witnessId: Uint8Array;
+  /** The witness id in hex. */
+  readonly id: HashHex;
+  readonly txidHex: HashHex;
+  /** The outPointKey of each input. */
+  readonly inputKeys: readonly string[];
+  readonly sizeBytes: number;
+}
+
 export interface BlockHeader {
   readonly version: number;
   readonly height: Height;
