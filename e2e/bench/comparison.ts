@@ -4,34 +4,22 @@
 import { availableParallelism } from "node:os";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
 import { Progress } from "../tools/progress.ts";
-import { cometbft } from "./comparison/cometbft.ts";
-import { COMETBFT_VERSION, cometbftProgram } from "./comparison/cometbft-program.ts";
-import { EMPTY_BLOCK_TRIALS } from "./comparison/empty-blocks.ts";
-import { FAILURE_TRIALS } from "./comparison/failures.ts";
-import { conditions } from "./comparison/machine.ts";
+import { FIGURES, TRIALS } from "./comparison/all-trials.ts";
 import { tableOf } from "./comparison/page.ts";
-import { PAYMENT_TRIALS } from "./comparison/payments.ts";
 import { lastRecord, record } from "./comparison/record.ts";
-import { verdictOf } from "./comparison/results.ts";
-import { runTrials } from "./comparison/run-trials.ts";
-import { timecoin } from "./comparison/timecoin.ts";
-import type { Figure, Trial } from "./comparison/trial.ts";
-
-const TRIALS: readonly Trial[] = [...EMPTY_BLOCK_TRIALS, ...PAYMENT_TRIALS, ...FAILURE_TRIALS];
-const FIGURES: Readonly<Record<string, Figure>> = Object.assign(
-  {},
-  ...TRIALS.map(({ figures }) => figures),
-);
+import { appended, keyOf, verdictOf } from "./comparison/results.ts";
+import type { Trial } from "./comparison/trial.ts";
+import { DEFAULT_REPEATS, DEFAULT_SECONDS, TrialRunner } from "./comparison/trial-runner.ts";
 
 const OPTIONS = {
   ours: { type: "boolean", default: false },
   rows: { type: "string" },
   validators: { type: "string" },
-  seconds: { type: "string", default: "30" },
+  seconds: { type: "string", default: `${DEFAULT_SECONDS}` },
   rate: { type: "string" },
-  repeats: { type: "string", default: "2" },
+  repeats: { type: "string", default: `${DEFAULT_REPEATS}` },
+  append: { type: "boolean", default: false },
   try: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -43,9 +31,10 @@ const HELP = `${USAGE}
   --ours           ours alone, beside the last record; records nothing
   --rows A,B       some of: ${TRIALS.map(({ name }) => name).join(", ")}
   --validators N,M instead of each row's own sizes
-  --seconds N      how long each run is measured (30)
-  --rate N         transactions offered a second for \`finality\`, instead of the row's own; records nothing
-  --repeats N      runs of each program (2)
+  --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long
+  --rate N         transactions offered a second for \`finality\`, instead of half of our capacity; records nothing
+  --repeats N      runs of each program (${DEFAULT_REPEATS})
+  --append         adds the runs to those on record for this commit, and uses their rates and windows
   --try            records nothing
 
 Results go to docs/benchmarks/generated/comparison.md. Exit code 0 if every target is met, 1 if not.`;
@@ -73,6 +62,7 @@ interface Choice {
   readonly seconds: string;
   readonly rate?: string | undefined;
   readonly repeats: string;
+  readonly append: boolean;
   readonly try: boolean;
 }
 
@@ -85,18 +75,13 @@ async function compare(choice: Choice): Promise<number> {
     txPerSec: choice.rate === undefined ? undefined : wholeOf("--rate", choice.rate),
     repeats: wholeOf("--repeats", choice.repeats),
   };
-  const entry = await progress.step("bench", "compiling our daemon", async () => compiledDaemon());
-  const contenders = [timecoin(entry)];
-  if (!choice.ours) contenders.push(cometbft(await cometbftProgram(progress)));
   progress.log("bench", `${availableParallelism()} cores; ratios count more than figures`);
   const last = lastRecord();
-  const results = await runTrials({
-    ...extent,
-    trials,
-    contenders,
-    conditions: conditions(COMETBFT_VERSION),
-    progress,
-  });
+  const earlier: typeof last = choice.append ? last : new Map();
+  const runner = new TrialRunner({ progress, isOursAlone: choice.ours, earlier });
+  const results = (await runner.run(trials, extent)).map((result) =>
+    appended(earlier.get(keyOf(result)), result),
+  );
   console.log(tableOf(results, FIGURES, last));
   if (!(choice.try || choice.ours || choice.rate !== undefined)) record(results, FIGURES);
   const holds = results.every((result) => {

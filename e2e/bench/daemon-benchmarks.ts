@@ -10,7 +10,7 @@ import {
 } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
-import { median } from "./comparison/trial.ts";
+import { median } from "./comparison/median.ts";
 
 const START_CPU_MS = 500;
 const REST_CPU_MS = 3;

@@ -4,14 +4,14 @@
 // time and get the same payments, at an even rate that nearly fills two cores. The processor limits their throughput,
 // so it is compared as payments for each second of CPU time that the daemons took.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import type { Chain, Contender, Transactions } from "../comparison/chain.ts";
+import type { Chain, Contender } from "../comparison/chain.ts";
 import { total } from "../comparison/counters.ts";
+import { median } from "../comparison/median.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { timecoin } from "../comparison/timecoin.ts";
-import { median } from "../comparison/trial.ts";
+import type { Transactions } from "../comparison/transactions.ts";
 import { withChain } from "../comparison/with-chain.ts";
 import { measurementOf, missed } from "./rows.ts";
 
@@ -27,17 +27,17 @@ const cpuMsOf = ({ nodes }: Chain): number => total(nodes.map((node) => node.cpu
 
 /** Payments for each second of CPU time. Throws if they do not all become final. */
 async function throughputOf(chain: Chain, transactions: Transactions): Promise<number> {
-  const endMs = performance.now() + LONGEST_SECONDS * 1_000;
-  let height = await chain.height();
   const beforeMs = cpuMsOf(chain);
-  const offer = { txPerSec: TX_PER_SEC, seconds: LONGEST_SECONDS };
-  await new OfferedLoad(chain, transactions).send(offer);
-  let final = 0;
-  while (final < transactions.count) {
-    if (performance.now() > endMs)
-      throw new Error(`only ${final} of ${transactions.count} payments became final`);
-    if (height < (await chain.height())) final += (await transactions.placesIn(++height)).length;
-    else await sleep(POLL_MS);
+  const { sent } = await new OfferedLoad(chain.rpcUrls, transactions).send({
+    mode: "even",
+    txPerSec: TX_PER_SEC,
+    seconds: LONGEST_SECONDS,
+    drainMs: LONGEST_SECONDS * 1_000,
+    pollMs: POLL_MS,
+  });
+  const final = sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
+  if (final < transactions.count) {
+    throw new Error(`only ${final} of ${transactions.count} payments became final`);
   }
   return final / ((cpuMsOf(chain) - beforeMs) / 1_000);
 }
@@ -48,8 +48,8 @@ function sideBySide(ours: Contender, isFirst: boolean, payments: number): Promis
     withChain(ours, { validators: 4, blockMs: 1_000, faultInjection }, SETTLE_MS, use);
   return withNetwork(isFirst, (first) =>
     withNetwork(!isFirst, async (second) => {
-      const ofFirst = await first.transactions(payments);
-      const ofSecond = await second.transactions(payments);
+      const ofFirst = (await first.transactions(payments)).prepare(payments);
+      const ofSecond = (await second.transactions(payments)).prepare(payments);
       return await Promise.all([throughputOf(first, ofFirst), throughputOf(second, ofSecond)]);
     }),
   );

@@ -1,6 +1,8 @@
 // What the trials may know of a network, ours or CometBFT's, so that both are measured by the same code.
 
+import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Transactions } from "./transactions.ts";
 
 export interface DecidedBlock {
   /** The block's own time, in Unix ms. */
@@ -18,19 +20,11 @@ export interface ChainNode {
   /** CPU time so far; 0 if it does not run. */
   cpuMs(): number;
   residentMiB(): number;
+  peakResidentMiB(): number;
+  /** In the text format of Prometheus. */
+  metrics(): Promise<string>;
   /** Does a certificate of a height above this one hold its signature? */
   hasSigned(above: number): Promise<boolean>;
-}
-
-/** Transactions that can be sent in their order, all of one size. */
-export interface Transactions {
-  readonly count: number;
-  /** The one at this place as a JSON-RPC request. */
-  call(index: number): string;
-  /** How many of a batch this response rejects. */
-  refusalsIn(response: string): number;
-  /** The places of those in a block. */
-  placesIn(height: number): Promise<readonly number[]>;
 }
 
 export interface Chain {
@@ -39,10 +33,8 @@ export interface Chain {
   /** The newest final block of the first node. */
   height(): Promise<number>;
   block(height: number): Promise<DecidedBlock>;
-  /** Makes transactions; the network runs. */
-  transactions(count: number): Promise<Transactions>;
-  /** Transactions that wait at the first node. */
-  waiting(): Promise<number>;
+  /** Transactions of which `chains` can be under way at once, none made yet. The network runs. */
+  transactions(chains: number): Promise<Transactions>;
   /** What all nodes have sent to each other so far. */
   sentBytes(): Promise<number>;
   /** Ends all processes and removes their files. */
@@ -53,19 +45,32 @@ export interface Conditions {
   readonly validators: number;
   /** From one empty block to the next; 0 is as fast as they come. Each program's default if absent. */
   readonly blockMs?: number;
+  /** CometBFT only: its pause after each block, instead of the one that makes `blockMs` the whole interval. */
+  readonly pauseMs?: number;
   /** A leader is waited for as long by both, as ours does by default. */
   readonly areTimeoutsAlike?: boolean;
   /** Ours only: its genesis allows faults. */
   readonly faultInjection?: boolean;
 }
 
+/** What CometBFT runs: its own kvstore, or our ledger in Go, which does the work of our node for a payment. */
+export type Application = "kvstore" | "ledger";
+
 /** One of the two programs. */
 export interface Contender {
   readonly name: "ours" | "cometbft";
-  /** It takes fewer, with any number of validators. */
-  readonly mostTxPerSec: number;
+  /** More than it can finalise: so many transactions are made for each second of a load. */
+  mostTxPerSec(validators: number): number;
   create(conditions: Conditions): Promise<Chain>;
 }
+
+/** Enough chains of transactions for any window, and for the calls that nodes hold during a flood. */
+export const chainsFor = (validators: number): number =>
+  Math.ceil(200_000 / Math.max(4, validators));
+
+/** Each validator verifies each payment, and a core verifies and executes fewer than 12,000 a second. */
+export const mostPaymentsPerSec = (validators: number): number =>
+  Math.ceil(12_000 * Math.min(2, availableParallelism() / validators));
 
 const POLL_MS = 25;
 const ASKED_AT_ONCE = 8;

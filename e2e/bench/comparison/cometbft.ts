@@ -16,6 +16,7 @@ import {
   SHORT_TIMEOUTS,
 } from "../../tools/processes/cometbft/settings.ts";
 import {
+  type Application,
   blocksOf,
   type Chain,
   type Conditions,
@@ -23,14 +24,16 @@ import {
   type DecidedBlock,
   intervalMsOf,
   reach,
-  type Transactions,
 } from "./chain.ts";
+import { cometbftApi } from "./cometbft-api.ts";
 import { counterOf, total } from "./counters.ts";
+import { observerOf } from "./json-post.ts";
+import { type Encoded, Transactions } from "./transactions.ts";
 
 const START_MS = 300_000;
-/** As large as our payment with one input and one output. */
-const TRANSACTION_BYTES = 182;
-const PLACE_DIGITS = 9;
+/** As large as our payment with one input and two outputs. */
+const TRANSACTION_BYTES = 210;
+const KEY_DIGITS = 9;
 
 async function heightOf(node: CometbftNode): Promise<number> {
   type Reply = { readonly sync_info: { readonly latest_block_height: string } };
@@ -65,31 +68,18 @@ async function hasSigned(first: CometbftNode, address: string, above: number): P
   );
 }
 
-async function waitingAt(node: CometbftNode): Promise<number> {
-  return Number((await node.ask<{ readonly total: string }>("num_unconfirmed_txs")).total);
+/** Sets a key of its own in the kvstore: its number. The value ends with the number too. */
+function keyToSet(index: number): Encoded {
+  const key = `${index}`.padStart(KEY_DIGITS, "0");
+  const value = key.padStart(TRANSACTION_BYTES - KEY_DIGITS - 1, "x");
+  return { bytes: Buffer.from(`${key}=${value}`), txid: new Uint8Array() };
 }
-
-/** Each sets a key of its own in the kvstore: its place. */
-const keysToSet = (node: CometbftNode, count: number): Transactions => ({
-  count,
-  call(index) {
-    const text = `${`${index}`.padStart(PLACE_DIGITS, "0")}=`.padEnd(TRANSACTION_BYTES, "x");
-    const params = { tx: Buffer.from(text).toString("base64") };
-    return JSON.stringify({ jsonrpc: "2.0", id: index, method: "broadcast_tx_sync", params });
-  },
-  refusalsIn: (response) => response.match(/"code":\s*[1-9]|"error":/g)?.length ?? 0,
-  async placesIn(height) {
-    type Reply = { readonly block: { readonly data: { readonly txs: readonly string[] } } };
-    const { block } = await node.ask<Reply>(`block?height=${height}`);
-    // Nine bytes are twelve digits of base64.
-    return block.data.txs.map((tx) => Number(Buffer.from(tx.slice(0, 12), "base64").toString()));
-  },
-});
 
 async function chainOf(program: string, plan: CometbftPlan): Promise<Chain> {
   const network = await CometbftNetwork.create(program, plan);
   const [first] = network.nodes;
   if (first === undefined) throw new Error("a network has nodes");
+  const api = cometbftApi(observerOf(rpcUrlOf(first.plan)));
   const sentBy = async (node: CometbftNode): Promise<number> =>
     counterOf(await node.metrics(), "cometbft_p2p_peer_send_bytes_total");
   return {
@@ -102,8 +92,7 @@ async function chainOf(program: string, plan: CometbftPlan): Promise<Chain> {
     rpcUrls: network.nodes.map(({ plan }) => rpcUrlOf(plan)),
     height: () => heightOf(first),
     block: (height) => blockOf(first, height),
-    transactions: async (count) => keysToSet(first, count),
-    waiting: () => waitingAt(first),
+    transactions: async (chains) => new Transactions(api, chains, keyToSet),
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };
@@ -148,7 +137,7 @@ async function pauseFor(program: string, validators: number, blockMs: number): P
 }
 
 /** @param program the path of `cometbft`. */
-export function cometbft(program: string): Contender {
+export function cometbft(program: string, _application: Application): Contender {
   /** By validators and interval: measured once. */
   const pauses = new Map<string, Promise<number>>();
   const planOf = async ({ validators, blockMs }: Conditions): Promise<CometbftPlan> => {
@@ -161,7 +150,7 @@ export function cometbft(program: string): Contender {
   };
   return {
     name: "cometbft",
-    mostTxPerSec: 12_000,
+    mostTxPerSec: (validators) => Math.ceil(60_000 / Math.max(4, validators)),
     async create(conditions: Conditions): Promise<Chain> {
       const plan = await planOf(conditions);
       const timeouts = conditions.areTimeoutsAlike === true ? SHORT_TIMEOUTS : {};

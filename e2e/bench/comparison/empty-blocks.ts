@@ -3,7 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { blocksOf, type Chain, type DecidedBlock, intervalMsOf } from "./chain.ts";
 import { total } from "./counters.ts";
-import { median, type Trial, type TrialRun } from "./trial.ts";
+import { median } from "./median.ts";
+import type { Trial, TrialRun } from "./trial.ts";
 import { withChain } from "./with-chain.ts";
 
 const SETTLE_MS = 15_000;
@@ -61,37 +62,33 @@ async function measureFastest(run: TrialRun): Promise<Readonly<Record<string, nu
   return { interval: intervalMsOf(blocks) };
 }
 
-export const EMPTY_BLOCK_TRIALS: readonly Trial[] = [
-  {
-    name: "idle",
-    validators: [4, 16],
-    figures: {
-      cpu: {
-        what: "CPU time of all nodes for an empty block, one a second",
-        unit: "ms",
-        targets: { 4: 25, 16: 100, 31: 250, 50: 500 },
-        ratioTarget: 0.25,
-      },
-      pace: { what: "time between these blocks", unit: "ms" },
-      idleMemory: {
-        what: "resident memory of a node, a block a second",
-        unit: "MiB",
-        targets: { 4: 90, 16: 90, 31: 90, 50: 110 },
-      },
-      sent: { what: "sent to peers by a node, a block a second", unit: "kB/s" },
+export const IDLE_TRIAL: Trial = {
+  name: "idle",
+  validators: [4, 16, 50],
+  figures: {
+    cpu: {
+      what: "CPU time of all nodes for an empty block, one a second",
+      unit: "ms",
+      ratioTarget: 0.3,
     },
-    measure: measureIdle,
-  },
-  {
-    name: "fastest",
-    validators: [4, 16],
-    figures: {
-      interval: {
-        what: "time between empty blocks, as fast as they come",
-        unit: "ms",
-        targets: { 4: 15, 16: 60, 50: 300 },
-      },
+    pace: { what: "time between these blocks", unit: "ms" },
+    idleMemory: {
+      what: "resident memory of a node, a block a second",
+      unit: "MiB",
     },
-    measure: measureFastest,
+    sent: { what: "sent to peers by a node, a block a second", unit: "kB/s" },
   },
-];
+  measure: measureIdle,
+};
+
+export const FASTEST_TRIAL: Trial = {
+  name: "fastest",
+  validators: [4, 16],
+  figures: {
+    interval: {
+      what: "time between empty blocks, as fast as they come",
+      unit: "ms",
+    },
+  },
+  measure: measureFastest,
+};

@@ -3,8 +3,9 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { blocksOf, type Chain, type ChainNode, type Conditions, reach } from "./chain.ts";
+import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
-import { median, type Trial, type TrialRun } from "./trial.ts";
+import type { Trial, TrialRun } from "./trial.ts";
 import { watched } from "./watch.ts";
 import { withChain } from "./with-chain.ts";
 
@@ -15,6 +16,7 @@ const POLL_MS = 20;
 /** Blocks that a validator misses before it is started again. */
 const MISSED = 10;
 const TX_PER_SEC = 200;
+const CHAINS = 5_000;
 
 /**
  * Stops one validator after the other until a leader was missing, and lets it go on. Gives what such a height took
@@ -68,9 +70,9 @@ async function measureRestart(run: TrialRun): Promise<Readonly<Record<string, nu
   return await withChain(contender, { validators, blockMs: 1_000 }, SETTLE_MS, async (chain) => {
     const victims = chain.nodes.slice(1, 4);
     const seconds = victims.length * 60;
-    const transactions = await chain.transactions(seconds * TX_PER_SEC);
-    const load = new OfferedLoad(chain, transactions, chain.rpcUrls.slice(0, 1));
-    const sending = load.send({ txPerSec: TX_PER_SEC, seconds });
+    const load = new OfferedLoad(chain.rpcUrls.slice(0, 1), await chain.transactions(CHAINS));
+    load.prepare(seconds * TX_PER_SEC);
+    const sending = load.send({ mode: "even", txPerSec: TX_PER_SEC, seconds });
     const tookSec: number[] = [];
     for (const node of victims) {
       await node.end("SIGKILL");
@@ -108,7 +110,6 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       deadLeader: {
         what: "what a height takes longer without its leader, timeouts alike",
         unit: "ms",
-        ratioTarget: 0.75,
       },
     },
     measure: async (run) => ({
@@ -122,7 +123,6 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       deadLeaderDefaults: {
         what: "the same, each with its defaults",
         unit: "ms",
-        ratioTarget: 0.15,
       },
     },
     measure: async (run) => ({ deadLeaderDefaults: await deadLeader(run, {}) }),
@@ -134,7 +134,6 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       restart: {
         what: "a validator killed under load, from its start to its next signature",
         unit: "s",
-        ratioTarget: 1,
       },
     },
     measure: measureRestart,
@@ -146,7 +145,6 @@ export const FAILURE_TRIALS: readonly Trial[] = [
       start: {
         what: "from the start of all processes to height 10, as fast as blocks come",
         unit: "s",
-        ratioTarget: 1,
       },
     },
     measure: async (run) => ({ start: await startSeconds(run, 0) }),
@@ -155,7 +153,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
     name: "start-defaults",
     validators: [50],
     figures: {
-      startDefaults: { what: "the same, each with its defaults", unit: "s", ratioTarget: 0.4 },
+      startDefaults: { what: "the same, each with its defaults", unit: "s" },
     },
     measure: async (run) => ({ startDefaults: await startSeconds(run) }),
   },

@@ -1,112 +1,211 @@
-// Sends transactions that were signed beforehand, in JSON-RPC batches: at a constant rate, or as fast as the mempools
-// drain. It works for CometBFT too. Unlike the load generator in @timecoin/chaos, it never retries and signs nothing
-// while it runs, because retries would hide lost payments and signing would take CPU time from the measured nodes.
+// The load client of the benchmarks, for our network and for CometBFT's. It sends transactions that were signed
+// beforehand, in JSON-RPC batches, to the entry nodes in turn, and follows the blocks to see them become final. A
+// refused transaction is sent again. An accepted one never is, so a payment that a network loses stays lost.
 
 import { Agent } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fetchWith, send } from "@timecoin/sdk/http";
 import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
-import type { Chain, Transactions } from "./chain.ts";
+import { Backlog, type Sent } from "./backlog.ts";
+import { BlockFollower, type SeenBlock } from "./block-follower.ts";
+import { post } from "./json-post.ts";
+import type { Refusal, Transactions } from "./transactions.ts";
 
-/** Far above any wait of a benchmark. */
-const TIMEOUT_MS = 600_000;
 const TURN_MS = 5;
-/** Connections to each node. */
-const CONNECTIONS = 4;
-/** What is due beyond them is sent late, and counts from when it was due. */
-const REQUESTS_IN_FLIGHT = 64;
-/**
- * As fast as the network takes them: so many may wait in all pools together. That is 15,000 in each of four, which
- * fills the blocks. Sixteen nodes on two cores would need the whole run to check as many for each.
- */
-const MAX_WAITING = 60_000;
-/** Ours holds 20,000. */
-const MAX_IN_POOL = 15_000;
+/** Requests in flight to one node, each on a connection of its own. Ours allows 128 from one address. */
+const MAX_REQUESTS = 100;
+/** The code of calls whose request got no valid response. */
+const NO_RESPONSE = "NO_RESPONSE";
 
-export interface Offer {
-  /** Infinity is as fast as the network takes them. */
-  readonly txPerSec: number;
+export type Pace =
+  /** Keeps `size` transactions sent and not yet final. */
+  | { readonly mode: "window"; readonly size: number }
+  /** New transactions at an even rate. All are sent, even if that takes up to twice the time. */
+  | { readonly mode: "even"; readonly txPerSec: number }
+  /** Calls at this rate, or as many as the connections carry. It ignores the time to retry. */
+  | { readonly mode: "flood"; readonly txPerSec: number };
+
+export type Offer = Pace & {
   readonly seconds: number;
-  /** So many go out together; what is due in a turn if absent. */
+  /** Calls in a request at a rate; by default, those that are due in one turn. */
   readonly inBatch?: number;
   /** The pause when nothing is due. */
   readonly turnMs?: number;
+  /** How long to wait afterwards for accepted transactions to become final; by default, not at all. */
+  readonly drainMs?: number;
+  /** The shortest pause between two polls for a new block. */
+  readonly pollMs?: number;
+};
+
+export interface Outcome {
+  /** From the first call to the last, as `performance.now()`. */
+  readonly startMs: number;
+  readonly endMs: number;
+  readonly sent: readonly Sent[];
+  /** Calls, repeated ones included. */
+  readonly calls: number;
+  /** Refused calls by error code. */
+  readonly refusals: ReadonlyMap<string, number>;
+  /** Those of the wait afterwards included. */
+  readonly blocks: readonly SeenBlock[];
 }
 
-/** Only an unlimited rate needs `waiting`. */
-type Target = Pick<Chain, "rpcUrls"> & Partial<Pick<Chain, "waiting">>;
+interface Entry {
+  readonly url: URL;
+  requests: number;
+}
+
+/** One call of `send`. */
+interface Run {
+  readonly offer: Offer;
+  readonly startMs: number;
+  readonly agent: Agent;
+  readonly sent: Sent[];
+  readonly refusals: Map<string, number>;
+  readonly requests: Set<Promise<void>>;
+  calls: number;
+}
 
 export class OfferedLoad {
-  /** When each transaction was due, by its index. */
-  readonly dueMs: number[] = [];
-  refused = 0;
-  readonly #chain: Target;
   readonly #transactions: Transactions;
-  readonly #agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS });
-  readonly #open = new Set<Promise<void>>();
-  readonly #urls: readonly string[];
-  #requests = 0;
-  #isOver = false;
+  readonly #entries: readonly Entry[];
+  readonly #backlog: Backlog;
+  readonly #follower: BlockFollower;
+  #turn = 0;
+  #isStopped = false;
 
-  /** @param urls of the nodes that take them; all if absent. */
-  constructor(chain: Target, transactions: Transactions, urls = chain.rpcUrls) {
-    this.#chain = chain;
+  /** @param rpcUrls of the entry nodes. */
+  constructor(rpcUrls: readonly string[], transactions: Transactions) {
     this.#transactions = transactions;
-    this.#urls = urls;
+    this.#entries = rpcUrls.map((url) => ({ url: new URL(url), requests: 0 }));
+    this.#backlog = new Backlog(transactions);
+    this.#follower = new BlockFollower(transactions, (indices, moment) =>
+      this.#backlog.finalised(indices, moment),
+    );
   }
 
-  /** Ends before its time. */
+  /** Signs what is missing for `count` more transactions. */
+  prepare(count: number): void {
+    this.#transactions.prepare(this.#backlog.final + this.#backlog.open + count);
+  }
+
+  /** Ends `send` before its time. */
   stop(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
   }
 
-  /**
-   * Sends for so long, or until there are no more; then waits for the responses. At an even rate all are sent, also
-   * where that takes up to twice the time.
-   */
-  async send({ txPerSec, seconds, inBatch: asked, turnMs = TURN_MS }: Offer): Promise<void> {
-    const startMs = performance.now();
-    const dueInTurn = asked ?? Math.round((txPerSec / 1_000) * turnMs);
-    const inBatch = Math.min(MAX_BATCH, Math.max(1, dueInTurn));
-    const isEven = Number.isFinite(txPerSec);
-    const endMs = startMs + seconds * (isEven ? 2_000 : 1_000);
-    const dueOf = (index: number): number => startMs + (index / txPerSec) * 1_000;
-    const isOver = (): boolean =>
-      this.#isOver || performance.now() >= endMs || this.dueMs.length >= this.#transactions.count;
-    while (!isOver()) {
-      const next = this.dueMs.length;
-      const isDue = isEven ? dueOf(next) <= performance.now() : await this.#hasCapacity();
-      if (isDue && this.#open.size < REQUESTS_IN_FLIGHT) {
-        this.#post(next, inBatch, isEven ? dueOf(next) : performance.now());
-      } else {
-        await sleep(turnMs);
-      }
+  /** Sends until the time is over or the transactions are used up. A later call continues with the next ones. */
+  async send(offer: Offer): Promise<Outcome> {
+    await this.#follower.catchUp();
+    this.#backlog.rewind();
+    const over = new AbortController();
+    const following = this.#follower.follow(over.signal, offer.pollMs);
+    const run: Run = {
+      offer,
+      startMs: performance.now(),
+      agent: new Agent({ keepAlive: true }),
+      sent: [],
+      refusals: new Map(),
+      requests: new Set(),
+      calls: 0,
+    };
+    let endMs: number;
+    try {
+      for (; !this.#isOver(run); await sleep(offer.turnMs ?? TURN_MS)) this.#sendDue(run);
+      endMs = performance.now();
+      await Promise.all(run.requests);
+      await this.#drain(offer.drainMs ?? 0);
+    } finally {
+      over.abort();
+      run.agent.destroy();
     }
-    await Promise.all(this.#open);
-    this.#agent.destroy();
+    const { startMs, sent, calls, refusals } = run;
+    return { startMs, endMs, sent, calls, refusals, blocks: await following };
   }
 
-  /** Asked once for all requests that may be open. */
-  async #hasCapacity(): Promise<boolean> {
-    if (this.#requests % REQUESTS_IN_FLIGHT > 0) return true;
-    const most = Math.min(MAX_IN_POOL, MAX_WAITING / this.#chain.rpcUrls.length);
-    return ((await this.#chain.waiting?.()) ?? 0) < most;
+  #isOver({ offer, startMs, sent }: Run): boolean {
+    const seconds = (performance.now() - startMs) / 1_000;
+    const isEven = offer.mode === "even";
+    if (this.#isStopped || seconds >= offer.seconds * (isEven ? 2 : 1)) return true;
+    const { isUsedUp, open, pending } = this.#backlog;
+    const isAllSent = isUsedUp || (isEven && sent.length >= totalOf(offer));
+    return isAllSent && open === pending;
   }
 
-  #post(first: number, inBatch: number, dueMs: number): void {
-    const count = Math.min(inBatch, this.#transactions.count - first);
-    const calls = Array.from({ length: count }, (_, i) => this.#transactions.call(first + i));
-    for (let i = 0; i < count; i++) this.dueMs.push(dueMs);
-    const url = this.#urls[this.#requests++ % this.#urls.length] ?? "";
-    const options = { fetch: fetchWith(this.#agent), timeoutMs: TIMEOUT_MS };
-    const sent: Promise<void> = send(url, options, `[${calls.join(",")}]`)
-      .then(({ text }) => {
-        this.refused += this.#transactions.refusalsIn(text);
-      })
-      .catch(() => {
-        this.refused += count;
-      })
-      .finally(() => this.#open.delete(sent));
-    this.#open.add(sent);
+  async #drain(drainMs: number): Promise<void> {
+    const endMs = performance.now() + drainMs;
+    while (this.#backlog.pending > 0 && performance.now() < endMs) await sleep(TURN_MS);
+  }
+
+  #sendDue(run: Run): void {
+    const spread = Math.ceil(this.#freeInWindow(run.offer) / this.#entries.length);
+    for (let entry = this.#freeEntry(); entry !== undefined; entry = this.#freeEntry()) {
+      const batch = this.#nextBatch(run, Math.min(MAX_BATCH, spread));
+      if (batch.length === 0) return;
+      this.#turn++;
+      const request: Promise<void> = this.#post(run, entry, batch).finally(() =>
+        run.requests.delete(request),
+      );
+      run.requests.add(request);
+    }
+  }
+
+  #freeInWindow(offer: Offer): number {
+    return offer.mode === "window" ? Math.max(0, offer.size - this.#backlog.open) : 0;
+  }
+
+  #freeEntry(): Entry | undefined {
+    for (let tried = 0; tried < this.#entries.length; tried++, this.#turn++) {
+      const entry = this.#entries[this.#turn % this.#entries.length];
+      if (entry !== undefined && entry.requests < MAX_REQUESTS) return entry;
+    }
+    return undefined;
+  }
+
+  /** @param spread the batch size that divides the free part of a window among all entry nodes. */
+  #nextBatch(run: Run, spread: number): readonly Sent[] {
+    const { offer, startMs, sent } = run;
+    const nowMs = performance.now();
+    const takeNew = (most: number, dueMs: number): readonly Sent[] => {
+      const taken = this.#backlog.takeNew(most, dueMs);
+      sent.push(...taken);
+      return taken;
+    };
+    if (offer.mode === "flood") {
+      if (startMs + (1_000 * run.calls) / offer.txPerSec > nowMs) return [];
+      const again = this.#backlog.takeRefused(batchSizeOf(offer), Infinity);
+      return [...again, ...takeNew(batchSizeOf(offer) - again.length, nowMs)];
+    }
+    const again = this.#backlog.takeRefused(MAX_BATCH, nowMs);
+    if (again.length > 0) return again;
+    if (offer.mode === "window") return takeNew(Math.min(spread, this.#freeInWindow(offer)), nowMs);
+    const dueMs = startMs + (1_000 * sent.length) / offer.txPerSec;
+    if (dueMs > nowMs) return [];
+    return takeNew(Math.min(batchSizeOf(offer), totalOf(offer) - sent.length), dueMs);
+  }
+
+  async #post(run: Run, entry: Entry, batch: readonly Sent[]): Promise<void> {
+    for (const sent of batch) sent.sentHeight = this.#follower.height;
+    const body = `[${batch.map(({ index }) => this.#transactions.call(index)).join(",")}]`;
+    run.calls += batch.length;
+    entry.requests++;
+    const refusals: readonly Refusal[] = await post(entry.url, run.agent, body)
+      .then((text) => this.#transactions.api.refusalsIn(text))
+      .catch(() => batch.map(({ index }) => ({ index, code: NO_RESPONSE })));
+    entry.requests--;
+    for (const { code } of refusals) run.refusals.set(code, (run.refusals.get(code) ?? 0) + 1);
+    const moment = { nowMs: performance.now(), height: this.#follower.height };
+    this.#backlog.answered(batch, refusals, moment);
   }
 }
+
+type AtRate = Extract<Offer, { readonly txPerSec: number }>;
+
+const totalOf = ({ txPerSec, seconds }: AtRate): number => Math.round(txPerSec * seconds);
+
+function batchSizeOf({ txPerSec, inBatch, turnMs = TURN_MS }: AtRate): number {
+  return Math.min(MAX_BATCH, Math.max(1, inBatch ?? Math.round((txPerSec * turnMs) / 1_000)));
+}
+
+/** Refused calls, whatever their code. */
+export const refusedIn = ({ refusals }: Pick<Outcome, "refusals">): number =>
+  [...refusals.values()].reduce((sum, count) => sum + count, 0);

@@ -2,7 +2,8 @@
 // record. Pure.
 
 import type { Conditions } from "./machine.ts";
-import { type Figure, median } from "./trial.ts";
+import { median } from "./median.ts";
+import type { Bound, Figure } from "./trial.ts";
 
 export interface Result {
   /** The name of a figure in the trials. */
@@ -23,12 +24,30 @@ export interface Result {
 export const keyOf = ({ figure, validators }: Pick<Result, "figure" | "validators">): string =>
   `${figure} ${validators}`;
 
+/** The value that stands for all runs. */
+export const summaryOf = (runs: readonly number[], { isWorstCounted }: Figure): number =>
+  isWorstCounted === true ? Math.max(...runs) : median(runs);
+
+/** A result with the runs of an earlier one before its own, if both measured the same commit for equally long. */
+export function appended(earlier: Result | undefined, result: Result): Result {
+  const isSame =
+    earlier?.conditions.commit === result.conditions.commit && earlier.seconds === result.seconds;
+  if (!isSame) return result;
+  return {
+    ...result,
+    ours: [...earlier.ours, ...result.ours],
+    cometbft: [...earlier.cometbft, ...result.cometbft],
+    failures: [...earlier.failures, ...result.failures],
+    busyCores: Math.max(earlier.busyCores, result.busyCores),
+  };
+}
+
 /** Ours as a part of CometBFT's; undefined if one of them is missing. */
 export function ratioOf({ ours, cometbft }: Result): number | undefined {
   return ours.length === 0 || cometbft.length === 0 ? undefined : median(ours) / median(cometbft);
 }
 
-const boundOf = (bound: Figure["ratioTarget"], validators: number): number | undefined =>
+const boundOf = (bound: Bound | undefined, validators: number): number | undefined =>
   typeof bound === "number" ? bound : bound?.[validators];
 
 export interface Verdict {
@@ -40,13 +59,13 @@ export interface Verdict {
 
 export function verdictOf(result: Result, figure: Figure): Verdict {
   const sign = figure.isMoreBetter === true ? "≥" : "≤";
-  const most = figure.targets?.[result.validators];
+  const most = boundOf(figure.targets, result.validators);
   const mostRatio = boundOf(figure.ratioTarget, result.validators);
   const keeps = (value: number | undefined, bound: number | undefined): readonly boolean[] => {
     if (value === undefined || bound === undefined) return [];
     return [figure.isMoreBetter === true ? value >= bound : value <= bound];
   };
-  const ours = result.ours.length === 0 ? undefined : median(result.ours);
+  const ours = result.ours.length === 0 ? undefined : summaryOf(result.ours, figure);
   const kept = [...keeps(ours, most), ...keeps(ratioOf(result), mostRatio)];
   const targets = [
     ...(most === undefined ? [] : [`${sign} ${most} ${figure.unit}`]),

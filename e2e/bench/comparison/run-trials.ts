@@ -3,10 +3,11 @@
 
 import { reasonOf } from "../../tools/coded-error.ts";
 import type { Progress } from "../../tools/progress.ts";
+import type { Capacities } from "./capacities.ts";
 import type { Contender } from "./chain.ts";
 import { busyCores, type Conditions } from "./machine.ts";
 import type { Result } from "./results.ts";
-import type { Trial } from "./trial.ts";
+import type { Trial, Values } from "./trial.ts";
 
 export interface Extent {
   /** Instead of the trial's own. */
@@ -14,6 +15,19 @@ export interface Extent {
   readonly seconds: number;
   readonly txPerSec: number | undefined;
   readonly repeats: number;
+}
+
+interface Entry {
+  readonly trial: Trial;
+  /** Ours first. */
+  readonly contenders: readonly Contender[];
+}
+
+export interface Plan extends Extent {
+  readonly entries: readonly Entry[];
+  readonly capacities: Capacities;
+  readonly conditions: Conditions;
+  readonly progress: Progress;
 }
 
 interface Run {
@@ -29,13 +43,9 @@ const stepOf = ({ trial, validators, contender, repeat }: Run): string =>
 /** Start, settling and end of a network besides the measured time. */
 const secondsOf = ({ validators }: Run, seconds: number): number => seconds + 12 + validators;
 
-function runsOf(
-  trials: readonly Trial[],
-  contenders: readonly Contender[],
-  extent: Extent,
-): readonly Run[] {
+function runsOf(entries: readonly Entry[], extent: Extent): readonly Run[] {
   const repeats = Array.from({ length: extent.repeats }, (_, repeat) => repeat);
-  return trials.flatMap((trial) =>
+  return entries.flatMap(({ trial, contenders }) =>
     (extent.validators ?? trial.validators).flatMap((validators) =>
       repeats.flatMap((repeat) =>
         contenders.map((contender) => ({ trial, validators, contender, repeat })),
@@ -46,16 +56,27 @@ function runsOf(
 
 interface Sample {
   readonly run: Run;
-  readonly values: Readonly<Record<string, number>>;
+  readonly values: Values;
   readonly failure: string | undefined;
   readonly busyCores: number;
 }
 
-async function measured(run: Run, extent: Extent, progress: Progress): Promise<Sample> {
+function allFinite(values: Values): Values {
+  const missing = Object.keys(values).filter((name) => !Number.isFinite(values[name]));
+  if (missing.length > 0)
+    throw new Error(`too little became final to measure ${missing.join(", ")}`);
+  return values;
+}
+
+async function measured(run: Run, plan: Plan): Promise<Sample> {
   const busy = await busyCores();
-  const { trial, contender, validators } = run;
+  const { trial, contender, validators, repeat } = run;
+  const { progress, seconds, txPerSec, capacities } = plan;
   const values = await progress
-    .step("bench", stepOf(run), () => trial.measure({ ...extent, contender, validators }))
+    .step("bench", stepOf(run), () =>
+      trial.measure({ contender, validators, repeat, seconds, txPerSec, capacities }),
+    )
+    .then(allFinite)
     .catch(reasonOf);
   if (typeof values !== "string") {
     const reported = Object.entries(values).map(([name, value]) => `${name} ${value.toFixed(1)}`);
@@ -77,7 +98,7 @@ function resultsOf(samples: readonly Sample[], seconds: number, conditions: Cond
         group
           .filter(({ run }) => run.contender.name === name)
           .flatMap(({ values }) => values[figure] ?? [])
-          .map((value) => Number(value.toPrecision(4)));
+          .map((value) => (Number.isInteger(value) ? value : Number(value.toPrecision(4))));
       return {
         figure,
         validators,
@@ -92,20 +113,13 @@ function resultsOf(samples: readonly Sample[], seconds: number, conditions: Cond
   });
 }
 
-export interface Comparison extends Extent {
-  readonly trials: readonly Trial[];
-  readonly contenders: readonly Contender[];
-  readonly conditions: Conditions;
-  readonly progress: Progress;
-}
-
-export async function runTrials(comparison: Comparison): Promise<readonly Result[]> {
-  const { trials, contenders, conditions, progress, seconds } = comparison;
-  const runs = runsOf(trials, contenders, comparison);
+export async function runTrials(plan: Plan): Promise<readonly Result[]> {
+  const { entries, conditions, progress, seconds } = plan;
+  const runs = runsOf(entries, plan);
   progress.follow(
     Object.fromEntries(runs.map((run) => [`bench: ${stepOf(run)}`, secondsOf(run, seconds)])),
   );
   const samples: Sample[] = [];
-  for (const run of runs) samples.push(await measured(run, comparison, progress));
+  for (const run of runs) samples.push(await measured(run, plan));
   return resultsOf(samples, seconds, conditions);
 }

@@ -1,27 +1,19 @@
-// Follows a network from outside while a trial goes on: when the first node had each block, and how large the nodes
-// became.
+// Follows a network from outside while a trial goes on: when the first node had each block.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Chain } from "./chain.ts";
 
 const POLL_MS = 10;
-const MEMORY_MS = 500;
 
 export interface Seen {
   /** When the first node had each block, by height. */
   readonly blocksMs: ReadonlyMap<number, number>;
-  /** The largest size of any node. */
-  readonly mostMiB: number;
 }
 
 /** What is seen while `use` goes on. */
 export async function watched(chain: Chain, use: () => Promise<void>): Promise<Seen> {
   const blocksMs = new Map<number, number>();
-  let mostMiB = 0;
   const over = new AbortController();
-  const weigh = (): void => {
-    mostMiB = Math.max(mostMiB, ...chain.nodes.map((node) => node.residentMiB()));
-  };
   let known = await chain.height();
   const follow = async (): Promise<void> => {
     for (; !over.signal.aborted; await sleep(POLL_MS)) {
@@ -31,13 +23,8 @@ export async function watched(chain: Chain, use: () => Promise<void>): Promise<S
       for (; known < height; known++) blocksMs.set(known + 1, nowMs);
     }
   };
-  const timer = setInterval(weigh, MEMORY_MS);
-  try {
-    const following = follow();
-    await use().finally(() => over.abort());
-    await following;
-    return { blocksMs, mostMiB };
-  } finally {
-    clearInterval(timer);
-  }
+  const following = follow();
+  await use().finally(() => over.abort());
+  await following;
+  return { blocksMs };
 }

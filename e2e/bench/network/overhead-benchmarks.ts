@@ -6,10 +6,9 @@ import { parseArgs } from "node:util";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
-import { SpreadCoins } from "../../tools/processes/spread-coins.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
-import { signedPayments } from "../comparison/timecoin.ts";
+import { paymentsOn } from "../comparison/timecoin-api.ts";
 
 interface Load {
   readonly validators: number;
@@ -72,19 +71,27 @@ async function measureLoad({ validators, txPerSec }: Load, entry: string, say: S
     await network.startAndReach(SETTLED_HEIGHT, START_MS);
     const count = (txPerSec * MEASURE_MS) / 1_000;
     const rpcUrls = network.nodes.map(({ plan }) => rpcUrlOf(plan));
-    const load = new OfferedLoad({ rpcUrls }, await signedPayments(network, count));
+    const load = new OfferedLoad(rpcUrls, await paymentsOn(network, rpcUrls, count));
+    load.prepare(count);
     say(`${validators} validators: ${count} payments at ${txPerSec} a second`);
     const node = network.node(0);
     const height = await node.rpc<number>("getblockcount");
     const before = await Promise.all(network.nodes.map(trafficOf));
     const startedAtMs = performance.now();
-    await load.send({ txPerSec, seconds: MEASURE_MS / 1_000, inBatch: 1, turnMs: TURN_MS });
-    const taken = load.dueMs.length - load.refused;
-    await new SpreadCoins(network).poolsEmpty();
+    const { sent } = await load.send({
+      mode: "even",
+      txPerSec,
+      seconds: MEASURE_MS / 1_000,
+      inBatch: 1,
+      turnMs: TURN_MS,
+      drainMs: START_MS,
+      pollMs: BLOCK_MS / 10,
+    });
+    const taken = sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
     const elapsedSec = (performance.now() - startedAtMs) / 1_000;
     const after = await Promise.all(network.nodes.map(trafficOf));
     const blocks = (await node.rpc<number>("getblockcount")) - height;
-    if (taken < count) throw new Error(`only ${taken} of ${count} payments were accepted`);
+    if (taken < count) throw new Error(`only ${taken} of ${count} payments became final`);
     const perNode = after.map(({ total }, i) => (total - (before[i]?.total ?? 0)) / elapsedSec);
     const [all, old] = [sum(after), sum(before)];
     const byType = [...all.byType]

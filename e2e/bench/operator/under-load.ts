@@ -1,14 +1,12 @@
-// A network on the cluster that receives payments at a constant rate while the operator changes it. Each payment is
-// sent once, and counts as lost if a node accepted it and no block contains it.
+// A network on the cluster that receives payments at a constant rate while the operator changes it. A payment counts
+// as lost if a node accepted it and no block contains it.
 
-import { setTimeout as delay } from "node:timers/promises";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { seconds } from "../benchmark.ts";
-import type { Transactions } from "../comparison/chain.ts";
-import { OfferedLoad } from "../comparison/offered-load.ts";
-import { signedPayments } from "../comparison/timecoin.ts";
+import { OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
+import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 import { Payer, payingNetwork } from "../stress/stress-network.ts";
@@ -17,6 +15,9 @@ import { Payer, payingNetwork } from "../stress/stress-network.ts";
 export const CHANGE_MS = 400_000;
 /** What was sent last gets so long to become final. */
 const AFTER_MS = 5_000;
+/** At most so many payments are under way at once. */
+const CHAINS = 20_000;
+const POLL_MS = 500;
 
 export interface LoadFigures {
   readonly tookMs: number;
@@ -55,8 +56,10 @@ export const underLoad = <Prepared>(run: LoadedRun<Prepared>): Promise<LoadFigur
     const gateway = await KubeGateway.open(network);
     try {
       const count = (run.txPerSec * CHANGE_MS) / 1_000;
-      const payments = await signedPayments(await payingNetwork(network, gateway, payer), count);
-      return await during(gateway, payments, run.txPerSec, () => run.change(network, prepared));
+      const [paying, urls] = [await payingNetwork(network, gateway, payer), [gateway.rpcUrl]];
+      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, Math.min(count, CHAINS)));
+      load.prepare(count);
+      return await during(gateway, load, run.txPerSec, () => run.change(network, prepared));
     } finally {
       gateway.close();
     }
@@ -64,40 +67,40 @@ export const underLoad = <Prepared>(run: LoadedRun<Prepared>): Promise<LoadFigur
 
 async function during(
   gateway: KubeGateway,
-  payments: Transactions,
+  load: OfferedLoad,
   txPerSec: number,
   change: () => Promise<void>,
 ): Promise<LoadFigures> {
-  const taken = new Set<number>();
-  const refusalsIn = (text: string): number => {
-    const responses = JSON.parse(text) as readonly { id: number; result?: string }[];
-    for (const { id, result } of responses) if (result !== undefined) taken.add(id);
-    return payments.refusalsIn(text);
-  };
-  const load = new OfferedLoad({ rpcUrls: [gateway.rpcUrl] }, { ...payments, refusalsIn });
   const from = await gateway.rpc<number>("getblockcount");
   const startedMs = performance.now();
-  const sending = load.send({ txPerSec, seconds: CHANGE_MS / 1_000, inBatch: txPerSec / 10 });
+  const sending = load.send({
+    mode: "even",
+    txPerSec,
+    seconds: CHANGE_MS / 1_000,
+    inBatch: txPerSec / 10,
+    drainMs: AFTER_MS,
+    pollMs: POLL_MS,
+  });
   await change().finally(() => load.stop());
   const tookMs = performance.now() - startedMs;
   if (tookMs > CHANGE_MS)
     throw new Error(`the change took ${seconds(tookMs)}, longer than the load`);
-  await sending;
-  await delay(AFTER_MS);
+  const outcome = await sending;
   const top = await gateway.rpc<number>("getblockcount");
   const blocks: BlockFacts[] = [];
-  let slowestMs = 0;
-  for (let height = from; height < top; height++) {
-    const next = await gateway.rpc<BlockFacts>("getblock", [height + 1]);
-    blocks.push(next);
-    for (const place of await payments.placesIn(height)) {
-      taken.delete(place);
-      slowestMs = Math.max(
-        slowestMs,
-        next.timeMs - performance.timeOrigin - (load.dueMs[place] ?? 0),
-      );
-    }
+  for (let height = from + 1; height <= top; height++) {
+    blocks.push(await gateway.rpc<BlockFacts>("getblock", [height]));
   }
-  const counts = { sent: load.dueMs.length, refused: load.refused, lost: taken.size };
+  let [slowestMs, lost] = [0, 0];
+  for (const { dueMs, admittedHeight, finalHeight, finalMs = dueMs } of outcome.sent) {
+    if (finalHeight === undefined) {
+      if (admittedHeight !== undefined) lost++;
+      continue;
+    }
+    // The newest block has none after it, so the time when the client saw it counts.
+    const nextMs = blocks[finalHeight - from]?.timeMs ?? performance.timeOrigin + finalMs;
+    slowestMs = Math.max(slowestMs, nextMs - performance.timeOrigin - dueMs);
+  }
+  const counts = { sent: outcome.sent.length, refused: refusedIn(outcome), lost };
   return { ...counts, tookMs, slowestMs, longestIntervalMs: blockFigures(blocks).longestMs };
 }

@@ -11,7 +11,7 @@ import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Say, seconds } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
-import { signedPayments } from "../comparison/timecoin.ts";
+import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, type BlockFigures, blockFigures } from "./blocks.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
@@ -22,8 +22,10 @@ import { NAME, Payer, payingNetwork, stressNetwork } from "./stress-network.ts";
 const START_MS = 1_200_000;
 const BACK_MS = 600_000;
 const REPORT_MS = 15_000;
-/** Each is paid on and on: at 50 payments a second again after 40 s, when its last payment is long final. */
-const COINS = 2_000;
+/** At most so many payments are under way at once: those of 40 s, at 50 a second. */
+const CHAINS = 2_000;
+/** For new blocks, through the API server. */
+const POLL_MS = 1_000;
 /** The API server passes on ten at the price of one. */
 const IN_BATCH = 10;
 
@@ -64,7 +66,13 @@ async function measured(
   try {
     const scene = { network, gateway, asked, say };
     const load = await loadFor(scene, payer);
-    const sending = load.send({ txPerSec: asked.txPerSec, seconds: 86_400, inBatch: IN_BATCH });
+    const sending = load.send({
+      mode: "even",
+      txPerSec: asked.txPerSec,
+      seconds: 86_400,
+      inBatch: IN_BATCH,
+      pollMs: POLL_MS,
+    });
     const held = await holds(scene);
     const loss = await survives(scene);
     load.stop();
@@ -121,9 +129,11 @@ async function reportProgress(
 async function loadFor({ network, gateway, asked, say }: Scene, payer: Payer) {
   const seconds = 60 * asked.minutes + BACK_MS / 1_000;
   const from = await payingNetwork(network, gateway, payer);
-  const transactions = await signedPayments(from, asked.txPerSec * seconds, COINS);
+  const urls = [gateway.rpcUrl];
+  const load = new OfferedLoad(urls, await paymentsOn(from, urls, CHAINS));
+  load.prepare(asked.txPerSec * seconds);
   say(`${asked.txPerSec} payments a second from now on`);
-  return new OfferedLoad({ rpcUrls: [gateway.rpcUrl] }, transactions);
+  return load;
 }
 
 /** The blocks from one height to the newest. */

@@ -43,7 +43,7 @@ export class LocalNode extends DaemonProcess {
   readonly plan: NodePlan;
   readonly #directory: string;
   readonly #entry: string;
-  readonly #nodeFlags: readonly string[];
+  readonly #nodeFlags: string[];
 
   constructor(
     plan: NodePlan,
@@ -54,7 +54,12 @@ export class LocalNode extends DaemonProcess {
     this.plan = plan;
     this.#directory = directory;
     this.#entry = entry;
-    this.#nodeFlags = nodeFlags;
+    this.#nodeFlags = [...nodeFlags];
+  }
+
+  /** Flags for Node.js itself, from the next start on. */
+  addNodeFlags(...flags: readonly string[]): void {
+    this.#nodeFlags.push(...flags);
   }
 
   /** @param options extra options for `timed run`. */

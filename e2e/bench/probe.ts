@@ -1,0 +1,141 @@
+// `node e2e/bench/probe.ts`: one load on one network, with everything that helps to explain its rate. It records
+// nothing and has no target. It exits with 2 for a wrong command line.
+
+import { resolve } from "node:path";
+import { quantile } from "@timecoin/runtime/pure/quantile";
+import { formatFailure, ToolingError } from "../tools/coded-error.ts";
+import { parseOptions, usageFailure } from "../tools/command-line.ts";
+import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
+import { blocksOf, type Chain, chainsFor } from "./comparison/chain.ts";
+import { countersBy, total } from "./comparison/counters.ts";
+import { type MeasuredLoad, measureLoad } from "./comparison/measured-load.ts";
+import { OfferedLoad, type Pace } from "./comparison/offered-load.ts";
+import { timecoin } from "./comparison/timecoin.ts";
+import { withChain } from "./comparison/with-chain.ts";
+import { signatureCheckUs } from "./signature-check.ts";
+
+const OPTIONS = {
+  validators: { type: "string", default: "4" },
+  mode: { type: "string", default: "window" },
+  rate: { type: "string", default: "2000" },
+  seconds: { type: "string", default: "15" },
+  ramp: { type: "string", default: "3" },
+  coins: { type: "string" },
+  "one-entry": { type: "boolean", default: false },
+  "cpu-prof": { type: "string" },
+  daemon: { type: "string" },
+  metrics: { type: "string" },
+  help: { type: "boolean", short: "h", default: false },
+} as const;
+
+const USAGE =
+  "node e2e/bench/probe.ts [--validators 4] [--mode window|even|flood] [--rate 2000] [--seconds 15]";
+const HELP = `${USAGE}
+
+  --mode M         window: keep --rate payments sent and not yet final
+                   even: --rate new payments a second
+                   flood: --rate calls a second; refused payments are sent again at once
+  --seconds N      how long the load is measured, after --ramp seconds (3)
+  --coins N        the most payments that can be under way at once (200,000 / validators)
+  --one-entry      send to the second node only, instead of all in turn
+  --cpu-prof DIR   write a CPU profile of the second node there
+  --daemon FILE    a compiled daemon, instead of compiling this checkout's
+  --metrics REGEX  also print the second node's metrics that match`;
+
+type Choice = ReturnType<typeof readOptions>;
+
+const readOptions = () => parseOptions({ options: OPTIONS }, USAGE).values;
+
+function wholeOf(option: string, text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw usageFailure(`${option} takes a whole number above 0, not "${text}"`, USAGE);
+}
+
+function paceOf({ mode, rate }: Choice): Pace {
+  if (mode === "window") return { mode, size: wholeOf("--rate", rate) };
+  if (mode === "even" || mode === "flood") return { mode, txPerSec: wholeOf("--rate", rate) };
+  throw usageFailure(`there is no mode "${mode}"`, USAGE);
+}
+
+/** Frames that all nodes have sent so far, and their bytes, by type. */
+async function trafficOf({ nodes }: Chain) {
+  const text = (await Promise.all(nodes.map((node) => node.metrics()))).join("\n");
+  const sent = (name: string) => countersBy(text, name, "type", 'direction="out"');
+  return { frames: sent("timecoin_p2p_messages_total"), bytes: sent("timecoin_p2p_bytes_total") };
+}
+
+type Traffic = Awaited<ReturnType<typeof trafficOf>>;
+
+/** @param divisor validators times blocks. */
+function framesText(before: Traffic, after: Traffic, divisor: number): string {
+  const mean = (of: keyof Traffic, type: string): number =>
+    ((after[of].get(type) ?? 0) - (before[of].get(type) ?? 0)) / divisor;
+  return [...after.frames.keys()]
+    .filter((type) => mean("frames", type) > 0)
+    .toSorted((a, b) => mean("frames", b) - mean("frames", a))
+    .map((type) => {
+      const kB = mean("bytes", type) / 1_000;
+      return `${type} ${mean("frames", type).toFixed(2)} (${kB.toFixed(1)} kB)`;
+    })
+    .join(", ");
+}
+
+function rowsOf(load: MeasuredLoad, checkUs: number): Readonly<Record<string, string>> {
+  const { outcome, blocksWaited, blocksSinceSent, finalityMs } = load;
+  const sizes = load.blocks.map(({ count }) => count);
+  const refusals = [...outcome.refusals].map(([code, count]) => `${code} ${count}`);
+  return {
+    "final a second": `${load.finalPerSec.toFixed(0)}, of ${load.offeredPerSec.toFixed(0)} calls a second`,
+    blocks: `${sizes.length}, one each ${load.intervalMs.toFixed(0)} ms`,
+    "payments a block": `least ${quantile(sizes, 0)}, p50 ${quantile(sizes, 0.5)}, most ${quantile(sizes, 1)}; the first: ${outcome.blocks
+      .slice(0, 30)
+      .map(({ count }) => count)
+      .join(" ")}`,
+    "longest gap": `${load.longestGapMs.toFixed(0)} ms`,
+    refused: `${refusals.join(", ") || "none"}; accepted and never final: ${load.lost}`,
+    "blocks waited": `p50 ${blocksWaited.p50}, p99 ${blocksWaited.p99}; since the call was sent: p50 ${blocksSinceSent.p50}, p99 ${blocksSinceSent.p99}`,
+    finality: `p50 ${finalityMs.p50.toFixed(0)} ms, p99 ${finalityMs.p99.toFixed(0)} ms`,
+    "CPU a payment": `${load.cpuUsPerTx.toFixed(0)} µs at a validator: ${(load.cpuUsPerTx / checkUs).toFixed(2)} signature checks of ${checkUs.toFixed(1)} µs`,
+    "busy cores": `nodes ${load.nodeCores.toFixed(2)}, client ${load.clientCores.toFixed(2)}`,
+    "most resident": `${load.peakMB.toFixed(0)} MB`,
+  };
+}
+
+async function probe(choice: Choice): Promise<void> {
+  const validators = wholeOf("--validators", choice.validators);
+  const rampSeconds = wholeOf("--ramp", choice.ramp);
+  const offer = { ...paceOf(choice), seconds: wholeOf("--seconds", choice.seconds), rampSeconds };
+  const chains = wholeOf("--coins", choice.coins ?? `${chainsFor(validators)}`);
+  const profileTo = choice["cpu-prof"] === undefined ? undefined : resolve(choice["cpu-prof"]);
+  const contender = timecoin(resolve(choice.daemon ?? compiledDaemon()), profileTo);
+  const checkUs = signatureCheckUs();
+  await withChain(contender, { validators, blockMs: 1_000 }, 0, async (chain) => {
+    const urls = choice["one-entry"] ? chain.rpcUrls.slice(1, 2) : chain.rpcUrls;
+    const load = new OfferedLoad(urls, await chain.transactions(chains));
+    const most = offer.mode === "even" ? offer.txPerSec : contender.mostTxPerSec(validators);
+    load.prepare(most * (rampSeconds + offer.seconds) + (offer.mode === "even" ? 0 : chains));
+    const [before, from] = [await trafficOf(chain), await chain.height()];
+    const measured = await measureLoad(chain, load, offer);
+    const [after, to] = [await trafficOf(chain), await chain.height()];
+    const rounds = (await blocksOf(chain, from + 1, to)).map(({ round }) => round);
+    const rows = {
+      ...rowsOf(measured, checkUs),
+      "failed rounds": `${total(rounds)} in ${rounds.length} heights`,
+      "frames a height": `sent by a validator: ${framesText(before, after, validators * rounds.length)}`,
+    };
+    for (const [name, value] of Object.entries(rows)) console.log(`${name.padEnd(17)}${value}`);
+    if (choice.metrics === undefined) return;
+    const wanted = new RegExp(choice.metrics);
+    const lines = (await chain.nodes[1]?.metrics())?.split("\n") ?? [];
+    console.log(lines.filter((line) => !line.startsWith("#") && wanted.test(line)).join("\n"));
+  });
+}
+
+try {
+  const choice = readOptions();
+  if (choice.help) console.log(HELP);
+  else await probe(choice);
+} catch (error) {
+  console.error(formatFailure(error));
+  process.exitCode = error instanceof ToolingError && error.code === "CLUSTER_USAGE" ? 2 : 1;
+}
