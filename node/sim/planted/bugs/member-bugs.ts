@@ -52,8 +52,8 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
     "leaders are ordered by the set of the height before",
     edit(
       "packages/protocol/src/ledger/validator-state.ts",
-      "leaderOrder(validators, seed, sha256);",
-      "leaderOrder(state.lastValidators, seed, sha256).filter((at) => at < validators.length);",
+      "shuffled(seed)(validators);",
+      "shuffled(seed)(state.lastValidators).filter((at) => at < validators.length);",
     ),
   ),
   bug(

@@ -1,10 +1,11 @@
 // Encodes and decodes the validator state, identically for the store, snapshots and the state root. The three current
 // sets are not encoded: they are derived from the members.
 
-import type { ValueOf } from "@chainsafe/ssz";
+import { ByteListType, ContainerType, type ValueOf } from "@chainsafe/ssz";
 import type { Height } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
 import { presentSetsOf } from "../types/member-sets.ts";
+import { oncePer } from "../types/once-per.ts";
 import type { Member, ValidatorState } from "../types/validator-state.ts";
 import { isZero, ZERO_HASH } from "./bytes.ts";
 import { safeInteger } from "./decode.ts";
@@ -29,11 +30,14 @@ function memberFromWire({ formerKey, formerUntil, ...member }: MemberWire): Memb
   throw new CodedError("CODEC_MALFORMED", "former key of a member: it has no end");
 }
 
-export function validatorStateToWire(state: ValidatorState): ValidatorStateWire {
-  const { members, setChanges, recentBlocks, lastLeaders, failedSlots } = state;
+export const validatorStateToWire = (state: ValidatorState): ValidatorStateWire =>
+  wireWith(state, state.members.map(memberToWire));
+
+function wireWith<Members>(state: ValidatorState, members: Members) {
+  const { setChanges, recentBlocks, lastLeaders, failedSlots } = state;
   const { signerCounts, epochSeed, nextEpochSeed } = state;
   return {
-    members: members.map(memberToWire),
+    members,
     setChanges,
     recentBlocks: [...recentBlocks],
     lastLeaders: [...lastLeaders],
@@ -53,5 +57,19 @@ export function validatorStateFromWire(wire: ValidatorStateWire, height: Height)
   return { ...wire, members, ...presentSetsOf(members, height) };
 }
 
-export const encodeValidatorState = (state: ValidatorState): Uint8Array =>
-  ValidatorStateSchema.serialize(validatorStateToWire(state));
+const MembersSchema = ValidatorStateSchema.fields.members;
+/** The same bytes as ValidatorStateSchema, from members that are encoded already. */
+const WithEncodedMembers = new ContainerType({
+  ...ValidatorStateSchema.fields,
+  members: new ByteListType(MembersSchema.maxSize),
+});
+
+/** The members are the largest part of the state, and rarely change. */
+const encodeMembers = oncePer((members: readonly Member[]) =>
+  MembersSchema.serialize(members.map(memberToWire)),
+);
+
+/** The state root and the store share one encoding. */
+export const encodeValidatorState = oncePer((state: ValidatorState) =>
+  WithEncodedMembers.serialize(wireWith(state, encodeMembers(state.members))),
+);

@@ -25,6 +25,7 @@ import type {
 } from "../types/chain.ts";
 import type { Evidence } from "../types/evidence.ts";
 import type { StoredBlock, Utxo } from "../types/ledger.ts";
+import { oncePer } from "../types/once-per.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { sha256 } from "./hash.ts";
 import { pooledEncoding } from "./pooled-bytes.ts";
@@ -83,8 +84,9 @@ export const evidenceIdOf = (evidence: Evidence): Uint8Array =>
   sha256(DOMAINS.evidence, encodeEvidence(evidence));
 
 /** What header.validatorsHash holds. 32 bytes. */
-export const validatorsHashOf = (set: ValidatorSet): Uint8Array =>
-  sha256(DOMAINS.validatorSet, encodeValidatorSet(set));
+export const validatorsHashOf = oncePer(
+  (set: ValidatorSet): Uint8Array => sha256(DOMAINS.validatorSet, encodeValidatorSet(set)),
+);
 
 /** The validator state's part of the state root. 32 bytes. */
 export const validatorStateHashOf = (state: ValidatorState): Uint8Array =>

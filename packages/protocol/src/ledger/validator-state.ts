@@ -13,6 +13,7 @@ import type { Height, Round, ValidatorSet } from "../types/chain.ts";
 import type { ChainHead } from "../types/ledger.ts";
 import { RECENT_BLOCKS } from "../types/limits.ts";
 import { keyAt, membersAt, presentSetsOf } from "../types/member-sets.ts";
+import { oncePer } from "../types/once-per.ts";
 import { type Ejected, type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { beginsEpoch } from "./epochs.ts";
 import { failedSlotsAfter, skippedLeaders } from "./failed-slots.ts";
@@ -90,6 +91,11 @@ export function validatorStateAfter(
   };
 }
 
+/** The order changes only with the set or the epoch's seed. */
+const shuffled = oncePer((seed: Uint8Array) =>
+  oncePer((validators: ValidatorSet) => leaderOrder(validators, seed, sha256)),
+);
+
 /**
  * The leader order of `height`, which follows `state`: validator indices without the convicted, skipped and too new.
  * New validators do lead if the others could all be faulty, and all validators lead if none would be left.
@@ -97,7 +103,7 @@ export function validatorStateAfter(
 export function leadersOf(state: ValidatorState, height: Height): readonly number[] {
   const { validators, members, failedSlots } = state;
   const seed = beginsEpoch(height) ? state.nextEpochSeed : state.epochSeed;
-  const order = leaderOrder(validators, seed, sha256);
+  const order = shuffled(seed)(validators);
   const out = new Set(skippedLeaders(failedSlots, validators, height));
   const keysOf = (some: readonly Member[]) => some.map((member) => toHex(keyAt(member, height)));
   // A convicted validator stops leading one height before it is ejected.
