@@ -87,6 +87,8 @@ export interface Store {
   base(): Height;
   /** Undefined above the head, below the base, and if the block cannot be read: a hole. */
   block(height: Height): CertifiedBlock | undefined;
+  /** The encoding of block(height), for a peer. */
+  encodedBlock(height: Height): Uint8Array | undefined;
   /** Undefined for a block that is not in the chain, and if the index is damaged. */
   heightOf(blockHash: Uint8Array): Height | undefined;
   utxo(outPoint: OutPoint): Utxo | undefined;

@@ -2,6 +2,7 @@
 // both run it. Chains are built by the ledger itself.
 
 import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import {
   GENESIS_HASH,
   ledgerWorld,
@@ -51,6 +52,8 @@ function commits(store: () => Store): void {
     await commit(store(), change);
     expect(store().head()).toEqual(change.head);
     expect(store().block(1)).toEqual(change.certified);
+    expect(store().encodedBlock(1)).toEqual(encodeCertifiedBlock(change.certified));
+    expect([store().encodedBlock(0), store().encodedBlock(2)]).toEqual([undefined, undefined]);
     expect(store().heightOf(change.blockHash)).toBe(1);
     expect(store().transaction(change.txids[1] as Uint8Array)).toEqual({ height: 1, index: 1 });
     expect(store().utxo(coin(0).outPoint)).toBeUndefined();

@@ -3,6 +3,7 @@
 // and crash() loses those that have not run.
 
 import { compareBytes, equalBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
+import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type {
   CertifiedBlock,
@@ -82,6 +83,11 @@ export class MemoryStore implements Store {
 
   block(height: Height): CertifiedBlock | undefined {
     return this.#holes.has(height) ? undefined : this.#blocks.get(height);
+  }
+
+  encodedBlock(height: Height): Uint8Array | undefined {
+    const certified = this.block(height);
+    return certified && encodeCertifiedBlock(certified);
   }
 
   heightOf(blockHash: Uint8Array): Height | undefined {

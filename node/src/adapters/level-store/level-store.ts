@@ -1,13 +1,14 @@
 // The chain on disk, in LevelDB, with one atomic, synced batch per commit. records.ts has the
 // format.
 // - After a crash, head, block, indexes and unspent outputs agree.
-// - Reads are synchronous. Those that consensus needs (head, utxo) cost one lookup, and throw
-//   STORE_CORRUPT for a damaged record instead of returning "not found".
+// - Reads are synchronous. Those that consensus needs (head, utxo) cost at most one lookup, and
+//   throw STORE_CORRUPT for a damaged record instead of returning "not found".
 // - An unreadable block is a hole. Only peers and RPC read old blocks, and a hole can be refetched
 //   from peers (docs/adr/0020).
 // - Reads see the state before a commit until its `done` is called, and the new state from then on.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { CertifiedBlock, Height, OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
@@ -22,10 +23,9 @@ import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots, Store } from "../../ports.ts";
 import type { StateAudit } from "./audit.ts";
 import { storeError } from "./errors.ts";
-import { isDamage, type LevelDatabase, readBlock, readRecord, StoreView } from "./reads.ts";
+import { isDamage, type LevelDatabase, readBlockAs, readPayload, StoreView } from "./reads.ts";
 import {
   addressRange,
-  BalanceRecord,
   GenesisRecord,
   HeightRecord,
   KEYS,
@@ -38,16 +38,9 @@ import {
 } from "./records.ts";
 import { StoreSnapshots } from "./snapshots.ts";
 import { checkSuccession } from "./succession.ts";
-import {
-  blockWrites,
-  dropLowest,
-  netChange,
-  put,
-  putHead,
-  utxoWrites,
-  type Write,
-  writeBatch,
-} from "./writes.ts";
+import { netChange, type OutputChange, UnspentOutputs } from "./unspent-outputs.ts";
+import { flushWriteBuffer, WriteBuffer } from "./write-buffer.ts";
+import { Batch, dropLowest, put, putHead } from "./writes.ts";
 
 /** Further holes are not tracked; they are found once these are repaired. */
 const MAX_HOLES = 10_000;
@@ -84,13 +77,15 @@ export class LevelStore implements Store {
   #writing: Promise<void> | undefined;
   /** The state that reads see while a write is in progress. */
   #before: StoreView | undefined;
-  /** The tail of the queue of background writes: restored and pruned blocks. */
+  /** The tail of the queue of background writes: restored and pruned blocks, and flushes. */
   #background: Promise<void> = Promise.resolve();
   #failed = false;
   #pruning = false;
   /** Separate from the state, because it can advance during a commit. */
   #base: Height;
   readonly #snapshots: StoreSnapshots;
+  readonly #outputs = new UnspentOutputs((key) => this.#payload(key));
+  readonly #writeBuffer = new WriteBuffer();
 
   /** Use openLevelStore. */
   constructor(options: LevelStoreOptions) {
@@ -138,12 +133,12 @@ export class LevelStore implements Store {
     this.#pruning = true;
     this.#inBackground(
       () => {
-        const { base, writes } = dropLowest(this.#db, this.#base, below);
+        const { base, batch } = dropLowest(this.#db, this.#base, below);
         for (let height = this.#base; height < base; height++) this.#holes.delete(height);
         // Reads see the new base at once.
         this.#base = base;
         // Not synced: a crash may bring back the blocks, together with the old base.
-        return this.#db.batch(writes);
+        return batch.write({ sync: false });
       },
       (error) => {
         this.#pruning = false;
@@ -168,20 +163,17 @@ export class LevelStore implements Store {
   ): void {
     invariant(this.#state === undefined, "a store is initialised once");
     const state = { genesisHash, head, utxoCount: allocations.length };
-    const writes = () => [
-      put(KEYS.genesis, GenesisRecord, { genesisHash }),
-      ...utxoWrites(this.#reader, { created: allocations, spent: [] }),
-      putHead(state),
-    ];
-    this.#write(writes, state, done);
+    const addGenesis = (batch: Batch): void =>
+      batch.add(put(KEYS.genesis, GenesisRecord, { genesisHash }));
+    this.#write(addGenesis, { created: allocations, spent: [] }, state, done);
   }
 
   block(height: Height): CertifiedBlock | undefined {
-    const tip = this.#state?.head.height ?? 0;
-    if (height < this.#base || height > tip || this.#holes.has(height)) return undefined;
-    const certified = readBlock(this.#db, height);
-    if (certified === undefined && this.#holes.size < MAX_HOLES) this.#holes.add(height);
-    return certified;
+    return this.#blockAs(height, decodeCertifiedBlock);
+  }
+
+  encodedBlock(height: Height): Uint8Array | undefined {
+    return this.#blockAs(height, (bytes) => bytes);
   }
 
   heightOf(blockHash: Uint8Array): Height | undefined {
@@ -189,8 +181,7 @@ export class LevelStore implements Store {
   }
 
   utxo(outPoint: OutPoint): Utxo | undefined {
-    const record = this.#read(KEYS.utxo(outPoint), UtxoRecord);
-    return record === undefined ? undefined : { outPoint, ...record };
+    return this.#outputs.utxo(outPoint);
   }
 
   utxosOf(
@@ -205,7 +196,7 @@ export class LevelStore implements Store {
   }
 
   balanceOf(address: Uint8Array): Satoshi {
-    return this.#read(KEYS.balance(address), BalanceRecord)?.balance ?? 0n;
+    return this.#outputs.balanceOf(address).balance;
   }
 
   transaction(txid: Uint8Array): TxLocation | undefined {
@@ -219,12 +210,8 @@ export class LevelStore implements Store {
     const change = netChange(blocks);
     const utxoCount = before.utxoCount + change.created.length - change.spent.length;
     const state = { ...before, head, utxoCount };
-    const writes = (): Write[] => [
-      ...blocks.flatMap(blockWrites),
-      ...utxoWrites(this.#reader, change),
-      putHead(state),
-    ];
-    this.#write(writes, state, done);
+    const addBlocks = (batch: Batch): void => blocks.forEach((block) => batch.putBlock(block));
+    this.#write(addBlocks, change, state, done);
   }
 
   holes(): ReadonlySet<Height> {
@@ -255,7 +242,10 @@ export class LevelStore implements Store {
     this.#inBackground(
       // A prune queued earlier may have dropped this block.
       async () => {
-        if (height >= this.#base) await this.#db.batch(blockWrites(block), { sync: true });
+        if (height < this.#base) return;
+        const batch = new Batch(this.#db);
+        batch.putBlock(block);
+        await batch.write({ sync: true });
       },
       (error) => {
         if (error === undefined) this.#holes.delete(height);
@@ -265,18 +255,23 @@ export class LevelStore implements Store {
   }
 
   close(done: (error?: Error) => void): void {
-    Promise.all([
-      this.#writing,
-      this.#background,
-      this.#stateAudit?.close(),
-      this.#snapshots.close(),
-    ])
+    Promise.all([this.#writing, this.#stateAudit?.close(), this.#snapshots.close()])
+      // After the write, which may queue a flush.
+      .then(() => this.#background)
       .then(() => this.#db.close())
       .finally(this.#onClosed)
       .then(
         () => done(),
         (error: unknown) => done(storeError(error, this.#db.location)),
       );
+  }
+
+  #blockAs<T>(height: Height, decode: (bytes: Uint8Array) => T): T | undefined {
+    const tip = this.#state?.head.height ?? 0;
+    if (height < this.#base || height > tip || this.#holes.has(height)) return undefined;
+    const block = readBlockAs(this.#db, height, decode);
+    if (block === undefined && this.#holes.size < MAX_HOLES) this.#holes.add(height);
+    return block;
   }
 
   async #listOf(address: Uint8Array, limit: number): Promise<Utxo[]> {
@@ -309,22 +304,34 @@ export class LevelStore implements Store {
   }
 
   /**
-   * One atomic, synced batch. `done` is always asynchronous. After a failure nothing more is
-   * written.
+   * One atomic, synced batch: what `addRecords` adds, the change of the outputs, and the head.
+   * `done` is always asynchronous. After a failure nothing more is written.
    */
-  #write(writes: () => Write[], state: StoredState, done: (error?: Error) => void): void {
+  #write(
+    addRecords: (batch: Batch) => void,
+    change: OutputChange,
+    state: StoredState,
+    done: (error?: Error) => void,
+  ): void {
     invariant(this.#writing === undefined, "one write at a time");
     invariant(!this.#failed, "nothing is written after a failed write: the node must stop");
     // The database exposes a batch before this process learns that it is written.
     const before = new StoreView(this.#db.snapshot());
     this.#before = before;
     this.#writing = Promise.resolve()
-      .then(() => {
+      .then(async () => {
         if (this.#stateAudit?.damage !== undefined) throw this.#stateAudit.damage;
-        return writeBatch(this.#db, writes(), { sync: true });
+        const batch = new Batch(this.#db);
+        addRecords(batch);
+        const staged = this.#outputs.stage(batch, change);
+        batch.add(putHead(state));
+        await batch.write({ sync: true });
+        if (this.#writeBuffer.isDueAfter(batch.sizeBytes)) this.#flushWriteBuffer();
+        return staged;
       })
       .then(
-        () => {
+        (staged) => {
+          this.#outputs.written(staged);
           this.#state = state;
           this.#writing = undefined;
           this.#before = undefined;
@@ -339,6 +346,11 @@ export class LevelStore implements Store {
       .then(() => before.release());
   }
 
+  #flushWriteBuffer(): void {
+    // It reports no error. If the disk fails, LevelDB refuses the next commit.
+    this.#background = this.#background.then(() => flushWriteBuffer(this.#db));
+  }
+
   #fail(error: unknown): CodedError {
     this.#failed = true;
     const coded = storeError(error, this.#db.location);
@@ -346,12 +358,14 @@ export class LevelStore implements Store {
     return coded;
   }
 
-  readonly #reader = <T>(key: Uint8Array, schema: Schema<T>): T | undefined =>
-    this.#read(key, schema);
-
   #read<T>(key: Uint8Array, schema: Schema<T>): T | undefined {
+    const payload = this.#payload(key);
+    return payload === undefined ? undefined : schema.deserialize(payload);
+  }
+
+  #payload(key: Uint8Array): Uint8Array | undefined {
     try {
-      return readRecord(this.#db, key, schema, this.#before);
+      return readPayload(this.#db, key, this.#before);
     } catch (error) {
       throw storeError(error, this.#db.location);
     }

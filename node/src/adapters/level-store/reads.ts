@@ -10,8 +10,14 @@ import { KEYS, type Schema, unseal } from "./records.ts";
 
 export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
 
-/** LevelDB's block cache, for the outputs that transactions look up. */
-const CACHE_BYTES = 32 * 1024 * 1024;
+/**
+ * LevelDB collects writes in memory up to this size, and then writes a table. Keys are hashes, so
+ * each table overlaps all others, and the work of compaction falls as tables get fewer and larger.
+ * A second buffer fills while the first is written. write-buffer.ts keeps it small without load.
+ */
+const WRITE_BUFFER_BYTES = 24 * 1024 * 1024;
+/** Only for compressed tables, which an older version wrote. Others are read in place. */
+const CACHE_BYTES = 8 * 1024 * 1024;
 
 /** Opens the database in a directory, creating it if necessary. */
 export async function openDatabase(path: string): Promise<LevelDatabase> {
@@ -19,28 +25,47 @@ export async function openDatabase(path: string): Promise<LevelDatabase> {
     keyEncoding: "view",
     valueEncoding: "view",
     cacheSize: CACHE_BYTES,
+    writeBufferSize: WRITE_BUFFER_BYTES,
+    // Hashes, keys and signatures hardly compress.
+    compression: false,
   });
   await db.open();
   return db;
 }
 
-/** The record under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
+/** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
+export function readPayload(
+  db: LevelDatabase,
+  key: Uint8Array,
+  view?: StoreView,
+): Uint8Array | undefined {
+  const value = view === undefined ? db.getSync(key) : db.getSync(key, view.options);
+  return value === undefined ? undefined : unseal(key, value);
+}
+
+/** The same, decoded. */
 export function readRecord<T>(
   db: LevelDatabase,
   key: Uint8Array,
   schema: Schema<T>,
-  view?: StoreView,
 ): T | undefined {
-  const value = view === undefined ? db.getSync(key) : db.getSync(key, view.options);
-  return value === undefined ? undefined : schema.deserialize(unseal(key, value));
+  const payload = readPayload(db, key);
+  return payload === undefined ? undefined : schema.deserialize(payload);
 }
 
 /** The block at `height`, or undefined if it is missing or unreadable. */
-export function readBlock(db: LevelDatabase, height: Height): CertifiedBlock | undefined {
-  const key = KEYS.block(height);
+export const readBlock = (db: LevelDatabase, height: Height): CertifiedBlock | undefined =>
+  readBlockAs(db, height, decodeCertifiedBlock);
+
+/** The same, in the form that `decode` gives its checked bytes. */
+export function readBlockAs<T>(
+  db: LevelDatabase,
+  height: Height,
+  decode: (bytes: Uint8Array) => T,
+): T | undefined {
   try {
-    const value = db.getSync(key);
-    return value === undefined ? undefined : decodeCertifiedBlock(unseal(key, value));
+    const payload = readPayload(db, KEYS.block(height));
+    return payload === undefined ? undefined : decode(payload);
   } catch (error) {
     if (isDamage(storeError(error, db.location))) return undefined;
     throw error;

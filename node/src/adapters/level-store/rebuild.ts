@@ -7,6 +7,7 @@ import { existsSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
+import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
 import { type StoredState } from "./level-store.ts";
@@ -24,15 +25,7 @@ import {
   unseal,
   VersionRecord,
 } from "./records.ts";
-import {
-  blockWrites,
-  outputWrites,
-  put,
-  putBase,
-  putHead,
-  type Write,
-  writeBatch,
-} from "./writes.ts";
+import { Batch, put, putBase, putHead, type Write } from "./writes.ts";
 
 /** A batch is written once it reaches this size. */
 const BATCH_BYTES = 1024 * 1024;
@@ -54,12 +47,12 @@ export async function copyReadable(
   await eachBatch(from, UTXO_RANGE, async (records) => {
     for (const [key, value] of records) {
       const utxo = { outPoint: outPointOfKey(key), ...UtxoRecord.deserialize(unseal(key, value)) };
-      await writer.add(outputWrites(utxo));
+      await writer.addOutputs([utxo]);
     }
   });
   for (let height = state.base; height <= state.head.height; height++) {
     const certified = readBlock(from, height);
-    if (certified !== undefined) await writer.add(blockWrites(storedBlockOf(certified)));
+    if (certified !== undefined) await writer.addBlock(storedBlockOf(certified));
   }
   await writer.flush();
   await writeBalances(to, writer);
@@ -91,23 +84,35 @@ export async function writeBalances(db: LevelDatabase, writer: BatchWriter): Pro
 /** Writes in batches of a bounded size, each of them synced. */
 export class BatchWriter {
   readonly #db: LevelDatabase;
-  #writes: Write[] = [];
-  #sizeBytes = 0;
+  #batch: Batch;
 
   constructor(db: LevelDatabase) {
     this.#db = db;
+    this.#batch = new Batch(db);
   }
 
   async add(writes: readonly Write[]): Promise<void> {
-    this.#writes.push(...writes);
-    for (const write of writes) this.#sizeBytes += write.type === "put" ? write.value.length : 0;
-    if (this.#sizeBytes >= BATCH_BYTES) await this.flush();
+    for (const write of writes) this.#batch.add(write);
+    await this.#flushIfFull();
+  }
+
+  async addOutputs(utxos: readonly Utxo[]): Promise<void> {
+    for (const utxo of utxos) this.#batch.putOutput(utxo);
+    await this.#flushIfFull();
+  }
+
+  async addBlock(block: StoredBlock): Promise<void> {
+    this.#batch.putBlock(block);
+    await this.#flushIfFull();
   }
 
   async flush(): Promise<void> {
-    await writeBatch(this.#db, this.#writes, { sync: true });
-    this.#writes = [];
-    this.#sizeBytes = 0;
+    await this.#batch.write({ sync: true });
+    this.#batch = new Batch(this.#db);
+  }
+
+  async #flushIfFull(): Promise<void> {
+    if (this.#batch.sizeBytes >= BATCH_BYTES) await this.flush();
   }
 }
 

@@ -20,7 +20,7 @@
 // Heights (8 bytes) and indices (4) are big-endian, so that key order is their order.
 
 import { crc32 } from "node:zlib";
-import { ByteVectorType, ContainerType } from "@chainsafe/ssz";
+import { ByteListType, ByteVectorType, ContainerType } from "@chainsafe/ssz";
 import { concatBytes, uint64BigEndian } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import {
@@ -51,6 +51,11 @@ export const HeadRecord = new ContainerType({
   supply: uint64Big,
   validatorState: ValidatorStateSchema,
   utxoCount: uint64,
+});
+/** The same bytes as HeadRecord, from a validator state that is encoded already. */
+export const EncodedHeadRecord = new ContainerType({
+  ...HeadRecord.fields,
+  validatorState: new ByteListType(ValidatorStateSchema.maxSize),
 });
 export const HeightRecord = new ContainerType({ height: uint64 });
 export const LocationRecord = new ContainerType({ height: uint64, index: uint32 });
@@ -130,7 +135,7 @@ export function outPointOfKey(key: Uint8Array): OutPoint {
   return { txid: bytes.slice(0, 32), index: new DataView(bytes.buffer).getUint32(32) };
 }
 
-const CRC_BYTES = 4;
+export const CRC_BYTES = 4;
 const checksumOf = (key: Uint8Array, payload: Uint8Array): number => crc32(payload, crc32(key));
 
 /** A payload with its checksum in front, as it is stored under `key`. */

@@ -10,7 +10,7 @@ import { storeError } from "./errors.ts";
 import { type LevelDatabase, openDatabase } from "./reads.ts";
 import { BatchWriter, moveTo, writeBalances } from "./rebuild.ts";
 import { FORMAT_VERSION, GenesisRecord, KEYS, VersionRecord } from "./records.ts";
-import { blockWrites, outputWrites, put, putBase, putHead } from "./writes.ts";
+import { put, putBase, putHead } from "./writes.ts";
 
 /**
  * Removes the leftovers of an unfinished attempt, and the database that a finished one replaced.
@@ -62,13 +62,13 @@ export class RestoredDatabase {
 
   /** Outputs that were not added before. */
   async addOutputs(utxos: readonly Utxo[]): Promise<void> {
-    await this.#do(() => this.#writer.add(utxos.flatMap(outputWrites)));
+    await this.#do(() => this.#writer.addOutputs(utxos));
     this.#utxoCount += utxos.length;
   }
 
   /** The blocks up to the snapshot's, without a gap, in any order. */
   async addBlock(block: StoredBlock): Promise<void> {
-    await this.#do(() => this.#writer.add(blockWrites(block)));
+    await this.#do(() => this.#writer.addBlock(block));
     const { height } = block.certified.block.header;
     this.#base = Math.min(this.#base ?? height, height);
     this.#blockCount++;

@@ -1,156 +1,122 @@
-// Computes the records that a commit changes, as one LevelDB batch. An output that is created and
-// spent within the batch is never written. A missing required record throws STORE_CORRUPT.
+// One atomic write to the database, and the records that blocks and outputs add to it.
 
 import { encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
-import { toHex } from "@timecoin/protocol/codec/hex";
-import { validatorStateToWire } from "@timecoin/protocol/codec/validator-state";
+import { encodeValidatorState } from "@timecoin/protocol/codec/validator-state";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import { pooledEncoding } from "@timecoin/protocol/crypto/pooled-bytes";
-import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
-import type { BlockCommit, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import type { Height } from "@timecoin/protocol/types/chain";
+import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
+import type { ChainedBatch } from "classic-level";
+import {
+  type Balance,
+  balanceKey,
+  balanceRecord,
+  type FixedRecord,
+  listedKey,
+  listedRecord,
+  locationRecord,
+  outputKey,
+  outputRecord,
+} from "./fixed-records.ts";
 import { type LevelDatabase, readBlock } from "./reads.ts";
 import {
-  BalanceRecord,
-  corrupt,
-  HeadRecord,
+  EncodedHeadRecord,
   HeightRecord,
   KEYS,
-  keyName,
-  LocationRecord,
   type Schema,
   type StoredHead,
   seal,
-  UtxoRecord,
 } from "./records.ts";
 
-export type Write =
-  | { readonly type: "put"; readonly key: Uint8Array; readonly value: Uint8Array }
-  | { readonly type: "del"; readonly key: Uint8Array };
-
-/** Reads a current record. @throws CodedError STORE_CORRUPT if it is damaged. */
-export type ReadRecord = <T>(key: Uint8Array, schema: Schema<T>) => T | undefined;
+export interface Write {
+  readonly type: "put";
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
 
 export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
   return { type: "put", key, value: seal(key, pooledEncoding(schema, value)) };
 }
 
 export const putHead = ({ head, utxoCount }: StoredHead): Write => {
-  const validatorState = validatorStateToWire(head.validatorState);
-  return put(KEYS.head, HeadRecord, { ...head, validatorState, utxoCount });
+  const validatorState = encodeValidatorState(head.validatorState);
+  return put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount });
 };
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });
 
-/** The block and its index entries. */
-export function blockWrites({ certified, blockHash, txids }: StoredBlock): Write[] {
-  const { height } = certified.block.header;
-  const key = KEYS.block(height);
-  return [
-    { type: "put", key, value: seal(key, encodeCertifiedBlock(certified)) },
-    put(KEYS.hash(blockHash), HeightRecord, { height }),
-    ...txids.map((txid, index) => put(KEYS.tx(txid), LocationRecord, { height, index })),
-  ];
-}
-
-/** Deletes what blockWrites() wrote. */
-export const blockDeletes = ({ certified, blockHash, txids }: StoredBlock): Write[] =>
-  [
-    KEYS.block(certified.block.header.height),
-    KEYS.hash(blockHash),
-    ...txids.map((txid) => KEYS.tx(txid)),
-  ].map((key) => ({ type: "del", key }));
-
-/** An output and its entry in the address index. */
-export function outputWrites(utxo: Utxo): Write[] {
-  const payload = pooledEncoding(UtxoRecord, utxo);
-  return [KEYS.utxo(utxo.outPoint), KEYS.ofAddress(utxo)].map((key) => ({
-    type: "put",
-    key,
-    value: seal(key, payload),
-  }));
-}
-
-const nameOf = ({ txid, index }: OutPoint): string => `${toHex(txid)}:${index}`;
-
-/** What several blocks change together. */
-export function netChange(
-  blocks: readonly Pick<BlockCommit, "created" | "spent">[],
-): Pick<BlockCommit, "created" | "spent"> {
-  const [only] = blocks;
-  if (only !== undefined && blocks.length === 1) return only;
-  const created = new Map<string, Utxo>();
-  const spent: Utxo[] = [];
-  for (const block of blocks) {
-    for (const utxo of block.spent) {
-      if (!created.delete(nameOf(utxo.outPoint))) spent.push(utxo);
-    }
-    for (const utxo of block.created) created.set(nameOf(utxo.outPoint), utxo);
-  }
-  return { created: [...created.values()], spent };
-}
-
-/** The changes of the output table, its index by address and the balances. */
-export function utxoWrites(
-  read: ReadRecord,
-  { created, spent }: Pick<BlockCommit, "created" | "spent">,
-): Write[] {
-  const balances = new Balances();
-  const writes: Write[] = [];
-  for (const utxo of spent) {
-    const key = KEYS.utxo(utxo.outPoint);
-    if (read(key, UtxoRecord) === undefined)
-      throw corrupt(`the spent output ${keyName(key)} is missing`);
-    writes.push({ type: "del", key }, { type: "del", key: KEYS.ofAddress(utxo) });
-    balances.change(utxo, -1);
-  }
-  for (const utxo of created) {
-    writes.push(...outputWrites(utxo));
-    balances.change(utxo, 1);
-  }
-  writes.push(...balances.writes(read));
-  return writes;
-}
-
-/** Sums of changes by address. */
-export class Balances {
-  readonly #changes = new Map<string, { address: Uint8Array; balance: bigint; count: number }>();
-
-  change({ address, value }: Utxo, sign: 1 | -1): void {
-    const name = toHex(address);
-    const sum = this.#changes.get(name) ?? { address, balance: 0n, count: 0 };
-    sum.balance += BigInt(sign) * value;
-    sum.count += sign;
-    this.#changes.set(name, sum);
-  }
-
-  /** The balance records after applying the changes to what `read` returns. */
-  writes(read: ReadRecord): Write[] {
-    return [...this.#changes.values()].map(({ address, balance, count }): Write => {
-      const key = KEYS.balance(address);
-      const old = read(key, BalanceRecord) ?? { balance: 0n, count: 0 };
-      const next = { balance: old.balance + balance, count: old.count + count };
-      if (next.count < 0 || next.balance < 0n)
-        throw corrupt(`the balance ${keyName(key)} is wrong`);
-      return next.count === 0 ? { type: "del", key } : put(key, BalanceRecord, next);
-    });
-  }
-}
-
 /**
- * Writes all records atomically. A chained batch costs 1.6 µs of event loop time per record; an
- * array costs 3.9 µs, because the library copies and checks each one.
+ * Records that are written together or not at all. It is LevelDB's chained batch, which copies each
+ * record at once. An array of records costs more than twice as much.
  */
-export async function writeBatch(
-  db: LevelDatabase,
-  writes: readonly Write[],
-  options: { readonly sync: boolean },
-): Promise<void> {
-  const batch = db.batch();
-  for (const write of writes) {
-    if (write.type === "put") batch.put(write.key, write.value);
-    else batch.del(write.key);
+export class Batch {
+  readonly #batch: ChainedBatch<LevelDatabase, Uint8Array, Uint8Array>;
+  #sizeBytes = 0;
+
+  constructor(db: LevelDatabase) {
+    this.#batch = db.batch();
   }
-  await batch.write(options);
+
+  /** Of all keys and values. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  add({ key, value }: Write): void {
+    this.#put(key, value);
+  }
+
+  /** The block and its index entries. */
+  putBlock({ certified, blockHash, txids }: StoredBlock): void {
+    const { height } = certified.block.header;
+    const key = KEYS.block(height);
+    this.#put(key, seal(key, encodeCertifiedBlock(certified)));
+    this.add(put(KEYS.hash(blockHash), HeightRecord, { height }));
+    txids.forEach((txid, index) => this.#putFixed(locationRecord(txid, height, index)));
+  }
+
+  /** Deletes what putBlock() wrote. */
+  deleteBlock({ certified, blockHash, txids }: StoredBlock): void {
+    this.delete(KEYS.block(certified.block.header.height));
+    this.delete(KEYS.hash(blockHash));
+    for (const txid of txids) this.delete(KEYS.tx(txid));
+  }
+
+  /** An output and its entry in the address index. */
+  putOutput(utxo: Utxo): void {
+    this.#putFixed(outputRecord(utxo));
+    this.#putFixed(listedRecord(utxo));
+  }
+
+  deleteOutput(utxo: Utxo): void {
+    this.delete(outputKey(utxo.outPoint).key);
+    this.delete(listedKey(utxo).key);
+  }
+
+  /** An address without outputs has no record. */
+  setBalance(address: Uint8Array, balance: Balance): void {
+    if (balance.count === 0) this.delete(balanceKey(address).key);
+    else this.#putFixed(balanceRecord(address, balance));
+  }
+
+  delete(key: Uint8Array): void {
+    this.#batch.del(key);
+    this.#sizeBytes += key.length;
+  }
+
+  /** Ends the batch. One that is never written is freed when the database closes. */
+  write(options: { readonly sync: boolean }): Promise<void> {
+    return this.#batch.write(options);
+  }
+
+  #putFixed(record: FixedRecord): void {
+    this.#put(record.key, record.sealed());
+  }
+
+  #put(key: Uint8Array, value: Uint8Array): void {
+    this.#batch.put(key, value);
+    this.#sizeBytes += key.length + value.length;
+  }
 }
 
 // Prunes the oldest blocks and their index entries, in small batches.
@@ -164,21 +130,21 @@ export function dropLowest(
   db: LevelDatabase,
   base: Height,
   height: Height,
-): { readonly base: Height; readonly writes: Write[] } {
-  const writes: Write[] = [];
+): { readonly base: Height; readonly batch: Batch } {
+  const batch = new Batch(db);
   let txs = 0;
   let next = base;
   while (next < height && next - base < MAX_BLOCKS && txs < MAX_TXS) {
     const certified = readBlock(db, next);
     if (certified === undefined) {
       // A hole: its index entries stay, and point below the base.
-      writes.push({ type: "del", key: KEYS.block(next) });
+      batch.delete(KEYS.block(next));
     } else {
-      writes.push(...blockDeletes(storedBlockOf(certified)));
+      batch.deleteBlock(storedBlockOf(certified));
       txs += certified.block.transactions.length;
     }
     next++;
   }
-  writes.push(putBase(next));
-  return { base: next, writes };
+  batch.add(putBase(next));
+  return { base: next, batch };
 }

@@ -1,0 +1,88 @@
+// The cache, on a map that stands for the database and counts its reads.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { describe, expect, it } from "vitest";
+import type { LevelDatabase } from "./reads.ts";
+import { unseal } from "./records.ts";
+import { type OutputChange, UnspentOutputs } from "./unspent-outputs.ts";
+import { Batch } from "./writes.ts";
+
+/** Only a byte in the middle differs, so all outputs share one slot, and all addresses too. */
+const colliding = (length: number, i: number): Uint8Array => new Uint8Array(length).fill(i, 9, 10);
+
+const coin = (i: number, owner = i): Utxo => ({
+  outPoint: { txid: colliding(32, i), index: 0 },
+  value: BigInt(100 + i),
+  address: colliding(20, owner),
+  height: i,
+});
+
+function world(...stored: Utxo[]) {
+  const records = new Map<string, Uint8Array | undefined>();
+  const reads: string[] = [];
+  const read = (key: Uint8Array): Uint8Array | undefined => {
+    reads.push(String.fromCharCode(key[0] ?? 0));
+    return records.get(toHex(key));
+  };
+  /** Returns the function that completes the write. */
+  const stage = (outputs: UnspentOutputs, change: OutputChange): (() => void) => {
+    const changed = new Map<string, Uint8Array | undefined>();
+    const put = (key: Uint8Array, value: Uint8Array) =>
+      changed.set(toHex(key), unseal(key, value).slice());
+    const del = (key: Uint8Array) => changed.set(toHex(key), undefined);
+    const batch = new Batch({ batch: () => ({ put, del }) } as unknown as LevelDatabase);
+    const staged = outputs.stage(batch, change);
+    return () => {
+      for (const [key, payload] of changed) records.set(key, payload);
+      outputs.written(staged);
+    };
+  };
+  stage(new UnspentOutputs(read), { created: stored, spent: [] })();
+  reads.length = 0;
+  const outputs = new UnspentOutputs(read);
+  return { outputs, reads, stage: (change: OutputChange) => stage(outputs, change) };
+}
+
+describe("UnspentOutputs", () => {
+  it("reads an output and a balance once, and what a commit wrote never", () => {
+    const [first, second, third] = [coin(1), coin(2, 1), coin(3, 1)];
+    const { outputs, reads, stage } = world(first);
+    expect([outputs.utxo(first.outPoint), outputs.utxo(first.outPoint)]).toEqual([first, first]);
+    stage({ spent: [first], created: [second] })();
+    expect(outputs.utxo(second.outPoint)).toEqual(second);
+    stage({ spent: [second], created: [third] })();
+    expect(outputs.balanceOf(first.address)).toEqual({ balance: third.value, count: 1 });
+    expect(reads).toEqual(["u", "s"]);
+  });
+
+  it("shows a change only once it is written, also for what was read meanwhile", () => {
+    const [spent, created] = [coin(1), coin(2)];
+    const { outputs, stage } = world(spent);
+    const seen = (utxo: Utxo) => [
+      outputs.utxo(utxo.outPoint),
+      outputs.balanceOf(utxo.address).balance,
+    ];
+    const complete = stage({ spent: [spent], created: [created] });
+    expect([...seen(created), ...seen(spent)]).toEqual([undefined, 0n, spent, spent.value]);
+    complete();
+    expect([...seen(spent), ...seen(created)]).toEqual([undefined, 0n, created, created.value]);
+  });
+
+  it("forgets a spent output that nothing replaces in its slot", () => {
+    const { outputs, stage } = world(coin(1));
+    stage({ spent: [coin(1)], created: [] })();
+    expect(outputs.utxo(coin(1).outPoint)).toBeUndefined();
+    expect(outputs.balanceOf(coin(1).address)).toEqual({ balance: 0n, count: 0 });
+  });
+
+  it("keeps apart the records that share a slot", () => {
+    const coins = [coin(1), coin(2), coin(3)];
+    const { outputs } = world(...coins);
+    for (const utxo of [...coins, ...coins]) {
+      expect(outputs.utxo(utxo.outPoint)).toEqual(utxo);
+      expect(outputs.balanceOf(utxo.address).balance).toBe(utxo.value);
+      expect(outputs.utxo(coin(4).outPoint)).toBeUndefined();
+    }
+  });
+});

@@ -1,0 +1,155 @@
+// Reads unspent outputs and balances through a cache, and computes how a commit changes them. The
+// cache always agrees with `read`: it takes a change at the moment at which reads begin to see it.
+// An output that is created and spent within one commit is never written.
+//
+// Bounds: CACHED_OUTPUTS and CACHED_BALANCES, 5.1 MiB together.
+
+import { outPointKey } from "@timecoin/protocol/codec/out-point";
+import type { OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
+import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
+import {
+  BALANCE,
+  type Balance,
+  balanceIn,
+  balanceKey,
+  balanceRecord,
+  OUTPUT,
+  outputIn,
+  outputKey,
+  outputRecord,
+} from "./fixed-records.ts";
+import { RecordCache } from "./record-cache.ts";
+import { corrupt, keyName } from "./records.ts";
+import type { Batch } from "./writes.ts";
+
+/** Several times the inputs and outputs of a full block. */
+const CACHED_OUTPUTS = 65_536;
+const CACHED_BALANCES = 16_384;
+
+const NO_BALANCE: Balance = { balance: 0n, count: 0 };
+
+export type OutputChange = Pick<BlockCommit, "created" | "spent">;
+
+interface AddressBalance {
+  readonly address: Uint8Array;
+  balance: Satoshi;
+  count: number;
+}
+
+/** A change, with the new balance of each address in it. */
+export interface StagedChange extends OutputChange {
+  readonly balances: readonly AddressBalance[];
+}
+
+/** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
+type ReadPayload = (key: Uint8Array) => Uint8Array | undefined;
+
+/** An address as a map key. */
+const nameOf = (address: Uint8Array): string =>
+  Reflect.apply(String.fromCharCode, undefined, address);
+
+export class UnspentOutputs {
+  readonly #read: ReadPayload;
+  readonly #outputs = new RecordCache(OUTPUT, CACHED_OUTPUTS);
+  readonly #balances = new RecordCache(BALANCE, CACHED_BALANCES);
+
+  constructor(read: ReadPayload) {
+    this.#read = read;
+  }
+
+  utxo(outPoint: OutPoint): Utxo | undefined {
+    return this.#loadOutput(outPoint) ? outputIn(OUTPUT, outPoint) : undefined;
+  }
+
+  balanceOf(address: Uint8Array): Balance {
+    const record = balanceKey(address);
+    if (!this.#balances.load()) {
+      const payload = this.#read(record.key);
+      if (payload === undefined) balanceRecord(address, NO_BALANCE);
+      else record.payload.set(payload);
+      this.#balances.save();
+    }
+    return balanceIn(record);
+  }
+
+  /**
+   * Adds the change of the outputs, their index by address and the balances to a batch.
+   * @throws CodedError STORE_CORRUPT if a spent output is missing, or a balance cannot be right.
+   */
+  stage(batch: Batch, { created, spent }: OutputChange): StagedChange {
+    const balances = new Map<string, AddressBalance>();
+    for (const utxo of spent) {
+      if (!this.#loadOutput(utxo.outPoint))
+        throw corrupt(`the spent output ${keyName(OUTPUT.key)} is missing`);
+      batch.deleteOutput(utxo);
+      const sum = this.#sumOf(balances, utxo.address);
+      sum.balance -= utxo.value;
+      sum.count--;
+    }
+    for (const utxo of created) {
+      batch.putOutput(utxo);
+      const sum = this.#sumOf(balances, utxo.address);
+      sum.balance += utxo.value;
+      sum.count++;
+    }
+    for (const sum of balances.values()) {
+      if (sum.count < 0 || sum.balance < 0n)
+        throw corrupt(`the balance ${keyName(balanceKey(sum.address).key)} is wrong`);
+      batch.setBalance(sum.address, sum);
+    }
+    return { created, spent, balances: [...balances.values()] };
+  }
+
+  /** The batch is written, and reads see it from now on. */
+  written({ created, spent, balances }: StagedChange): void {
+    for (const { outPoint } of spent) {
+      outputKey(outPoint);
+      this.#outputs.delete();
+    }
+    for (const utxo of created) {
+      outputRecord(utxo);
+      this.#outputs.save();
+    }
+    for (const sum of balances) {
+      balanceRecord(sum.address, sum.count === 0 ? NO_BALANCE : sum);
+      this.#balances.save();
+    }
+  }
+
+  /** Fills OUTPUT. False if there is no such output. */
+  #loadOutput(outPoint: OutPoint): boolean {
+    const record = outputKey(outPoint);
+    if (this.#outputs.load()) return true;
+    const payload = this.#read(record.key);
+    if (payload === undefined) return false;
+    record.payload.set(payload);
+    this.#outputs.save();
+    return true;
+  }
+
+  #sumOf(balances: Map<string, AddressBalance>, address: Uint8Array): AddressBalance {
+    const name = nameOf(address);
+    let sum = balances.get(name);
+    if (sum === undefined) {
+      const { balance, count } = this.balanceOf(address);
+      sum = { address, balance, count };
+      balances.set(name, sum);
+    }
+    return sum;
+  }
+}
+
+/** What several blocks change together. */
+export function netChange(blocks: readonly OutputChange[]): OutputChange {
+  const [only] = blocks;
+  if (only !== undefined && blocks.length === 1) return only;
+  const created = new Map<string, Utxo>();
+  const spent: Utxo[] = [];
+  for (const block of blocks) {
+    for (const utxo of block.spent) {
+      if (!created.delete(outPointKey(utxo.outPoint))) spent.push(utxo);
+    }
+    for (const utxo of block.created) created.set(outPointKey(utxo.outPoint), utxo);
+  }
+  return { created: [...created.values()], spent };
+}
