@@ -25,7 +25,7 @@ import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
-import { coresNow, spareCores } from "../adapters/verify-threads/spare-cores.ts";
+import { SpareCores } from "../adapters/verify-threads/spare-cores.ts";
 import { VerifyThreads } from "../adapters/verify-threads/verify-threads.ts";
 import {
   type NodeIdentity,
@@ -239,7 +239,8 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const links = faults?.transport(transport) ?? transport;
   steps.add("peers", () => finished((done) => links.stop(() => done())));
   steps.add("faults", () => faults?.close());
-  const threads = (): number => config.verifyThreads ?? spareCores(coresNow());
+  const spareCores = new SpareCores();
+  const threads = (): number => config.verifyThreads ?? spareCores.count();
   const verifier = new VerifyThreads({ ...chain, ...tools, threads, clock: systemClock });
   steps.add("verify threads", () => verifier.stop());
   return {

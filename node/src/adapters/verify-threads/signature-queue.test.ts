@@ -56,6 +56,18 @@ describe("SignatureQueue", () => {
     expect(new SignatureQueue(queue.memory).workFrom(0)).toBe(0);
   });
 
+  it("holds a signature from when it is added until it is withdrawn or found invalid", () => {
+    const queue = new SignatureQueue();
+    const all = [signedOf(2), signedOf(3), forged] as const;
+    const held = (): boolean[] => all.map(({ signature }) => queue.holds(signature));
+    expect(held()).toEqual([false, false, false]);
+    queue.add(all);
+    expect(held()).toEqual([true, true, true]);
+    queue.isProved(all[0]);
+    new SignatureQueue(queue.memory).workFrom(0);
+    expect(held()).toEqual([false, true, false]);
+  });
+
   it("leaves an unstarted signature to the caller alone", () => {
     const queue = new SignatureQueue();
     queue.add([good]);

@@ -74,6 +74,12 @@ export class SignatureQueue {
     Atomics.notify(this.#states, END);
   }
 
+  /** Main thread: whether this signature seems to be queued or verified. Only for leaving out a repeat. */
+  holds(signature: Uint8Array): boolean {
+    const slot = this.#slotOfTag.get(tagOf(signature));
+    return slot !== undefined && Atomics.load(this.#states, slot) !== UNKNOWN;
+  }
+
   /**
    * Main thread: true if exactly this signature has been verified as valid. On false, the caller
    * must verify it. A signature that no worker has started is withdrawn from the queue.

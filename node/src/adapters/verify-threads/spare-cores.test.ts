@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { limitIn, spareCores } from "./spare-cores.ts";
+import { limitIn, SpareCores } from "./spare-cores.ts";
 
 it.each([
   ["150000 100000\n  ", 1],
@@ -11,13 +11,33 @@ it.each([
   expect(limitIn(text)).toBe(cores);
 });
 
+/** A machine that `pass` advances, with so many cores idle meanwhile. */
+function machine(allowed: number) {
+  let cores = { allowed, idleMs: 0, atMs: 0 };
+  const spare = new SpareCores(() => cores);
+  return (ms: number, idle: number): number => {
+    cores = { allowed, idleMs: cores.idleMs + idle * ms, atMs: cores.atMs + ms };
+    return spare.count();
+  };
+}
+
 it.each([
-  ["one daemon on two cores", { allowed: 2, all: 2, load: 1.2 }, 1],
-  ["fifty daemons on two cores", { allowed: 2, all: 2, load: 9 }, 0],
-  ["a pod with a limit of one core", { allowed: 1, all: 64, load: 3 }, 0],
-  ["a pod with a limit of two cores", { allowed: 2, all: 64, load: 30 }, 1],
-  ["a large machine", { allowed: 64, all: 64, load: 3 }, 2],
-  ["a large machine that is full", { allowed: 64, all: 64, load: 64 }, 0],
-])("gives threads to %s by what it can spare", (_, cores, threads) => {
-  expect(spareCores(cores)).toBe(threads);
+  ["one daemon on two cores", 2, 0.8, 1],
+  ["fifty daemons on two cores", 2, 0.2, 0],
+  ["a pod with a limit of one core", 1, 61, 0],
+  ["a pod with a limit of two cores", 2, 34, 1],
+  ["a large machine", 64, 61, 2],
+  ["a large machine that is full", 64, 0, 0],
+])("gives threads to %s by what it can spare", (_, allowed, idle, threads) => {
+  expect(machine(allowed)(1_000, idle)).toBe(threads);
+});
+
+it("does not take the idle time before a load for a spare core", () => {
+  const countAfter = machine(2);
+  expect([countAfter(60_000, 2), countAfter(500, 0), countAfter(500, 1)]).toEqual([0, 0, 1]);
+});
+
+it("adds up periods that are too short to judge", () => {
+  const countAfter = machine(2);
+  expect([countAfter(60, 1), countAfter(60, 1)]).toEqual([0, 1]);
 });

@@ -1,7 +1,8 @@
-// The default number of verification threads, recomputed whenever threads are about to start.
+// The default number of verification threads, recomputed whenever threads are about to start. A
+// thread only moves work to another core, so it needs one that is idle.
 
 import { readFileSync } from "node:fs";
-import { availableParallelism, cpus, loadavg } from "node:os";
+import { availableParallelism, cpus } from "node:os";
 
 /**
  * The main thread spends longer on the rest of a transaction than a worker on its signatures, so
@@ -9,13 +10,19 @@ import { availableParallelism, cpus, loadavg } from "node:os";
  */
 const MOST_THREADS = 2;
 
+/** Idle time is counted in ticks of 10 ms, so a shorter period says little. */
+const MIN_PERIOD_MS = 100;
+/** A longer period says little about the present. */
+const MAX_PERIOD_MS = 10_000;
+
+/** What the machine has done so far, and what this process may use of it. */
 export interface Cores {
   /** Cores that this process may use, given its affinity and its container's CPU limit. */
   readonly allowed: number;
-  /** Cores of the whole machine. */
-  readonly all: number;
-  /** The machine's one-minute load average. */
-  readonly load: number;
+  /** The idle time of all the machine's cores together. */
+  readonly idleMs: number;
+  /** Monotonic. */
+  readonly atMs: number;
 }
 
 /** Where a container sees its quota and its period: in one file with cgroups v2, in two with v1. */
@@ -41,10 +48,28 @@ export function limitIn(text: string): number {
 export const coresNow = (): Cores => ({
   // Node reads the limit, too, but misses it in some containers with cgroups v1.
   allowed: Math.min(availableParallelism(), limitIn(LIMIT_FILES.map(textOf).join(" "))),
-  all: cpus().length,
-  load: loadavg()[0] ?? 0,
+  idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0),
+  atMs: performance.now(),
 });
 
-/** One core is the main thread's, and a fully loaded machine has none to spare. */
-export const spareCores = ({ allowed, all, load }: Cores): number =>
-  Math.max(0, Math.min(MOST_THREADS, allowed - 1, Math.ceil(all - load)));
+export class SpareCores {
+  readonly #measure: () => Cores;
+  #last: Cores;
+
+  constructor(measure: () => Cores = coresNow) {
+    this.#measure = measure;
+    this.#last = measure();
+  }
+
+  /** The cores that were idle since the last call, or 0 if that period is too short or too long. */
+  count(): number {
+    const [last, now] = [this.#last, this.#measure()];
+    const periodMs = now.atMs - last.atMs;
+    if (periodMs < MIN_PERIOD_MS) return 0;
+    this.#last = now;
+    if (periodMs > MAX_PERIOD_MS) return 0;
+    const idle = Math.round((now.idleMs - last.idleMs) / periodMs);
+    // One core is the main thread's.
+    return Math.max(0, Math.min(MOST_THREADS, now.allowed - 1, idle));
+  }
+}

@@ -9,7 +9,7 @@ import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import type { Clock, Log, Metrics, Timer, Verifier } from "../../ports.ts";
-import { SignatureQueue } from "./signature-queue.ts";
+import { SignatureQueue, type Signed } from "./signature-queue.ts";
 
 /** This many signatures take a tenth of a second. Workers start if they arrive within START_MS. */
 export const MANY_SIGNATURES = 2_000;
@@ -51,12 +51,17 @@ export class VerifyThreads implements Verifier {
     if (this.#queue === undefined && nowMs - this.#sinceMs > START_MS) this.#resetCount();
     for (const { tx } of transactions) this.#count += tx.witnesses.length;
     if (this.#queue === undefined && this.#count >= MANY_SIGNATURES) this.#start();
-    this.#queue?.add(
-      transactions.flatMap(({ tx, txid }) => {
-        const message = txSignBytes(genesisHash, txid);
-        return tx.witnesses.map(({ signature, publicKey }) => ({ signature, message, publicKey }));
-      }),
-    );
+    const queue = this.#queue;
+    if (queue === undefined) return;
+    const signed: Signed[] = [];
+    for (const { tx, txid } of transactions) {
+      for (const { signature, publicKey } of tx.witnesses) {
+        // Catch-up announces a block early, and the ledger announces it again.
+        if (queue.holds(signature)) continue;
+        signed.push({ signature, message: txSignBytes(genesisHash, txid), publicKey });
+      }
+    }
+    if (signed.length > 0) queue.add(signed);
   };
 
   readonly verify: Verifier["verify"] = (signature, message, publicKey) => {

@@ -8,7 +8,7 @@ import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { ejectedOf, leadersOf, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type {
   Block,
@@ -242,6 +242,11 @@ export class ChainState {
     const applied = this.#judged.get(blockHash);
     invariant(applied !== undefined, "a judged block is kept until its height ends");
     return { certified, applied };
+  }
+
+  /** A hint that this block will be executed soon, so spare cores may verify its signatures now. */
+  verifyAhead({ transactions }: Block): void {
+    this.#options.rules.verifyAhead?.(transactions.map((tx) => identify(tx)));
   }
 
   /** For the certified blocks that follow a decided one. */

@@ -1,5 +1,6 @@
 // Sends messages to one peer, to all validators or to a list of peers. A frame is encoded once for all receivers.
 
+import { encodeBlocksFrame } from "@timecoin/protocol/codec/encoded-blocks";
 import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { Metrics, Transport } from "../../ports.ts";
 import { OpenRequests } from "./open-requests.ts";
@@ -36,6 +37,12 @@ export class Outbound {
     if (!this.#send(peerId, frame, message)) return 0;
     this.requests.asked(peerId, message);
     return frame.length;
+  }
+
+  /** A `blocks` message, from certified blocks that are encoded already. */
+  blocksTo(peerId: string, requestId: number, encoded: Uint8Array[]): void {
+    const frame = encodeBlocksFrame(requestId, encoded);
+    this.#send(peerId, frame, { type: "blocks", requestId, blocks: [] });
   }
 
   /** To the validators of the current and the next height: one that is about to vote must not lag. */

@@ -1,4 +1,5 @@
-import type { BlocksRequest, Message } from "@timecoin/protocol/codec/frames";
+import { encodeBlocksFrame } from "@timecoin/protocol/codec/encoded-blocks";
+import { type BlocksRequest, decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { MAX_SYNC_ANSWER_BYTES, MAX_SYNC_BLOCKS } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
@@ -14,21 +15,20 @@ network.untilHeight(20);
 const { store } = network.at(0);
 
 /** The pieces that a response takes, and what is sent in the end. */
-function answerOf(from: Pick<Store, "block">, range: Omit<BlocksRequest, "requestId">) {
+function answerOf(from: Pick<Store, "encodedBlock">, range: Omit<BlocksRequest, "requestId">) {
   const sent: Message[] = [];
   let reads = 0;
   const work = blockResponse(
     {
       store: {
-        block: (height) => {
+        encodedBlock: (height) => {
           reads++;
-          return from.block(height);
+          return from.encodedBlock(height);
         },
       },
       outbound: {
-        to: (_peer, message) => {
-          sent.push(message);
-          return true;
+        blocksTo: (_peer, requestId, blocks) => {
+          sent.push(decodeFrame(encodeBlocksFrame(requestId, blocks)));
         },
       },
     },
@@ -57,6 +57,11 @@ describe("a response with blocks", () => {
     expect(heights(10_000, 5)).toEqual([]);
   });
 
+  it("decodes to the stored blocks", () => {
+    const { sent } = answerOf(store, { fromHeight: 1, count: 3 });
+    expect(blocksOf(sent)).toEqual([1, 2, 3].map((height) => store.block(height)));
+  });
+
   it("is sent once, under the id of its request, even if it is empty", () => {
     for (const fromHeight of [3, 10_000]) {
       const { sent } = answerOf(store, { fromHeight, count: 2 });
@@ -65,8 +70,8 @@ describe("a response with blocks", () => {
   });
 
   it("holds no more than a message may hold", () => {
-    const one = store.block(1);
-    const { sent } = answerOf({ block: () => one }, { fromHeight: 1, count: 10_000 });
+    const one = store.encodedBlock(1);
+    const { sent } = answerOf({ encodedBlock: () => one }, { fromHeight: 1, count: 10_000 });
     expect(blocksOf(sent).length).toBe(MAX_SYNC_BLOCKS);
   });
 

@@ -13,6 +13,7 @@ import { type Penalize, violation } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import type { BlockSync } from "./block-sync.ts";
+import { LookAhead } from "./look-ahead.ts";
 
 /** A write ends at this many blocks, or once it has this many transactions. */
 const MAX_RUN_BLOCKS = 64;
@@ -32,11 +33,13 @@ export interface CatchUpOptions {
 
 export class CatchUp {
   readonly #options: CatchUpOptions;
+  readonly #lookAhead: LookAhead;
   /** The height up to which blocks came by catch-up and are decided. */
   #deliveredHeight: Height = 0;
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
+    this.#lookAhead = new LookAhead(options);
   }
 
   /** Whether the block of `height` came by catch-up. */
@@ -103,11 +106,13 @@ export class CatchUp {
     let txs = first.applied.txids.length;
     if (!this.brought(height)) return [first];
     const run = chain.runFrom(first);
+    this.#lookAhead.executed(height);
     while (run.blocks.length < MAX_RUN_BLOCKS && txs < MAX_RUN_TXS && height < hold.stopHeight) {
       const next = sync.waitingAt(height + 1);
       if (next === undefined || run.add(next) !== undefined) break;
       txs += next.block.transactions.length;
       height++;
+      this.#lookAhead.executed(height);
     }
     this.#deliveredHeight = height;
     sync.reached(height);

@@ -2,7 +2,7 @@
 // snapshots to others. Joining from a snapshot happens before the driver starts (snapshots/).
 
 import type { StatusMessage } from "@timecoin/protocol/codec/frames";
-import type { Peer } from "../../ports.ts";
+import type { Peer, Store } from "../../ports.ts";
 import type { Feature, MessageOf, Work } from "../feature.ts";
 import { hasSendCapacity } from "../peers/outbound.ts";
 import type { Safety } from "../safety/safety.ts";
@@ -28,6 +28,7 @@ export type SyncFeatureOptions = Omit<
   CatchUpOptions & BlockRepairOptions & HeightClaimsOptions & SnapshotResponsesOptions,
   "sync" | "forks" | "offsetMs"
 > & {
+  readonly store: Pick<Store, "encodedBlock">;
   readonly sync: SyncOptions;
   readonly safety: Pick<Safety, "forks" | "clocks" | "reviewHold">;
 };
