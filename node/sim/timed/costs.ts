@@ -69,6 +69,7 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   txIds: true,
   getTxs: true,
   txs: true,
+  forwardedTxs: true,
   ping: true,
   pong: true,
   peers: true,
@@ -109,6 +110,7 @@ export function transactionsOf(message: Message): number {
     case "compactProposal":
       return message.witnessIds.length;
     case "txs":
+    case "forwardedTxs":
     case "blockTxs":
       return message.transactions.length;
     default:

@@ -23,7 +23,7 @@ import type { VoteRelayMode } from "./gossip/vote-relay.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import type { SyncOptions } from "./sync/plan/planner.ts";
 import type { PacingParams } from "./timing/pacing.ts";
-import type { DriverPool } from "./transactions/tx-relay.ts";
+import type { DriverPool } from "./transactions/waiting-transactions.ts";
 
 export interface DriverOptions {
   readonly clock: Clock;

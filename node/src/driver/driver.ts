@@ -19,6 +19,7 @@ import type { FiredTimeout } from "./core/timers.ts";
 import type { DriverOptions } from "./driver-options.ts";
 import type { Feature } from "./feature.ts";
 import type { PeerBook } from "./peers/peer-book.ts";
+import type { Admission } from "./transactions/admission.ts";
 import { buildParts, type DriverCallbacks, type Parts } from "./wiring.ts";
 
 const TICK_MS = 500;
@@ -43,13 +44,17 @@ export class Driver implements DriverCallbacks {
     this.#onFatal = options.onFatal;
     this.#meter = new CommitMeter(options);
     this.#parts = buildParts(options, this);
-    const { peers, safety, gossip, transactions, effects, sync, heartbeat } = this.#parts;
-    this.#features = [safety, gossip, transactions, effects, sync, heartbeat];
+    const { peers, safety, gossip, transactions, flow, effects, sync, heartbeat } = this.#parts;
+    this.#features = [safety, gossip, transactions, flow, effects, sync, heartbeat];
     this.peers = peers;
   }
 
   get core(): CoreView {
     return this.#parts.core;
+  }
+
+  get admission(): Admission {
+    return this.#parts.flow.admission;
   }
 
   /** The first height that it may sign, why it does not sign the current one, and how far its clock is off. */
@@ -86,7 +91,7 @@ export class Driver implements DriverCallbacks {
     else done();
   }
 
-  /** Adds a transaction to the mempool and announces it. Returns its txid, or why it was refused. */
+  /** Admits a transaction, even if the admission window is closed. Returns its txid, or why it was refused. */
   submit(tx: Transaction): Result<Uint8Array> {
     return this.#parts.transactions.submit(tx);
   }
@@ -146,6 +151,7 @@ export class Driver implements DriverCallbacks {
   onNewInput(input: Input, sender: Peer | undefined): void {
     this.#parts.pace.onNewInput();
     this.#parts.gossip.onNewInput(input, sender);
+    this.#parts.flow.onNewInput(input);
   }
 
   onReplayed(input: Input): void {
@@ -188,6 +194,7 @@ export class Driver implements DriverCallbacks {
     timers.cancelAll();
     safety.forks.decided(certified.certificate, this.core.quorumsOfPrecommits());
     gossip.onDecided(certified);
+    this.#parts.flow.onDecided();
     const isSynced = sync.catchUp.brought(height);
     const blocks = sync.catchUp.withFollowers(chain.decided(certified, toHex(blockHash)));
     for (const { certified } of blocks) this.#parts.beforeCommit(certified.block.header);
@@ -215,11 +222,12 @@ export class Driver implements DriverCallbacks {
   // From one height to the next.
 
   #onCommitted({ certified, applied }: DecidedBlock): void {
-    const { pool, log, transactions, onCommit } = this.#parts;
+    const { pool, log, flow, transactions, onCommit } = this.#parts;
     const { height, round } = certified.certificate;
     log.info({ height, round, txs: applied.txids.length }, "block committed");
     this.#meter.committed(certified.block);
     pool.committed(applied, certified.block);
+    flow.committed(certified);
     transactions.committed(applied);
     onCommit(certified, applied);
   }
@@ -259,9 +267,9 @@ export class Driver implements DriverCallbacks {
   }
 
   #enterHeight(): void {
-    const { hold, pool, pace, loop, sync } = this.#parts;
+    const { hold, flow, pace, loop, sync } = this.#parts;
     const context = this.#nextContext();
-    loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(pool.size > 0) });
+    loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(flow.expectsTransactions) });
     if (hold.mayBegin(context.height)) this.#takeFuture();
     sync.catchUp.deliver();
   }

@@ -16,14 +16,16 @@ import { SignQueue } from "./safety/sign-queue.ts";
 import { Signing } from "./safety/signing.ts";
 import type { Sync } from "./sync/sync.ts";
 import type { Timing } from "./timing/timing.ts";
-import type { DriverPool } from "./transactions/tx-relay.ts";
+import type { TxFlow } from "./transactions/tx-flow.ts";
+import type { DriverPool } from "./transactions/waiting-transactions.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
 export interface EffectsOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
-  readonly pool: DriverPool;
+  readonly pool: Pick<DriverPool, "drop">;
+  readonly flow: Pick<TxFlow, "select" | "isSpread" | "target">;
   readonly hold: SignHold;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -80,6 +82,8 @@ export class Effects {
         return this.#signs.add(effect);
       case "startTimeout":
         if (effect.step === "propose") timing.entered(effect, chain.otherLeader(effect.round));
+        if (effect.step === "propose")
+          this.#options.flow.target.entered(effect.height, effect.round);
         // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
         if (effect.step === "newHeight" && !hold.mayBegin(effect.height)) this.#withheld = effect;
         else timers.start(effect);
@@ -107,9 +111,9 @@ export class Effects {
   }
 
   #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {
-    const { chain, clock, pool, gossip, loop } = this.#options;
+    const { chain, clock, pool, flow, gossip, loop } = this.#options;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
-      candidates: pool.select(round),
+      candidates: flow.select(round),
       evidence: gossip.evidence.candidates(),
     });
     if (refused.length > 0) pool.drop(refused);
@@ -119,7 +123,9 @@ export class Effects {
   #propose(effect: SignProposal): void {
     const message = this.#signing.proposal(effect);
     if (message === undefined) return;
-    this.#options.gossip.sendProposal(message);
+    // Most validators hold a block that is proposed again.
+    const isKnown = message.proposal.validRound >= 0 || this.#options.flow.isSpread;
+    this.#options.gossip.sendProposal(message, isKnown);
     this.#options.loop.feed({ type: "proposal", message, valid: true });
   }
 

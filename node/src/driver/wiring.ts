@@ -25,6 +25,7 @@ import { Sync } from "./sync/sync.ts";
 import { isCurrent, Pace } from "./timing/pacing.ts";
 import { RoundTrips } from "./timing/round-trips.ts";
 import { Timing } from "./timing/timing.ts";
+import { TxFlow } from "./transactions/tx-flow.ts";
 import { TxRelay } from "./transactions/tx-relay.ts";
 
 /** What the parts call back on the driver. */
@@ -54,13 +55,14 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     safety,
     written: (error, next) => driver.onWritten(error, next),
   });
+  const flow = new TxFlow({ ...shared, onAdmitted: () => pace.hurry() });
   const transactions: TxRelay = new TxRelay({
     ...shared,
+    flow,
     delayWork: (peer, ms) => scheduler.delay(peer, ms),
     isFinal: (txid) => store.transaction(txid) !== undefined,
-    onAdmitted: () => pace.hurry(),
   });
-  const features = { safety, gossip, transactions, sync, roundTrips, heartbeat };
+  const features = { safety, gossip, transactions, flow, sync, roundTrips, heartbeat };
   const inbound = new Inbound({ ...shared, ...features });
   const scheduler = new InboundScheduler({
     ...shared,

@@ -307,6 +307,7 @@ export const MESSAGES = {
   txIds: { type: "txIds", witnessIds: [bytes(32, 0x61), bytes(32, 0x62)] },
   getTxs: { type: "getTxs", witnessIds: [bytes(32, 0x61)] },
   txs: { type: "txs", transactions: [TRANSACTION] },
+  forwardedTxs: { type: "forwardedTxs", transactions: [TRANSACTION] },
   ping: { type: "ping", nonce: 0xfffffffe },
   pong: { type: "pong", nonce: 1, nowMs: 1_700_000_000_000 },
   peers: {

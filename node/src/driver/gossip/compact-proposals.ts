@@ -26,7 +26,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import type { Warnings } from "../peers/warnings.ts";
-import type { TxPool } from "../transactions/tx-relay.ts";
+import type { TxPool } from "../transactions/waiting-transactions.ts";
 import { RECENT_ROUNDS } from "./known-messages.ts";
 
 const MAX_PER_ROUND = 2;

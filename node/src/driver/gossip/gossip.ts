@@ -151,9 +151,10 @@ export class Gossip implements Feature<GossipType> {
     return this.#future.take(this.#options.chain.head.height + 1);
   }
 
-  sendProposal(message: ProposalMessage): void {
+  /** @param isKnown whether validators have most of its transactions. If not, it is sent whole. */
+  sendProposal(message: ProposalMessage, isKnown: boolean): void {
     const { outbound, chain, compactFromBytes } = this.#options;
-    outbound.toValidators(proposalFrame(message, chain, compactFromBytes));
+    outbound.toValidators(proposalFrame(message, chain, isKnown ? compactFromBytes : Infinity));
   }
 
   /** After round 0 has failed: sends its proposal to a validator that prevoted another block. */
@@ -174,7 +175,7 @@ export class Gossip implements Feature<GossipType> {
     const { outbound, metrics, reach } = this.#options;
     metrics.count("consensus_rebroadcasts_total");
     this.relay.fallBack();
-    if (proposal !== undefined) this.sendProposal(proposal);
+    if (proposal !== undefined) this.sendProposal(proposal, true);
     for (const vote of votes) outbound.toValidators({ type: "vote", vote });
     if (certificate !== undefined) outbound.toValidators({ type: "certificate", certificate });
     if (roundCertificate !== undefined) {

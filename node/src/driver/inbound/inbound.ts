@@ -54,6 +54,7 @@ export class Inbound {
       case "txIds":
       case "getTxs":
       case "txs":
+      case "forwardedTxs":
         return transactions.onMessage(sender, message);
       case "status":
       case "getBlocks":

@@ -44,6 +44,7 @@ const MAY_WAIT: ReadonlySet<MessageType | undefined> = new Set<MessageType>([
   "txIds",
   "getTxs",
   "txs",
+  "forwardedTxs",
   "peers",
   "heightReports",
 ]);
@@ -89,7 +90,7 @@ export class InboundScheduler {
   onFrame(peer: Peer, frame: Uint8Array): void {
     const type = frameTypeOf(frame);
     const isVoter = this.#voters.has(peer);
-    if (IS_OF_VOTERS.has(type) && !isVoter) {
+    if ((IS_OF_VOTERS.has(type) || type === "forwardedTxs") && !isVoter) {
       if (this.#sampler.takes(peer.id, type)) this.#enqueue(peer, frame);
       else this.#drop(peer, frame, "notValidator");
     } else if (isResponse(type) && !this.#options.requests.answered(peer.id, type)) {

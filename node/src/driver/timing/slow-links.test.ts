@@ -38,8 +38,8 @@ function spendAll(network: DriverNetwork, i: number): readonly Transaction[] {
   return transactions;
 }
 
-describe("whole blocks of 256 KiB over links of 0.64 Mbit/s", () => {
-  it("are decided in round 0 once a third leader has been too late", () => {
+describe("whole blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
+  it("shrink to what the links carry, and are then decided in round 0", () => {
     const network = new DriverNetwork({
       coins: TRANSACTIONS * INPUTS,
       consensus: { compactFromBytes: 10_000_000 },
@@ -50,17 +50,23 @@ describe("whole blocks of 256 KiB over links of 0.64 Mbit/s", () => {
     network.start();
     network.run(300);
     const transactions = Array.from({ length: WALLETS }, (_, i) => spendAll(network, i)).flat();
-    for (const { node } of network.nodes)
-      for (const tx of transactions) expect(node.driver.submit(tx).ok).toBe(true);
     const node = network.at(0);
     const first = node.height + 1;
-    network.until("seven blocks more", () => node.height >= first + 6, 120_000);
-    const blocks = node.commits.slice(first - 1, first + 6);
-    const rounds = blocks.map(({ certificate }) => certificate.round);
-    // Each takes more than three seconds, and 300 ms is what a node waits to begin with.
-    expect(Math.max(...rounds.slice(0, 3))).toBeGreaterThan(0);
-    expect(rounds.slice(4)).toEqual([0, 0, 0]);
-    for (const { block } of blocks.slice(4)) expect(block.transactions).toHaveLength(32);
+    network.until(
+      "twelve blocks more",
+      () => {
+        for (const { driver } of network.nodes.map(({ node }) => node))
+          while (driver.admission.isOpen() && transactions.length > 0)
+            expect(transactions.splice(0, 1).map((tx) => driver.submit(tx).ok)).toEqual([true]);
+        return node.height >= first + 11;
+      },
+      120_000,
+    );
+    const blocks = node.commits.slice(first + 7, first + 11);
+    expect(blocks.map(({ certificate }) => certificate.round)).toEqual([0, 0, 0, 0]);
+    // A full block would take more than three seconds, and the time budget is one.
+    for (const { block } of blocks) expect(block.transactions.length).toBeGreaterThan(3);
+    for (const { block } of blocks) expect(block.transactions.length).toBeLessThan(16);
     network.checkSafety();
   });
 });

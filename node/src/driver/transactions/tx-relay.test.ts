@@ -2,11 +2,7 @@ import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
-import {
-  type CheckedTransaction,
-  type IdentifiedTx,
-  identify,
-} from "@timecoin/protocol/ledger/validate-transaction";
+import { type IdentifiedTx, identify } from "@timecoin/protocol/ledger/validate-transaction";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { type ErrorCode, fail, ok } from "@timecoin/protocol/types/errors";
@@ -14,9 +10,11 @@ import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
+import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Peer } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import { PeerBook } from "../peers/peer-book.ts";
+import type { Arrival } from "./tx-flow.ts";
 import { TxRelay } from "./tx-relay.ts";
 
 /** Transaction `i`; the pool below takes whatever it is given, so only its id matters. */
@@ -30,7 +28,7 @@ const txOf = (i: number): Transaction => ({
   witnesses: [],
 });
 /** What a real pool would have checked. */
-const entryOf = (tx: Transaction) => ({ ...identify(tx), fee: 0n }) as CheckedTransaction;
+const entryOf = (tx: Transaction) => ({ ...identify(tx), fee: 0n }) as MempoolEntry;
 const idOf = (tx: Transaction): HashHex => toHex(witnessIdOf(tx));
 
 const peerOf = (id: string): Peer => ({
@@ -46,7 +44,8 @@ const peerOf = (id: string): Peer => ({
 interface WorldOptions {
   /** Why the pool refuses a transaction; undefined: it does not. */
   readonly refuse?: (tx: Transaction) => ErrorCode | undefined;
-  readonly passedOver?: () => readonly HashHex[];
+  /** How many transactions the window has capacity for. */
+  readonly capacity?: () => number;
   readonly isFinal?: (txid: Uint8Array) => boolean;
   readonly proposeMs?: number;
   /** All peers are validators. */
@@ -57,7 +56,7 @@ interface WorldOptions {
 function world(peerCount = 2, options: WorldOptions = {}) {
   const {
     refuse,
-    passedOver = () => [],
+    capacity = () => Infinity,
     isFinal = () => false,
     isHeadRecent = () => true,
   } = options;
@@ -75,7 +74,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
       return true;
     },
   };
-  const held = new Map<HashHex, CheckedTransaction>();
+  const held = new Map<HashHex, MempoolEntry>();
   const pool = {
     get size() {
       return held.size;
@@ -92,9 +91,11 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     },
   };
   const metrics = new RecordedMetrics();
-  let admitted = 0;
-  const onAdmitted = (): void => {
-    admitted++;
+  const arrivals: Arrival[] = [];
+  const flow = {
+    admitted: (_entry: MempoolEntry, arrival: Arrival) => void arrivals.push(arrival),
+    pullLimit: (_peerId: string, senders: number) => Math.ceil(capacity() / senders),
+    takesForwarded: () => capacity() > 0,
   };
   const penalized: string[] = [];
   const charges: { peer: string; holdMs: number; points: number }[] = [];
@@ -106,7 +107,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     transport: { queuedBytes: () => 0 },
     outbound,
     peers,
-    pool: { ...pool, passedOver, verifyAhead },
+    pool: { ...pool, verifyAhead },
     metrics,
     penalize: ({ id }, penalty) => {
       if (penalty.severity === "violation") penalized.push(id);
@@ -115,7 +116,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     delayWork: ({ id }, holdMs) => charges.push({ peer: id, holdMs, points: 0 }),
     isFinal,
     isHeadRecent,
-    onAdmitted,
+    flow,
   });
   /** Takes bodies to the end. */
   const receive = (peer: Peer, transactions: readonly Transaction[]): void => {
@@ -139,7 +140,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     charges,
     ahead,
     idsSent,
-    admitted: () => admitted,
+    arrivals,
   };
 }
 
@@ -165,46 +166,40 @@ describe("TxRelay", () => {
     expect(untrustedPeers.ahead).toEqual([]);
   });
 
-  it("announces what comes to a quiet node at once, then what came within a tenth of a second", () => {
-    const { clock, relay, idsSent, admitted } = world();
-    for (let i = 0; i < 5; i++) relay.submit(txOf(i));
-    clock.advance(5);
-    const first = [
-      ["p0", 5],
-      ["p1", 5],
-    ];
-    expect(idsSent("txIds")).toEqual(first);
-    for (let i = 5; i < 8; i++) {
-      clock.advance(20);
-      relay.submit(txOf(i));
-    }
-    clock.advance(39);
-    expect(idsSent("txIds")).toEqual(first);
-    clock.advance(1);
-    expect(idsSent("txIds")).toEqual([...first, ["p0", 3], ["p1", 3]]);
-    expect(admitted()).toBe(8);
-    clock.advance(10_000);
-    expect(idsSent("txIds").length).toBe(4);
-  });
-
-  it("splits what one message cannot hold", () => {
-    const { clock, relay, idsSent } = world(1);
-    for (let i = 0; i < MAX_TX_IDS + 10; i++) relay.submit(txOf(i));
-    clock.advance(100);
-    expect(idsSent("txIds")).toEqual([
-      ["p0", MAX_TX_IDS],
+  it("requests no more than the window has capacity for, and the rest after a commit", () => {
+    let capacity = 0;
+    const { relay, all, idsSent } = world(2, { capacity: () => capacity });
+    const ids = (from: number) => Array.from({ length: 50 }, (_, i) => witnessIdOf(txOf(from + i)));
+    relay.announced(first(all), ids(0));
+    relay.announced(second(all), ids(50));
+    expect(idsSent("getTxs")).toEqual([]);
+    capacity = 20;
+    relay.committed({ txids: [], witnessIds: [] });
+    expect(idsSent("getTxs")).toEqual([
       ["p0", 10],
+      ["p1", 10],
     ]);
   });
 
-  it("announces to eight links at a time, and over time every one", () => {
-    const { clock, relay, idsSent } = world(20);
-    for (let batch = 0; batch < 3; batch++) {
-      relay.submit(txOf(batch));
-      clock.advance(100);
-      expect(idsSent("txIds").length).toBe(8 * (batch + 1));
-    }
-    expect(new Set(idsSent("txIds").map(([to]) => to)).size).toBe(20);
+  it("admits forwarded transactions while the window has capacity, and counts the rest", () => {
+    const capacity = (): number => 2 - held.size;
+    const { relay, all, held, arrivals, metrics } = world(1, { areValidators: true, capacity });
+    const work = relay.forwarded(first(all), [0, 1, 2, 3, 4].map(txOf));
+    while (work() !== undefined);
+    expect([...held.keys()]).toEqual([idOf(txOf(0)), idOf(txOf(1))]);
+    expect(arrivals).toEqual(Array(2).fill({ by: "forwarding", peerId: "p0" }));
+    expect(metrics.value("p2p_dropped_total", { reason: "window" })).toBe(3);
+  });
+
+  it("stops at the first forged transaction that a validator forwards, and closes its link", () => {
+    const [forged, valid] = [txOf(0), txOf(1)];
+    const { relay, all, held, penalized } = world(1, {
+      areValidators: true,
+      refuse: (tx) => (tx === forged ? "TX_SIGNATURE" : undefined),
+    });
+    const work = relay.forwarded(first(all), [forged, valid]);
+    while (work() !== undefined);
+    expect([penalized, held.size]).toEqual([["p0"], 0]);
   });
 
   it("asks one peer for what it lacks, and the next one when the first has not responded", () => {
@@ -450,20 +445,6 @@ describe("TxRelay", () => {
     expect([...held.keys()]).toEqual([idOf(child)]);
   });
 
-  it("announces again what blocks pass over, now and then", () => {
-    const passed = [idOf(txOf(0))];
-    const { clock, relay, idsSent } = world(1, { passedOver: () => passed });
-    for (let block = 0; block < 10; block++) {
-      relay.committed({ txids: [], witnessIds: [] });
-      clock.advance(500);
-    }
-    expect(idsSent("txIds")).toEqual([
-      ["p0", 1],
-      ["p0", 1],
-      ["p0", 1],
-    ]);
-  });
-
   it("responds with what it has, within the size of one response", () => {
     const { relay, all, held, sent } = world();
     const large = (i: number): Transaction => {
@@ -490,14 +471,6 @@ describe("TxRelay", () => {
   it("says nothing to a request for what it lacks", () => {
     const { relay, all, sent } = world();
     relay.requested(first(all), [new Uint8Array(32)]);
-    expect(sent).toEqual([]);
-  });
-
-  it("announces nothing any more after it was stopped", () => {
-    const { clock, relay, sent } = world();
-    relay.submit(txOf(0));
-    relay.stop();
-    clock.advance(1_000);
     expect(sent).toEqual([]);
   });
 });

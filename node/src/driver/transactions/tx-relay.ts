@@ -1,6 +1,6 @@
-// The transactions feature: ids are announced in batches, and bodies are sent on request
-// (docs/reference/protocol.md#messages). An id is announced when its transaction enters the mempool, and again if
-// blocks skip it.
+// The transactions feature: it admits what clients submit and validators forward, requests what peers announce, and
+// responds to their requests (docs/reference/protocol.md#transactions-between-nodes). tx-flow.ts decides how much it
+// takes, and where an admitted transaction goes next.
 //
 // Bounds: a quota of announced ids per peer (tx-wants.ts). A response holds at most MAX_SYNC_ANSWER_BYTES, and is
 // sent only if the link has capacity.
@@ -9,13 +9,8 @@ import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { transactionCostMs } from "@timecoin/protocol/codec/frame-costs";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
-import {
-  type CheckedTransaction,
-  type IdentifiedTx,
-  identify,
-  type TxRules,
-} from "@timecoin/protocol/ledger/validate-transaction";
-import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
+import { type IdentifiedTx, identify } from "@timecoin/protocol/ledger/validate-transaction";
+import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { ok, type Result } from "@timecoin/protocol/types/errors";
 import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
@@ -26,8 +21,9 @@ import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import { LateResponses } from "./late-responses.ts";
-import { TxAnnouncements } from "./tx-announcements.ts";
+import type { Arrival, TxFlow } from "./tx-flow.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
+import type { TxPool } from "./waiting-transactions.ts";
 
 /** Between this many and twice as many committed ids are remembered. */
 const FINAL_IDS = 10_000;
@@ -64,30 +60,6 @@ const FAULTS: ReadonlySet<string> = new Set([
   "TX_SIGNATURE",
 ]);
 
-/** The pool of transactions waiting for a block, as the relay and the driver use it. */
-export interface TxPool {
-  readonly size: number;
-  has(witnessId: HashHex): boolean;
-  get(witnessId: HashHex): CheckedTransaction | undefined;
-  /** Validates against the committed state and keeps the transaction, or says why not. */
-  admit(tx: IdentifiedTx): Result<CheckedTransaction>;
-  /** A hint of what will soon be passed to `admit`. */
-  readonly verifyAhead?: TxRules["verifyAhead"];
-  /** Witness ids of those that the last block could have taken and did not, the oldest first. */
-  passedOver(limit: number): readonly HashHex[];
-}
-
-/** The pool as the driver uses it besides relaying. */
-export interface DriverPool extends TxPool {
-  /** Witness ids in the pool, at most `limit`. */
-  ids(limit: number): readonly HashHex[];
-  /** Candidates for a block of `round`, best first, parents before children. */
-  select(round: Round): readonly CheckedTransaction[];
-  /** A block is final: its transactions and all that conflict with them leave. */
-  committed(applied: AppliedBlock, block: Block): void;
-  drop(witnessIds: readonly Uint8Array[]): void;
-}
-
 export interface TxRelayOptions {
   readonly clock: Clock;
   readonly transport: Pick<Transport, "queuedBytes">;
@@ -103,15 +75,13 @@ export interface TxRelayOptions {
   readonly isFinal: (txid: Uint8Array) => boolean;
   /** Whether this node is near the tip. A lagging node cannot judge which transactions are useful. */
   readonly isHeadRecent: () => boolean;
-  /** A transaction entered the pool. */
-  readonly onAdmitted: () => void;
+  readonly flow: Pick<TxFlow, "admitted" | "pullLimit" | "takesForwarded">;
 }
 
-type TxType = "txIds" | "getTxs" | "txs";
+type TxType = "txIds" | "getTxs" | "txs" | "forwardedTxs";
 
 export class TxRelay implements Feature<TxType> {
   readonly #options: TxRelayOptions;
-  readonly #announcements: TxAnnouncements;
   readonly #wants = new TxWants();
   readonly #late = new LateResponses();
   readonly #early = new EarlyTransactions();
@@ -119,38 +89,36 @@ export class TxRelay implements Feature<TxType> {
   readonly #final = new RecentIds(FINAL_IDS);
   /** By peer: ids that it did not deliver since it last brought something, less what is forgiven. */
   readonly #undelivered = new Map<string, number>();
-  #reannouncedAtMs = -Infinity;
 
   constructor(options: TxRelayOptions) {
     this.#options = options;
-    this.#announcements = new TxAnnouncements(options);
   }
 
   onMessage(sender: Peer, message: MessageOf<TxType>): Work | undefined {
     if (message.type === "txs") return this.received(sender, message.transactions);
+    if (message.type === "forwardedTxs") return this.forwarded(sender, message.transactions);
     if (message.type === "txIds") this.announced(sender, message.witnessIds);
     else this.requested(sender, message.witnessIds);
     return undefined;
   }
 
-  /** Takes a transaction into the pool and announces it; the value is its txid. */
+  /** Admits a client's transaction, whether or not the admission window is open. The value is its txid. */
   submit(tx: Transaction): Result<Uint8Array> {
-    return this.#take(identify(tx), "rpc");
+    return this.#take(identify(tx), { by: "rpc" });
   }
 
-  #take(tx: IdentifiedTx, source: "rpc" | "peer"): Result<Uint8Array> {
-    const { pool, metrics } = this.#options;
+  #take(tx: IdentifiedTx, arrival: Arrival): Result<Uint8Array> {
+    const { pool, flow, metrics } = this.#options;
     const admitted = pool.admit(tx);
     if (!admitted.ok) {
       if (admitted.code === "TX_KNOWN") metrics.count("mempool_duplicate_total");
       else metrics.count("mempool_rejected_total", { reason: admitted.code });
       return admitted;
     }
-    metrics.count("mempool_admitted_total", { source });
-    const { txid, witnessId } = admitted.value;
-    this.#announcements.add(toHex(witnessId));
-    this.#options.onAdmitted();
-    if (this.#early.size > 0) this.#admitChildren(toHex(txid));
+    metrics.count("mempool_admitted_total", { source: arrival.by === "rpc" ? "rpc" : "peer" });
+    flow.admitted(admitted.value, arrival);
+    const { txid, txidHex } = admitted.value;
+    if (this.#early.size > 0) this.#admitChildren(txidHex);
     return ok(txid);
   }
 
@@ -206,24 +174,32 @@ export class TxRelay implements Feature<TxType> {
     };
   }
 
+  /** Admits what a validator forwarded, one transaction per piece of work. Its sender retries what is dropped. */
+  forwarded(peer: Peer, transactions: readonly Transaction[]): Work {
+    const { pool, flow } = this.#options;
+    const named = transactions.map(identify).filter(({ id }) => !this.#isKnown(id));
+    pool.verifyAhead?.(named.slice(0, flow.pullLimit(peer.id, 1)));
+    let next = 0;
+    return () => {
+      const tx = named[next++];
+      if (tx === undefined) return undefined;
+      if (!this.#onForwarded(peer, tx)) next = named.length;
+      return transactionCostMs(tx.sizeBytes);
+    };
+  }
+
   /** Announces pending transactions to a new peer. */
   greet(peer: Peer, witnessIds: readonly HashHex[]): void {
     const ids = witnessIds.slice(0, MAX_TX_IDS).map((hex) => fromHex(hex, 32));
     if (ids.length > 0) this.#options.outbound.to(peer.id, { type: "txIds", witnessIds: ids });
   }
 
-  /** Admits the children of a committed block's transactions, and announces again what the block skipped. */
+  /** Admits the children of a committed block's transactions, and requests more, as the window has opened. */
   committed({ txids, witnessIds }: Pick<AppliedBlock, "txids" | "witnessIds">): void {
     for (const id of witnessIds) this.#final.add(toHex(id));
     if (this.#early.size > 0) for (const txid of txids) this.#admitChildren(toHex(txid));
     this.#wants.dropSettled((hex) => this.#isKnown(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
-    const nowMs = this.#options.clock.monotonicMs();
-    if (nowMs - this.#reannouncedAtMs < this.#gracePeriodMs()) return;
-    const passedOver = this.#options.pool.passedOver(MAX_TX_IDS);
-    if (passedOver.length === 0) return;
-    this.#reannouncedAtMs = nowMs;
-    for (const witnessId of passedOver) this.#announcements.add(witnessId);
   }
 
   /** Delays, and eventually penalizes, peers that do not deliver, and asks the next peer. */
@@ -255,13 +231,9 @@ export class TxRelay implements Feature<TxType> {
     for (const other of this.#wants.announcers()) this.#ask(other);
   }
 
-  stop(): void {
-    this.#announcements.stop();
-  }
-
   /**
-   * The timeout of a request to a validator, and the interval for announcing skipped transactions again. It follows
-   * the measured timeouts: with a fixed time, an overloaded network sent each body six times.
+   * The timeout of a request to a validator. It follows the measured timeouts: with a fixed time, an overloaded
+   * network would request each body several times.
    */
   #gracePeriodMs(): number {
     return Math.max(RESPONSE_MS, GRACE_PROPOSALS * this.#options.core.proposeMs);
@@ -281,12 +253,34 @@ export class TxRelay implements Feature<TxType> {
   }
 
   #ask(peerId: string): void {
-    const { clock, outbound } = this.#options;
+    const { clock, outbound, flow } = this.#options;
     const nowMs = clock.monotonicMs();
     if (this.#late.isAwaited(peerId, nowMs)) return;
     const isHere = (hex: HashHex): boolean => this.#isKnown(hex);
-    const witnessIds = this.#wants.request(peerId, nowMs, isHere);
+    const most = flow.pullLimit(peerId, Math.max(1, this.#wants.senders));
+    const witnessIds = this.#wants.request(peerId, nowMs, isHere, most);
     if (witnessIds.length > 0) outbound.to(peerId, { type: "getTxs", witnessIds });
+  }
+
+  /** False if the transaction proves that its sender forwards without checking. */
+  #onForwarded(peer: Peer, identified: IdentifiedTx): boolean {
+    const { flow, metrics, clock, isFinal } = this.#options;
+    if (!flow.takesForwarded(peer.id, identified.tx)) {
+      metrics.count("p2p_dropped_total", { reason: "window" });
+      return true;
+    }
+    const taken = this.#take(identified, { by: "forwarding", peerId: peer.id });
+    if (taken.ok) return true;
+    if (FAULTS.has(taken.code)) {
+      this.#relayedInvalid(peer, taken.code);
+      return false;
+    }
+    // Its parent may be in the block that is being decided.
+    if (taken.code === "TX_INPUT_MISSING" && !isFinal(identified.txid)) {
+      const early = { ...identified, witnessId: identified.id, peerId: peer.id };
+      this.#early.keep(early, clock.monotonicMs());
+    }
+    return true;
   }
 
   /** False if the transaction proves that its sender relays without checking. */
@@ -302,7 +296,7 @@ export class TxRelay implements Feature<TxType> {
     }
     // A block has overtaken the response. That is no fault of the peer, and under load it happens all the time.
     if (this.#final.has(witnessId)) return true;
-    const taken = this.#take(identified, "peer");
+    const taken = this.#take(identified, { by: "gossip", peerId: peer.id });
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
     else if (FAULTS.has(taken.code)) {
       this.#relayedInvalid(peer, taken.code);
@@ -343,7 +337,9 @@ export class TxRelay implements Feature<TxType> {
   /** Admits the transactions that arrived before this parent of theirs. */
   #admitChildren(txid: HashHex): void {
     for (const { tx, peerId, ...early } of this.#early.takeChildrenOf(txid)) {
-      const taken = this.#take(identify(tx), "peer");
+      // What a validator sent is not announced here until it is overdue, as it may have been forwarded.
+      const by = this.#isValidator(peerId) ? "forwarding" : "gossip";
+      const taken = this.#take(identify(tx), { by, peerId });
       const peer = this.#options.peers.get(peerId)?.peer;
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")

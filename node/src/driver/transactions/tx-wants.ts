@@ -51,6 +51,14 @@ export class TxWants {
     return this.#wants.size;
   }
 
+  /** How many peers have offered something, or owe a response. */
+  get senders(): number {
+    let senders = 0;
+    for (const { offered, request } of this.#announcers.values())
+      if (offered.size > 0 || request !== undefined) senders++;
+    return senders;
+  }
+
   /** Records an announcement. False if the peer's quota is full. */
   offered(
     peerId: string,
@@ -68,14 +76,19 @@ export class TxWants {
     return true;
   }
 
-  /** The ids to request from this peer now, leaving out known ones. None if it has a request open. */
-  request(peerId: string, nowMs: number, isHere: (hex: HashHex) => boolean): readonly Uint8Array[] {
+  /** Up to `most` ids to request from this peer now, leaving out known ones. None if it has a request open. */
+  request(
+    peerId: string,
+    nowMs: number,
+    isHere: (hex: HashHex) => boolean,
+    most: number = Infinity,
+  ): readonly Uint8Array[] {
     const announcer = this.#announcers.get(peerId);
     if (announcer === undefined || announcer.request !== undefined) return [];
     const ids: Uint8Array[] = [];
     const asked = new Set<HashHex>();
     for (const hex of announcer.offered) {
-      if (asked.size >= announcer.limits.perRequest) break;
+      if (asked.size >= Math.min(most, announcer.limits.perRequest)) break;
       const want = this.#wants.get(hex);
       invariant(want !== undefined, "what is offered is wanted");
       if (want.isAsked) continue;

@@ -4,14 +4,44 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
-import type { IdentifiedTx } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Block, HashHex, Height, Round } from "@timecoin/protocol/types/chain";
-import { fail, ok } from "@timecoin/protocol/types/errors";
+import {
+  type CheckedTransaction,
+  type IdentifiedTx,
+  identify,
+  type TxRules,
+} from "@timecoin/protocol/ledger/validate-transaction";
+import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
-import type { DriverPool } from "./tx-relay.ts";
 import { WaitingRequests } from "./waiting-requests.ts";
+
+/** The pool of transactions waiting for a block, as the relay uses it. */
+export interface TxPool {
+  readonly size: number;
+  has(witnessId: HashHex): boolean;
+  get(witnessId: HashHex): MempoolEntry | undefined;
+  /** Validates against the committed state and keeps the transaction, or returns why not. */
+  admit(tx: IdentifiedTx): Result<MempoolEntry>;
+  /** A hint of what will soon be passed to `admit`. */
+  readonly verifyAhead?: TxRules["verifyAhead"];
+}
+
+/** The pool as the driver uses it besides relaying. */
+export interface DriverPool extends TxPool {
+  readonly params: LedgerParams;
+  readonly sizeBytes: number;
+  /** Witness ids in the pool, at most `limit`. */
+  ids(limit: number): readonly HashHex[];
+  /** Satoshi per byte, without a signature check; undefined if `admit` would refuse the transaction. */
+  feeRateOf(tx: Transaction): number | undefined;
+  /** Candidates for a block of `round` up to about `targetBytes`, best first, parents before children. */
+  select(round: Round, targetBytes?: number): readonly CheckedTransaction[];
+  /** A block is final: its transactions and all that conflict with them leave. */
+  committed(applied: AppliedBlock, block: Block): void;
+  drop(witnessIds: readonly Uint8Array[]): void;
+}
 
 export interface WaitingTransactionsOptions {
   readonly mempool: Mempool;
@@ -20,17 +50,6 @@ export interface WaitingTransactionsOptions {
   readonly clock: Clock;
   readonly metrics: Metrics;
   readonly verifyAhead?: DriverPool["verifyAhead"];
-}
-
-/** The oldest transactions that the block of `height` could have included. */
-function passedOver(mempool: Mempool, height: Height, limit: number): readonly HashHex[] {
-  const ids: HashHex[] = [];
-  for (const { id, admittedHeight } of mempool.entries()) {
-    // In the order of arrival. What came while the last block was being made may have been too late for it.
-    if (ids.length >= limit || admittedHeight > height - 2) break;
-    ids.push(id);
-  }
-  return ids;
 }
 
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
@@ -51,8 +70,12 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
   };
   return {
+    params,
     get size() {
       return mempool.size;
+    },
+    get sizeBytes() {
+      return mempool.sizeBytes;
     },
     has: (witnessId: HashHex) => mempool.has(witnessId),
     get: (witnessId: HashHex) => mempool.get(witnessId),
@@ -70,8 +93,10 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       return ok(entry);
     },
     ids: (limit: number) => [...mempool.entries()].slice(0, limit).map(({ id }) => id),
-    passedOver: (limit: number) => passedOver(mempool, store.head()?.height ?? 0, limit),
-    select: (round: Round) => mempool.select(maxBlockBytesOf(params, round), params.maxBlockTxs),
+    feeRateOf: (tx: Transaction) =>
+      mempool.feeRateOf(identify(tx), store, store.head()?.height ?? 0),
+    select: (round: Round, targetBytes?: number) =>
+      mempool.select(maxBlockBytesOf(params, round), params.maxBlockTxs, targetBytes),
     committed({ txids, head }: AppliedBlock, block: Block) {
       const transactions = block.transactions.map((tx, i) => ({
         txid: txids[i] ?? new Uint8Array(0),

@@ -37,6 +37,7 @@ export const FRAME_COSTS: Readonly<Record<MessageType, FrameCost>> = {
   txIds: { baseUs: 50, perKibUs: 30 },
   getTxs: { baseUs: 50, perKibUs: 30 },
   txs: { baseUs: 50, perKibUs: 10 },
+  forwardedTxs: { baseUs: 50, perKibUs: 10 },
   ping: { baseUs: 40, perKibUs: 0 },
   pong: { baseUs: 20, perKibUs: 0 },
   peers: { baseUs: 30, perKibUs: 20 },

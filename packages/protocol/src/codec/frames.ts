@@ -71,6 +71,8 @@ export type Message =
   | { readonly type: "txIds"; readonly witnessIds: readonly Uint8Array[] }
   | { readonly type: "getTxs"; readonly witnessIds: readonly Uint8Array[] }
   | { readonly type: "txs"; readonly transactions: readonly Transaction[] }
+  /** From a validator to a coming leader, without a request. */
+  | { readonly type: "forwardedTxs"; readonly transactions: readonly Transaction[] }
   | { readonly type: "ping"; readonly nonce: number }
   /** `nowMs` is the sender's wall clock. Only the median over all peers is used. */
   | { readonly type: "pong"; readonly nonce: number; readonly nowMs: number }
@@ -154,6 +156,12 @@ const CODECS: FrameCodecs<Message> = {
     TxsSchema,
     ({ transactions }) => ({ transactions: transactions as TxsWire["transactions"] }),
     ({ transactions }) => ({ type: "txs", transactions }),
+  ),
+  forwardedTxs: frameCodec(
+    { byte: 0x33, name: "forwarded transactions", maxBytes: LARGE_BYTES },
+    TxsSchema,
+    ({ transactions }) => ({ transactions: transactions as TxsWire["transactions"] }),
+    ({ transactions }) => ({ type: "forwardedTxs", transactions }),
   ),
   ping: frameCodec(
     { byte: 0x40, name: "ping", maxBytes: SMALL_BYTES },

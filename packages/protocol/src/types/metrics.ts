@@ -76,6 +76,9 @@ export const METRICS = {
   block_interval_seconds: histogram("Time between commits.", ROUND_TRIP),
   block_txs: histogram("Transactions per block.", COUNTS),
   block_bytes: histogram("Encoded block size.", BYTES),
+  block_target_bytes: gauge(
+    "Bytes of transactions that a height is measured to finalise within its time budget.",
+  ),
   block_apply_seconds: histogram("Time to check and apply a block.", WORK),
   verify_threads: gauge("Worker threads that verify signatures."),
   verified_ahead_total: counter("Signatures that were already verified when they were needed."),
@@ -117,6 +120,9 @@ export const METRICS = {
   // mempool
   mempool_txs: gauge("Pending transactions."),
   mempool_bytes: gauge("Bytes of pending transactions."),
+  mempool_window_bytes: gauge(
+    "Admission window: bytes of pending transactions that this node accepts from its clients.",
+  ),
   mempool_admitted_total: counter("Transactions admitted, by source: RPC or a peer.", "source"),
   mempool_rejected_total: counter("Transactions rejected, by error code.", "reason"),
   mempool_duplicate_total: counter("Transactions that were already known."),

@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
+import { BlockTarget } from "./block-target.ts";
+
+const MIB = 1024 * 1024;
+
+/** A chain whose heights take `fixedMs`, and `msPerKib` for each KiB of transactions. */
+function chain(fixedMs: number, msPerKib: number, { maxBlockTxs = 5_000, minBlockMs = 50 } = {}) {
+  const clock = new VirtualClock();
+  const params = { maxBlockBytes: MIB, maxBlockTxs };
+  const target = new BlockTarget({ clock, params, pacing: { minBlockMs } }, 16);
+  const costs = { fixedMs, msPerKib };
+  let height = 0;
+  /** Runs heights with blocks of this size, by default full ones. Returns how long the last one took. */
+  const run = (heights: number, bytes?: number): number => {
+    let tookMs = 0;
+    for (let i = 0; i < heights; i++) {
+      const txBytes = bytes ?? target.bytes;
+      tookMs = costs.fixedMs + (costs.msPerKib * txBytes) / 1024;
+      target.entered(++height, 0);
+      clock.advance(tookMs);
+      target.committed({ height, round: 0, txs: Math.ceil(txBytes / 210), txBytes });
+    }
+    return tookMs;
+  };
+  return { clock, target, costs, run };
+}
+
+describe("the block target", () => {
+  it.each([
+    { fixedMs: 20, msPerKib: 2, budgetMs: 1_000 },
+    { fixedMs: 400, msPerKib: 20, budgetMs: 1_600 },
+    { fixedMs: 700, msPerKib: 20, budgetMs: 2_000 },
+    { fixedMs: 3_000, msPerKib: 20, budgetMs: 6_000 },
+  ])("settles at $budgetMs ms a block if an empty one takes $fixedMs ms", (given) => {
+    const { run } = chain(given.fixedMs, given.msPerKib);
+    run(3, 0);
+    expect(run(20) / given.budgetMs).toBeCloseTo(1, 1);
+  });
+
+  it("follows a machine that becomes five times slower, and recovers", () => {
+    const { run, costs } = chain(20, 2);
+    run(20);
+    costs.msPerKib = 10;
+    expect(run(7)).toBeLessThan(1_100);
+    costs.msPerKib = 2;
+    expect(run(7)).toBeGreaterThan(900);
+  });
+
+  it("grows again if the fixed cost has risen above the budget", () => {
+    const { run, costs, target } = chain(20, 2);
+    run(3, 0);
+    costs.fixedMs = 3_000;
+    run(60);
+    expect(target.bytes).toBeGreaterThan(MIB / 2);
+  });
+
+  it("is not lowered by light load, a slow small block, or the rounds of dead leaders", () => {
+    const { run, costs, target, clock } = chain(20, 2);
+    run(20);
+    const before = target.bytes;
+    run(50, 210);
+    costs.fixedMs = 5_000;
+    run(1, 2_100);
+    target.entered(100, 0);
+    clock.advance(9_000);
+    target.entered(100, 1);
+    clock.advance(1_000);
+    target.committed({ height: 100, round: 1, txs: before / 210, txBytes: before });
+    expect([target.bytes, target.budgetMs]).toEqual([before, 1_000]);
+  });
+
+  it("stays within the ledger's limits, and shrinks from round 2 on", () => {
+    const [fast, few] = [chain(1, 0), chain(1, 0, { maxBlockTxs: 10 })];
+    for (const { run } of [fast, few]) run(20);
+    expect(few.target.bytes).toBe(2_100);
+    expect(fast.target.bytes / MIB).toBeCloseTo(1, 2);
+    const { target } = few;
+    expect([0, 1, 2, 3].map((round) => target.bytesIn(round))).toEqual([2_100, 2_100, 1_050, 525]);
+  });
+});

@@ -1,0 +1,98 @@
+// Estimates the block target: how many bytes of transactions a height can finalise within its time budget. A leader
+// builds blocks of that size, and the admission windows are shares of it (docs/adr/0071).
+//
+// A sample is the time from entering the deciding round to the commit. So it includes building, sending, verifying
+// and storing the block, and excludes the wait before the height and the rounds of dead leaders. No consensus state
+// depends on the estimate.
+
+import type { LedgerParams } from "@timecoin/protocol/ledger/params";
+import type { Height, Round } from "@timecoin/protocol/types/chain";
+import type { Clock } from "../../ports.ts";
+import type { PacingParams } from "../timing/pacing.ts";
+
+/** Divided by the number of validators, as they may all share a few cores. */
+const INITIAL_BYTES = 1024 * 1024;
+const MIN_BYTES = 16 * 1024;
+/** The time of a block up to this size counts as the fixed cost of a height. */
+const SMALL_BYTES = MIN_BYTES * 1.25;
+/** The fixed cost is the least of this many samples, so that slow leaders cannot raise it. */
+const FIXED_COST_SAMPLES = 8;
+const MIN_BUDGET_MS = 1_000;
+/** Up to this budget, transactions get three quarters of a height's time. Beyond it they get half. */
+const LONG_BUDGET_MS = 2_000;
+/** A payment with one input and two outputs. */
+export const PAYMENT_BYTES = 210;
+
+export interface BlockTargetOptions {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly params: Pick<LedgerParams, "maxBlockBytes" | "maxBlockTxs">;
+  readonly pacing: Pick<PacingParams, "minBlockMs">;
+}
+
+export interface BlockSize {
+  readonly height: Height;
+  /** The round that decided it. */
+  readonly round: Round;
+  readonly txs: number;
+  readonly txBytes: number;
+}
+
+export class BlockTarget {
+  readonly #options: BlockTargetOptions;
+  #estimateBytes: number;
+  #bytesPerTx = PAYMENT_BYTES;
+  #fixedCostsMs: readonly number[] = [];
+  #entered = { height: 0, round: 0, atMs: 0 };
+  #heightMs = 0;
+
+  constructor(options: BlockTargetOptions, validators: number) {
+    this.#options = options;
+    this.#estimateBytes = this.#bounded(INITIAL_BYTES / validators);
+  }
+
+  /** The target, within the ledger's limits. */
+  get bytes(): number {
+    return Math.min(this.#estimateBytes, this.#options.params.maxBlockTxs * this.#bytesPerTx);
+  }
+
+  /** How long a height with a block of the target's size should take. */
+  get budgetMs(): number {
+    const fixedMs = this.#fixedCostsMs.length === 0 ? 0 : Math.min(...this.#fixedCostsMs);
+    const scaledMs = Math.max(2 * fixedMs, Math.min(4 * fixedMs, LONG_BUDGET_MS));
+    return Math.max(MIN_BUDGET_MS, this.#options.pacing.minBlockMs, scaledMs);
+  }
+
+  /** How long the next height is expected to take while transactions are pending. */
+  get heightMs(): number {
+    return Math.max(this.#heightMs, this.#options.pacing.minBlockMs);
+  }
+
+  /** The size for a new block. Round 1 usually follows a dead leader; later rounds may have failed by their size. */
+  bytesIn(round: Round): number {
+    return this.bytes / 2 ** Math.max(0, round - 1);
+  }
+
+  entered(height: Height, round: Round): void {
+    this.#entered = { height, round, atMs: this.#options.clock.monotonicMs() };
+  }
+
+  committed({ height, round, txs, txBytes }: BlockSize): void {
+    if (txs > 0) this.#bytesPerTx = txBytes / txs;
+    // A block from catch-up was not timed here.
+    if (height !== this.#entered.height || round !== this.#entered.round) return;
+    const tookMs = Math.max(1, this.#options.clock.monotonicMs() - this.#entered.atMs);
+    this.#heightMs = tookMs;
+    if (txBytes <= SMALL_BYTES)
+      this.#fixedCostsMs = [...this.#fixedCostsMs, tookMs].slice(-FIXED_COST_SAMPLES);
+    const fitsBytes = (txBytes * this.budgetMs) / tookMs;
+    const current = this.#estimateBytes;
+    // Fixed costs make a small block look expensive, so only a late height with a real load lowers the estimate.
+    const isTooLarge = tookMs > this.budgetMs && txBytes > SMALL_BYTES;
+    if (fitsBytes > current || isTooLarge)
+      this.#estimateBytes = this.#bounded((current + Math.min(fitsBytes, 3 * current)) / 2);
+  }
+
+  #bounded(bytes: number): number {
+    return Math.min(this.#options.params.maxBlockBytes, Math.max(MIN_BYTES, Math.round(bytes)));
+  }
+}

@@ -1,0 +1,158 @@
+// Sends the transactions that entered the network at this validator to the coming leader, and again to the next one
+// whenever a block leaves them out (docs/reference/protocol.md#transactions-between-nodes).
+//
+// Bounds: a leader gets at most MAX_WINDOWS admission windows for a height, and nothing while its link is congested.
+// Between consensus events, at most BATCHES_PER_HEIGHT batches leave in a height.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Height, Transaction } from "@timecoin/protocol/types/chain";
+import type { Proposal } from "@timecoin/protocol/types/consensus";
+import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Clock, Timer, Transport } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import type { Outbound } from "../peers/outbound.ts";
+import type { PeerBook, PeerState } from "../peers/peer-book.ts";
+import type { Admission } from "./admission.ts";
+import type { Backlog, Pending } from "./backlog.ts";
+import type { BlockTarget } from "./block-target.ts";
+
+const FORWARDING_VERSION = 4;
+/** Long enough to admit a client's batch, so that it is sent as one frame. */
+const AT_ONCE_MS = 2;
+const BATCHES_PER_HEIGHT = 4;
+/** One for clients, and one for untrusted peers or higher fees. */
+const MAX_WINDOWS = 2;
+/** A vote on the same link waits for the frame that is being written. */
+const FRAME_BYTES = 32 * 1024;
+const CONGESTED_BYTES = 256 * 1024;
+
+export interface LeaderForwardingOptions {
+  readonly clock: Pick<Clock, "monotonicMs" | "startTimer">;
+  readonly chain: Pick<ChainState, "nextContext" | "witnessIdsOf">;
+  readonly core: Pick<CoreView, "context" | "step" | "isDecided">;
+  readonly peers: Pick<PeerBook, "validators">;
+  readonly outbound: Pick<Outbound, "to">;
+  readonly transport: Pick<Transport, "queuedBytes">;
+  readonly admission: Pick<Admission, "windowBytes">;
+  readonly backlog: Pick<Backlog, "records">;
+  readonly target: Pick<BlockTarget, "heightMs">;
+  /** Spreads a transaction by gossip instead. */
+  readonly announce: (pending: Pending) => void;
+}
+
+const isDue = ({ source, forHeight }: Pending): boolean =>
+  source !== "validators" && forHeight === 0;
+
+export class LeaderForwarding {
+  readonly #options: LeaderForwardingOptions;
+  #timer: Timer | undefined;
+  #sentAtMs = -Infinity;
+
+  constructor(options: LeaderForwardingOptions) {
+    this.#options = options;
+  }
+
+  /** A transaction has to be forwarded. The first leaves at once, and those that follow are batched. */
+  schedule(): void {
+    if (this.#timer !== undefined) return;
+    const { clock, target } = this.#options;
+    const dueMs = this.#sentAtMs + target.heightMs / BATCHES_PER_HEIGHT;
+    const delayMs = Math.max(AT_ONCE_MS, dueMs - clock.monotonicMs());
+    this.#timer = clock.startTimer(delayMs, () => this.flush());
+  }
+
+  /** A valid proposal has arrived. What it leaves out goes to the next leader while this block is voted on. */
+  proposed({ height, blockHash }: Proposal): void {
+    const sent = this.#sentFor(height);
+    if (sent.length > 0) {
+      const included = new Set(this.#options.chain.witnessIdsOf(toHex(blockHash))?.map(toHex));
+      for (const pending of sent) if (!included.has(pending.entry.id)) pending.forHeight = 0;
+    }
+    this.flush(height + 1);
+  }
+
+  /** The chain has reached `height` without the transactions that are still pending. */
+  committed(height: Height): void {
+    for (const pending of this.#sentFor(height)) pending.forHeight = 0;
+    if (this.#options.backlog.records.some(isDue)) this.schedule();
+  }
+
+  /** Sends what has to be forwarded, to the leader of `height`. */
+  flush(height: Height = this.#comingHeight()): void {
+    const { transport, clock, announce } = this.#options;
+    this.stop();
+    const due = this.#dueFor(height);
+    if (due.length === 0) return;
+    const leader = this.#leaderOf(height)?.peer;
+    if (leader !== undefined && transport.queuedBytes(leader.id) > CONGESTED_BYTES) return;
+    for (const pending of due) pending.forHeight = height;
+    this.#sentAtMs = clock.monotonicMs();
+    if (leader === undefined) return;
+    if (leader.version >= FORWARDING_VERSION) this.#send(leader.id, due);
+    else for (const pending of due) announce(pending);
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /** The oldest first, as far as the leader of `height` may still get any. */
+  #dueFor(height: Height): readonly Pending[] {
+    const { backlog, admission } = this.#options;
+    const due: Pending[] = [];
+    let freeBytes = MAX_WINDOWS * admission.windowBytes;
+    for (const pending of backlog.records) {
+      if (freeBytes <= 0) break;
+      if (isDue(pending)) due.push(pending);
+      if (isDue(pending) || pending.forHeight === height) freeBytes -= pending.entry.sizeBytes;
+    }
+    return due;
+  }
+
+  #sentFor(height: Height): readonly Pending[] {
+    return this.#options.backlog.records.filter(
+      ({ forHeight }) => forHeight > 0 && forHeight <= height,
+    );
+  }
+
+  /** The first height whose block is not built yet. A leader builds when its height begins. */
+  #comingHeight(): Height {
+    const { context, step, isDecided } = this.#options.core;
+    return step === "newHeight" && !isDecided ? context.height : context.height + 1;
+  }
+
+  /**
+   * The first leader of `height` that is connected; undefined if this node leads before that one. For the next height
+   * this is a forecast: the order changes with the epoch and the set.
+   */
+  #leaderOf(height: Height): PeerState | undefined {
+    const { leaderOrder, self } = this.#options.chain.nextContext();
+    const linked = this.#options.peers.validators();
+    for (let round = 0; round < leaderOrder.length; round++) {
+      const index = leaderOf({ leaderOrder, height }, round);
+      if (index === self) return undefined;
+      const leader = linked.find(({ validatorIndex }) => validatorIndex === index);
+      if (leader !== undefined) return leader;
+    }
+    return undefined;
+  }
+
+  #send(peerId: string, due: readonly Pending[]): void {
+    const { outbound } = this.#options;
+    let transactions: Transaction[] = [];
+    let sizeBytes = 0;
+    for (const { entry } of due) {
+      if (transactions.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
+        outbound.to(peerId, { type: "forwardedTxs", transactions });
+        transactions = [];
+        sizeBytes = 0;
+      }
+      transactions.push(entry.tx);
+      sizeBytes += entry.sizeBytes;
+    }
+    outbound.to(peerId, { type: "forwardedTxs", transactions });
+  }
+}

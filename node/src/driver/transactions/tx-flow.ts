@@ -1,0 +1,197 @@
+// Decides how each pending transaction travels, and how many this node takes (docs/adr/0071).
+//
+// A validator forwards what enters the network there to the coming leader. Gossip, which reaches every node, is used
+// - while the chain is nearly idle, so that any node can show the transaction as pending;
+// - by nodes that are not validators, and for what arrived by gossip from a validator;
+// - for overdue transactions, so that censoring leaders and missing links only delay them.
+
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import type { CertifiedBlock, Round, Transaction } from "@timecoin/protocol/types/chain";
+import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
+import type { Input } from "../../consensus/api.ts";
+import type { MempoolEntry } from "../../mempool/rate-order.ts";
+import type { Metrics } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { AdmissionWindow } from "./admission.ts";
+import { Backlog, type Pending } from "./backlog.ts";
+import { BlockTarget, type BlockTargetOptions, PAYMENT_BYTES } from "./block-target.ts";
+import { LeaderForwarding, type LeaderForwardingOptions } from "./leader-forwarding.ts";
+import { TxAnnouncements, type TxAnnouncementsOptions } from "./tx-announcements.ts";
+import type { DriverPool } from "./waiting-transactions.ts";
+
+/** The chain is busy if the last block has this many transactions. */
+const BUSY_TXS = 8;
+/** A transaction is overdue after this many blocks, or this many time budgets of a block. */
+const OVERDUE_BLOCKS = 4;
+
+/** How a transaction reached this node. */
+export type Arrival =
+  | { readonly by: "rpc" }
+  | { readonly by: "gossip" | "forwarding"; readonly peerId: string };
+
+export type TxFlowOptions = Omit<BlockTargetOptions, "params"> &
+  Omit<LeaderForwardingOptions, "admission" | "backlog" | "target" | "announce"> &
+  TxAnnouncementsOptions & {
+    readonly chain: ChainState;
+    readonly pool: DriverPool;
+    readonly metrics: Metrics;
+    /** A transaction entered the mempool. */
+    readonly onAdmitted: () => void;
+  };
+
+export class TxFlow {
+  readonly admission: AdmissionWindow;
+  readonly target: BlockTarget;
+  readonly #options: TxFlowOptions;
+  readonly #backlog = new Backlog();
+  readonly #announcements: TxAnnouncements;
+  readonly #forwarding: LeaderForwarding;
+  #isBusy = false;
+  #announcedAgainAtMs = -Infinity;
+
+  constructor(options: TxFlowOptions) {
+    this.#options = options;
+    const { chain, pool } = options;
+    this.target = new BlockTarget({ ...options, params: pool.params }, chain.validators.length);
+    const parts = { ...options, target: this.target, backlog: this.#backlog };
+    this.admission = new AdmissionWindow(parts);
+    this.#announcements = new TxAnnouncements(options);
+    this.#forwarding = new LeaderForwarding({
+      ...parts,
+      admission: this.admission,
+      announce: (pending) => this.#announceOnce(pending),
+    });
+    this.#measure();
+  }
+
+  /** Whether the next height should begin early. On a busy chain, only a few nodes hold the pending transactions. */
+  get expectsTransactions(): boolean {
+    return this.#isBusy || this.#options.pool.size > 0;
+  }
+
+  /** Whether peers have most of the pending transactions, so that a compact proposal pays. */
+  get isSpread(): boolean {
+    const { records } = this.#backlog;
+    return 2 * records.filter(({ isAnnounced }) => isAnnounced).length >= records.length;
+  }
+
+  /** Candidates for a new block, best first, parents before children. */
+  select(round: Round): ReturnType<DriverPool["select"]> {
+    return this.#options.pool.select(round, this.target.bytesIn(round));
+  }
+
+  /** How many announced transactions to request from a peer now, while `senders` peers have some to offer. */
+  pullLimit(peerId: string, senders: number): number {
+    const capacityBytes = this.admission.capacityOf(peerId, this.#sourceOf(peerId), senders);
+    return Math.ceil(capacityBytes / PAYMENT_BYTES);
+  }
+
+  /** Whether a transaction that a validator forwarded is within the window, or outbids it. */
+  takesForwarded(peerId: string, tx: Transaction): boolean {
+    const { admission } = this;
+    if (this.#sourceOf(peerId) !== "validators") return false;
+    return admission.capacityOf(peerId, "validators", 1) > 0 || admission.outbids(tx, "validators");
+  }
+
+  admitted(entry: MempoolEntry, arrival: Arrival): void {
+    const { chain, clock, pool, onAdmitted } = this.#options;
+    const peerId = arrival.by === "rpc" ? undefined : arrival.peerId;
+    const source = peerId === undefined ? "clients" : this.#sourceOf(peerId);
+    const admittedAtMs = clock.monotonicMs();
+    const pending: Pending = {
+      entry,
+      source,
+      peerId,
+      admittedAtMs,
+      isAnnounced: false,
+      forHeight: 0,
+    };
+    this.#backlog.add(pending);
+    if (source === "validators") {
+      if (arrival.by === "gossip") this.#announceOnce(pending);
+    } else if (chain.selfIndex === undefined) {
+      this.#announceOnce(pending);
+    } else {
+      this.#forwarding.schedule();
+      if (!this.#isBusy && pool.size <= BUSY_TXS) this.#announceOnce(pending);
+    }
+    onAdmitted();
+  }
+
+  /** An input changed the core's state. */
+  onNewInput(input: Input): void {
+    if (input.type === "proposal" && input.valid && this.#isValidator())
+      this.#forwarding.proposed(input.message.proposal);
+  }
+
+  /** The next leader builds as soon as it has stored the decided block, so this is the last moment to reach it. */
+  onDecided(): void {
+    if (this.#isValidator()) this.#forwarding.flush();
+  }
+
+  /** A block is final, and the mempool has removed its transactions. */
+  committed({ block: { transactions }, certificate: { height, round } }: CertifiedBlock): void {
+    const txBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
+    const own = this.#sweep().filter(({ source }) => source !== "validators");
+    this.#isBusy = transactions.length >= BUSY_TXS;
+    this.target.committed({ height, round, txs: transactions.length, txBytes });
+    this.admission.committed(height, txBytes, own);
+    if (this.#isValidator()) this.#forwarding.committed(height);
+    this.#announcePassedOver(height);
+    this.#measure();
+  }
+
+  /** Announces what is overdue although no block has passed it over: the chain may be halted, or waiting idly. */
+  onTick(): void {
+    const { clock, pool } = this.#options;
+    if (this.#backlog.records.length > pool.size) this.#sweep();
+    const dueAtMs = clock.monotonicMs() - OVERDUE_BLOCKS * this.target.budgetMs;
+    for (const pending of this.#backlog.records) {
+      if (pending.admittedAtMs > dueAtMs) break;
+      this.#announceOnce(pending);
+    }
+  }
+
+  stop(): void {
+    this.#forwarding.stop();
+    this.#announcements.stop();
+  }
+
+  /** The oldest first, and repeatedly: a peer with a full window or mempool may have dropped them. */
+  #announcePassedOver(height: number): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const isAgain = nowMs - this.#announcedAgainAtMs >= 2 * this.target.budgetMs;
+    let again = isAgain ? MAX_TX_IDS : 0;
+    for (const pending of this.#backlog.records) {
+      if (pending.entry.admittedHeight > height - OVERDUE_BLOCKS) break;
+      if (pending.isAnnounced && again-- > 0) {
+        this.#announcements.add(pending.entry.id);
+        this.#announcedAgainAtMs = nowMs;
+      }
+      this.#announceOnce(pending);
+    }
+  }
+
+  #announceOnce(pending: Pending): void {
+    if (!pending.isAnnounced) this.#announcements.add(pending.entry.id);
+    pending.isAnnounced = true;
+  }
+
+  #sweep(): readonly Pending[] {
+    return this.#backlog.sweep((entry) => this.#options.pool.get(entry.id) === entry);
+  }
+
+  #isValidator(): boolean {
+    return this.#options.chain.selfIndex !== undefined;
+  }
+
+  #sourceOf(peerId: string): "validators" | "untrusted" {
+    return this.#options.peers.get(peerId)?.isVoter === true ? "validators" : "untrusted";
+  }
+
+  #measure(): void {
+    const { metrics } = this.#options;
+    metrics.gauge("block_target_bytes", this.target.bytes);
+    metrics.gauge("mempool_window_bytes", this.admission.windowBytes);
+  }
+}
