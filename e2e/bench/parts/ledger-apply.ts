@@ -3,7 +3,6 @@
 // a store on disk. Each is the least of some rounds. Started by the benchmark ledger.apply.
 
 import { nextCommit } from "@timecoin/node/test/store-commits";
-import { toHex } from "@timecoin/protocol/codec/hex";
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { checkedOf } from "@timecoin/protocol/test/ledger-fixtures";
@@ -17,9 +16,8 @@ const { full, ...applied } = await withStore(async (store) => {
   const commit = nextCommit(store, payments());
   const { block } = commit.certified;
   const checked = checkedOf(block.transactions, store, world.rules);
-  const pool = new Map(checked.map((one) => [toHex(one.witnessId), one]));
-  // By id, as for a block that came whole: each payment is hashed again.
-  const known: TxRules = { ...world.rules, checked: (_tx, id) => id && pool.get(toHex(id)) };
+  const pool = new Set(checked.map(({ id }) => id));
+  const known: TxRules = { ...world.rules, isVerified: (id) => pool.has(id) };
   const usOf = async (rules: TxRules): Promise<number> => {
     const apply = () => orThrow(applyBlock({ view: store, head: world.head, block }, rules));
     return (await cpuUsOf(1, apply, ROUNDS)) / PAYMENTS;

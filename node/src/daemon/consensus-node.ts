@@ -2,7 +2,6 @@
 // adapters; tests pass the in-memory ones.
 
 import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
-import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
 import { type VerifyFunction, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -33,9 +32,9 @@ type DriverPorts =
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
   /** The signer of the key that will replace `signer`'s in a rotation. */
   readonly nextSigner?: LastingSigner | undefined;
-  /** Verifies every incoming signature; by default libsodium behind a cache. */
+  /** Verifies every incoming signature; by default libsodium. */
   readonly verify?: VerifyFunction;
-  /** Verifies transaction signatures behind that cache; without it, the main thread does. */
+  /** Verifies transaction signatures; without it, the main thread does. */
   readonly verifier?: Verifier;
   /** Decides when the key may sign; by default a SignHold based on the signer and the store. */
   readonly hold?: SignHold;
@@ -74,19 +73,14 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
   const genesisHash = genesisHashOf(genesis);
   const plain = ports.verify ?? verifySignature;
   const { verify = plain, verifyAhead } = ports.verifier ?? {};
-  const cache = ports.verify === undefined ? createVerifiedCache(verify) : undefined;
   const params = ledgerParamsOf(genesis, genesisHash);
-  const rules = { params, verify: cache?.verify ?? verify, verifyAhead };
-  const rulesOnce = { params, verify, verifyAhead };
-  // Block validation reuses the mempool's checks, so the mempool need not fill the signature cache.
-  const poolRules = { params, verify: cache?.verifyOnce ?? verify };
-  const mempool = new Mempool(poolRules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
+  const isVerified = (id: string): boolean => mempool.has(id) || chain.hasVerified(id);
+  const rules = { params, verify, verifyAhead, isVerified };
+  const mempool = new Mempool(rules, { ...DEFAULT_MEMPOOL_LIMITS, ...config.mempool });
   const { store, signer: first, nextSigner: next, log } = ports;
   const chain = new ChainState(store, {
     genesisHash,
-    rules: { ...rules, checked: (tx, witnessId) => mempool.checked(tx, witnessId) },
-    rulesOnce,
-    // Votes have their own cache.
+    rules,
     verify: plain,
     self: first?.publicKey,
     nextSelf: next?.publicKey,

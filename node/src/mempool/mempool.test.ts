@@ -54,10 +54,6 @@ describe("admission", () => {
     expect(admit(pool, tx)).toBe("TX_KNOWN");
     expect(pool.has(idOf(tx))).toBe(true);
     expect(pool.getByTxid(toHex(txidOf(tx.body)))?.tx).toBe(tx);
-    expect(pool.checked(tx)?.tx).toBe(tx);
-    const copy = structuredClone(tx);
-    expect(pool.checked(copy)).toBeUndefined();
-    expect(pool.checked(copy, witnessIdOf(copy))?.tx).toBe(tx);
     expect([pool.size, pool.sizeBytes]).toEqual([1, 182]);
   });
 

@@ -28,7 +28,7 @@ import {
   type TxErrorCode,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { HashHex, Height, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { HashHex, Height, OutPoint } from "@timecoin/protocol/types/chain";
 import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import {
@@ -97,7 +97,6 @@ export class Mempool {
   /** By witness id. This map defines what is in the pool. */
   readonly #entries = new Map<HashHex, MempoolEntry>();
   readonly #byTxid = new Map<HashHex, MempoolEntry>();
-  readonly #byObject = new Map<Transaction, MempoolEntry>();
   /** Which entry spends an outpoint, committed or not. */
   readonly #spenders = new Map<string, MempoolEntry>();
   readonly #byRate = new RateOrder();
@@ -129,11 +128,6 @@ export class Mempool {
 
   getByTxid(txid: HashHex): MempoolEntry | undefined {
     return this.#byTxid.get(txid);
-  }
-
-  /** Lets block validation skip what the pool has checked. The pool's own objects are not even hashed again. */
-  checked(tx: Transaction, witnessId?: Uint8Array): CheckedTransaction | undefined {
-    return witnessId === undefined ? this.#byObject.get(tx) : this.#entries.get(toHex(witnessId));
   }
 
   /** Whether a waiting transaction spends this output. */
@@ -267,7 +261,6 @@ export class Mempool {
     invariant(descendants <= this.limits.maxDescendants, "a family is within its bound");
     invariant(bytes === this.#sizeBytes, "the size is the sum of the entries");
     invariant(this.#byTxid.size === this.#entries.size, "every txid has an entry");
-    invariant(this.#byObject.size === this.#entries.size, "every object has an entry");
     invariant(this.#spenders.size === spends, "every spent outpoint has an entry");
     invariant(this.#byRate.length === this.#entries.size, "the order holds every entry");
     this.#byRate.checkInvariants();
@@ -357,7 +350,6 @@ export class Mempool {
   #insert(entry: MempoolEntry): void {
     this.#entries.set(entry.id, entry);
     this.#byTxid.set(entry.txidHex, entry);
-    this.#byObject.set(entry.tx, entry);
     for (const key of entry.inputKeys) this.#spenders.set(key, entry);
     for (const parent of entry.parents) parent.children.add(entry);
     this.#byRate.insert(entry);
@@ -375,7 +367,6 @@ export class Mempool {
     for (const child of entry.children) child.parents.delete(entry);
     for (const parent of entry.parents) parent.children.delete(entry);
     this.#byTxid.delete(entry.txidHex);
-    this.#byObject.delete(entry.tx);
     for (const key of entry.inputKeys) this.#spenders.delete(key);
     this.#sizeBytes -= entry.sizeBytes;
   }

@@ -115,15 +115,15 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     "a transaction's signatures are not checked",
     edit(
       "packages/protocol/src/ledger/validate-transaction.ts",
-      "    if (!verify(signature, signBytes, publicKey)) {",
-      "    if (signBytes.length === 0) {",
+      "signBytes !== undefined && !verify(signature, signBytes, publicKey)",
+      "signBytes?.length === 0",
     ),
   ),
   bug(
     "a transaction is spent from by any key",
     edit(
       "packages/protocol/src/ledger/validate-transaction.ts",
-      "if (owner === undefined || !equalBytes(keyHash, owner)) {",
+      "if (owner === undefined || !isKeyOf(owner, publicKey)) {",
       "if (owner === undefined) {",
     ),
   ),

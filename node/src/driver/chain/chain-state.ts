@@ -4,6 +4,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { rememberingMerkleRoot } from "@timecoin/protocol/crypto/merkle";
 import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
@@ -30,6 +31,7 @@ import type { HeightContext } from "../../consensus/api.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
 import { BlockRun, type DecidedBlock, refuseParents } from "./block-run.ts";
 import { LatePrecommits } from "./late-precommits.ts";
+import { UndecidedPayments } from "./undecided-payments.ts";
 import { VerifiedVotes } from "./verified-votes.ts";
 import { bodyMatchesHeader, type Refusal, type VerifyContext } from "./verify-message.ts";
 
@@ -38,8 +40,6 @@ const MAX_JUDGED = 16;
 export interface ChainStateOptions {
   readonly genesisHash: Uint8Array;
   readonly rules: TxRules;
-  /** The rules for catch-up, which sees each transaction once: signatures are not cached. */
-  readonly rulesOnce: TxRules;
   readonly verify: VerifyFunction;
   /** Own validator key, if the node holds one. */
   readonly self: Uint8Array | undefined;
@@ -53,6 +53,9 @@ export interface ChainStateOptions {
 export class ChainState {
   readonly #store: Store;
   readonly #options: ChainStateOptions;
+  readonly #txRoot = rememberingMerkleRoot();
+  readonly #rules: TxRules;
+  readonly #undecided = new UndecidedPayments();
   readonly #late = new LatePrecommits();
   readonly #verified: VerifiedVotes;
   readonly #judged = new BoundedMap<HashHex, AppliedBlock>(MAX_JUDGED);
@@ -67,6 +70,7 @@ export class ChainState {
     invariant(head !== undefined, "the store is initialised before the driver starts");
     this.#store = store;
     this.#options = options;
+    this.#rules = { ...options.rules, txRoot: this.#txRoot };
     this.#head = head;
     this.#verified = new VerifiedVotes(head.height);
     this.#lastCommit = lastCommitOf(store, head);
@@ -181,6 +185,11 @@ export class ChainState {
     return this.#judged.has(blockHash);
   }
 
+  /** Whether a valid block that was not decided has this transaction, so that its signatures are valid. */
+  hasVerified(witnessId: HashHex): boolean {
+    return this.#undecided.has(witnessId);
+  }
+
   /** The witness ids of the transactions of a judged or built block, in its order. */
   witnessIdsOf(blockHash: HashHex): readonly Uint8Array[] | undefined {
     return this.#judged.get(blockHash)?.witnessIds;
@@ -190,21 +199,25 @@ export class ChainState {
   judge(block: Block, blockHash: HashHex): Refusal {
     // The hash is the header's alone: the same header may come again with another body.
     if (this.#judged.has(blockHash))
-      return bodyMatchesHeader(block) ? undefined : "its body is not its header's";
+      return bodyMatchesHeader(block, this.#txRoot) ? undefined : "its body is not its header's";
     const refusal = refuseParents(block.lastCommit, this.contextAt(this.#head.height));
     if (refusal !== undefined) return refusal;
-    const { rules, clock, metrics } = this.#options;
+    const { clock, metrics } = this.#options;
     const startedAtMs = clock.monotonicMs();
-    const applied = applyBlock({ view: this.#store, head: this.#head, block }, rules);
+    const applied = applyBlock({ view: this.#store, head: this.#head, block }, this.#rules);
     metrics.observe("block_apply_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
     if (!applied.ok) return `${applied.code}: ${applied.reason}`;
     this.#judged.set(blockHash, applied.value);
+    this.#undecided.validated(applied.value.ids, block.header.height);
     return undefined;
   }
 
   /** Whether a block names the head as its parent, and its body is what its header says. */
   isWholeSuccessor(block: Block): boolean {
-    return equalBytes(block.header.parentHash, this.#head.blockHash) && bodyMatchesHeader(block);
+    return (
+      equalBytes(block.header.parentHash, this.#head.blockHash) &&
+      bodyMatchesHeader(block, this.#txRoot)
+    );
   }
 
   /** Builds a block on the head from the valid candidates. Also returns the witness ids of the invalid ones. */
@@ -225,7 +238,7 @@ export class ChainState {
         timestampMs: Math.max(nowMs, this.#head.timestampMs + 1),
         ...offered,
       },
-      this.#options.rules,
+      this.#rules,
     );
     const { blockHash } = built.applied;
     this.#judged.set(toHex(blockHash), built.applied);
@@ -251,10 +264,10 @@ export class ChainState {
 
   /** For the certified blocks that follow a decided one. */
   runFrom(first: DecidedBlock): BlockRun {
-    const { rulesOnce, clock, metrics } = this.#options;
+    const { clock, metrics } = this.#options;
     return new BlockRun(first, {
       view: this.#store,
-      rules: rulesOnce,
+      rules: this.#rules,
       clock,
       metrics,
       context: (validators) => this.#verifyContext(validators),
@@ -267,7 +280,10 @@ export class ChainState {
     const commits = blocks.map(({ certified, applied }) => ({ certified, ...applied }));
     this.#store.commit(commits, (error) => {
       const last = commits.at(-1);
-      if (error === undefined && last !== undefined) this.#moved(last);
+      if (error === undefined && last !== undefined) {
+        for (const { ids, head } of commits) this.#undecided.committed(ids, head.height);
+        this.#moved(last);
+      }
       done(error);
     });
   }
@@ -303,7 +319,7 @@ export class ChainState {
 
   #verifyContext(validators: ValidatorSet): VerifyContext {
     const { genesisHash, verify } = this.#options;
-    return { genesisHash, validators, verify, verified: this.#verified };
+    return { genesisHash, validators, verify, verified: this.#verified, txRoot: this.#txRoot };
   }
 }
 

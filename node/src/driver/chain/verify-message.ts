@@ -19,6 +19,8 @@ import type { VerifiedVotes } from "./verified-votes.ts";
 export interface VerifyContext extends Omit<CertificateContext, "isVerified"> {
   /** The cache of verified votes, if any. */
   readonly verified?: VerifiedVotes | undefined;
+  /** Stands in for merkleRoot over witness ids, with the same results. */
+  readonly txRoot?: typeof merkleRoot | undefined;
 }
 
 /** Why a message is refused; undefined if it is valid. */
@@ -42,7 +44,7 @@ export function refuseVote(context: VerifyContext, vote: Vote): Refusal {
 
 /** Verifies a proposal's index, signature, block hash and PoLC. The ledger validates the block itself. */
 export function refuseProposal(context: VerifyContext, message: ProposalMessage): Refusal {
-  return refuse(context, message, () => bodyMatchesHeader(message.block));
+  return refuse(context, message, () => bodyMatchesHeader(message.block, context.txRoot));
 }
 
 /** The same for a compact proposal, which has witness ids instead of transactions. */
@@ -51,7 +53,9 @@ export function refuseCompactProposal(
   message: ProposalMessage,
   witnessIds: readonly Uint8Array[],
 ): Refusal {
-  return refuse(context, message, () => contentsMatchHeader(message.block, witnessIds));
+  return refuse(context, message, () =>
+    contentsMatchHeader(message.block, witnessIds, context.txRoot),
+  );
 }
 
 function refuse(
@@ -81,19 +85,20 @@ function refuse(
  * Whether transactions, evidence and certificate match the header. The proposer signs only the header, so a wrong
  * body is the sender's fault.
  */
-export function bodyMatchesHeader(block: Block): boolean {
-  return contentsMatchHeader(block, block.transactions.map(witnessIdOf));
+export function bodyMatchesHeader(block: Block, txRoot?: typeof merkleRoot): boolean {
+  return contentsMatchHeader(block, block.transactions.map(witnessIdOf), txRoot);
 }
 
 function contentsMatchHeader(
   { header, lastCommit, evidence }: Omit<Block, "transactions">,
   witnessIds: readonly Uint8Array[],
+  txRoot: typeof merkleRoot = merkleRoot,
 ): boolean {
   const commitHash = lastCommit === undefined ? ZERO_HASH : certificateHashOf(lastCommit);
   return (
     equalBytes(header.lastCommitHash, commitHash) &&
     equalBytes(header.evidenceRoot, evidenceRootOf(evidence)) &&
-    equalBytes(header.txRoot, merkleRoot(witnessIds))
+    equalBytes(header.txRoot, txRoot(witnessIds))
   );
 }
 

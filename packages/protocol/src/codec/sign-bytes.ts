@@ -57,9 +57,13 @@ export function heightReportSignBytes(
   return concatBytes(DOMAINS.heightReport, genesisHash, HeightReportBodySchema.serialize(report));
 }
 
-/** Bytes that the owner of an input signs: domain ‖ genesis hash ‖ txid. */
-export function txSignBytes(genesisHash: Uint8Array, txid: Uint8Array): Uint8Array {
-  return concatBytes(DOMAINS.txSignature, genesisHash, txid);
+/** Bytes that the owner of an input signs: domain ‖ genesis hash ‖ txid. `concat` chooses the memory that holds them. */
+export function txSignBytes(
+  genesisHash: Uint8Array,
+  txid: Uint8Array,
+  concat: typeof concatBytes = concatBytes,
+): Uint8Array {
+  return concat(DOMAINS.txSignature, genesisHash, txid);
 }
 
 /**

@@ -6,10 +6,17 @@ import { hash } from "node:crypto";
 const SHA256_BYTES = 32;
 
 /** SHA-256 (FIPS 180-4) of the concatenated parts: 32 bytes. */
-export function sha256(...parts: readonly Uint8Array[]): Uint8Array {
-  // A digest as a binary string takes 1.0 µs. A Hash object and a Buffer both allocate outside the heap, and take 4.6
-  // µs (docs/adr/0036).
-  const text = hash("sha256", Buffer.concat(parts), "binary");
+export const sha256 = (...parts: readonly Uint8Array[]): Uint8Array =>
+  digestOf(sha256Text(Buffer.concat(parts)));
+
+/**
+ * SHA-256 as 32 characters, one for each byte. This form takes 1.0 µs; a Hash object and a Buffer both allocate outside
+ * the heap, and take 4.6 µs (docs/adr/0036). For a digest that is not kept, it takes half the time of sha256.
+ */
+export const sha256Text = (input: Uint8Array): string => hash("sha256", input, "binary");
+
+/** The bytes of what sha256Text returned. */
+export function digestOf(text: string): Uint8Array {
   const digest = new Uint8Array(SHA256_BYTES);
   for (let i = 0; i < SHA256_BYTES; i++) digest[i] = text.charCodeAt(i);
   return digest;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { concatBytes } from "../codec/bytes.ts";
 import { fromHex, toHex } from "../codec/hex.ts";
 import { sha256 } from "./hash.ts";
-import { merkleRoot } from "./merkle.ts";
+import { merkleRoot, rememberingMerkleRoot } from "./merkle.ts";
 
 /** The eight leaves and nine roots that implementations of RFC 6962 are commonly checked with. */
 const LEAVES = [
@@ -62,5 +62,22 @@ describe("merkleRoot", () => {
     const [a, b] = [Uint8Array.of(1), Uint8Array.of(2)];
     const children = concatBytes(merkleRoot([a]), merkleRoot([b]));
     expect(merkleRoot([children])).not.toEqual(merkleRoot([a, b]));
+  });
+});
+
+describe("rememberingMerkleRoot", () => {
+  it("gives the root of each list, whatever came before it", () => {
+    const leaf = fc.nat(1).map((byte) => Uint8Array.of(byte));
+    fc.assert(
+      fc.property(fc.array(fc.array(leaf, { maxLength: 3 })), (lists) => {
+        const rootOf = rememberingMerkleRoot();
+        expect(lists.map((leaves) => rootOf(leaves))).toEqual(lists.map(merkleRoot));
+      }),
+    );
+  });
+
+  it("does not compute it again for equal leaves", () => {
+    const rootOf = rememberingMerkleRoot();
+    expect(rootOf([Uint8Array.of(1)])).toBe(rootOf([Uint8Array.of(1)]));
   });
 });

@@ -1,18 +1,27 @@
 // The Merkle tree hash of RFC 6962 §2.1, for a block's transactions and evidence. Leaves and inner nodes have different
 // prefixes. An odd node is carried up, not duplicated, which would let two lists share a root (CVE-2012-2459).
 
+import { equalBytes } from "../codec/bytes.ts";
 import { invariant } from "../types/errors.ts";
-import { sha256 } from "./hash.ts";
+import { digestOf, sha256, sha256Text } from "./hash.ts";
 
 const LEAF_PREFIX = Uint8Array.of(0);
-const NODE_PREFIX = Uint8Array.of(1);
+const NODE_PREFIX = 1;
+const HASH_BYTES = 32;
 
 /** Far above any list of the chain (5,000), and small enough for exact 32-bit arithmetic. */
 const MAX_MERKLE_LEAVES = 2 ** 30;
 
-const leafHash = (leaf: Uint8Array): Uint8Array => sha256(LEAF_PREFIX, leaf);
-const nodeHash = (left: Uint8Array, right: Uint8Array): Uint8Array =>
-  sha256(NODE_PREFIX, left, right);
+// Hashes inside the tree stay in the text form of sha256Text.
+const leafHash = (leaf: Uint8Array): string => sha256Text(Buffer.concat([LEAF_PREFIX, leaf]));
+
+/** `node` is a buffer for the prefix and both hashes. */
+function nodeHash(left: string, right: string, node: Buffer): string {
+  node[0] = NODE_PREFIX;
+  node.write(left, 1, "latin1");
+  node.write(right, 1 + HASH_BYTES, "latin1");
+  return sha256Text(node);
+}
 
 /** The largest power of two below `size`, for size > 1: where RFC 6962 splits a list. */
 const splitOf = (size: number): number => 2 ** (31 - Math.clz32(size - 1));
@@ -20,13 +29,37 @@ const splitOf = (size: number): number => 2 ** (31 - Math.clz32(size - 1));
 /** MTH of the leaves: 32 bytes; SHA-256 of nothing for the empty list. */
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   invariant(leaves.length <= MAX_MERKLE_LEAVES, "a Merkle list is within its bound");
-  return leaves.length === 0 ? sha256() : subtreeHash(leaves.map(leafHash), 0, leaves.length);
+  if (leaves.length === 0) return sha256();
+  const node = Buffer.allocUnsafe(1 + 2 * HASH_BYTES);
+  return digestOf(subtreeHash(leaves.map(leafHash), 0, leaves.length, node));
 }
 
-function subtreeHash(hashes: readonly Uint8Array[], start: number, end: number): Uint8Array {
+/**
+ * merkleRoot with a memory of its last call. A block is compared with its header when it arrives, when it is executed,
+ * and in each round that proposes it again. The memory is looked up by content; a leaf must not change after a call.
+ */
+export function rememberingMerkleRoot(): typeof merkleRoot {
+  let last: { readonly leaves: readonly Uint8Array[]; readonly root: Uint8Array } | undefined;
+  return (leaves) => {
+    if (last === undefined || !areEqual(last.leaves, leaves))
+      last = { leaves: [...leaves], root: merkleRoot(leaves) };
+    return last.root;
+  };
+}
+
+function areEqual(known: readonly Uint8Array[], leaves: readonly Uint8Array[]): boolean {
+  if (known.length !== leaves.length) return false;
+  return known.every((leaf, i) => {
+    const other = leaves[i];
+    return leaf === other || (other !== undefined && equalBytes(leaf, other));
+  });
+}
+
+function subtreeHash(hashes: readonly string[], start: number, end: number, node: Buffer): string {
   const size = end - start;
   const only = hashes[start];
   if (size === 1 && only !== undefined) return only;
   const middle = start + splitOf(size);
-  return nodeHash(subtreeHash(hashes, start, middle), subtreeHash(hashes, middle, end));
+  const left = subtreeHash(hashes, start, middle, node);
+  return nodeHash(left, subtreeHash(hashes, middle, end, node), node);
 }

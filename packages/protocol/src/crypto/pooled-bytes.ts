@@ -9,10 +9,13 @@ import type { Type } from "@chainsafe/ssz";
 export type Encoder<T> = Pick<Type<T>, "value_serializedSize" | "value_serializeToBytes">;
 
 /** Zero-filled. */
-function pooledBytes(sizeBytes: number): Uint8Array {
+export function pooledBytes(sizeBytes: number): Uint8Array {
   const { buffer, byteOffset } = Buffer.allocUnsafe(sizeBytes);
   return new Uint8Array(buffer, byteOffset, sizeBytes).fill(0);
 }
+
+/** Like concatBytes. */
+export const pooledConcat = (...parts: readonly Uint8Array[]): Uint8Array => Buffer.concat(parts);
 
 /** The SSZ encoding of `value`, after `offset` zeros. */
 export function pooledEncoding<T>(schema: Encoder<T>, value: T, offset = 0): Uint8Array {

@@ -20,7 +20,7 @@ import { applyBlock } from "./apply-block.ts";
 import { type BlockDraft, buildBlock } from "./build-block.ts";
 import { maxBlockBytesOf } from "./params.ts";
 import { outPointKey, type UtxoView } from "./utxo-view.ts";
-import type { TxRules } from "./validate-transaction.ts";
+import { identify, type TxRules } from "./validate-transaction.ts";
 
 /** The unspent outputs of a world, as blocks change them. */
 class Coins implements UtxoView {
@@ -89,7 +89,7 @@ describe("applyBlock on what buildBlock made", () => {
     const rules = {
       ...world.rules,
       verify: () => ++verified > 0,
-      checked: (tx: Transaction) => candidates.find((one) => one.tx === tx),
+      isVerified: (id: string) => candidates.some((one) => one.id === id),
     };
     expect(applyBlock({ view, head: world.head, block }, rules)).toEqual({
       ok: true,
@@ -100,11 +100,20 @@ describe("applyBlock on what buildBlock made", () => {
     expect(applyBlock({ view: spent, head: world.head, block }, rules)).toMatchObject({
       code: "BLOCK_TRANSACTION",
     });
-    const copies = structuredClone(block);
-    expect(applyBlock({ view, head: world.head, block: copies }, rules)).toMatchObject({
-      ok: true,
+    // The same txids with other signatures have other witness ids.
+    const signedAgain = draftOf([], {
+      candidates: candidates.map((one) => {
+        const witnesses = one.tx.witnesses.map((old) => ({
+          ...old,
+          signature: new Uint8Array(64),
+        }));
+        return { ...one, ...identify({ ...one.tx, witnesses }) };
+      }),
     });
-    expect(verified).toBe(3);
+    const forged = { view, head: world.head, block: buildBlock(signedAgain, world.rules).block };
+    expect(applyBlock(forged, { ...rules, verify: world.rules.verify })).toMatchObject({
+      reason: expect.stringContaining("TX_SIGNATURE"),
+    });
   });
 
   it("announces the transactions whose signatures it will verify, and no others", () => {
@@ -115,7 +124,7 @@ describe("applyBlock on what buildBlock made", () => {
     const rules: TxRules = {
       ...world.rules,
       verifyAhead: (all) => announced.push(...all.map(({ tx }) => tx)),
-      checked: (tx) => (tx === known ? draft.candidates[0] : undefined),
+      isVerified: (id) => id === identify(known).id,
     };
     expect(applyBlock({ view, head: world.head, block }, rules).ok).toBe(true);
     expect(announced).toEqual([fresh]);

@@ -5,7 +5,7 @@ import { equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import { blockHashOf } from "../crypto/ids.ts";
 import { merkleRoot } from "../crypto/merkle.ts";
-import type { Block, BlockHeader, Satoshi, Transaction, Validator } from "../types/chain.ts";
+import type { Block, BlockHeader, HashHex, Satoshi, Validator } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { BlockCommit, ChainHead } from "../types/ledger.ts";
 import { BlockMembers } from "./block-members.ts";
@@ -16,14 +16,12 @@ import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import { type RewardedBlock, rewardsOf } from "./rewards.ts";
 import type { UtxoView } from "./utxo-view.ts";
 import {
-  type CheckedTransaction,
   checkSpend,
-  checkSpendAgain,
-  checkWitnesses,
   type IdentifiedTx,
   identify,
   type PricedTx,
   type TxRules,
+  verifyWitnesses,
 } from "./validate-transaction.ts";
 import { validatorStateAfter } from "./validator-state.ts";
 
@@ -31,6 +29,8 @@ import { validatorStateAfter } from "./validator-state.ts";
 export interface AppliedBlock extends Omit<BlockCommit, "certified"> {
   /** Of each transaction, in block order. */
   readonly witnessIds: readonly Uint8Array[];
+  /** The same in hex. */
+  readonly ids: readonly HashHex[];
   readonly fees: Satoshi;
 }
 
@@ -53,8 +53,7 @@ export function applyBlock(
   if (transactions.length > maxTxs) {
     return fail("BLOCK_TOO_LARGE", `${transactions.length} transactions, at most ${maxTxs}`);
   }
-  const named = identifyAll(transactions, rules);
-  const { identified } = named;
+  const identified = transactions.map(identify);
   const sizeBytes = identified.reduce((sum, tx) => sum + tx.sizeBytes, 0);
   const maxBytes = maxBlockBytesOf(rules.params, header.round);
   if (sizeBytes > maxBytes) {
@@ -63,7 +62,7 @@ export function applyBlock(
       `${sizeBytes} bytes, at most ${maxBytes} in round ${header.round}`,
     );
   }
-  if (!equalBytes(header.txRoot, txRootOf(identified))) {
+  if (!equalBytes(header.txRoot, txRootOf(identified, rules))) {
     return fail("BLOCK_TX_ROOT", "its transactions are not those of its root");
   }
   const culprits = checkEvidence(block, head, rules);
@@ -71,7 +70,7 @@ export function applyBlock(
   const state = new BlockState(view, header.height);
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
-  const applied = applyTransactions(named, { state, members }, rules);
+  const applied = applyTransactions(identified, { state, members }, rules);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
   const onHead = { head, lastCommit: block.lastCommit, timestampMs, proposer };
@@ -113,47 +112,28 @@ export function effectsOf(
   return state.effects(head, validatorState, { ...after, ...rewards });
 }
 
-interface BlockTransactions {
-  readonly identified: readonly IdentifiedTx[];
-  /** At the same index, the mempool's result if it has checked the transaction. */
-  readonly checked: readonly (CheckedTransaction | undefined)[];
-}
-
-function identifyAll(transactions: readonly Transaction[], rules: TxRules): BlockTransactions {
-  const checked: (CheckedTransaction | undefined)[] = [];
-  const identified = transactions.map((tx) => {
-    const same = rules.checked?.(tx);
-    const named = same ?? identify(tx);
-    checked.push(same ?? rules.checked?.(tx, named.witnessId));
-    return named;
-  });
-  return { identified, checked };
-}
-
 /**
  * Checks all spends before the first signature, so a block with a cheap defect costs this thread no curve arithmetic.
- * Other threads may verify meanwhile. What the mempool has checked is not checked again.
+ * Other threads may verify meanwhile.
  */
 function applyTransactions(
-  { identified, checked }: BlockTransactions,
+  identified: readonly IdentifiedTx[],
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
   rules: TxRules,
 ): Result<undefined, BlockErrorCode> {
-  rules.verifyAhead?.(identified.filter((_, i) => checked[i] === undefined));
-  const unverified = new Map<number, PricedTx>();
+  rules.verifyAhead?.(identified.filter(({ id }) => rules.isVerified?.(id) !== true));
+  const unverified: PricedTx[] = [];
   for (const [i, tx] of identified.entries()) {
-    const before = checked[i];
-    const priced =
-      before === undefined ? checkSpend(tx, state, rules.params) : checkSpendAgain(before, state);
+    const priced = checkSpend(tx, state, rules.params);
     if (!priced.ok) return transactionFault(i, priced);
     const { request } = priced.value;
     const taken = request === undefined ? ok(undefined) : members.take(request);
     if (!taken.ok) return transactionFault(i, taken);
-    state.apply(priced.value);
-    if (before === undefined) unverified.set(i, priced.value);
+    state.apply(priced.value, priced.value.spent);
+    unverified.push(priced.value);
   }
-  for (const [i, tx] of unverified) {
-    const verified = checkWitnesses(tx, rules);
+  for (const [i, tx] of unverified.entries()) {
+    const verified = verifyWitnesses(tx, rules);
     if (!verified.ok) return transactionFault(i, verified);
   }
   return ok(undefined);
@@ -163,8 +143,10 @@ const transactionFault = (index: number, { code, reason }: { code: string; reaso
   fail("BLOCK_TRANSACTION", `transaction ${index}: ${code}: ${reason}`);
 
 /** What header.txRoot holds: the RFC 6962 root over the witness ids in block order. */
-export const txRootOf = (transactions: readonly IdentifiedTx[]): Uint8Array =>
-  merkleRoot(transactions.map(({ witnessId }) => witnessId));
+export const txRootOf = (
+  transactions: readonly IdentifiedTx[],
+  { txRoot = merkleRoot }: Pick<TxRules, "txRoot"> = {},
+): Uint8Array => txRoot(transactions.map(({ witnessId }) => witnessId));
 
 export function appliedBlock(
   header: BlockHeader,
@@ -181,6 +163,7 @@ export function appliedBlock(
     fees,
     txids: transactions.map(({ txid }) => txid),
     witnessIds: transactions.map(({ witnessId }) => witnessId),
+    ids: transactions.map(({ id }) => id),
     head: { height, blockHash, timestampMs, ...state },
   };
 }

@@ -9,7 +9,7 @@ import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { bondsOf, type MembersAfter } from "./block-members.ts";
 import { payoutsAt, type Rewards } from "./rewards.ts";
-import { stateRootOf, utxoElement } from "./state-root.ts";
+import { accumulate, stateRootOf } from "./state-root.ts";
 import { outPointKey, outputsOf, type UtxoView } from "./utxo-view.ts";
 import type { PricedTx } from "./validate-transaction.ts";
 
@@ -44,9 +44,13 @@ export class BlockState implements UtxoView {
   }
 
   /** Applies a transaction whose `spent` was looked up in this state. */
-  apply({ tx, txid, fee, spent }: Pick<PricedTx, "tx" | "txid" | "fee" | "spent">): void {
-    for (const utxo of spent) {
-      const key = outPointKey(utxo.outPoint);
+  apply(
+    { tx, txid, inputKeys, fee }: Pick<PricedTx, "tx" | "txid" | "inputKeys" | "fee">,
+    spent: readonly Utxo[],
+  ): void {
+    for (const [i, key] of inputKeys.entries()) {
+      const utxo = spent[i];
+      invariant(utxo !== undefined, "each input has been looked up");
       if (this.#created.delete(key)) continue;
       invariant(!this.#spent.has(key), "a checked transaction spends unspent outputs");
       this.#spent.set(key, utxo);
@@ -68,8 +72,7 @@ export class BlockState implements UtxoView {
     const created = [...this.#created.values()];
     const spent = [...this.#spent.values()];
     const accumulator = LtHash.fromBytes(parent.utxoAccumulator);
-    for (const utxo of spent) accumulator.remove(utxoElement(utxo));
-    for (const utxo of created) accumulator.add(utxoElement(utxo));
+    accumulate(accumulator, { created, spent });
     const feePot = parent.feePot - fromPot + this.#fees;
     const supply = parent.supply + sumOf(created) - sumOf(spent);
     const bonds = bondsOf(validatorState.members);

@@ -70,7 +70,7 @@ export function buildBlock(draft: BlockDraft, rules: TxRules): BuiltBlock {
     lastCommitHash: lastCommit === undefined ? ZERO_HASH : certificateHashOf(lastCommit),
     validatorsHash: validatorsHashOf(validatorState.validators),
     nextValidatorsHash: validatorsHashOf(validatorState.nextValidators),
-    txRoot: txRootOf(included),
+    txRoot: txRootOf(included, rules),
     evidenceRoot: evidenceRootOf(evidence),
     stateRoot: effects.stateRoot,
     proposer: draft.proposer,
@@ -93,11 +93,12 @@ function include(
   let freeBytes = maxBlockBytesOf(params, round);
   for (const candidate of candidates) {
     if (included.length === params.maxBlockTxs) break;
-    const { tx, txid, sizeBytes, request } = candidate;
+    const { tx, txidHex, sizeBytes, request } = candidate;
     // The child of a transaction that did not fit is not invalid. It waits with its parent.
-    const waits = tx.body.inputs.some((input) => leftOut.has(toHex(input.txid)));
+    const waits =
+      leftOut.size > 0 && tx.body.inputs.some((input) => leftOut.has(toHex(input.txid)));
     if (waits || sizeBytes > freeBytes) {
-      leftOut.add(toHex(txid));
+      leftOut.add(txidHex);
       continue;
     }
     const spent = findSpent(tx, state);
@@ -105,7 +106,7 @@ function include(
       refused.push(candidate.witnessId);
       continue;
     }
-    state.apply({ ...candidate, spent: spent.value });
+    state.apply(candidate, spent.value);
     included.push(candidate);
     freeBytes -= sizeBytes;
   }

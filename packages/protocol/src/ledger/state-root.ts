@@ -3,21 +3,15 @@
 
 import { ContainerType } from "@chainsafe/ssz";
 import { DOMAINS } from "../codec/domains.ts";
-import { bytes20, bytes32, uint32, uint64, uint64Big } from "../codec/schemas.ts";
+import { bytes32, uint64Big } from "../codec/schemas.ts";
 import { sha256 } from "../crypto/hash.ts";
 import { validatorStateHashOf } from "../crypto/ids.ts";
 import type { LtHash } from "../crypto/lthash.ts";
-import { pooledEncoding } from "../crypto/pooled-bytes.ts";
-import type { ChainHead, Utxo } from "../types/ledger.ts";
+import { pooledBytes } from "../crypto/pooled-bytes.ts";
+import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 
-const UtxoElementSchema = new ContainerType({
-  txid: bytes32,
-  index: uint32,
-  value: uint64Big,
-  address: bytes20,
-  height: uint64,
-});
+const ELEMENT_BYTES = 88;
 
 const StateSchema = new ContainerType({
   utxoDigest: bytes32,
@@ -26,13 +20,35 @@ const StateSchema = new ContainerType({
   validatorState: bytes32,
 });
 
-/** The bytes of an unspent output in the accumulator: domain ‖ SSZ, 88 bytes. */
-export function utxoElement({ outPoint, value, address, height }: Utxo): Uint8Array {
-  const { txid, index } = outPoint;
-  const fields = { txid, index, value, address, height };
-  const element = pooledEncoding(UtxoElementSchema, fields, DOMAINS.utxo.length);
+/** The bytes of an unspent output in the accumulator: domain ‖ SSZ{txid, index, value, address, height}, 88 bytes. */
+export const utxoElement = (utxo: Utxo): Uint8Array => elementWriter()(utxo);
+
+/** Removes the spent outputs from the accumulator, and adds the created ones. */
+export function accumulate(
+  accumulator: LtHash,
+  { created, spent }: Pick<BlockCommit, "created" | "spent">,
+): void {
+  const elementOf = elementWriter();
+  for (const utxo of spent) accumulator.remove(elementOf(utxo));
+  for (const utxo of created) accumulator.add(elementOf(utxo));
+}
+
+/**
+ * Returns a function that writes each element over the one before. With the SSZ library and new bytes for each, the
+ * elements took half of a block's execution, not counting signatures and LtHash.
+ */
+function elementWriter(): (utxo: Utxo) => Uint8Array {
+  const element = pooledBytes(ELEMENT_BYTES);
+  const numbers = new DataView(element.buffer, element.byteOffset, ELEMENT_BYTES);
   element.set(DOMAINS.utxo);
-  return element;
+  return ({ outPoint, value, address, height }) => {
+    element.set(outPoint.txid, 16);
+    numbers.setUint32(48, outPoint.index, true);
+    numbers.setBigUint64(52, value, true);
+    element.set(address, 60);
+    numbers.setBigUint64(80, BigInt(height), true);
+    return element;
+  };
 }
 
 /** SHA-256(domain ‖ SSZ{digest of the accumulator, fee pot, supply, hash of the validators}): 32 bytes. */

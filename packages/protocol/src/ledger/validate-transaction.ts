@@ -5,13 +5,13 @@
 // that requires it cannot be given an unchecked transaction.
 
 import { formatTime, MAX_SATOSHI } from "../codec/amount.ts";
-import { equalBytes } from "../codec/bytes.ts";
 import { txSignBytes } from "../codec/sign-bytes.ts";
-import { sha256 } from "../crypto/hash.ts";
+import { sha256Text } from "../crypto/hash.ts";
 import { idsOf } from "../crypto/ids.ts";
+import { pooledConcat } from "../crypto/pooled-bytes.ts";
 import { KEY_HASH_BYTES } from "../crypto/pure-keys.ts";
 import type { VerifyFunction } from "../crypto/verify/verify.ts";
-import type { Satoshi, Transaction, TransactionIds } from "../types/chain.ts";
+import type { HashHex, Satoshi, Transaction, TransactionIds } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { Utxo } from "../types/ledger.ts";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../types/limits.ts";
@@ -69,13 +69,18 @@ export interface TxRules {
   /** A hint that `verify` will soon be called for these transactions. It does not affect any result. */
   readonly verifyAhead?: ((transactions: readonly IdentifiedTx[]) => void) | undefined;
   /**
-   * The cached result of an earlier check under the same rules, if any. Looked up by object identity first, then by
-   * witness id.
+   * Whether all signatures of the transaction with this witness id were verified under the same params. The id covers
+   * the signatures, their keys and all that they sign, so they are not verified again. Every other rule is checked.
    */
-  readonly checked?: (tx: Transaction, witnessId?: Uint8Array) => CheckedTransaction | undefined;
+  readonly isVerified?: ((witnessId: HashHex) => boolean) | undefined;
+  /** Stands in for merkleRoot over a block's witness ids, with the same results. */
+  readonly txRoot?: ((witnessIds: readonly Uint8Array[]) => Uint8Array) | undefined;
 }
 
-export const identify = (tx: Transaction): IdentifiedTx => ({ tx, ...idsOf(tx) });
+export function identify(tx: Transaction): IdentifiedTx {
+  const { txid, witnessId, id, txidHex, inputKeys, sizeBytes } = idsOf(tx);
+  return { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes };
+}
 
 /** Checks every rule except the signatures. The fee is the inputs minus the outputs and a new validator's bond. */
 export function checkSpend(
@@ -101,16 +106,8 @@ export function checkSpend(
   const leastFee = minimumFee(outputsSum, params);
   if (fee < leastFee)
     return fail("TX_FEE_TOO_LOW", `pays ${fee} satoshi, at least ${leastFee} are due`);
-  return ok({ ...identified, fee, request, spent });
-}
-
-/** The same for a transaction that was checked before: only its inputs may have been spent since. */
-export function checkSpendAgain(
-  checked: CheckedTransaction,
-  view: UtxoView,
-): Result<PricedTx, "TX_INPUT_MISSING"> {
-  const found = findSpent(checked.tx, view);
-  return found.ok ? ok({ ...checked, spent: found.value }) : found;
+  const { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes } = identified;
+  return ok({ tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request, spent });
 }
 
 /** The outputs that a transaction spends, in the order of its inputs. */
@@ -166,31 +163,49 @@ function checkShape(
     : ok({ outputsSum, request: request.value });
 }
 
+type WitnessErrorCode = "TX_WITNESS_KEY" | "TX_SIGNATURE" | "TX_PAYLOAD";
+
+/** The transaction as a checked one, if verifyWitnesses accepts it. */
+export function checkWitnesses(
+  priced: PricedTx,
+  rules: TxRules,
+): Result<CheckedTransaction, WitnessErrorCode> {
+  const verified = verifyWitnesses(priced, rules);
+  if (!verified.ok) return verified;
+  const { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request } = priced;
+  const checked = { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request };
+  return ok(checked as CheckedTransaction);
+}
+
 /**
  * Verifies that each witness signs this network's genesis hash and the txid with the key of the address that it spends
  * from, and that a request is signed by the keys that it names.
  */
-export function checkWitnesses(
-  priced: PricedTx,
-  { params, verify }: TxRules,
-): Result<CheckedTransaction, "TX_WITNESS_KEY" | "TX_SIGNATURE" | "TX_PAYLOAD"> {
-  const { spent, ...transaction } = priced;
-  const signBytes = txSignBytes(params.genesisHash, priced.txid);
-  for (const [i, { publicKey, signature }] of priced.tx.witnesses.entries()) {
+export function verifyWitnesses(
+  { tx, txid, id, spent, request }: PricedTx,
+  { params, verify, isVerified }: TxRules,
+): Result<undefined, WitnessErrorCode> {
+  const signBytes =
+    isVerified?.(id) === true ? undefined : txSignBytes(params.genesisHash, txid, pooledConcat);
+  for (const [i, { publicKey, signature }] of tx.witnesses.entries()) {
     const owner = spent[i]?.address;
-    const keyHash = sha256(publicKey).slice(0, KEY_HASH_BYTES);
-    if (owner === undefined || !equalBytes(keyHash, owner)) {
+    if (owner === undefined || !isKeyOf(owner, publicKey)) {
       return fail("TX_WITNESS_KEY", `witness ${i} has a key of another address`);
     }
-    if (!verify(signature, signBytes, publicKey)) {
+    if (signBytes !== undefined && !verify(signature, signBytes, publicKey)) {
       return fail("TX_SIGNATURE", `the signature of witness ${i} does not verify`);
     }
   }
-  const { request, tx } = priced;
   const [firstInput] = tx.body.inputs;
-  if (request !== undefined && firstInput !== undefined) {
+  if (signBytes !== undefined && request !== undefined && firstInput !== undefined) {
     if (!isProved(request, firstInput, { ...params, verify }))
       return fail("TX_PAYLOAD", "its request is not signed by every key that must sign it");
   }
-  return ok(transaction as CheckedTransaction);
+  return ok(undefined);
+}
+
+function isKeyOf(address: Uint8Array, publicKey: Uint8Array): boolean {
+  const keyHash = sha256Text(publicKey);
+  for (let i = 0; i < KEY_HASH_BYTES; i++) if (address[i] !== keyHash.charCodeAt(i)) return false;
+  return true;
 }
