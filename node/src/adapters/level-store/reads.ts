@@ -16,7 +16,7 @@ export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
  * A second buffer fills while the first is written. write-buffer.ts keeps it small without load.
  */
 const WRITE_BUFFER_BYTES = 24 * 1024 * 1024;
-/** Only for compressed tables, which an older version wrote. Others are read in place. */
+/** LevelDB's block cache. Outputs and balances have their own (unspent-outputs.ts). */
 const CACHE_BYTES = 8 * 1024 * 1024;
 
 /** Opens the database in a directory, creating it if necessary. */
@@ -26,8 +26,6 @@ export async function openDatabase(path: string): Promise<LevelDatabase> {
     valueEncoding: "view",
     cacheSize: CACHE_BYTES,
     writeBufferSize: WRITE_BUFFER_BYTES,
-    // Hashes, keys and signatures hardly compress.
-    compression: false,
   });
   await db.open();
   return db;
