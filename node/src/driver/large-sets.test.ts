@@ -47,7 +47,7 @@ describe("a large set", () => {
     expect(network.signed).not.toEqual([]);
   });
 
-  it("notifies a third of the validators of each height that the leader has shown to all", () => {
+  it("sends no status for a height that the leader has shown to all", () => {
     const network = new DriverNetwork({ validators: VALIDATORS });
     network.start();
     network.untilHeight(2);
@@ -55,10 +55,7 @@ describe("a large set", () => {
       mostOf(network, "p2p_messages_total", { direction: "out", type: "status" });
     const before = reported();
     network.untilHeight(5);
-    expect(reported() - before).toBe(VALIDATORS - 1);
-    const claims = network.at(0).node.driver.peers.all();
-    network.clock.advance(10);
-    expect(Math.min(...claims.map(({ height }) => height))).toBe(3);
+    expect(reported() - before).toBe(0);
   });
 
   it("says its votes again less than once a second while it has no quorum, and then goes on", () => {

@@ -48,7 +48,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const timing = new Timing({ ...shared, floor });
   const pace = new Pace(shared);
   const roundTrips = new RoundTrips({ ...shared, clocks });
-  const heartbeat = new Heartbeat({ ...shared, roundTrips });
+  const heartbeat = new Heartbeat({ ...shared, roundTrips, clocks });
   const gossip = new Gossip({ ...shared, forks, timing, pace });
   const sync = new Sync({
     ...shared,

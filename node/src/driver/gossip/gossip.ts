@@ -7,7 +7,7 @@
 // - Past heights: only late votes of the last height, signs of a fork and the delay of a proposal matter. A peer that
 //   sends anything older learns our height from our status.
 
-import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
@@ -17,7 +17,7 @@ import type { Peer } from "../../ports.ts";
 import type { Feature, MessageOf } from "../feature.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import { isRefused } from "../peers/penalties.ts";
-import type { OfVoters, VoterLinks } from "../peers/voter-links.ts";
+import { heightOf, type OfVoters, type VoterLinks } from "../peers/voter-links.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import { BlockBodies, type BlockBodiesOptions } from "./block-bodies.ts";
 import { CertificateIntake, type CertificateIntakeOptions } from "./certificate-intake.ts";
@@ -200,7 +200,6 @@ export class Gossip implements Feature<GossipType> {
   #onConsensusMessage(sender: Peer, message: ConsensusMessage, frame: Uint8Array): void {
     const { chain, hold } = this.#options;
     const height = heightOf(message);
-    this.relay.heard(sender.id, height);
     const current = chain.head.height + 1;
     if (height < current) this.#onPastHeight(sender, message);
     else if (height === current && hold.mayBegin(current)) this.#onCurrentHeight(sender, message);
@@ -242,18 +241,5 @@ export class Gossip implements Feature<GossipType> {
 
   #drop(reason: string): void {
     this.#options.metrics.count("p2p_dropped_total", { reason });
-  }
-}
-
-function heightOf(message: ConsensusMessage): Height {
-  switch (message.type) {
-    case "vote":
-      return message.vote.height;
-    case "proposal":
-    case "compactProposal":
-      return message.proposal.proposal.height;
-    case "certificate":
-    case "roundCertificate":
-      return message.certificate.height;
   }
 }

@@ -6,7 +6,9 @@ import type { Metrics, Peer } from "../../ports.ts";
 import type { Work } from "../feature.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { Heartbeat } from "../peers/heartbeat.ts";
+import type { PeerBook } from "../peers/peer-book.ts";
 import { decodeOrPenalize, type Penalize } from "../peers/penalties.ts";
+import { heightOf, isOfVoters } from "../peers/voter-links.ts";
 import type { Safety } from "../safety/safety.ts";
 import type { Sync } from "../sync/sync.ts";
 import type { RoundTrips } from "../timing/round-trips.ts";
@@ -16,6 +18,7 @@ export interface InboundOptions {
   readonly metrics: Metrics;
   readonly penalize: Penalize;
   readonly decode?: ((frame: Uint8Array) => Message) | undefined;
+  readonly peers: Pick<PeerBook, "reached">;
   readonly safety: Safety;
   readonly gossip: Gossip;
   readonly transactions: TxRelay;
@@ -33,12 +36,21 @@ export class Inbound {
 
   /** Returns the remaining work if the frame is handled incrementally. */
   dispatch(sender: Peer, frame: Uint8Array): Work | undefined {
-    const { metrics, safety, gossip, transactions, sync, roundTrips, heartbeat } = this.#options;
+    const { metrics, peers, sync } = this.#options;
     const message = decodeOrPenalize(this.#options, sender, frame);
     if (message === undefined) return undefined;
     const labels = { direction: "in", type: message.type };
     metrics.count("p2p_messages_total", labels);
     metrics.count("p2p_bytes_total", labels, frame.length);
+    // A consensus message stands in for a status: its sender has the block before.
+    const hasAdvanced = isOfVoters(message) && peers.reached(sender.id, heightOf(message) - 1);
+    const work = this.#route(sender, message, frame);
+    if (hasAdvanced) sync.catchUp.advance();
+    return work;
+  }
+
+  #route(sender: Peer, message: Message, frame: Uint8Array): Work | undefined {
+    const { safety, gossip, transactions, sync, roundTrips, heartbeat } = this.#options;
     switch (message.type) {
       case "vote":
       case "proposal":
@@ -57,6 +69,8 @@ export class Inbound {
       case "forwardedTxs":
         return transactions.onMessage(sender, message);
       case "status":
+        heartbeat.onStatus(sender, message.status.height);
+        return sync.onMessage(sender, message);
       case "getBlocks":
       case "blocks":
       case "getSnapshot":

@@ -1,7 +1,10 @@
-// How often a peer is notified of others: whenever there is new while its link is new, and seldom from then on.
+// Who gets statuses, pings and addresses, and how often.
 
-import { expect, it } from "vitest";
+import { frameTypeOf } from "@timecoin/protocol/codec/frames";
+import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
+import type { TestNode } from "../../../test/driver-node.ts";
+import { pingIntervalMs } from "./heartbeat.ts";
 
 it("sends a new link addresses when it has more, and then every minute", () => {
   const network = new DriverNetwork({ validators: 1 });
@@ -21,4 +24,94 @@ it("sends a new link addresses when it has more, and then every minute", () => {
   const later = reported() - atFirst;
   expect(later).toBeGreaterThanOrEqual(2);
   expect(later).toBeLessThanOrEqual(5);
+});
+
+it("pings a validator at least once a minute, in any set", () => {
+  expect([3, 15, 49, 255].map(pingIntervalMs)).toEqual([5_000, 15_000, 50_000, 60_000]);
+});
+
+describe("eleven validators that relay their votes", () => {
+  /** Past the greetings, and before the first beat. `isLost` is asked for each frame from then on. */
+  function relaying(isLost = (_to: string, _type: string | undefined) => false, fullNodes = 0) {
+    let isStarted = false;
+    const network = new DriverNetwork({
+      validators: 11,
+      fullNodes,
+      parameters: { emptyBlockIntervalMs: 1_000 },
+      consensus: { voteRelay: "leader" },
+      delayMs: (_from, to, frame) =>
+        isStarted && frame !== undefined && isLost(to, frameTypeOf(frame)) ? undefined : 2,
+    });
+    network.start();
+    network.untilHeight(2);
+    isStarted = true;
+    return network;
+  }
+  const sent = ({ metrics }: TestNode, type: string): number =>
+    metrics.value("p2p_messages_total", { direction: "out", type });
+  const linkOf = (node: TestNode, to: TestNode) => node.node.driver.peers.get(to.options.id);
+
+  it("send status and ping to five at a time, and reach each in turn", () => {
+    const network = relaying();
+    const node = network.at(0);
+    const [statuses, pings] = [sent(node, "status"), sent(node, "ping")];
+    network.run(10_000);
+    expect([sent(node, "status") - statuses, sent(node, "ping") - pings]).toEqual([10, 10]);
+    const samples = node.node.driver.peers.all().map(({ rttSamples }) => rttSamples);
+    expect(samples).toEqual(Array(10).fill(9));
+  });
+
+  it("ping all once a round has failed", () => {
+    const network = relaying((_to, type) => type === "proposal");
+    const pings = sent(network.at(0), "ping");
+    network.run(5_000);
+    expect(sent(network.at(0), "ping") - pings).toBe(10);
+  });
+
+  it("send each height to a full node and to a validator of version 3", () => {
+    const network = relaying(undefined, 1);
+    const [node, old, current, full] = [0, 1, 2, 11].map((index) => network.at(index)) as [
+      TestNode,
+      TestNode,
+      TestNode,
+      TestNode,
+    ];
+    Object.assign(linkOf(node, old)?.peer ?? {}, { version: 3 });
+    network.untilHeight(4);
+    network.run(10);
+    const named = [old, current, full].map((to) => linkOf(to, node)?.namedBlock?.height);
+    expect(named).toEqual([4, 0, 4]);
+  });
+
+  it("send the next height, once, to a validator that reports an old one", () => {
+    const network = relaying();
+    const node = network.at(0);
+    network.at(1).crash();
+    const lagging = network.loosePeer(1);
+    network.until("it is linked", () => lagging.links.length === 10);
+    const status = { height: 0, baseHeight: 1, blockHash: new Uint8Array(32) };
+    lagging.send(node, { type: "status", status });
+    const before = sent(node, "status");
+    network.untilHeight(4);
+    expect(sent(node, "status") - before).toBe(1);
+  });
+
+  it("let one that missed a block catch up without any status", () => {
+    let leftOut: string | undefined;
+    const network = relaying((to, type) => type === "status" || to === leftOut);
+    const [next, afterNext] = [0, 1].map((round) => network.leaderKey(network.at(0), round));
+    const node = network.at(
+      network.nodes.findIndex((_, i) =>
+        [next, afterNext].every((key) => String(key) !== String(network.keyOf(i).publicKey)),
+      ),
+    );
+    leftOut = node.options.id;
+    network.untilHeight(3, ...network.nodes.filter((other) => other !== node));
+    network.run(10);
+    leftOut = undefined;
+    expect(node.height).toBe(2);
+    network.untilHeight(5);
+    expect(node.metrics.value("sync_blocks_total", {})).toBeGreaterThan(0);
+    network.checkSafety();
+  });
 });

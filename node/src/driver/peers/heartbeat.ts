@@ -1,8 +1,16 @@
-// What every peer gets regularly: this node's status, a ping, and the addresses known here. With the addresses, a
-// node needs only a few peers to start from.
+// Sends this node's status after each block, and regularly a status, a ping and the addresses known here
+// (docs/adr/0073). With the addresses, a node needs only a few peers to start from.
+//
+// Validators get as little of this as they need, because every consensus message shows its sender's height too:
+// - After a block that was relayed to all, only those that lag get a status, and those of an older version.
+// - Each beat goes to a few of them in turn. While the chain is not healthy it goes to all, or to a third of a large
+//   set: timeouts and the clock guard need new samples then.
+// Every other peer gets each status and each beat.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { MAX_PEER_ADDRESSES } from "@timecoin/protocol/types/limits";
+import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer, Store, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
@@ -10,28 +18,50 @@ import { MANY_LINKS } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
-/** A beat every 5 s. */
+const BEAT_MS = 5_000;
 const TICKS_PER_BEAT = 10;
+/** Validators that get one beat of a healthy chain. */
+const VALIDATORS_PER_BEAT = 5;
+/** In the largest sets a beat goes to more, so that each gets one a minute. */
+const MAX_TURNS = 12;
+/** With more than MANY_LINKS links to validators, what all of them should get goes to a third at a time. */
+const LARGE_SET_TURNS = 3;
 /** A link this young gets addresses whenever more are known, so that a new network connects quickly. */
 const NEW_LINK_MS = 30_000;
-/** Older links get them once a minute. */
+/** Older links get them with every twelfth beat that they get. */
 const BEATS_PER_ADDRESS_LIST = 12;
-/** In a large set a validator is pinged every 15 s, which still leaves the clock guard two samples of it. */
-const TURNS = 3;
+/** The first version of the peer protocol that takes a sender's height from its consensus messages. */
+const IMPLIED_HEIGHT_VERSION = 4;
+
+/** In how many beats all validator links get one: on a healthy chain, and otherwise. */
+const slowTurns = (links: number): number =>
+  Math.min(MAX_TURNS, Math.ceil(links / VALIDATORS_PER_BEAT));
+const fastTurns = (links: number): number => (links > MANY_LINKS ? LARGE_SET_TURNS : 1);
+
+/** The longest time between two pings to a validator, for a node with this many links to validators. */
+export const pingIntervalMs = (links: number): number => BEAT_MS * slowTurns(links);
 
 export interface HeartbeatOptions {
   readonly clock: Pick<Clock, "nowMs">;
   readonly store: Pick<Store, "base">;
   readonly transport: Pick<Transport, "known" | "learn">;
-  readonly chain: Pick<ChainState, "head" | "selfIndex">;
+  readonly chain: Pick<ChainState, "head" | "selfIndex" | "validators" | "lastCommit">;
+  readonly core: Pick<CoreView, "round">;
   readonly peers: PeerBook;
   readonly outbound: Outbound;
   readonly roundTrips: { ping(peer: Peer): void };
+  readonly clocks: { readonly isGood: boolean };
+  readonly isHeadRecent: () => boolean;
 }
 
 export class Heartbeat implements Feature<"peers"> {
   readonly #options: HeartbeatOptions;
+  /** The peers that have reported an old height since the last block. At most one entry per link. */
+  readonly #lagging = new Set<string>();
   #ticks = 0;
+  /** How far the turns have moved through the validators. */
+  #offset = 0;
+  #wasRelayed = false;
 
   constructor(options: HeartbeatOptions) {
     this.#options = options;
@@ -41,9 +71,18 @@ export class Heartbeat implements Feature<"peers"> {
     this.#options.transport.learn(addresses, sender.id);
   }
 
+  /** A peer that is catching up gets the next status, so that it knows how far it has to go. */
+  onStatus(sender: Peer, height: Height): void {
+    if (height + 1 < this.#options.chain.head.height) this.#lagging.add(sender.id);
+  }
+
+  onDisconnect(peerId: string): void {
+    this.#lagging.delete(peerId);
+  }
+
   onTick(): void {
     this.#ticks++;
-    if (this.#ticks % TICKS_PER_BEAT === 0) this.#beat(this.#ticks / TICKS_PER_BEAT);
+    if (this.#ticks % TICKS_PER_BEAT === 0) this.#beat();
   }
 
   sendStatus(peer: Peer): void {
@@ -52,11 +91,14 @@ export class Heartbeat implements Feature<"peers"> {
 
   /**
    * Sends the status after a commit.
-   * @param wasRelayed the leader has sent the commit to all validators, so they get the status in turns.
+   * @param wasRelayed the commit certificate was sent to all validators, so none waits for this status.
    */
   announceHeight(wasRelayed: boolean): void {
-    const { peers, chain, outbound } = this.#options;
-    outbound.toEach(wasRelayed ? this.#inTurn(chain.head.height) : peers.all(), this.#status());
+    const { peers, outbound } = this.#options;
+    const receivers = wasRelayed ? this.#needingStatus() : peers.all();
+    if (receivers.length > 0) outbound.toEach(receivers, this.#status());
+    this.#lagging.clear();
+    this.#wasRelayed = wasRelayed;
   }
 
   sendAddresses(peer: Peer): void {
@@ -67,27 +109,51 @@ export class Heartbeat implements Feature<"peers"> {
     if (addresses.length > 0) outbound.to(peer.id, { type: "peers", addresses });
   }
 
-  #beat(beat: number): void {
+  #needingStatus(): readonly PeerState[] {
+    const { peers, chain } = this.#options;
+    const turn = chain.head.height + (chain.selfIndex ?? 0);
+    const turns = fastTurns(peers.validators().length);
+    return peers.all().filter(({ peer, validatorIndex }) => {
+      if (validatorIndex === undefined || this.#lagging.has(peer.id)) return true;
+      return peer.version < IMPLIED_HEIGHT_VERSION && (turn + validatorIndex) % turns === 0;
+    });
+  }
+
+  #beat(): void {
     const { peers, outbound, clock, transport, roundTrips } = this.#options;
-    const isListDue = beat % BEATS_PER_ADDRESS_LIST === 0;
-    const receivers = isListDue ? peers.all() : this.#inTurn(beat);
+    const others = peers.all().filter(({ validatorIndex }) => validatorIndex === undefined);
+    const receivers = [...this.#nextValidators(), ...others];
     outbound.toEach(receivers, this.#status());
-    const known = transport.known().length;
-    for (const { peer, addressesSent } of receivers) {
+    const known = Math.min(MAX_PEER_ADDRESSES, transport.known().length);
+    for (const state of receivers) {
+      const { peer, addressesSent } = state;
       roundTrips.ping(peer);
+      state.beatsSent++;
+      const isListDue = state.beatsSent % BEATS_PER_ADDRESS_LIST === 0;
       const isNew = clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS;
       if (isListDue || (isNew && known > addressesSent)) this.sendAddresses(peer);
     }
   }
 
-  /** All peers. With more than MANY_LINKS validators, each validator only in every third turn. */
-  #inTurn(turn: number): readonly PeerState[] {
+  /** Each node goes through the set from its own index on, so that each validator hears from some in every beat. */
+  #nextValidators(): readonly PeerState[] {
     const { peers, chain } = this.#options;
-    if (peers.validators().length <= MANY_LINKS) return peers.all();
-    const own = turn + (chain.selfIndex ?? 0);
-    return peers
-      .all()
-      .filter(({ validatorIndex: index }) => index === undefined || (own + index) % TURNS === 0);
+    const { length } = chain.validators;
+    const distanceOf = ({ validatorIndex = 0 }: PeerState): number =>
+      (validatorIndex + length - (chain.selfIndex ?? 0)) % length;
+    const links = peers.validators().toSorted((a, b) => distanceOf(a) - distanceOf(b));
+    if (links.length === 0) return [];
+    const turns = this.#isHealthy() ? slowTurns(links.length) : fastTurns(links.length);
+    const first = this.#offset % links.length;
+    this.#offset = first + Math.ceil(links.length / turns);
+    return [...links, ...links].slice(first, this.#offset);
+  }
+
+  /** Blocks are relayed and decided in their first round, and this node's clock agrees with the others. */
+  #isHealthy(): boolean {
+    const { chain, core, clocks, isHeadRecent } = this.#options;
+    const isInFirstRounds = chain.lastCommit?.round === 0 && core.round === 0;
+    return this.#wasRelayed && isInFirstRounds && isHeadRecent() && clocks.isGood;
   }
 
   #status(): Message {

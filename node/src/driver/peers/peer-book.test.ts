@@ -32,4 +32,15 @@ describe("the peer book", () => {
     peers.connected(peerOf(4));
     expect(peers.get("p4")?.validatorIndex).toBe(2);
   });
+
+  it("raises a validator's height by its consensus messages, and keeps the block that it has named", () => {
+    const peers = new PeerBook(setOf(1, 2, 3, 4));
+    for (const byte of [1, 9]) peers.connected(peerOf(byte));
+    const status = { height: 5, baseHeight: 1, blockHash: key(0) };
+    peers.claim("p1", status);
+    expect([7, 7, 6].map((height) => peers.reached("p1", height))).toEqual([true, false, false]);
+    expect(peers.get("p1")).toMatchObject({ height: 7, decidedHeight: 7, namedBlock: status });
+    expect(peers.reached("p9", 7)).toBe(false);
+    expect(peers.highest()).toBe(7);
+  });
 });

@@ -13,9 +13,10 @@ export class PeerState {
   validatorIndex: number | undefined;
   /** Whether it votes at the current height or at the next one. */
   isVoter = false;
+  /** The height of its last block, as its status or a later consensus message shows. */
   height = 0;
-  /** The hash of its last block, as it claims. */
-  blockHash: Uint8Array | undefined;
+  /** The last block that it has named in a status. */
+  namedBlock: Pick<StatusMessage, "height" | "blockHash"> | undefined;
   /** Whether it has sent a status yet. */
   claimed = false;
   /** The first height that it claimed on this link. */
@@ -33,6 +34,7 @@ export class PeerState {
   rttRecentMs: readonly number[] = [];
   /** How many addresses it was last sent. */
   addressesSent = 0;
+  beatsSent = 0;
   pingSent: { readonly nonce: number; readonly atMs: number } | undefined;
 
   constructor(peer: Peer, validatorIndex: number | undefined) {
@@ -47,6 +49,9 @@ export class PeerBook {
   #nextOf: ReadonlyMap<string, number>;
   #validators: ValidatorSet;
   #next: ValidatorSet;
+  /** Nearly every message reads these lists, so they are kept until a link or a set changes. */
+  #all: readonly PeerState[] | undefined;
+  #validatorLinks: readonly PeerState[] | undefined;
 
   constructor(validators: ValidatorSet, next: ValidatorSet = validators) {
     this.#validators = validators;
@@ -63,12 +68,19 @@ export class PeerBook {
     this.#validatorOf = indexByNodeKey(validators);
     this.#nextOf = indexByNodeKey(next);
     for (const state of this.#peers.values()) this.#classify(state);
+    this.#changed();
   }
 
   connected(peer: Peer): void {
     const state = new PeerState(peer, undefined);
     this.#classify(state);
     this.#peers.set(peer.id, state);
+    this.#changed();
+  }
+
+  #changed(): void {
+    this.#all = undefined;
+    this.#validatorLinks = undefined;
   }
 
   #classify(state: PeerState): void {
@@ -79,6 +91,7 @@ export class PeerBook {
 
   disconnected(peerId: string): void {
     this.#peers.delete(peerId);
+    this.#changed();
   }
 
   get(peerId: string): PeerState | undefined {
@@ -86,11 +99,13 @@ export class PeerBook {
   }
 
   all(): readonly PeerState[] {
-    return [...this.#peers.values()];
+    this.#all ??= [...this.#peers.values()];
+    return this.#all;
   }
 
   validators(): readonly PeerState[] {
-    return this.all().filter((state) => state.validatorIndex !== undefined);
+    this.#validatorLinks ??= this.all().filter((state) => state.validatorIndex !== undefined);
+    return this.#validatorLinks;
   }
 
   /** The peers that claim to have the block of `height`, validators first. */
@@ -113,11 +128,23 @@ export class PeerBook {
     const state = this.#peers.get(peerId);
     if (state === undefined) return;
     state.height = status.height;
-    state.blockHash = status.blockHash;
+    state.namedBlock = status;
     state.claimed = true;
     state.firstHeight ??= status.height;
     state.baseHeight = status.baseHeight;
     this.decided(peerId, status.height);
+  }
+
+  /**
+   * A validator has sent a consensus message of the height after `height`, so it has that block. True if that raises
+   * its height. By lying it gains no more than by a false status.
+   */
+  reached(peerId: string, height: Height): boolean {
+    this.decided(peerId, height);
+    const state = this.#peers.get(peerId);
+    if (state?.validatorIndex === undefined || height <= state.height) return false;
+    state.height = height;
+    return true;
   }
 
   decided(peerId: string, height: Height): void {

@@ -2,11 +2,12 @@
 // validator that has just left can still complete the last certificate, and one that is about to enter is heard. A
 // validator may forward what any other has signed.
 
-import { type MessageType } from "@timecoin/protocol/codec/frames";
+import type { Message, MessageType } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { HashHex, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
+import type { MessageOf } from "../feature.ts";
 
 const OF_VOTERS = [
   "vote",
@@ -19,6 +20,22 @@ const OF_VOTERS = [
 /** The message types that are accepted from validators only. */
 export type OfVoters = (typeof OF_VOTERS)[number];
 export const IS_OF_VOTERS: ReadonlySet<MessageType | undefined> = new Set(OF_VOTERS);
+
+export const isOfVoters = (message: Message): message is MessageOf<OfVoters> =>
+  IS_OF_VOTERS.has(message.type);
+
+export function heightOf(message: MessageOf<OfVoters>): Height {
+  switch (message.type) {
+    case "vote":
+      return message.vote.height;
+    case "proposal":
+    case "compactProposal":
+      return message.proposal.proposal.height;
+    case "certificate":
+    case "roundCertificate":
+      return message.certificate.height;
+  }
+}
 
 export class VoterLinks {
   readonly #chain: Pick<ChainState, "head" | "validators" | "validatorsAt">;

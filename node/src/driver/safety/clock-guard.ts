@@ -18,15 +18,16 @@
 import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import type { UnixMs, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Clock, Log, Metrics } from "../../ports.ts";
+import { pingIntervalMs } from "../peers/heartbeat.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { SignHold } from "./sign-hold.ts";
 
 const SAMPLES = 4;
 /**
- * Six pings, or two in a large set, so five lost pongs cost no verdict. In this time a bad quartz (100 ppm) drifts by
- * 3 ms.
+ * A sample counts this long, or for two ping intervals if that is longer, so a lost pong costs no verdict. In the
+ * longest time, two minutes, a bad quartz (100 ppm) drifts by 12 ms.
  */
-const MAX_SAMPLE_AGE_MS = 30_000;
+const SAMPLE_AGE_MS = 30_000;
 
 export interface ClockOffset {
   readonly power: number;
@@ -99,11 +100,11 @@ const SLEW_MS = 20;
 const isOneClock = (a: Sample, b: Sample): boolean =>
   Math.abs(a.aheadMs - b.aheadMs) <= (a.roundTripMs + b.roundTripMs) / 2 + SLEW_MS;
 
-/** The first of those with the shortest round trip that are not too old. */
-function quickest(samples: readonly Sample[], nowMs: number): Sample | undefined {
+/** The first of those with the shortest round trip that came at `sinceMs` or later. */
+function quickest(samples: readonly Sample[], sinceMs: number): Sample | undefined {
   let best: Sample | undefined;
   for (const sample of samples) {
-    if (nowMs - sample.atMs > MAX_SAMPLE_AGE_MS) continue;
+    if (sample.atMs < sinceMs) continue;
     if (best === undefined || sample.roundTripMs < best.roundTripMs) best = sample;
   }
   return best;
@@ -133,6 +134,11 @@ export class ClockGuard {
   /** The median of the proven offsets; undefined while too few validators are heard. */
   get offsetMs(): number | undefined {
     return this.#offsetMs;
+  }
+
+  /** False once the clock is far enough off for a warning. */
+  get isGood(): boolean {
+    return this.#verdict === "good";
   }
 
   /** A pong that has just arrived, and what it says of the peer's clock. */
@@ -166,11 +172,12 @@ export class ClockGuard {
     const { clock, peers } = this.#options;
     const nowMs = clock.monotonicMs();
     const wallMs = clock.nowMs() - nowMs;
+    const maxAgeMs = Math.max(SAMPLE_AGE_MS, 2 * pingIntervalMs(peers.validators().length));
     const offsets: ClockOffset[] = [];
     for (const [peerId, samples] of this.#samples) {
       const index = peers.get(peerId)?.validatorIndex;
       const power = index === undefined ? 0 : (validators[index]?.power ?? 0);
-      const best = quickest(samples, nowMs);
+      const best = quickest(samples, nowMs - maxAgeMs);
       if (best === undefined || power === 0) continue;
       const offsetMs = Math.round(provenOffsetMs(best.aheadMs - wallMs, best.roundTripMs));
       offsets.push({ power, offsetMs });

@@ -120,9 +120,10 @@ export class ForkWatch {
 
   /** Checks the last block that a peer claims in its status. */
   claimed(state: PeerState): void {
-    const { height, blockHash } = state;
+    if (state.namedBlock === undefined) return;
+    const { height, blockHash } = state.namedBlock;
     const { head } = this.#options.chain;
-    if (blockHash === undefined || height < 1 || height > head.height) return;
+    if (height < 1 || height > head.height) return;
     if (this.#isTooOld(height) || this.#isOurs(height, blockHash)) return;
     // A peer must prove one claim before it may make another.
     const { requester } = this.#options;
@@ -136,7 +137,8 @@ export class ForkWatch {
   /** The head has moved: a peer may have claimed another block at this height before. */
   headMoved(): void {
     const { chain, peers } = this.#options;
-    for (const state of peers.all()) if (state.height === chain.head.height) this.claimed(state);
+    for (const state of peers.all())
+      if (state.namedBlock?.height === chain.head.height) this.claimed(state);
   }
 
   onBlocks(peer: Peer, request: BlockRequest, blocks: readonly CertifiedBlock[]): void {
@@ -198,7 +200,7 @@ export class ForkWatch {
     return height <= head.height - evidenceAgeBlocks;
   }
 
-  /** Avoids reading a block if it can, because this runs for every peer at every height. */
+  /** Avoids reading a block if it can, because this runs for every status. */
   #isOurs(height: Height, blockHash: Uint8Array): boolean {
     const { chain, store } = this.#options;
     const { head } = chain;
