@@ -142,6 +142,25 @@ describe("NodeCollector", () => {
     expect([collector.listOf("n"), collector.hasAsked("n")]).toEqual([undefined, false]);
   });
 
+  it("pays through the same member while it is up to date, whoever has the most blocks", async () => {
+    let first = { height: 10, lastCommitAtMs: 20_000 };
+    const others = { height: 11, lastCommitAtMs: 22_000 };
+    const { collector } = bench({
+      status: async ({ address }) => ({
+        ...RESPONSE,
+        ...(address === "10.0.0.0" ? first : others),
+        membersHash: membersDigest([]),
+      }),
+      rpc: ({ address }): RpcClient => ({ url: address, call: async () => undefined }),
+    });
+    collector.track("n", targets(4));
+    await collector.askRound("n");
+    expect(collector.clientOf("n")?.url).toBe("10.0.0.0");
+    first = { height: 5, lastCommitAtMs: 10_000 };
+    await collector.askRound("n");
+    expect(collector.clientOf("n")?.url).toBe("10.0.0.1");
+  });
+
   it("gives no response of another pod of the member", async () => {
     const { collector } = bench();
     collector.track("n", targets(1));

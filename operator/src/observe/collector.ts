@@ -195,11 +195,18 @@ export class NodeCollector {
     return reportedSigners([...responses], this.#options.clock.monotonicMs() - maxAgeMs);
   }
 
-  /** A client for the member with the most blocks, among those that agree on the validators. Undefined while too few agree. */
+  /**
+   * A client for payments; undefined while too few members agree on the validators. Under load only the node that
+   * accepted a payment reports it as pending. So this is always the first member that agrees and is up to date.
+   */
   clientOf(networkKey: string): RpcClient | undefined {
     const tracked = this.#networks.get(networkKey);
-    const [source] = tracked === undefined ? [] : agreeingIn(tracked);
-    return source === undefined ? undefined : this.#options.probe.rpc(source.target);
+    const agreeing = tracked === undefined ? [] : agreeingIn(tracked);
+    const [newest] = agreeing;
+    if (tracked === undefined || newest === undefined) return undefined;
+    const current = agreeing.filter(({ status }) => isUpToDate(status, newest.status));
+    const first = tracked.targets.find((target) => current.some((each) => each.target === target));
+    return this.#options.probe.rpc(first ?? newest.target);
   }
 
   /** A client for each member that runs, by its name. */
@@ -282,6 +289,18 @@ export class NodeCollector {
       finality,
     };
   }
+}
+
+/** Members are probed at different moments, so a few blocks less do not mean that one lags. */
+const MAX_COMMIT_GAP_MS = 5_000;
+/** A member that is catching up commits old blocks all the time. */
+const MAX_HEIGHT_GAP = 100;
+
+function isUpToDate(own: NodeResponse, newest: NodeResponse): boolean {
+  if (own.height === newest.height) return true;
+  if (own.lastCommitAtMs === undefined || newest.lastCommitAtMs === undefined) return false;
+  const gapMs = Math.abs(newest.lastCommitAtMs - own.lastCommitAtMs);
+  return gapMs <= MAX_COMMIT_GAP_MS && newest.height - own.height <= MAX_HEIGHT_GAP;
 }
 
 const agreeingIn = ({ targets, responses }: Tracked, sinceMs = Number.NEGATIVE_INFINITY) =>
