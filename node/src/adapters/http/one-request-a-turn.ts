@@ -1,7 +1,7 @@
 // Wraps a connection so that the HTTP server handles one request per event loop iteration. Node
 // reads 64 KiB at once and handles every pipelined request in it, up to 2,000, before anything
-// else; 32 such connections could halt a chain. The input is split at the end of each header block,
-// so bodies stay whole and the rest of the node runs between requests.
+// else; 32 such connections could halt a chain. Input with several header blocks is split after the
+// first, so bodies stay whole and the rest of the node runs between requests.
 
 import type { Socket } from "node:net";
 import { SocketFront } from "./socket-front.ts";
@@ -13,6 +13,7 @@ export class OneRequestATurn extends SocketFront {
   readonly remotePort: number | undefined;
   /** More data follows the request that was just passed on. */
   #hasMore = false;
+  #isPaused = false;
 
   constructor(socket: Socket) {
     super(socket);
@@ -33,14 +34,22 @@ export class OneRequestATurn extends SocketFront {
     this.end(() => this.destroy());
   }
 
+  /** Stops or resumes reading from the socket. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    if (isPaused) this.socket.pause();
+    else this.resumeReading();
+  }
+
   protected override isHeld(): boolean {
-    return this.#hasMore;
+    return this.#hasMore || this.#isPaused;
   }
 
   protected override received(chunk: Buffer): void {
-    const headEnd = chunk.indexOf(HEAD_END);
-    const sizeBytes = headEnd < 0 ? chunk.length : headEnd + HEAD_END.length;
-    if (sizeBytes < chunk.length) {
+    const headEnd = chunk.indexOf(HEAD_END) + HEAD_END.length;
+    const hasSeveral = headEnd >= HEAD_END.length && chunk.includes(HEAD_END, headEnd);
+    const sizeBytes = hasSeveral ? headEnd : chunk.length;
+    if (hasSeveral) {
       this.#hasMore = true;
       this.socket.unshift(chunk.subarray(sizeBytes));
       setImmediate(() => {
