@@ -18,7 +18,9 @@ import type { CertifiedBlock, OutPoint, Transaction } from "@timecoin/protocol/t
 import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import { CommitListeners } from "../src/rpc/commit-listeners.ts";
 import type { NodeFacts, SignerFacts } from "../src/rpc/node-facts.ts";
+import { PaymentQueue } from "../src/rpc/payment-queue.ts";
 
 export const VALIDATOR = generateKeyPair(new Uint8Array(32).fill(1));
 export const NODE = generateKeyPair(new Uint8Array(32).fill(2));
@@ -47,6 +49,8 @@ export const outPointKey = ({ txid, index }: OutPoint): string => `${toHex(txid)
 /** 32 bytes that name a number. */
 export const fakeHash = (n: number): Uint8Array => new Uint8Array(32).fill(n);
 
+const ignore = (): void => {};
+
 export class FakeNode {
   readonly genesis = fakeGenesis();
   readonly genesisHash = genesisHashOf(this.genesis);
@@ -54,7 +58,12 @@ export class FakeNode {
   readonly pending = new Map<string, Transaction>();
   readonly utxos: Utxo[] = [];
   readonly ejected: Ejected[] = [];
-  readonly listeners = new Set<(height: number) => void>();
+  readonly listeners = new CommitListeners();
+  /** The admission window is open while fewer transactions are pending. */
+  windowTxs = Number.POSITIVE_INFINITY;
+  skipsQueue: (transaction: Transaction) => boolean = () => false;
+  /** The clock of the payment queue. */
+  monotonicMs = 0;
   /** The result of `submit`, which admits by default. */
   submit: (transaction: Transaction) => Result<Uint8Array> = (transaction) => {
     const txid = txidOf(transaction.body);
@@ -76,6 +85,23 @@ export class FakeNode {
     head: () => this.head(),
     store: this.store(),
     mempool: this.mempool(),
+    admission: {
+      windowBytes: 4_096,
+      pendingBytes: 0,
+      isOpen: () => this.pending.size < this.windowTxs,
+      skipsQueue: (transaction) => this.skipsQueue(transaction),
+      retryAfterMs: () => 1_500,
+    },
+    paymentQueue: new PaymentQueue({
+      isOpen: () => this.pending.size < this.windowTxs,
+      onCommit: (listener) => this.listeners.onCommit(listener),
+      stopping: this.stopping.signal,
+      maxWaitMs: 2_000,
+      maxSlots: 6,
+      maxSlotsPerAddress: 4,
+      monotonicMs: () => this.monotonicMs,
+      metrics: { count: ignore, gauge: ignore, observe: ignore },
+    }),
     submit: (transaction) => this.submit(transaction),
     peers: () => [
       {
@@ -106,10 +132,8 @@ export class FakeNode {
       self: 0,
     }),
     signer: () => this.signer,
-    onCommit: (listener) => {
-      this.listeners.add(listener);
-      return () => this.listeners.delete(listener);
-    },
+    onCommit: (listener) => this.listeners.onCommit(listener),
+    onFinal: (txid, listener) => this.listeners.onFinal(txid, listener),
   };
 
   private store(): NodeFacts["store"] {
@@ -173,7 +197,7 @@ export class FakeNode {
       proposer: VALIDATOR.publicKey,
       timestampMs: GENESIS_TIME_MS + height * 1000,
     };
-    this.blocks.push({
+    const certified: CertifiedBlock = {
       block: { header, lastCommit: undefined, evidence: [], transactions },
       certificate: {
         type: 2,
@@ -183,9 +207,11 @@ export class FakeNode {
         signers: [true],
         signatures: [new Uint8Array(64)],
       },
-    });
-    for (const { body } of transactions) this.pending.delete(toHex(txidOf(body)));
-    for (const listener of this.listeners) listener(height);
+    };
+    this.blocks.push(certified);
+    const txids = transactions.map(({ body }) => txidOf(body));
+    for (const txid of txids) this.pending.delete(toHex(txid));
+    this.listeners.notify(certified, txids);
   }
 
   private head() {

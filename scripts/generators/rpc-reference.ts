@@ -1,9 +1,11 @@
 // docs/reference/rpc.md: every JSON-RPC method of the node.
 
 import { HTTP_LIMITS } from "@timecoin/node/internal/adapters/http/http-server";
+import { PAUSE_LIMITS } from "@timecoin/node/internal/adapters/http/paused-connections";
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
+import { SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/payment-queue";
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
 import { schemaTable } from "./json-schema.ts";
@@ -33,7 +35,7 @@ A node that joins by snapshot opens the RPC port only afterwards.
 
 | status | when |
 | --- | --- |
-| 200 | every JSON-RPC response, including errors |
+| 200 | every JSON-RPC response, including errors. It has a \`Retry-After\` header if a payment got \`RPC_BUSY\` |
 | 204 | the request holds only notifications |
 | 400 | the body is compressed, or is not UTF-8 |
 | 403 | the Host header is not an allowed name (\`rpc.hostNames\`) |
@@ -60,6 +62,9 @@ Limits that name a key can be [configured](config.md). The others are fixed.
 | size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
 | all unread responses | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
 | calls that wait in \`waitfortransaction\` | 256, else \`RPC_BUSY\` |
+| time that a request's payments wait for the admission window | \`rpc.admissionWaitMs\`, then \`RPC_BUSY\` |
+| requests that wait for the window, in total and per IP address | a quarter of \`rpc.maxConnections\`, half of \`rpc.maxPerAddress\`, else \`RPC_BUSY\`. Each started ${SLOT_CHARACTERS / 1024} KiB of a body counts as one |
+| a connection whose payments were refused without a wait is not read for | ${PAUSE_LIMITS.requestMs} ms plus ${PAUSE_LIMITS.callMs} ms a payment, after the pauses of other connections; at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s |
 
 Calls run one at a time, also within a batch, and client addresses take turns. Each call is followed by a pause of the same length, so RPC uses at most about half of the processor. The operations and admin listeners each allow ${maxConnections} connections, and ${maxPerAddress} per address.
 `;
@@ -107,7 +112,7 @@ export function rpcReference(): string {
     STATUS,
     LIMITS,
     "## Errors\n",
-    "`error.data` holds the stable `code` and the `action` to take; see [errors.md](errors.md).\n",
+    "`error.data` holds the stable `code` and the `action` to take; see [errors.md](errors.md). A payment that gets `RPC_BUSY` also has `retryAfterMs` there; see [A busy network](../operations/busy-network.md).\n",
     `${table(["number", "codes"], numbers)}\n`,
   ].join("\n");
 }

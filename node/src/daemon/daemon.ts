@@ -35,6 +35,7 @@ import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Reloaded } from "../ops/admin-facts.ts";
 import type { Transport, Verifier } from "../ports.ts";
+import { CommitListeners } from "../rpc/commit-listeners.ts";
 import { buildVersion } from "./build-version.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { checkDataFormats } from "./data-formats.ts";
@@ -46,7 +47,7 @@ import { openControl, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts";
 import { openTransport, protectValidators } from "./open-transport.ts";
-import { CommitListeners, rpcFacts } from "./rpc-facts.ts";
+import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { nodeStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
@@ -280,14 +281,14 @@ function assemble(
     onFatal,
     ...haltMarkers(opened),
     signedElsewhere: opened.signedElsewhere,
-    onCommit: (certified) => {
+    onCommit: (certified, { txids }) => {
       const { height } = certified.block.header;
       lifecycle.lastCommitAtMs = Date.now();
       if (height === opened.trust?.height) forgetTrust(config.dataDir);
       upkeep.committed(height);
       signers.add(certified);
       protectValidators(transport, chain);
-      commits.notify(height);
+      commits.notify(certified, txids);
       if (height === config.consensus.stopHeight)
         log.warn({ height }, "consensus.stopHeight is reached: no further block is committed");
     },
@@ -315,7 +316,17 @@ function assemble(
   return {
     node,
     status,
-    facts: rpcFacts({ ...about, ...node, store, isCaughtUp, commits, stopping, bans }),
+    facts: rpcFacts({
+      ...about,
+      ...node,
+      store,
+      isCaughtUp,
+      commits,
+      stopping,
+      bans,
+      metrics,
+      limits: config.rpc,
+    }),
   };
 }
 

@@ -8,7 +8,6 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import type { MempoolEntry } from "../mempool/rate-order.ts";
 import { formatOfWaiting, type HandOverOptions, handOver, takeOver } from "./hand-over.ts";
-import { CommitListeners } from "./rpc-facts.ts";
 
 /** Its payload is its name. */
 const named = (name: string): Transaction => ({
@@ -20,7 +19,7 @@ function stopping(...ids: string[]) {
   const dataDir = mkdtempSync(join(tmpdir(), "timecoin-stop-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
   const pool = new Set(ids);
-  const commits = new CommitListeners();
+  const listeners = new Set<(height: number) => void>();
   const clock = new VirtualClock();
   const warn = vi.fn();
   const submitted: string[] = [];
@@ -37,7 +36,12 @@ function stopping(...ids: string[]) {
         return ok(new Uint8Array());
       },
     },
-    facts: { onCommit: (listener) => commits.add(listener) },
+    facts: {
+      onCommit(listener) {
+        listeners.add(listener);
+        return () => listeners.delete(listener);
+      },
+    },
     clock,
     log: { info: () => undefined, warn },
   };
@@ -49,7 +53,7 @@ function stopping(...ids: string[]) {
     warn,
     block(id: string): void {
       pool.delete(id);
-      commits.notify(1);
+      for (const listener of listeners) listener(1);
     },
     isOver: () => Promise.race([stopped, new Promise((done) => setImmediate(done, false))]),
     /** What a start submits. */

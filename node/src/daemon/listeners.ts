@@ -1,10 +1,12 @@
 // The daemon's HTTP listeners: operations, RPC, and the admin API over TLS. Each has its own port
 // and connection slots, so that the clients of one cannot exhaust another.
 
+import type { RequestListener } from "node:http";
 import { type InvariantError, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
+import { PausedConnections } from "../adapters/http/paused-connections.ts";
 import type { NodeLog } from "../adapters/log.ts";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import { systemClock, threadCpuMs } from "../adapters/system-clock.ts";
@@ -55,14 +57,18 @@ export interface RpcOptions extends Tools {
   readonly crash: (error: InvariantError) => void;
 }
 
-const rpcAppOf = ({ config, log, ...options }: RpcOptions) =>
-  createRpcApp({
+function rpcAppOf({ config, log, ...options }: RpcOptions): RequestListener {
+  const monotonicMs = (): number => systemClock.monotonicMs();
+  const paused = new PausedConnections(monotonicMs);
+  return createRpcApp({
     ...options,
     ...config.rpc,
     log: log.child({ part: "rpc" }),
-    monotonicMs: () => systemClock.monotonicMs(),
+    monotonicMs,
     cpuMs: threadCpuMs,
+    slowDown: (socket, refusedCalls) => paused.pause(socket, refusedCalls),
   });
+}
 
 export async function openRpc(options: RpcOptions): Promise<HttpListener> {
   return await listenHttp(rpcAppOf(options), { what: "RPC", ...options.config.rpc });

@@ -4,12 +4,15 @@
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Driver } from "../driver/driver.ts";
-import type { LastingSigner } from "../ports.ts";
+import type { LastingSigner, Metrics } from "../ports.ts";
+import type { CommitListeners } from "../rpc/commit-listeners.ts";
 import type { ConsensusFacts, NodeFacts } from "../rpc/node-facts.ts";
+import { PaymentQueue } from "../rpc/payment-queue.ts";
+import { RecentBlocks } from "../rpc/recent-blocks.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 
@@ -19,20 +22,8 @@ export interface RpcFactsOptions
   readonly driver: Driver;
   readonly signer: Pick<LastingSigner, "publicKey" | "isLost"> | undefined;
   readonly commits: CommitListeners;
-}
-
-/** Commit subscribers; their number is bounded by the RPC's limit on waiting calls. */
-export class CommitListeners {
-  readonly #listeners = new Set<(height: Height) => void>();
-
-  add(listener: (height: Height) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
-
-  notify(height: Height): void {
-    for (const listener of this.#listeners) listener(height);
-  }
+  readonly limits: NodeConfig["rpc"];
+  readonly metrics: Metrics;
 }
 
 export function rpcFacts({
@@ -40,11 +31,26 @@ export function rpcFacts({
   driver,
   signer,
   commits,
+  limits,
+  metrics,
   ...options
 }: RpcFactsOptions): NodeFacts {
   const startedAtMs = systemClock.monotonicMs();
   return {
     ...options,
+    store: withRecentBlocks(options.store, commits),
+    admission: driver.admission,
+    paymentQueue: new PaymentQueue({
+      isOpen: () => driver.admission.isOpen(),
+      onCommit: (listener) => commits.onCommit(listener),
+      stopping: options.stopping,
+      maxWaitMs: limits.admissionWaitMs,
+      // A waiting request keeps its connection, so most connections are left for other calls.
+      maxSlots: Math.ceil(limits.maxConnections / 4),
+      maxSlotsPerAddress: Math.ceil(limits.maxPerAddress / 2),
+      monotonicMs: () => systemClock.monotonicMs(),
+      metrics,
+    }),
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
     submit: (transaction) => driver.submit(transaction),
@@ -56,7 +62,22 @@ export function rpcFacts({
         isLost: signer.isLost,
         signsFrom: driver.signing.fromHeight,
       },
-    onCommit: (listener) => commits.add(listener),
+    onCommit: (listener) => commits.onCommit(listener),
+    onFinal: (txid, listener) => commits.onFinal(txid, listener),
+  };
+}
+
+function withRecentBlocks(store: NodeFacts["store"], commits: CommitListeners): NodeFacts["store"] {
+  const recent = new RecentBlocks((height) => store.block(height));
+  commits.onCommit(() => recent.committed());
+  return {
+    base: () => store.base(),
+    block: (height) => recent.block(height),
+    heightOf: (blockHash) => store.heightOf(blockHash),
+    transaction: (txid) => store.transaction(txid),
+    balanceOf: (address) => store.balanceOf(address),
+    utxo: (outPoint) => store.utxo(outPoint),
+    utxosOf: (address, limit, done) => store.utxosOf(address, limit, done),
   };
 }
 

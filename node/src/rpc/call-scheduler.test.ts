@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { CallScheduler } from "./call-scheduler.ts";
+import { CallScheduler, sampled } from "./call-scheduler.ts";
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout"] });
@@ -91,4 +91,17 @@ it("serves clients in rotation, and the calls of each in the order of asking", a
   const greedy = [1, 2, 3, 4].map((n) => call("a", String(n)));
   await Promise.all([...greedy, call("b", "1"), call("c", "1"), call("b", "2")]);
   expect(ran).toEqual(["a1", "a2", "b1", "c1", "a3", "b2", "a4"]);
+});
+
+it("reads the CPU time again only when half a millisecond has passed", () => {
+  let nowMs = 0;
+  const cpuMs = sampled(
+    () => nowMs,
+    () => nowMs,
+  );
+  const readings = [1, 1.25, 1.5, 9].map((atMs) => {
+    nowMs = atMs;
+    return cpuMs();
+  });
+  expect(readings).toEqual([1, 1, 1.5, 9]);
 });

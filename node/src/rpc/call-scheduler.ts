@@ -81,6 +81,22 @@ export class CallScheduler {
   }
 }
 
+const SAMPLE_MS = 0.5;
+
+/**
+ * `cpuMs`, read at most once in SAMPLE_MS. A reading is a system call, and three for each call would
+ * be a seventh of a batch's cost. The result is never more than SAMPLE_MS behind.
+ */
+export function sampled(cpuMs: () => number, monotonicMs: () => number): () => number {
+  let readAtMs = Number.NEGATIVE_INFINITY;
+  let valueMs = 0;
+  return () => {
+    const nowMs = monotonicMs();
+    if (nowMs - readAtMs >= SAMPLE_MS) [readAtMs, valueMs] = [nowMs, cpuMs()];
+    return valueMs;
+  };
+}
+
 /** A few milliseconds' worth of the most expensive items, which are whole transactions. */
 const SLICE = 16;
 

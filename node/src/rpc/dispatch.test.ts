@@ -7,7 +7,7 @@ import { DOUBLE_PRECOMMIT, VALIDATORS } from "@timecoin/protocol/test/sample-mes
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { fail, InvariantError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
-import { beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
 import { CallScheduler } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
@@ -516,6 +516,17 @@ describe("waitfortransaction", () => {
     expect(await reply).toMatchObject({ status: "final", finality: { height: 2 } });
     expect(node.listeners.size).toBe(0);
     expect(places).toBe(1);
+  });
+
+  it("reads nothing from the store while it waits, nor for its response", async () => {
+    const reply = result("waitfortransaction", [txid]);
+    await expect.poll(() => node.listeners.size).toBe(1);
+    const reads = [vi.spyOn(node.facts.store, "transaction"), vi.spyOn(node.facts.store, "block")];
+    node.commit([transfer(2)]);
+    node.commit([transfer(3), transfer(1)]);
+    const answered = await reply;
+    for (const read of reads) expect(read).not.toHaveBeenCalled();
+    expect(answered).toEqual(await result("gettransaction", [txid]));
   });
 
   it("returns at once for a transaction that is already final", async () => {

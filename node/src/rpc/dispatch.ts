@@ -1,16 +1,18 @@
 // JSON-RPC dispatch, independent of HTTP: text in, text out (none for notifications). Each request
 // is scheduled, and every failure becomes an error object. The requests of a batch run in order,
 // and their total response size is bounded. An error without an RPC code is logged and returned as
-// RPC_INTERNAL, so its message never leaves the node.
+// RPC_INTERNAL, so its message never leaves the node. A call that pays goes through the payment
+// queue while the admission window is closed.
 
 import { CodedError, type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
 import type { Log, Metrics } from "../ports.ts";
 import type { CallScheduler } from "./call-scheduler.ts";
-import { errorObject, type RpcErrorObject } from "./error-numbers.ts";
+import { busyError, errorObject, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
 import type { NodeFacts } from "./node-facts.ts";
+import type { BusyReason, Ticket } from "./payment-queue.ts";
 import { MAX_BODY_VALUES } from "./raw-ids.ts";
 import {
   type NoRequest,
@@ -38,6 +40,13 @@ export interface RequestContext extends CallContext {
   readonly buffer: ResponseShare;
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
+  /** Called for each payment that is refused with RPC_BUSY. */
+  readonly onBusy?: (retryAfterMs: number) => void;
+}
+
+/** A request body while its calls run. */
+interface BodyContext extends RequestContext {
+  readonly ticket: Ticket;
 }
 
 /** Parsing a larger body is slow enough to be scheduled like a call. */
@@ -111,21 +120,87 @@ function obstacleTo({ signal, buffer }: RequestContext): Outcome | undefined {
   return refusal("RPC_BUSY", "too many response bytes are waiting to be read by clients");
 }
 
-/** Schedules a call, including the cost of serializing its response. */
-async function run(
-  method: RpcMethod,
-  request: Request,
-  context: RequestContext,
+interface Reply {
+  readonly outcome: Outcome;
+  readonly text: string;
+}
+
+interface Call {
+  readonly method: RpcMethod;
+  readonly request: Request;
+  readonly context: BodyContext;
+}
+
+/** The work of a call's turn, which includes serializing its response. */
+async function replyTo(
+  { method, request, context }: Call,
   options: DispatchOptions,
-): Promise<string> {
-  const { metrics, monotonicMs, turns } = options;
+): Promise<Reply> {
+  const outcome =
+    obstacleTo(context) ?? (await outcomeOf(method, request.params, context, options));
+  return { outcome, text: bounded(request, outcome, context) };
+}
+
+const BUSY_MESSAGES: Readonly<Record<BusyReason, string>> = {
+  full: "the network is busy, and too many payments wait at this node",
+  timeout: "the network is busy",
+  disconnected: "the client disconnected before the call ran",
+  stopping: "the network is busy, and the node stops",
+};
+
+/** Takes no turn, and creates no Error: under a flood most calls end here. */
+function busyReply({ request, context }: Call, reason: BusyReason, facts: NodeFacts): Reply {
+  const retryAfterMs = Math.ceil(facts.admission.retryAfterMs());
+  const outcome = { error: busyError(BUSY_MESSAGES[reason], retryAfterMs) };
+  facts.paymentQueue.countRefusal(reason);
+  context.onBusy?.(retryAfterMs);
+  return { outcome, text: bounded(request, outcome, context) };
+}
+
+/** A call that cannot be judged runs at once, and reports its own error. */
+function skipsQueue({ method, request }: Call, facts: NodeFacts): boolean {
+  try {
+    return method.skipsQueue?.(facts, request.params) ?? true;
+  } catch (cause) {
+    if (cause instanceof InvariantError) throw cause;
+    return true;
+  }
+}
+
+/** Once a payment of a batch has to wait, the later ones wait behind it, or are refused with it. */
+async function replyToPayment(call: Call, options: DispatchOptions): Promise<Reply> {
+  const { facts, turns } = options;
+  const { client, ticket } = call.context;
+  const { waits } = call.method;
+  if (ticket.refusal === undefined && ticket.isQueued !== true) {
+    // The window is checked in the call's own turn, so that no other payment comes in between.
+    const payOrQueue = (): Promise<Reply> | { readonly queued: Promise<void> } =>
+      facts.paymentQueue.mayPay(ticket, () => skipsQueue(call, facts))
+        ? replyTo(call, options)
+        : { queued: facts.paymentQueue.wait(ticket) };
+    const first = await turns.run<Reply | { readonly queued: Promise<void> }>(
+      client,
+      payOrQueue,
+      waits,
+    );
+    if (!("queued" in first)) return first;
+    await first.queued;
+  } else if (ticket.refusal === undefined) await facts.paymentQueue.wait(ticket);
+  if (ticket.refusal !== undefined) return busyReply(call, ticket.refusal, facts);
+  // A wallet method takes a while to build its payment, and must not hold up the queue.
+  if (waits) facts.paymentQueue.leave(ticket);
+  return await turns.run(client, () => replyTo(call, options), waits);
+}
+
+async function run(call: Call, options: DispatchOptions): Promise<string> {
+  const { method, context } = call;
+  const { facts, metrics, monotonicMs, turns } = options;
   const startMs = monotonicMs();
-  const work = async (): Promise<{ readonly outcome: Outcome; readonly text: string }> => {
-    const obstacle = obstacleTo(context);
-    const outcome = obstacle ?? (await outcomeOf(method, request.params, context, options));
-    return { outcome, text: bounded(request, outcome, context) };
-  };
-  const { outcome, text } = await turns.run(context.client, work, method.waits);
+  const pays = method.skipsQueue !== undefined;
+  if (!pays) facts.paymentQueue.leave(context.ticket);
+  const { outcome, text } = await (pays
+    ? replyToPayment(call, options)
+    : turns.run(context.client, () => replyTo(call, options), method.waits));
   const result = "error" in outcome ? outcome.error.data.code : "ok";
   metrics.count("rpc_requests_total", { method: method.name, result });
   metrics.observe("rpc_seconds", (monotonicMs() - startMs) / 1000, { method: method.name });
@@ -134,7 +209,7 @@ async function run(
 
 async function respond(
   request: Request | NoRequest,
-  context: RequestContext,
+  context: BodyContext,
   options: DispatchOptions,
 ): Promise<string | undefined> {
   if ("reason" in request) {
@@ -149,14 +224,14 @@ async function respond(
     });
     return request.isNotification ? undefined : textOf(request.version, request.id, outcome);
   }
-  const text = await run(method, request, context, options);
+  const text = await run({ method, request, context }, options);
   return request.isNotification ? undefined : text;
 }
 
 /** Runs the requests in order, and skips the rest if the client disconnects. */
 async function batch(
   values: readonly unknown[],
-  context: RequestContext,
+  context: BodyContext,
   options: DispatchOptions,
 ): Promise<string | undefined> {
   const responses: string[] = [];
@@ -176,23 +251,39 @@ function batchRefusal(size: number, maxBatch: number): Outcome | undefined {
   return refusal("RPC_BATCH_TOO_LARGE", `${size} requests in a batch, at most ${maxBatch} allowed`);
 }
 
+async function respondToBody(
+  value: unknown,
+  context: BodyContext,
+  options: DispatchOptions,
+): Promise<string | undefined> {
+  if (!Array.isArray(value)) return await respond(readRequest(value), context, options);
+  const refused = batchRefusal(value.length, options.maxBatch);
+  if (refused === undefined) return await batch(value, context, options);
+  return context.readsBatchesAsVersion1 === true
+    ? `[${textOf("1", null, refused)}]`
+    : textOf("2", null, refused);
+}
+
 /** The response to a request body, or undefined if it holds only notifications. */
 export async function dispatch(
   body: string,
   context: RequestContext,
   options: DispatchOptions,
 ): Promise<string | undefined> {
-  const { maxBatch, turns } = options;
+  const { facts, turns } = options;
   const isSmall = body.length <= SMALL_BODY_CHARACTERS;
   const read = isSmall
     ? readBody(body)
     : await turns.run(context.client, () => readBody(body), false);
   if ("refused" in read) return textOf("2", null, REFUSED_BODIES[read.refused]);
-  const { value } = read;
-  if (!Array.isArray(value)) return await respond(readRequest(value), context, options);
-  const refused = batchRefusal(value.length, maxBatch);
-  if (refused === undefined) return await batch(value, context, options);
-  return context.readsBatchesAsVersion1 === true
-    ? `[${textOf("1", null, refused)}]`
-    : textOf("2", null, refused);
+  const ticket = {
+    address: context.client,
+    connection: context.signal,
+    bodyCharacters: body.length,
+  };
+  try {
+    return await respondToBody(read.value, { ...context, ticket }, options);
+  } finally {
+    facts.paymentQueue.leave(ticket);
+  }
 }

@@ -40,7 +40,12 @@ const REJECTED = -26;
 export interface RpcErrorObject {
   readonly code: number;
   readonly message: string;
-  readonly data: { readonly code: ErrorCode; readonly action: string };
+  readonly data: {
+    readonly code: ErrorCode;
+    readonly action: string;
+    /** Set if a payment was refused with RPC_BUSY. */
+    readonly retryAfterMs?: number;
+  };
 }
 
 /** The number of a code; every rejected transaction is -26. */
@@ -52,6 +57,11 @@ export const errorObject = (code: ErrorCode, message: string): RpcErrorObject =>
   message,
   data: { code, action: ERRORS[code].action },
 });
+
+export function busyError(message: string, retryAfterMs: number): RpcErrorObject {
+  const error = errorObject("RPC_BUSY", message);
+  return { ...error, data: { ...error.data, retryAfterMs } };
+}
 
 /** All numbers with the codes that have them, for the reference. */
 export function numberTable(): ReadonlyMap<number, readonly ErrorCode[]> {

@@ -9,7 +9,7 @@ import type { NodeFacts } from "./node-facts.ts";
 
 /** What belongs to one call rather than to the node. */
 export interface CallContext {
-  /** Aborted when the client disconnects. */
+  /** Aborted when the client disconnects. The requests of a connection share one. */
   readonly signal: AbortSignal;
   /**
    * Takes a slot for a waiting call. Returns its release function, or undefined if none is free.
@@ -24,7 +24,15 @@ export interface RpcMethod {
   readonly result: z.ZodType;
   /** True if the call mostly waits, so that other calls may run meanwhile. */
   readonly waits: boolean;
-  /** @throws CodedError with any code that error-numbers.ts maps. */
+  /**
+   * Set if the method submits a payment, and so waits while the admission window is closed. Returns
+   * whether this call runs at once nevertheless.
+   * @throws CodedError if the parameters are not valid.
+   */
+  readonly skipsQueue: ((facts: NodeFacts, params: unknown) => boolean) | undefined;
+  /**
+   * @throws CodedError with any code that error-numbers.ts maps.
+   */
   call(facts: NodeFacts, params: unknown, context: CallContext): Promise<unknown>;
 }
 
@@ -34,6 +42,7 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   readonly params: P;
   readonly result: R;
   readonly waits?: boolean;
+  readonly skipsQueue?: (facts: NodeFacts, params: z.output<P>) => boolean;
   readonly handle: (
     facts: NodeFacts,
     params: z.output<P>,
@@ -41,36 +50,40 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   ) => z.input<R> | Promise<z.input<R>>;
 }
 
-function namedParams(schema: z.ZodObject, params: unknown): unknown {
+function namedParams(names: readonly string[], params: unknown): unknown {
   if (params === undefined) return {};
   if (!Array.isArray(params)) return params;
-  const names = Object.keys(schema.shape);
   if (params.length > names.length) {
     throw new CodedError(
       "RPC_INVALID_PARAMS",
       `takes at most ${names.length} parameters (${names.join(", ")}), got ${params.length}`,
     );
   }
-  return Object.fromEntries(params.map((value: unknown, index) => [names[index], value]));
+  const named: Record<string, unknown> = {};
+  for (const [index, name] of names.entries())
+    if (index < params.length) named[name] = params[index];
+  return named;
 }
 
 /** A row of the method table. */
 export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
   definition: Definition<P, R>,
 ): RpcMethod {
-  const { name, summary, params: schema, result, handle } = definition;
+  const { name, summary, params: schema, result, handle, skipsQueue } = definition;
+  const names = Object.keys(schema.shape);
+  const parse = (params: unknown): z.output<P> => {
+    const parsed = schema.safeParse(namedParams(names, params));
+    if (parsed.success) return parsed.data;
+    throw new CodedError("RPC_INVALID_PARAMS", `${name}: ${faultsOf(parsed.error)}`);
+  };
   return {
     name,
     summary,
     params: schema,
     result,
     waits: definition.waits ?? false,
-    async call(facts, params, context) {
-      const parsed = schema.safeParse(namedParams(schema, params));
-      if (!parsed.success)
-        throw new CodedError("RPC_INVALID_PARAMS", `${name}: ${faultsOf(parsed.error)}`);
-      return await handle(facts, parsed.data, context);
-    },
+    skipsQueue: skipsQueue && ((facts, params) => skipsQueue(facts, parse(params))),
+    call: async (facts, params, context) => await handle(facts, parse(params), context),
   };
 }
 

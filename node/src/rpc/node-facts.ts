@@ -16,6 +16,8 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Tier } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import type { Peer, Store } from "../ports.ts";
+import type { Inclusion } from "./commit-listeners.ts";
+import type { PaymentQueue } from "./payment-queue.ts";
 
 /** The read-only part of the mempool. */
 interface PendingTransactions {
@@ -26,6 +28,16 @@ interface PendingTransactions {
   /** In the order of arrival. */
   entries(): Iterable<{ readonly txidHex: HashHex }>;
   isSpent(outPoint: OutPoint): boolean;
+}
+
+/** How many bytes of payments the node lets wait for a block. `submit` does not enforce it. */
+export interface AdmissionWindow {
+  readonly windowBytes: number;
+  readonly pendingBytes: number;
+  isOpen(): boolean;
+  /** True if it pays clearly more than those in the window, or if `submit` would not admit it anyway. */
+  skipsQueue(transaction: Transaction): boolean;
+  retryAfterMs(): number;
 }
 
 export interface ConsensusFacts {
@@ -100,9 +112,12 @@ export interface NodeFacts {
     "base" | "block" | "heightOf" | "transaction" | "balanceOf" | "utxo" | "utxosOf"
   >;
   readonly mempool: PendingTransactions;
+  readonly admission: AdmissionWindow;
+  /** Shared by the RPC port and the admin port, as the window is. */
+  readonly paymentQueue: PaymentQueue;
   head(): ChainHead;
   isCaughtUp(): boolean;
-  /** Validates, admits and gossips a transaction; the value is its txid. */
+  /** Validates, admits and passes on a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;
   peers(): readonly PeerFacts[];
   bans(): readonly Ban[];
@@ -111,4 +126,6 @@ export interface NodeFacts {
   signer(): SignerFacts | undefined;
   /** Calls `listener` after each commit, until the returned function is called. */
   onCommit(listener: (height: Height) => void): () => void;
+  /** Calls `listener` if a commit makes the transaction final before the returned function is called. */
+  onFinal(txid: HashHex, listener: (inclusion: Inclusion) => void): () => void;
 }

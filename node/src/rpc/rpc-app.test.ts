@@ -1,16 +1,20 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { gzipSync } from "node:zlib";
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { TRANSACTION } from "@timecoin/protocol/test/sample-messages";
 import { InvariantError } from "@timecoin/protocol/types/errors";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { FakeNode, fakeHash } from "../../test/fake-node-facts.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
+import { PausedConnections } from "../adapters/http/paused-connections.ts";
 import { createRpcApp } from "./rpc-app.ts";
 
 let node: FakeNode;
 let listener: HttpListener;
 let isReady: boolean;
+let nowMs: number;
 let crashes: InvariantError[];
 
 beforeEach(async () => {
@@ -18,6 +22,8 @@ beforeEach(async () => {
   crashes = [];
   isReady = true;
   const ignore = (): void => {};
+  nowMs = 0;
+  const paused = new PausedConnections(() => nowMs);
   const app = createRpcApp({
     facts: node.facts,
     log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
@@ -27,7 +33,8 @@ beforeEach(async () => {
     maxBodyBytes: 1024,
     maxWaiting: 1,
     maxReadingBytes: 2_000,
-    monotonicMs: () => performance.now(),
+    monotonicMs: () => nowMs,
+    slowDown: (socket, refusedCalls) => paused.pause(socket, refusedCalls),
     cpuMs: () => performance.now(),
     crash: (error) => crashes.push(error),
   });
@@ -171,6 +178,41 @@ it("frees the slot of a waiting client that disconnects", async () => {
   gone.abort();
   await expect(waiting).rejects.toThrow();
   await expect.poll(() => node.listeners.size).toBe(0);
+});
+
+const PAYMENT = JSON.stringify({
+  jsonrpc: "2.0",
+  id: 1,
+  method: "sendrawtransaction",
+  params: [toHex(encodeTransaction(TRANSACTION))],
+});
+const requestOf = (body: string): string =>
+  `POST / HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-length: ${body.length}\r\n\r\n${body}`;
+
+it("sends Retry-After with RPC_BUSY, and reads that connection again only in its turn", async () => {
+  node.windowTxs = 0;
+  node.stopping.abort();
+  const head = vi.spyOn(node.facts, "head");
+  const socket = connect(listener.port, "127.0.0.1");
+  onTestFinished(() => void socket.destroy());
+  socket.write(requestOf(PAYMENT));
+  expect(String(await once(socket, "data"))).toMatch(/^HTTP\/1.1 200 .*retry-after: 2\r\n/s);
+  await new Promise((written) => socket.write(requestOf(CALL), written));
+  expect((await post(CALL)).status).toBe(200);
+  expect(head).toHaveBeenCalledTimes(1);
+  nowMs += 1_000;
+  expect(String(await once(socket, "data"))).not.toContain("retry-after");
+  expect(head).toHaveBeenCalledTimes(2);
+});
+
+it("drops the waiting payments of a connection that closes, also pipelined ones", async () => {
+  node.windowTxs = 0;
+  const socket = connect(listener.port, "127.0.0.1");
+  socket.write(requestOf(PAYMENT).repeat(2));
+  await expect.poll(() => node.facts.paymentQueue.size).toBe(2);
+  socket.destroy();
+  await expect.poll(() => node.facts.paymentQueue.refused).toBe(2);
+  expect(node.pending.size).toBe(0);
 });
 
 it("hands a broken invariant to the daemon", async () => {

@@ -5,8 +5,9 @@
 // token.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
 import { type ErrorCode, InvariantError } from "@timecoin/protocol/types/errors";
-import { CallScheduler } from "./call-scheduler.ts";
+import { CallScheduler, sampled } from "./call-scheduler.ts";
 import { type DispatchOptions, dispatch, type RequestContext } from "./dispatch.ts";
 import { errorObject } from "./error-numbers.ts";
 import { BodyReader } from "./read-body.ts";
@@ -23,6 +24,8 @@ export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
   /** Maximum concurrent calls waiting for a transaction; 256 by default. */
   readonly maxWaiting?: number;
   readonly responseLimits?: ResponseLimits;
+  /** Stops reading a connection for a while, after payments on it were refused without a wait. */
+  readonly slowDown?: (socket: Socket, refusedCalls: number) => void;
   /** Exits the process on a broken invariant. */
   readonly crash: (error: InvariantError) => void;
 }
@@ -31,6 +34,8 @@ export interface RpcAppOptions extends Omit<DispatchOptions, "turns"> {
 const JSON_TYPE = "application/json";
 const MAX_READING_BYTES = 64 * 1024 * 1024;
 const MAX_WAITING = 256;
+/** A request that took longer has slowed its client enough. */
+const QUICK_REFUSAL_MS = 500;
 /** GKE's Ingress probes `/` unless it is configured otherwise. */
 const HEALTH_PATHS = new Set(["/", "/health"]);
 /** The User-Agent of python-bitcoinrpc. */
@@ -42,7 +47,11 @@ const DISCARD_MS = 1_000;
 
 function send(response: ServerResponse, status: number, text: string): void {
   if (response.destroyed || response.headersSent) return;
-  response.writeHead(status, { "content-type": JSON_TYPE, "cache-control": "no-store" });
+  response.writeHead(status, {
+    "content-type": JSON_TYPE,
+    "content-length": Buffer.byteLength(text),
+    "cache-control": "no-store",
+  });
   response.end(text);
 }
 
@@ -76,39 +85,62 @@ function slots(count: number): () => (() => void) | undefined {
   };
 }
 
+const SIGNALS = new WeakMap<Socket, AbortSignal>();
+
+/** The signal that is aborted when this connection closes. */
+function signalOf(socket: Socket): AbortSignal {
+  const known = SIGNALS.get(socket);
+  if (known !== undefined) return known;
+  const closed = new AbortController();
+  // Without a reason, abort() would create an Error with a stack trace.
+  socket.once("close", () => closed.abort("closed"));
+  SIGNALS.set(socket, closed.signal);
+  return closed.signal;
+}
+
 /** The RPC application, for listenHttp. */
 export function createRpcApp(options: RpcAppOptions): RequestListener {
-  const { maxBodyBytes, log } = options;
+  const { maxBodyBytes, log, monotonicMs } = options;
   const maxReadingBytes = options.maxReadingBytes ?? MAX_READING_BYTES;
   const bodies = new BodyReader({ maxBodyBytes, maxReadingBytes });
   const buffer = new ResponseBuffer(options.responseLimits ?? RESPONSE_LIMITS);
   const takeWaitingSlot = slots(options.maxWaiting ?? MAX_WAITING);
-  const dispatchOptions = { ...options, turns: new CallScheduler(options.cpuMs) };
+  const dispatchOptions = {
+    ...options,
+    turns: new CallScheduler(sampled(options.cpuMs, monotonicMs)),
+  };
 
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const gone = new AbortController();
+    const { socket } = request;
+    const signal = signalOf(socket);
     const share = buffer.open();
-    response.once("close", () => {
-      // Nothing waits once the response is sent, and abort() allocates an Error: 0.4 % of a busy
-      // daemon's CPU time.
-      if (!response.writableEnded) gone.abort();
-      share.end();
-    });
+    response.once("close", () => share.end());
     const body = await bodies.read(request);
     if ("refused" in body) {
       discard(request);
       return refuseBody(response, body.refused, maxBodyBytes);
     }
-    const client = request.socket.remoteAddress ?? "";
+    const startMs = monotonicMs();
+    const busy = { calls: 0, retryAfterMs: 0 };
     const context: RequestContext = {
-      client,
-      signal: gone.signal,
+      client: socket.remoteAddress ?? "",
+      signal,
       takeWaitingSlot,
       buffer: share,
       readsBatchesAsVersion1:
         request.headers["user-agent"]?.startsWith(AUTH_SERVICE_PROXY) === true,
+      onBusy: (retryAfterMs) => {
+        busy.calls++;
+        busy.retryAfterMs = retryAfterMs;
+      },
     };
     const text = await dispatch(body.text, context, dispatchOptions);
+    // Nobody will read the response, so its share is not released by sending it.
+    if (signal.aborted) share.end();
+    if (busy.calls > 0) {
+      response.setHeader("retry-after", Math.ceil(busy.retryAfterMs / 1_000));
+      if (monotonicMs() - startMs < QUICK_REFUSAL_MS) options.slowDown?.(socket, busy.calls);
+    }
     if (text !== undefined) send(response, 200, text);
     else if (!response.destroyed) response.writeHead(204).end();
   };

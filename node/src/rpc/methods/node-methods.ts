@@ -28,7 +28,7 @@ const getRawMempool = defineMethod({
 
 const getMempoolInfo = defineMethod({
   name: "getmempoolinfo",
-  summary: "Size of the mempool, its bounds, and the fee rules.",
+  summary: "Size of the mempool, its bounds, the admission window, and the fee rules.",
   params: noParams,
   result: z.strictObject({
     size: z.int().describe("Pending transactions"),
@@ -38,6 +38,10 @@ const getMempoolInfo = defineMethod({
     minFeeSatoshi: z.string().describe("Minimum fee of a transaction"),
     feePermille: z.int().describe("Minimum fee in thousandths of its outputs"),
     dustSatoshi: z.string().describe("Minimum value of an output"),
+    windowBytes: z.int().describe("The admission window: bytes of payments that may be pending"),
+    pendingBytes: z.int().describe("Bytes that count against the window"),
+    waitingCalls: z.int().describe("Calls that wait for the window; a batch counts once"),
+    refusedCalls: z.int().describe("Payments refused with RPC_BUSY since the node started"),
   }),
   handle(facts) {
     const { size, sizeBytes, limits } = facts.mempool;
@@ -50,6 +54,10 @@ const getMempoolInfo = defineMethod({
       minFeeSatoshi: minFee.toString(),
       feePermille,
       dustSatoshi: dust.toString(),
+      windowBytes: Math.round(facts.admission.windowBytes),
+      pendingBytes: facts.admission.pendingBytes,
+      waitingCalls: facts.paymentQueue.size,
+      refusedCalls: facts.paymentQueue.refused,
     };
   },
 });

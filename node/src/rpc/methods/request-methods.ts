@@ -12,6 +12,9 @@ function walletOf({ wallet }: NodeFacts): NodeWallet {
   throw new CodedError("WALLET_NEEDS_TOKEN", "this port serves no method that spends coins");
 }
 
+/** Without a wallet the call fails, and need not wait for that. */
+const skipsQueue = ({ wallet }: NodeFacts): boolean => wallet === undefined;
+
 const maxFee = z
   .string()
   .max(32)
@@ -45,6 +48,7 @@ const registerValidator = defineMethod({
   }),
   result,
   waits: true,
+  skipsQueue,
   handle: (facts, params) => walletOf(facts).request({ kind: "register", ...params }),
 });
 
@@ -54,6 +58,7 @@ const readyValidator = defineMethod({
   params: z.strictObject({ maxFee }),
   result,
   waits: true,
+  skipsQueue,
   handle: (facts, params) => walletOf(facts).request({ kind: "ready", ...params }),
 });
 
@@ -69,6 +74,7 @@ const exitValidator = defineMethod({
   }),
   result,
   waits: true,
+  skipsQueue,
   handle: (facts, params) => walletOf(facts).request({ kind: "exit", ...params }),
 });
 

@@ -3,12 +3,13 @@
 
 import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
+import type { Inclusion } from "../commit-listeners.ts";
 import { notFound } from "../error-numbers.ts";
 import { type CallContext, defineMethod, hash, hashParam } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
@@ -46,24 +47,14 @@ function found(
   return { ...transactionView(facts, transaction), ...rest, hex };
 }
 
-/** The pending or final transaction, or undefined if this node does not know it. */
-function findTransaction(
+/** Undefined if the block has no transaction at that index. */
+function finalView(
   facts: NodeFacts,
-  txid: Uint8Array,
+  { certified: { block, certificate }, index }: Inclusion,
 ): z.input<typeof FoundTransaction> | undefined {
-  const location = facts.store.transaction(txid);
-  const certified = location === undefined ? undefined : storedBlock(facts, location.height);
-  const transaction = certified?.block.transactions[location?.index ?? -1];
-  if (certified === undefined || transaction === undefined) {
-    const pending = facts.mempool.getByTxid(toHex(txid));
-    if (pending === undefined) return undefined;
-    return found(facts, pending.tx, {
-      status: "pending",
-      confirmations: 0,
-      finality: { final: false },
-    });
-  }
-  const { header } = certified.block;
+  const { header, transactions } = block;
+  const transaction = transactions[index];
+  if (transaction === undefined) return undefined;
   return found(facts, transaction, {
     status: "final",
     confirmations: facts.head().height - header.height + 1,
@@ -71,10 +62,33 @@ function findTransaction(
     finality: {
       final: true,
       height: header.height,
-      blockhash: toHex(blockHashOf(header)),
-      signers: certified.certificate.signers.filter(Boolean).length,
-      validators: certified.certificate.signers.length,
+      blockhash: toHex(certificate.blockHash),
+      signers: certificate.signers.filter(Boolean).length,
+      validators: certificate.signers.length,
     },
+  });
+}
+
+function storedInclusion(facts: NodeFacts, txid: Uint8Array): Inclusion | undefined {
+  const location = facts.store.transaction(txid);
+  if (location === undefined) return undefined;
+  const certified = storedBlock(facts, location.height);
+  return certified && { certified, index: location.index };
+}
+
+/** The pending or final transaction, or undefined if this node does not know it. */
+function findTransaction(
+  facts: NodeFacts,
+  txid: Uint8Array,
+): z.input<typeof FoundTransaction> | undefined {
+  const inclusion = storedInclusion(facts, txid);
+  if (inclusion !== undefined) return finalView(facts, inclusion);
+  const pending = facts.mempool.getByTxid(toHex(txid));
+  if (pending === undefined) return undefined;
+  return found(facts, pending.tx, {
+    status: "pending",
+    confirmations: 0,
+    finality: { final: false },
   });
 }
 
@@ -127,7 +141,7 @@ const getTransaction = defineMethod({
 const sendRawTransaction = defineMethod({
   name: "sendrawtransaction",
   summary:
-    "Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING.",
+    "Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../operations/busy-network.md).",
   params: z.strictObject({
     hex: z
       .string()
@@ -142,6 +156,7 @@ const sendRawTransaction = defineMethod({
       ),
   }),
   result: hash("Transaction id"),
+  skipsQueue: (facts, { hex }) => facts.admission.skipsQueue(transactionIn(hex)),
   handle(facts, { hex, onlyNew }) {
     const transaction = transactionIn(hex);
     const submitted = facts.submit(transaction);
@@ -175,17 +190,16 @@ function transactionIn(hex: string): Transaction {
   }
 }
 
-type WaitEnd = "done" | "timeout" | "stopping" | "gone";
+type WaitEnd = "timeout" | "stopping" | "gone";
 
-/** Resolves at the first commit that makes `isDone` true, or on timeout, shutdown or disconnect. */
-function untilCommit(
+/** Resolves at the commit of the transaction, or on timeout, shutdown or disconnect. */
+function untilFinal(
   facts: NodeFacts,
-  timeoutMs: number,
+  { txid, timeoutMs }: WaitParams,
   gone: AbortSignal,
-  isDone: () => boolean,
-): Promise<WaitEnd> {
+): Promise<Inclusion | WaitEnd> {
   return new Promise((resolve) => {
-    const finish = (end: WaitEnd): void => {
+    const finish = (end: Inclusion | WaitEnd): void => {
       clearTimeout(timer);
       gone.removeEventListener("abort", onGone);
       facts.stopping.removeEventListener("abort", onStopping);
@@ -197,12 +211,8 @@ function untilCommit(
     const timer = setTimeout(() => finish("timeout"), timeoutMs);
     gone.addEventListener("abort", onGone);
     facts.stopping.addEventListener("abort", onStopping);
-    const unsubscribe = facts.onCommit(() => {
-      if (isDone()) finish("done");
-    });
-    // Covers commits from before the subscription.
-    if (isDone()) finish("done");
-    else if (gone.aborted) finish("gone");
+    const unsubscribe = facts.onFinal(txid, finish);
+    if (gone.aborted) finish("gone");
     else if (facts.stopping.aborted) finish("stopping");
   });
 }
@@ -237,11 +247,12 @@ async function waitForFinality(
     throw new CodedError("RPC_BUSY", "too many calls are waiting for transactions");
   }
   try {
-    const isFinal = (): boolean => facts.store.transaction(id) !== undefined;
-    const end = await untilCommit(facts, params.timeoutMs, context.signal, isFinal);
-    const transaction = findTransaction(facts, id);
+    const end = storedInclusion(facts, id) ?? (await untilFinal(facts, params, context.signal));
+    // A block can be in the store a moment before its commit is announced.
+    const transaction =
+      typeof end === "string" ? findTransaction(facts, id) : finalView(facts, end);
     if (transaction?.status === "final") return transaction;
-    if (finalHeightOf(facts, id, PROBED_OUTPUTS) !== undefined)
+    if (typeof end !== "string" || finalHeightOf(facts, id, PROBED_OUTPUTS) !== undefined)
       throw new CodedError("RPC_TIMEOUT", whyNotShown(facts, params.txid));
     throw endedEarly(facts, end, params);
   } finally {

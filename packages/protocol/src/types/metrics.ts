@@ -149,6 +149,11 @@ export const METRICS = {
   // RPC
   rpc_requests_total: counter("JSON-RPC calls, by method and result.", "method", "result"),
   rpc_seconds: histogram("Time of a JSON-RPC call.", WORK, "method"),
+  rpc_payments_waiting: gauge("Requests whose payments wait for the admission window."),
+  rpc_payments_refused_total: counter(
+    "Payments refused with RPC_BUSY, by reason: timeout, full, disconnected or stopping.",
+    "reason",
+  ),
 };
 
 export type MetricName = keyof typeof METRICS;

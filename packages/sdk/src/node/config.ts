@@ -163,6 +163,14 @@ const Rpc = z.strictObject({
     "Maximum connections; at the limit, a new connection replaces an idle one",
   ),
   maxPerAddress: count(10_000, 128, "Maximum connections from one IP address"),
+  admissionWaitMs: z
+    .int()
+    .min(0)
+    .max(30_000)
+    .default(2_000)
+    .describe(
+      "How long a request's payments wait for the admission window before they get RPC_BUSY. The window opens once a block. Keep it below the timeouts of clients",
+    ),
   // Google's load balancers keep an idle connection for 600 s, those of AWS for 60 s.
   idleTimeoutMs: durationMs(
     86_400_000,

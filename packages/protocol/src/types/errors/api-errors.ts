@@ -59,8 +59,8 @@ export const API_ERRORS = {
     "Do not pay again. Check it with gettransaction; if it stays pending, check getconsensusinfo.",
   ),
   RPC_BUSY: entry(
-    "The node has reached its limit of calls waiting for transactions, or of response bytes waiting to be read.",
-    "Retry shortly, or use another node.",
+    "The network cannot finalize more payments now, so this call admitted none. Or the node has reached its limit of calls waiting for transactions, or of response bytes waiting to be read.",
+    "Send the same request again shortly, or use another node.",
   ),
   RPC_STOPPING: entry(
     "The node is shutting down. The transaction may still become final.",
