@@ -376,6 +376,42 @@ describe("send", () => {
     expect(json.code).toBe(7);
   });
 
+  const BUSY =
+    '{"jsonrpc":"2.0","id":1,"error":{"code":-12,"message":"the network is busy","data":{"code":"RPC_BUSY","action":"Retry","retryAfterMs":1000}}}';
+
+  it("says once that the network is busy, and pays once when it has capacity", async () => {
+    let attempts = 0;
+    intercept = (method) => (method === "sendrawtransaction" && ++attempts <= 3 ? BUSY : undefined);
+    const { code, err } = await run(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait`);
+    expect([code, attempts, node.pending.size]).toEqual([0, 4, 1]);
+    expect(err.match(/the network is busy/g)).toHaveLength(1);
+    expect(monotonicMs).toBeGreaterThanOrEqual(3_000);
+    expect(monotonicMs).toBeLessThanOrEqual(4_500);
+  });
+
+  it("reports a refusal, and no txid, if the network is busy until --timeout", async () => {
+    intercept = (method) => (method === "sendrawtransaction" ? BUSY : undefined);
+    const { code, out, err } = await run(
+      `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 10`,
+    );
+    expect([code, out, node.pending.size]).toEqual([5, "", 0]);
+    expect(err).toContain("RPC_BUSY");
+    expect(monotonicMs).toBeLessThanOrEqual(10_000);
+  });
+
+  it("sends the same bytes again to a node that does not know the payment", async () => {
+    const sent: Transaction[] = [];
+    node.submit = (transaction) => {
+      if (sent.push(transaction) === 2) node.commit([transaction]);
+      return { ok: true, value: txidOf(transaction.body) };
+    };
+    intercept = (method) =>
+      method === "waitfortransaction" ? BUSY.replace(',"retryAfterMs":1000', "") : undefined;
+    const paid = await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`);
+    expect(paid).toMatchObject({ final: true });
+    expect(sent).toEqual([sent[0], sent[0]]);
+  });
+
   it("prints the txid before it waits", async () => {
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
     const { out, code } = await run(send, {}, (text) => {

@@ -31,9 +31,15 @@ export interface Followed {
 export interface FollowOptions extends Pick<CliIo, "monotonicMs" | "pause"> {
   /** Called with a reason when the node stops responding, and with undefined when it responds again. */
   readonly onSilence: (reason: string | undefined) => void;
+  /**
+   * Submits the same bytes. Called if the node does not know the payment: few nodes hold a pending one, and the node
+   * that accepted it may have been replaced by another at the same address.
+   */
+  readonly sendAgain: (() => Promise<void>) | undefined;
 }
 
-type Seen = "unknown" | "pending" | FinalTransfer | CodedError;
+/** "absent": the node does not know the payment. "unknown": it returned another error. */
+type Seen = "absent" | "unknown" | "pending" | FinalTransfer | CodedError;
 
 /** A CodedError if the node did not respond; undefined if it returned an error. Anything else is rethrown. */
 function noResponse(error: unknown): CodedError | undefined {
@@ -47,9 +53,13 @@ async function pollOnce(client: RpcClient, txid: string, waitMs: number): Promis
   const params = { txid, timeoutMs: waitMs };
   const waited = await ask(client, "waitfortransaction", params, Final).catch(noResponse);
   if (waited !== undefined && !(waited instanceof CodedError)) return waited.finality;
-  const found = await ask(client, "gettransaction", { txid }, Found).catch(noResponse);
+  const found = await ask(client, "gettransaction", { txid }, Found).catch((error: unknown) =>
+    error instanceof RemoteError && error.code === "RPC_NOT_FOUND"
+      ? ("absent" as const)
+      : noResponse(error),
+  );
   if (found === undefined) return "unknown";
-  if (found instanceof CodedError) return found;
+  if (found === "absent" || found instanceof CodedError) return found;
   return found.status === "final" ? found.finality : "pending";
 }
 
@@ -58,7 +68,7 @@ export async function followTransfer(
   client: RpcClient,
   txid: string,
   timeoutMs: number,
-  { monotonicMs, pause, onSilence }: FollowOptions,
+  { monotonicMs, pause, onSilence, sendAgain }: FollowOptions,
 ): Promise<Followed> {
   const deadlineMs = monotonicMs() + timeoutMs;
   let wasSeen = false;
@@ -73,6 +83,7 @@ export async function followTransfer(
     if (monotonicMs() >= deadlineMs) return { final: undefined, wasSeen, silence };
     if (isSilent !== wasSilent) onSilence(silence);
     wasSilent = isSilent;
+    if (seen === "absent") await sendAgain?.().catch(noResponse);
     await pause(Math.min(PAUSE_MS, Math.max(0, deadlineMs - monotonicMs())));
   }
 }

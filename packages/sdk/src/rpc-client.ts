@@ -1,9 +1,11 @@
 // The JSON-RPC client, for single calls and batches. An error from the node keeps its code and next step, even if this
-// version does not know the code. Any other failure is RPC_UNREACHABLE or RPC_BAD_ANSWER.
+// version does not know the code. Any other failure is RPC_UNREACHABLE or RPC_BAD_ANSWER. A single call is repeated
+// while the node refuses it as busy; a batch is not.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { type HttpOptions, parseJson, send } from "./http.ts";
+import { type BusyRetry, pauseWhileBusy, RetryAfterMs, retryFor } from "./retry-busy.ts";
 
 export { boundedText, type Fetch } from "./http.ts";
 
@@ -12,12 +14,15 @@ export class RemoteError extends Error {
   /** A code of the node's catalogue, or `RPC <number>` if it sent none. */
   readonly code: string;
   readonly action: string;
+  /** Set if a payment was refused with RPC_BUSY. */
+  readonly retryAfterMs: number | undefined;
 
-  constructor(code: string, message: string, action: string) {
+  constructor(code: string, message: string, action: string, retryAfterMs?: number) {
     super(message);
     this.name = "RemoteError";
     this.code = code;
     this.action = action;
+    this.retryAfterMs = retryAfterMs;
   }
 }
 
@@ -47,7 +52,9 @@ const RpcResponse = z.union([
     error: z.object({
       code: z.number(),
       message: z.string(),
-      data: z.object({ code: z.string(), action: z.string() }).optional(),
+      data: z
+        .object({ code: z.string(), action: z.string(), retryAfterMs: RetryAfterMs })
+        .optional(),
     }),
   }),
 ]);
@@ -61,23 +68,45 @@ function resultOf(text: string, url: string): unknown {
   if (!parsed.success) throw bad("the response is not JSON-RPC 2.0");
   const { error, result } = parsed.data;
   if (error === undefined) return result;
-  const { code = `RPC ${error.code}`, action = "" } = error.data ?? {};
-  throw new RemoteError(code, error.message, action);
+  const { code = `RPC ${error.code}`, action = "", retryAfterMs } = error.data ?? {};
+  throw new RemoteError(
+    code,
+    error.message,
+    action,
+    code === "RPC_BUSY" ? retryAfterMs : undefined,
+  );
 }
 
-export type RpcClientOptions = HttpOptions;
+export interface RpcClientOptions extends HttpOptions {
+  /** How a payment that gets RPC_BUSY is repeated. Default: for `timeoutMs` from its first attempt. */
+  readonly busy?: BusyRetry | undefined;
+}
 
-/** How long the call asks the node to wait before it responds. This time is added to the client's timeout. */
-const waitOf = (params: Params): number =>
-  "timeoutMs" in params && typeof params["timeoutMs"] === "number" ? params["timeoutMs"] : 0;
+/** How long a node with the default `rpc.admissionWaitMs` may hold a payment before it responds. */
+export const ADMISSION_WAIT_MS = 2_000;
+
+/** How long the node may wait before it responds. This time is added to the client's timeout. */
+function waitOf(method: string, params: Params): number {
+  if (method === "sendrawtransaction") return ADMISSION_WAIT_MS;
+  return "timeoutMs" in params && typeof params["timeoutMs"] === "number" ? params["timeoutMs"] : 0;
+}
 
 export function createRpcClient(url: string, options: RpcClientOptions): RpcClient {
   return {
     url,
     async call(method, params) {
       const json = JSON.stringify({ jsonrpc: "2.0", id: ID, method, params });
-      const timeoutMs = options.timeoutMs + waitOf(params);
-      return resultOf((await send(url, { ...options, timeoutMs }, json)).text, url);
+      const timeoutMs = options.timeoutMs + waitOf(method, params);
+      const retry = options.busy ?? retryFor(timeoutMs, options.signal);
+      for (;;) {
+        try {
+          return resultOf((await send(url, { ...options, timeoutMs }, json)).text, url);
+        } catch (error) {
+          const retryAfterMs = error instanceof RemoteError ? error.retryAfterMs : undefined;
+          if (retryAfterMs === undefined || !(await pauseWhileBusy(retryAfterMs, retry)))
+            throw error;
+        }
+      }
     },
   };
 }

@@ -5,6 +5,7 @@ import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
 import { refuseCredentials } from "@timecoin/sdk/refuse-credentials";
+import type { BusyRetry } from "@timecoin/sdk/retry-busy";
 import { createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError } from "commander";
 import type { CliIo, GlobalOptions } from "../cli-io.ts";
@@ -31,10 +32,10 @@ export function checkRpcUrl(url: string, option: string): void {
 }
 
 /** A client of the node that the options name. */
-export function clientOf(io: CliIo, command: Command): RpcClient {
+export function clientOf(io: CliIo, command: Command, busy?: BusyRetry): RpcClient {
   const { rpcUrl } = globalsOf(command);
   checkRpcUrl(rpcUrl, "--rpc-url");
-  return createRpcClient(rpcUrl, { fetch: io.fetch, timeoutMs: CALL_TIMEOUT_MS });
+  return createRpcClient(rpcUrl, { fetch: io.fetch, timeoutMs: CALL_TIMEOUT_MS, busy });
 }
 
 /** One of `words`, as an option or argument. */

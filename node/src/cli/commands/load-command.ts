@@ -53,9 +53,10 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
       now: signals.now,
       say: (line) => io.err(`==> ${line}\n`),
     });
-    const { pending = 0 } = shown;
+    const { pending = 0, busy = 0 } = shown;
     if (pending > 0)
       io.err(`==> ${pending} were accepted but not final in time; --drain gives them longer\n`);
+    if (busy > 0) io.err(`==> ${busy} were not accepted in time, because the network is busy\n`);
     show(io, command, shown);
     if (failure !== undefined) throw failure;
   } finally {

@@ -6,6 +6,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import type { BusyRetry } from "@timecoin/sdk/retry-busy";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import {
   type PreparedTransfer,
@@ -16,7 +17,7 @@ import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { followTransfer } from "../follow-transfer.ts";
 import { readGenesisFile } from "../genesis-source.ts";
-import { amountOf, clientOf, isJson, show } from "./command-tools.ts";
+import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 
 export interface SendOptions {
   readonly key: string;
@@ -64,6 +65,35 @@ async function submit(client: RpcClient, prepared: PreparedTransfer): Promise<Un
   }
 }
 
+/** Repeats the payment while the network is busy, and says so once. That time counts against --timeout. */
+class BusyWait implements BusyRetry {
+  readonly #io: CliIo;
+  readonly #command: Command;
+  readonly #options: SendOptions;
+  /** When the network was first busy. */
+  #sinceMs: number | undefined;
+
+  constructor(io: CliIo, command: Command, options: SendOptions) {
+    this.#io = io;
+    this.#command = command;
+    this.#options = options;
+  }
+
+  leftMs(): number {
+    const waitedMs = this.#sinceMs === undefined ? 0 : this.#io.monotonicMs() - this.#sinceMs;
+    return Math.max(0, Math.floor(msOfSeconds(this.#options.timeout) - waitedMs));
+  }
+
+  pause(delayMs: number): Promise<void> {
+    if (this.#sinceMs === undefined) {
+      const message = `the network is busy. Retrying until --timeout (${this.#options.timeout} s); a higher --fee gets in sooner`;
+      warn(this.#io, this.#command, message);
+      this.#sinceMs = this.#io.monotonicMs();
+    }
+    return this.#io.pause(delayMs);
+  }
+}
+
 /** With `asking`, the payment also carries a validator request. */
 export async function pay(
   io: CliIo,
@@ -71,7 +101,8 @@ export async function pay(
   options: SendOptions,
   command: Command,
 ): Promise<void> {
-  const client = clientOf(io, command);
+  const busy = new BusyWait(io, command, options);
+  const client = clientOf(io, command, busy);
   const key = readKeyFile(options.key);
   const request: SendRequest = {
     client,
@@ -90,7 +121,7 @@ export async function pay(
   }
   const { prepared, unclear } = await payFrom(request, io);
   key.seed.fill(0);
-  return await finish({ io, command, client, prepared, options }, unclear);
+  return await finish({ io, command, client, prepared, options, busy }, unclear);
 }
 
 /** Payments from one key that are made at the same time choose the same coins. */
@@ -129,6 +160,13 @@ interface Sent {
   readonly client: RpcClient;
   readonly prepared: PreparedTransfer;
   readonly options: SendOptions;
+  readonly busy: BusyRetry;
+}
+
+/** One attempt. If it fails, the next poll sends the payment again. */
+async function sendAgain({ io, command, prepared }: Sent): Promise<void> {
+  const once = clientOf(io, command, { leftMs: () => 0, pause: io.pause });
+  await once.call("sendrawtransaction", { hex: prepared.hex });
 }
 
 async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
@@ -142,8 +180,12 @@ async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
     show(io, command, { ...facts, ...open }, formatForPeople(open, WIDTH));
   if (unclear === undefined && !options.wait) return showOpen();
   const startMs = io.monotonicMs();
-  const timeoutMs = options.wait ? msOfSeconds(options.timeout) : 0;
-  const following = { ...io, onSilence: (reason?: string) => reportSilence(sent, reason) };
+  const timeoutMs = options.wait ? sent.busy.leftMs() : 0;
+  const following = {
+    ...io,
+    onSilence: (reason?: string) => reportSilence(sent, reason),
+    sendAgain: unclear === undefined ? () => sendAgain(sent) : undefined,
+  };
   const { final, wasSeen, silence } = await followTransfer(client, txid, timeoutMs, following);
   if (final !== undefined) {
     const seconds = Math.round(io.monotonicMs() - startMs) / 1000;
@@ -214,7 +256,12 @@ export const addPayOptions = (command: Command): Command =>
       false,
     )
     .option("--no-wait", "return once the node has accepted the payment")
-    .option("--timeout <seconds>", "longest wait for finality", secondsOption(0, 86_400), 60)
+    .option(
+      "--timeout <seconds>",
+      "longest wait for a busy network and for finality",
+      secondsOption(0, 86_400),
+      60,
+    )
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);
 
 export function addSendCommand(program: Command, io: CliIo): void {

@@ -4,13 +4,23 @@
 import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
-import { askAll, listOf, type RpcCall, rpcCall } from "@timecoin/sdk/rpc-client";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import {
+  ask,
+  askAll,
+  createRpcClient,
+  listOf,
+  RemoteError,
+  type RpcCall,
+  rpcCall,
+} from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import type { FeeRules } from "./accounts.ts";
 import type { Coin } from "./signed-payment.ts";
 
 /** A node lists at most this many outputs per call. */
 const MAX_UNSPENT = 10_000;
+const SUBMIT_MS = 30_000;
 
 const satoshi = z
   .string()
@@ -76,8 +86,19 @@ export async function coinsAt(url: string, address: string): Promise<readonly Li
   }));
 }
 
-export const submit = (url: string, hex: string): Promise<string> =>
-  askOne(url, rpcCall("sendrawtransaction", hex), z.string());
+/** Repeats the payment while the node is busy. @throws also CodedError RPC_BUSY, if it stays so. */
+export async function submit(url: string, hex: string, signal?: AbortSignal): Promise<string> {
+  const client = createRpcClient(url, { timeoutMs: SUBMIT_MS, signal });
+  try {
+    return await ask(client, "sendrawtransaction", { hex }, z.string());
+  } catch (cause) {
+    if (!(cause instanceof RemoteError)) throw cause;
+    const code = cause.code === "RPC_BUSY" ? "RPC_BUSY" : "RPC_BAD_ANSWER";
+    throw new CodedError(code, `${url}: sendrawtransaction: ${cause.code}: ${cause.message}`, {
+      cause,
+    });
+  }
+}
 
 export async function awaitFinal(url: string, txid: string, waitMs: number): Promise<void> {
   const Final = z.object({ txid: z.literal(txid) });

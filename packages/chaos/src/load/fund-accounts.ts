@@ -29,7 +29,7 @@ async function settle(url: string, tx: Transaction): Promise<void> {
   await awaitFinal(url, await submit(url, toHex(encodeTransaction(tx))), WAIT_MS);
 }
 
-/** @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER. */
+/** @throws CodedError RPC_UNREACHABLE, RPC_BUSY or RPC_BAD_ANSWER. */
 export async function makeCoins(
   { source, parts, change, coinValue }: FundingPlan,
   { url, payer, genesisHash, accounts, count }: FundingOptions,

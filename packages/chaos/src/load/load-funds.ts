@@ -47,7 +47,7 @@ export class LoadFunds {
 
   /**
    * Funds the accounts and starts sending payments.
-   * @throws CodedError RPC_UNREACHABLE, RPC_BAD_ANSWER.
+   * @throws CodedError RPC_UNREACHABLE, RPC_BUSY, RPC_BAD_ANSWER.
    */
   async start(plan: FundingPlan, network: LoadNetwork, nowMs: () => number): Promise<OpenLoop> {
     const { load, payer, chain, urls, clock } = this.#options;

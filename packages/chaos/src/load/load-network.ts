@@ -1,11 +1,13 @@
 // The interface between a load and its network: submit payments, and read which are final. rpc-load-network.ts
 // implements it over RPC.
 
-/** A member's response to one payment. Both fields are absent if it did not respond. */
+/** A member's response to one payment. All fields are absent if it did not respond. */
 export interface Submission {
   readonly isAccepted?: boolean;
   /** The error code, if the payment was rejected. */
   readonly refusal?: string;
+  /** Set if the member was busy, which is no rejection: the payment is sent again after this time. */
+  readonly retryAfterMs?: number;
 }
 
 export interface FinalSince {

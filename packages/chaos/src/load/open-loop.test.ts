@@ -103,6 +103,26 @@ it("offers at its rate, and spends a coin again only when it is final", async ()
   expect(due.slice(0, 3)).toEqual([0, 20, 40]);
 });
 
+it("returns to a busy network after its time, and counts what never got in as busy", async () => {
+  const sentAtMs = new Map<string, number[]>();
+  class BusyLedger extends Ledger {
+    override submit(member: number, hexes: readonly string[]): Promise<readonly Submission[]> {
+      const nowMs = this.clock.nowMs();
+      for (const hex of hexes) sentAtMs.set(hex, [...(sentAtMs.get(hex) ?? []), nowMs]);
+      if (nowMs >= 3_000 && nowMs < 6_000) return super.submit(member, hexes);
+      return Promise.resolve(hexes.map(() => ({ retryAfterMs: 1_000 })));
+    }
+  }
+  const { payments, busyResponses } = await run(new BusyLedger(), 20);
+  const [first = 0, second = 0] = [...sentAtMs.values()][0] ?? [];
+  expect(second - first).toBeGreaterThanOrEqual(1_000);
+  expect(second - first).toBeLessThan(1_700);
+  expect(payments[0]).toMatchObject({ dueAtMs: 0, isAccepted: true, isBusy: false });
+  expect(payments.at(-1)).toMatchObject({ isAccepted: false, isBusy: true });
+  expect(payments.filter(({ refusal }) => refusal !== undefined)).toEqual([]);
+  expect(busyResponses).toBeGreaterThan(20);
+});
+
 it("withholds what no coin is left for, and says so", async () => {
   const { payments, withheld } = await run(new Ledger(), 10);
   expect(payments.length).toBeLessThan(150);

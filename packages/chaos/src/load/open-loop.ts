@@ -1,7 +1,9 @@
 // The load generator. It is open-loop: payments are due at a constant rate, whatever happened to earlier ones. Each
 // goes to one member. If it gets no response or is not final after a while, the same bytes go to the next member,
-// because a member that dies loses the payments that only it had. A coin is spent again once its last payment is final.
+// because a member that dies loses the payments that only it had. A coin is spent again once its last payment is final,
+// so no payment depends on one that only another member holds. A busy member names the time to retry.
 
+import { busyDelayMs } from "@timecoin/sdk/retry-busy";
 import { MAX_BATCH } from "@timecoin/sdk/rpc-client";
 import type { RunClock } from "../chaos-network.ts";
 import type { Load } from "../plan/experiment.ts";
@@ -32,6 +34,8 @@ interface Sent {
   readonly rival?: string;
   isAccepted: boolean;
   refusal?: string;
+  /** Its last response was RPC_BUSY. */
+  isBusy?: boolean;
   tries: number;
   /** The member that received it last. */
   member?: number;
@@ -59,6 +63,10 @@ const shifted = (index: number, permille: number): number =>
 const isTurn = (index: number, permille: number): boolean =>
   Math.floor(((index + 1) * permille) / 1_000) > Math.floor((index * permille) / 1_000);
 
+/** From 0 to 1. Taken from the txid, so that a run with the same seed repeats. */
+const jitterOf = ({ signed }: Sent): number =>
+  Number.parseInt(signed.txid.slice(0, 4), 16) / 0xffff;
+
 export class OpenLoop {
   readonly #options: OpenLoopOptions;
   /** Coins that may be spent now, the longest unused first. */
@@ -75,6 +83,7 @@ export class OpenLoop {
   readonly #following = new AbortController();
   readonly #loops: readonly Promise<void>[];
   #withheld = 0;
+  #busyResponses = 0;
   #due = 0;
   /** The member that received the last new payment. */
   #turn = -1;
@@ -98,16 +107,18 @@ export class OpenLoop {
     this.#following.abort();
     await Promise.all([...this.#loops, ...this.#requests]);
     const payments = this.#sent.map(
-      ({ signed, kind, dueAtMs, isAccepted, refusal, rival }): Payment => ({
+      ({ signed, kind, dueAtMs, isAccepted, refusal, rival, isBusy, member }): Payment => ({
         txid: signed.txid,
         kind,
         dueAtMs,
         isAccepted,
         refusal,
+        // A payment that was never sent waited here behind those that a busy network held up.
+        isBusy: isBusy ?? (member === undefined && this.#busyResponses > 0),
         ...(rival === undefined ? {} : { rival }),
       }),
     );
-    return { payments, withheld: this.#withheld };
+    return { payments, withheld: this.#withheld, busyResponses: this.#busyResponses };
   }
 
   #isAwaited(): boolean {
@@ -203,8 +214,14 @@ export class OpenLoop {
     this.#requests.add(request);
   }
 
-  #onResponse(sent: Sent, { isAccepted = false, refusal }: Submission): void {
+  #onResponse(sent: Sent, { isAccepted = false, refusal, retryAfterMs }: Submission): void {
     const nowMs = this.#options.nowMs();
+    sent.isBusy = retryAfterMs !== undefined;
+    if (retryAfterMs !== undefined) {
+      this.#busyResponses++;
+      sent.retryAtMs = nowMs + busyDelayMs(retryAfterMs, jitterOf(sent));
+      return;
+    }
     if (refusal !== undefined) sent.refusal = refusal;
     if (isAccepted) sent.isAccepted = true;
     // An invalid payment needs no retry once it was rejected.

@@ -91,13 +91,13 @@ class CoinReturn {
 
   /** False if the coins are worth less than their fee. */
   async #send(url: string, coins: readonly OwnedCoin[]): Promise<boolean> {
-    const { accounts, chain, to } = this.#options;
+    const { accounts, chain, to, stop } = this.#options;
     const total = coins.reduce((sum, { value }) => sum + value, 0n);
     const value = total - minimumFee(total, chain.rules);
     if (value < chain.rules.dust) return false;
     const { txid, hex } = accounts.gather(coins, { value, address: to });
     this.#sent.set(txid, value);
-    await submit(url, hex);
+    await submit(url, hex, stop);
     return true;
   }
 

@@ -14,3 +14,15 @@ it("reads blocks from the next member where the first one has stopped at its hei
     expect(await network.finalSince(5)).toEqual({ height: 5, txids: [] });
   expect(await network.finalSince(5)).toEqual({ height: 6, txids: ["paid"] });
 });
+
+it("reports RPC_BUSY with its time to retry, not as a rejection", async () => {
+  const failed = (id: number, data: object) => ({ id, error: { data } });
+  const busy = failed(0, { code: "RPC_BUSY", retryAfterMs: 700 });
+  vi.stubGlobal("fetch", () =>
+    Promise.resolve(Response.json([busy, failed(1, { code: "TX_CONFLICT" })])),
+  );
+  expect(await new RpcLoadNetwork([() => "http://busy"]).submit(0, ["00", "01"])).toEqual([
+    { retryAfterMs: 700 },
+    { refusal: "TX_CONFLICT" },
+  ]);
+});

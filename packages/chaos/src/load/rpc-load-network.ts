@@ -1,22 +1,28 @@
 // LoadNetwork over the members' JSON-RPC, with keep-alive connections.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { askAll, callBatch, listOf, rpcCall } from "@timecoin/sdk/rpc-client";
+import { RetryAfterMs } from "@timecoin/sdk/retry-busy";
+import { ADMISSION_WAIT_MS, askAll, callBatch, listOf, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import type { FinalSince, LoadNetwork, Submission } from "./load-network.ts";
 
 const MAX_BLOCKS_PER_READ = 50;
 /** A member that reports no new block this many times in a row may be partitioned. */
 const MAX_IDLE_READS = 20;
+/** For a busy member that names no time. */
+const BUSY_RETRY_MS = 500;
 
 const Block = z.object({ tx: listOf(z.string()) });
-const Refusal = z.object({ error: z.object({ data: z.object({ code: z.string() }).optional() }) });
+const Refusal = z.object({
+  error: z.object({ data: z.object({ code: z.string(), retryAfterMs: RetryAfterMs }).optional() }),
+});
 
 /** TX_KNOWN means that the member accepted the payment earlier. */
 function submissionOf(response: unknown): Submission {
   const refused = Refusal.safeParse(response);
   if (!refused.success) return { isAccepted: true };
-  const refusal = refused.data.error.data?.code ?? "unknown";
+  const { code: refusal = "unknown", retryAfterMs = BUSY_RETRY_MS } = refused.data.error.data ?? {};
+  if (refusal === "RPC_BUSY") return { retryAfterMs };
   return refusal === "TX_KNOWN" ? { isAccepted: true } : { refusal };
 }
 
@@ -41,8 +47,10 @@ export class RpcLoadNetwork implements LoadNetwork {
 
   async submit(member: number, transactions: readonly string[]): Promise<readonly Submission[]> {
     const calls = transactions.map((hex) => rpcCall("sendrawtransaction", hex));
+    const timeoutMs =
+      this.#timeoutMs === undefined ? undefined : this.#timeoutMs + ADMISSION_WAIT_MS;
     try {
-      return (await callBatch(this.#url(member), calls, this.#timeoutMs)).map(submissionOf);
+      return (await callBatch(this.#url(member), calls, timeoutMs)).map(submissionOf);
     } catch (error) {
       if (error instanceof CodedError) return [];
       throw error;

@@ -257,6 +257,13 @@ describe("the report", () => {
     await expect(chartOf(run, good)).toMatchFileSnapshot("golden/chart.svg");
   });
 
+  it("counts payments that met a busy network apart from refused ones", () => {
+    const unsent = { kind: "Plain", dueAtMs: 0, isAccepted: false } as const;
+    const busy = { ...unsent, txid: "busy", isBusy: true };
+    const load = { payments: [busy, { ...unsent, txid: "refused" }], withheld: 0 };
+    expect(loadSummary(good, load)).toMatchObject({ offered: 2, busy: 1, refused: 1, pending: 0 });
+  });
+
   it("counts payments by their fate", () => {
     expect(loadSummary(good, payments())).toMatchObject({
       offered: 13,

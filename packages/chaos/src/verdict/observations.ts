@@ -119,6 +119,8 @@ export interface Payment {
   readonly isAccepted: boolean;
   /** The error code of its last rejection. */
   readonly refusal?: string | undefined;
+  /** It was still waiting for a busy network when the load ended. */
+  readonly isBusy?: boolean;
   /** The payment that spends the same coin. */
   readonly rival?: string;
 }
@@ -127,6 +129,8 @@ export interface LoadFacts {
   readonly payments: readonly Payment[];
   /** Payments not sent because all coins were in pending payments. */
   readonly withheld: number;
+  /** How often a member responded with RPC_BUSY. */
+  readonly busyResponses?: number;
 }
 
 export interface Observations {

@@ -20,6 +20,8 @@ export interface PaymentFate {
   readonly lost: readonly Payment[];
   /** The waiting payments that no member accepted. A conflicting pair counts only if neither was accepted. */
   readonly refused: readonly Payment[];
+  /** Like `refused`, but the reason was a busy network, which is no failure. */
+  readonly busy: readonly Payment[];
 }
 
 /** When blocks were seen, and what they hold. */
@@ -46,7 +48,9 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   );
   const lost = waiting.filter(({ isAccepted }) => isAccepted);
   const taken = new Set(lost.flatMap(({ txid, rival }) => [txid, rival]));
-  return { final, waiting, lost, refused: waiting.filter(({ txid }) => !taken.has(txid)) };
+  const untaken = waiting.filter(({ txid }) => !taken.has(txid));
+  const busy = untaken.filter(({ isBusy }) => isBusy === true);
+  return { final, waiting, lost, busy, refused: untaken.filter(({ isBusy }) => isBusy !== true) };
 }
 
 const isKind = (kind: Payment["kind"]) => (payment: Payment) => payment.kind === kind;

@@ -60,8 +60,8 @@ const BOUNDS_MS = [
 
 /** How the payments fared. */
 export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
-  const { payments, withheld } = load;
-  const { final, lost, refused } = fateOf(seen, load);
+  const { payments, withheld, busyResponses = 0 } = load;
+  const { final, lost, refused, busy } = fateOf(seen, load);
   const waits = final.map(({ dueAtMs, finalAtMs }) => finalAtMs - dueAtMs);
   const at = (share: number): number | null =>
     waits.length === 0 ? null : round(quantile(waits, share));
@@ -73,6 +73,8 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
     // They may still be in mempools. Only an experiment has a deadline after which they count as lost.
     pending: lost.length,
     refused: refused.length,
+    busy: busy.length,
+    busyResponses,
     finalityMs: { p50: at(0.5), p90: at(0.9), p99: at(0.99), max: at(1) },
     histogram: BOUNDS_MS.map((upToMs, position) => ({
       upToMs: Number.isFinite(upToMs) ? upToMs : null,
