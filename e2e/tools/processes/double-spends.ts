@@ -20,6 +20,8 @@ const WAIT_MS = 180_000;
 const CLIENTS = 16;
 /** A cut lasts at least this long, and until its batch is sent. */
 const CUT_MS = 4_000;
+/** A node without a quorum admits no more than its window, so the rest of a batch needs the links back. */
+const MAX_CUT_MS = 20_000;
 const HEALED_MS = 2_000;
 const RETRY_MS = 500;
 /** The errors of a node that has seen the other payment of the pair first. */
@@ -72,8 +74,11 @@ export async function sendUnderCuts(
   for (const [turn, shape] of shapes.entries()) {
     const batch = pairs.slice(turn * size, (turn + 1) * size);
     links.cut(shape);
-    await Promise.all([sendBatch(coins, batch), sleep(CUT_MS)]);
+    const sent = sendBatch(coins, batch);
+    const sentOrLate = Promise.race([sent, sleep(MAX_CUT_MS, undefined, { ref: false })]);
+    await Promise.all([sentOrLate, sleep(CUT_MS)]);
     links.heal();
+    await sent;
     const taken = batch.filter(({ sides }) => sides.every(({ refusal }) => refusal === undefined));
     say(
       `${shape.name}: ${batch.length} pairs sent, ${taken.length} of them accepted on both sides`,
