@@ -4,8 +4,6 @@
 // to die, before or after the call took effect.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
-import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
-import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
@@ -33,10 +31,8 @@ import { MemoryTransport } from "./memory/memory-transport.ts";
 import { MemoryWal } from "./memory/memory-wal.ts";
 import type { VirtualClock } from "./memory/virtual-clock.ts";
 import { RecordedMetrics } from "./recorded-metrics.ts";
+import { rememberingVerify } from "./remembering-verify.ts";
 import { tracedSigner } from "./traced-signer.ts";
-
-/** One signature cache for all nodes of a test file, which halves the time of these tests. */
-const { verify } = createVerifiedCache(verifySignature);
 
 /** Thrown by the port call at which the node is set to crash. */
 export class NodeCrash extends Error {
@@ -163,7 +159,7 @@ export class TestNode {
         startNonce: BigInt(`0x${id.slice(0, 15)}`) + ++this.#starts,
         verify: (...signed) => {
           this.verifications++;
-          return verify(...signed);
+          return rememberingVerify(...signed);
         },
         metrics: this.metrics,
         log: this.#logger(),

@@ -108,11 +108,7 @@ export class FakeChain {
       [{ certified, blockHash, created, spent, txids, head: applied.head }],
       atOnce,
     );
-    const committed = block.transactions.map(({ body }, i) => ({
-      txid: txids[i] ?? blockHash,
-      inputs: body.inputs,
-    }));
-    this.#mempool.removeCommitted(committed, height);
+    this.#mempool.removeCommitted(block.transactions.map(identify), height);
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 

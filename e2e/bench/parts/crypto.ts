@@ -16,7 +16,6 @@ import { isTorsionFreeNative, openSigningKey } from "@timecoin/protocol/crypto/k
 import { LTHASH_BYTES, LtHash } from "@timecoin/protocol/crypto/lthash";
 import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
 import { isTorsionFree, signWithSeed, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
-import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { verifyByOpenSsl } from "@timecoin/protocol/test/crypto/verify-openssl";
 import { quantile } from "@timecoin/runtime/pure/quantile";
@@ -36,7 +35,6 @@ const keyObject = createPublicKey({
   format: "der",
   type: "spki",
 });
-const cache = createVerifiedCache(verifySignature, 10);
 const kibibyte = new Uint8Array(1024).fill(1);
 const mebibyte = new Uint8Array(1024 * 1024).fill(1);
 const element = new Uint8Array(96).fill(2);
@@ -49,7 +47,6 @@ const GROUPS: readonly (readonly [title: string, candidates: readonly Candidate[
     "verify, 128 bytes",
     [
       ["verifySignature (sodium-native)", () => verifySignature(signature, message, publicKey)],
-      ["verified cache, hit", () => cache.verify(signature, message, publicKey)],
       ["node:crypto, key object kept", () => verifyNode(null, message, keyObject, signature)],
       [
         "verifyByOpenSsl (key read each time)",

@@ -17,7 +17,6 @@ import type {
 } from "../../src/ports.ts";
 import type { Scheduler } from "../../test/memory/memory-hub.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
-import { readUint32 } from "../world/keyring.ts";
 import { type Costs, costOf, HANDLED, type TaskType, transactionsOf } from "./costs.ts";
 import type { Thread } from "./processor.ts";
 
@@ -168,24 +167,9 @@ function chargedSigner(signer: LastingSigner, node: ChargedNode): LastingSigner 
   });
 }
 
-/** As createVerifiedCache keeps them. */
-const REMEMBERED = 50_000;
-
-/** The first half of a simulated signature names key and message: 53 bits of it are its name here. */
-const nameOf = (signature: Uint8Array): number =>
-  readUint32(signature, 0) * 2 ** 21 + (readUint32(signature, 4) >>> 11);
-
 function chargedVerify(verify: VerifyFunction, { thread, costs }: ChargedNode): VerifyFunction {
-  const known = new Set<number>();
   return (signature, message, publicKey) => {
-    const name = nameOf(signature);
-    if (known.has(name)) thread.spend("verify", costs.verifyAgainUs);
-    else thread.spend("verify", costs.verifyUs + costs.verifyAgainUs);
-    const isGood = verify(signature, message, publicKey);
-    if (isGood) {
-      if (known.size >= REMEMBERED) known.clear();
-      known.add(name);
-    }
-    return isGood;
+    thread.spend("verify", costs.verifyUs);
+    return verify(signature, message, publicKey);
   };
 }

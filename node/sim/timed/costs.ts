@@ -32,8 +32,6 @@ export interface Costs {
   /** Ed25519, by libsodium. */
   readonly verifyUs: number;
   readonly signUs: number;
-  /** A signature that was verified before (crypto/verify/verified-cache.ts). */
-  readonly verifyAgainUs: number;
   /** Making an own vote, or a block and its proposal, and handing it to the core. */
   readonly ownVote: CostLine;
   readonly ownProposal: CostLine;

@@ -26,7 +26,6 @@ function noCosts(): Costs {
     handshakeUs: 0,
     verifyUs: 0,
     signUs: 0,
-    verifyAgainUs: 0,
     ownVote: free,
     ownProposal: free,
     decide: free,

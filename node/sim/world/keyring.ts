@@ -46,7 +46,7 @@ export function fakeVerify(
   );
 }
 
-export const readUint32 = (bytes: Uint8Array, at: number): number =>
+const readUint32 = (bytes: Uint8Array, at: number): number =>
   (((bytes[at] ?? 0) << 24) |
     ((bytes[at + 1] ?? 0) << 16) |
     ((bytes[at + 2] ?? 0) << 8) |

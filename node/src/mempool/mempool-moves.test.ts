@@ -20,7 +20,6 @@ import { describe, expect, it } from "vitest";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "./mempool.ts";
 
 const world = ledgerWorld(sampleGenesis(60));
-const committed = (tx: Transaction) => ({ txid: txidOf(tx.body), inputs: tx.body.inputs });
 
 /** A chain of blocks over a mempool with tight bounds. */
 class Chain {
@@ -69,7 +68,7 @@ class Chain {
     for (const utxo of applied.created) this.#coins.set(outPointKey(utxo.outPoint), utxo);
     this.#head = applied.head;
     this.height += 1;
-    this.pool.removeCommitted(block.transactions.map(committed), this.height);
+    this.pool.removeCommitted(block.transactions.map(identify), this.height);
   }
 }
 

@@ -26,7 +26,6 @@ const view = viewOf(world.utxos);
 const poolOf = (limits: Partial<MempoolLimits> = {}) =>
   new Mempool(world.rules, { ...DEFAULT_MEMPOOL_LIMITS, ...limits });
 const idOf = (tx: Transaction): string => toHex(witnessIdOf(tx));
-const committed = (tx: Transaction) => ({ txid: txidOf(tx.body), inputs: tx.body.inputs });
 
 function admit(pool: Mempool, tx: Transaction, height = 0): string {
   const result = pool.admit(identify(tx), view, height);
@@ -188,7 +187,7 @@ describe("a full mempool", () => {
     expect(new Set(outcomes.slice(5))).toEqual(new Set(["TX_CHAIN_TOO_LONG"]));
     const grandchild = payAll([outputOf(children[0] as Transaction, 0)], 0, 90_000n);
     expect(admit(pool, grandchild)).toBe("TX_CHAIN_TOO_LONG");
-    pool.removeCommitted([committed(payAll([coin(0)], 0))], 1);
+    pool.removeCommitted([identify(payAll([coin(0)], 0))], 1);
     expect(pool.size).toBe(14);
   });
 
@@ -245,7 +244,7 @@ describe("large transactions that pay next to nothing", () => {
     const second = large(first, 150);
     expect([coins, first].map((tx) => admit(pool, tx))).toEqual(["admitted", "admitted"]);
     expect(admit(pool, second)).toBe("TX_CHAIN_TOO_LONG");
-    pool.removeCommitted([committed(coins)], 1);
+    pool.removeCommitted([identify(coins)], 1);
     expect(admit(pool, second)).toBe("TX_CHAIN_TOO_LONG");
   });
 
@@ -257,7 +256,7 @@ describe("large transactions that pay next to nothing", () => {
     for (const tx of [coins, cheap, child, fair]) expect(admit(pool, tx)).toBe("admitted");
     expect(selected(pool, 64 * 1024, 10)[0]).toBe(fair);
     // Once they are in a block, the child counts for what it pays itself.
-    pool.removeCommitted([committed(coins), committed(cheap)], 1);
+    pool.removeCommitted([identify(coins), identify(cheap)], 1);
     pool.checkInvariants();
     expect(selected(pool, 64 * 1024, 10)).toEqual([child, fair]);
   });
@@ -297,7 +296,7 @@ describe("after a commit", () => {
     const [parent, child] = chainFrom(0, 2) as [Transaction, Transaction];
     admit(pool, parent);
     admit(pool, child);
-    const removal = pool.removeCommitted([committed(parent)], 1);
+    const removal = pool.removeCommitted([identify(parent)], 1);
     pool.checkInvariants();
     expect(removal.committed.map(({ tx }) => tx)).toEqual([parent]);
     expect(removal.conflicting).toEqual([]);
@@ -308,9 +307,7 @@ describe("after a commit", () => {
     const pool = poolOf();
     const tx = payAll([coin(0)], 1);
     admit(pool, tx);
-    expect(pool.removeCommitted([committed({ ...tx, witnesses: [] })], 1).committed).toHaveLength(
-      1,
-    );
+    expect(pool.removeCommitted([identify({ ...tx, witnesses: [] })], 1).committed).toHaveLength(1);
     expect(pool.size).toBe(0);
   });
 
@@ -319,7 +316,7 @@ describe("after a commit", () => {
     for (const tx of chainFrom(0, 4)) admit(pool, tx);
     const stays = payAll([coin(1)], 1);
     admit(pool, stays);
-    const removal = pool.removeCommitted([committed(payAll([coin(0)], 9))], 1);
+    const removal = pool.removeCommitted([identify(payAll([coin(0)], 9))], 1);
     pool.checkInvariants();
     expect(removal.conflicting).toHaveLength(4);
     expect(selected(pool, 1_000_000, 10)).toEqual([stays]);

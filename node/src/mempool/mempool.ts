@@ -28,7 +28,7 @@ import {
   type TxErrorCode,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { HashHex, Height, OutPoint } from "@timecoin/protocol/types/chain";
+import type { HashHex, Height, OutPoint, TransactionIds } from "@timecoin/protocol/types/chain";
 import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import {
@@ -77,10 +77,7 @@ interface Candidate extends Pick<MempoolEntry, "parents" | "rate"> {
 }
 
 /** A committed transaction, as far as the mempool needs it. */
-export interface CommittedTx {
-  readonly txid: Uint8Array;
-  readonly inputs: readonly OutPoint[];
-}
+export type CommittedTx = Pick<TransactionIds, "txidHex" | "inputKeys">;
 
 export interface Removal {
   /** Included in the block. */
@@ -214,17 +211,17 @@ export class Mempool {
     const conflicting: MempoolEntry[] = [];
     const expired: MempoolEntry[] = [];
     const relieved = new Set<MempoolEntry>();
-    for (const { txid } of transactions) {
-      const entry = this.#byTxid.get(toHex(txid));
+    for (const { txidHex } of transactions) {
+      const entry = this.#byTxid.get(txidHex);
       if (entry === undefined) continue;
       for (const child of entry.children) relieved.add(child);
       this.#forget(entry);
       committed.push(entry);
     }
     this.#byRate.removeAll(new Set(committed));
-    for (const { inputs } of transactions) {
-      for (const outPoint of inputs) {
-        const rival = this.#spenders.get(outPointKey(outPoint));
+    for (const { inputKeys } of transactions) {
+      for (const key of inputKeys) {
+        const rival = this.#spenders.get(key);
         if (rival !== undefined) conflicting.push(...this.#deleteWithDescendants(rival));
       }
     }
@@ -281,10 +278,10 @@ export class Mempool {
         );
       }
     }
-    const priced = checkSpend(named, this.#viewOver(view, height), this.#rules.params);
+    const parents = new Set<MempoolEntry>();
+    const priced = checkSpend(named, this.#viewOver(view, height, parents), this.#rules.params);
     if (!priced.ok) return priced;
     const { maxAncestors, maxDescendants } = this.limits;
-    const parents = parentsOf(tx, this.#byTxid);
     const ancestors = ancestorsFrom(parents, maxAncestors);
     const { bytes, rate } = packageOf(priced.value, ancestors);
     if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
@@ -298,12 +295,16 @@ export class Mempool {
     return ok({ priced: priced.value, parents, ancestors, rate });
   }
 
-  /** Committed outputs and those of waiting transactions, which the next block could make. */
-  #viewOver(view: UtxoView, height: Height): UtxoView {
+  /**
+   * Committed outputs and those of waiting transactions, which the next block could make. Each waiting transaction
+   * that is read is added to `parents`.
+   */
+  #viewOver(view: UtxoView, height: Height, parents: Set<MempoolEntry>): UtxoView {
     return {
       utxo: (outPoint: OutPoint): Utxo | undefined => {
         const parent = this.#byTxid.get(toHex(outPoint.txid));
         if (parent === undefined) return view.utxo(outPoint);
+        parents.add(parent);
         return outputOf(parent.tx, outPoint, height + 1);
       },
     };

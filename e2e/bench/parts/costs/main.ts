@@ -9,7 +9,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { createMetrics } from "@timecoin/node/internal/adapters/metrics";
 import type { MeasuredCosts } from "@timecoin/node/sim/timed/costs";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
-import { createVerifiedCache } from "@timecoin/protocol/crypto/verify/verified-cache";
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { withNetwork } from "../../../tools/processes/local-network.ts";
 import { measureDisks } from "./disks.ts";
@@ -23,13 +22,9 @@ async function measureSignatures() {
   const key = openSigningKey(new Uint8Array(32).fill(7));
   const message = new Uint8Array(120).fill(3);
   const signature = key.sign(message);
-  const cache = createVerifiedCache(verifySignature, 100);
   return {
     verifyUs: rounded(
       await cpuUsOf(3_000, () => verifySignature(signature, message, key.publicKey)),
-    ),
-    verifyAgainUs: rounded(
-      await cpuUsOf(20_000, () => cache.verify(signature, message, key.publicKey)),
     ),
     signUs: rounded(await cpuUsOf(3_000, () => key.sign(message))),
   };

@@ -2,6 +2,7 @@
 // way in or out is missed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
+import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
 import {
@@ -97,12 +98,8 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       mempool.feeRateOf(identify(tx), store, store.head()?.height ?? 0),
     select: (round: Round, targetBytes?: number) =>
       mempool.select(maxBlockBytesOf(params, round), params.maxBlockTxs, targetBytes),
-    committed({ txids, head }: AppliedBlock, block: Block) {
-      const transactions = block.transactions.map((tx, i) => ({
-        txid: txids[i] ?? new Uint8Array(0),
-        inputs: tx.body.inputs,
-      }));
-      const removal = mempool.removeCommitted(transactions, head.height);
+    committed({ head }: AppliedBlock, block: Block) {
+      const removal = mempool.removeCommitted(block.transactions.map(idsOf), head.height);
       for (const entry of removal.committed) measureFinality(entry);
       evicted("conflict", removal.conflicting);
       evicted("age", removal.expired);
