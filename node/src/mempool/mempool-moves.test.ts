@@ -1,5 +1,4 @@
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { outPointKey } from "@timecoin/protocol/ledger/utxo-view";
 import { type CheckedTransaction, identify } from "@timecoin/protocol/ledger/validate-transaction";
@@ -13,7 +12,7 @@ import {
   VALIDATORS,
   walletOf,
 } from "@timecoin/protocol/test/ledger-fixtures";
-import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { OutPoint } from "@timecoin/protocol/types/chain";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
