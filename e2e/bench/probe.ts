@@ -6,7 +6,11 @@ import { quantile } from "@timecoin/runtime/pure/quantile";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { blocksOf, type Chain, chainsFor } from "./comparison/chain.ts";
+import { Progress } from "../tools/progress.ts";
+import { BLOCK_MS } from "./comparison/capacities.ts";
+import { cometbft } from "./comparison/cometbft.ts";
+import { programOf } from "./comparison/cometbft-program.ts";
+import { blocksOf, type Contender, type Chain, chainsFor } from "./comparison/chain.ts";
 import { countersBy, total } from "./comparison/counters.ts";
 import { type MeasuredLoad, measureLoad } from "./comparison/measured-load.ts";
 import { OfferedLoad, type Pace } from "./comparison/offered-load.ts";
@@ -24,6 +28,8 @@ const OPTIONS = {
   "one-entry": { type: "boolean", default: false },
   "cpu-prof": { type: "string" },
   daemon: { type: "string" },
+  cometbft: { type: "string" },
+  pause: { type: "string", default: `${BLOCK_MS}` },
   metrics: { type: "string" },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -40,6 +46,8 @@ const HELP = `${USAGE}
   --one-entry      send to the second node only, instead of all in turn
   --cpu-prof DIR   write a CPU profile of the second node there
   --daemon FILE    a compiled daemon, instead of compiling this checkout's
+  --cometbft APP   CometBFT instead of our network, with the application ledger or kvstore
+  --pause MS       its pause after each block (${BLOCK_MS})
   --metrics REGEX  also print the second node's metrics that match`;
 
 type Choice = ReturnType<typeof readOptions>;
@@ -55,6 +63,18 @@ function paceOf({ mode, rate }: Choice): Pace {
   if (mode === "window") return { mode, size: wholeOf("--rate", rate) };
   if (mode === "even" || mode === "flood") return { mode, txPerSec: wholeOf("--rate", rate) };
   throw usageFailure(`there is no mode "${mode}"`, USAGE);
+}
+
+async function contenderOf(choice: Choice): Promise<Contender> {
+  const application = choice.cometbft;
+  if (application === "ledger" || application === "kvstore") {
+    return cometbft(await programOf(application, new Progress()), application);
+  }
+  if (application !== undefined) {
+    throw usageFailure(`there is no application "${application}"`, USAGE);
+  }
+  const profileTo = choice["cpu-prof"] === undefined ? undefined : resolve(choice["cpu-prof"]);
+  return timecoin(resolve(choice.daemon ?? compiledDaemon()), profileTo);
 }
 
 /** Frames that all nodes have sent so far, and their bytes, by type. */
@@ -106,10 +126,10 @@ async function probe(choice: Choice): Promise<void> {
   const rampSeconds = wholeOf("--ramp", choice.ramp);
   const offer = { ...paceOf(choice), seconds: wholeOf("--seconds", choice.seconds), rampSeconds };
   const chains = wholeOf("--coins", choice.coins ?? `${chainsFor(validators)}`);
-  const profileTo = choice["cpu-prof"] === undefined ? undefined : resolve(choice["cpu-prof"]);
-  const contender = timecoin(resolve(choice.daemon ?? compiledDaemon()), profileTo);
+  const conditions = { validators, blockMs: BLOCK_MS, pauseMs: wholeOf("--pause", choice.pause) };
+  const contender = await contenderOf(choice);
   const checkUs = signatureCheckUs();
-  await withChain(contender, { validators, blockMs: 1_000 }, 0, async (chain) => {
+  await withChain(contender, conditions, 0, async (chain) => {
     const urls = choice["one-entry"] ? chain.rpcUrls.slice(1, 2) : chain.rpcUrls;
     const load = new OfferedLoad(urls, await chain.transactions(chains));
     const most = offer.mode === "even" ? offer.txPerSec : contender.mostTxPerSec(validators);

@@ -1,5 +1,5 @@
-// CometBFT's network as the trials see it, with its kvstore, which verifies no signature. It waits after each block:
-// the pause that gives the wanted interval is measured first.
+// CometBFT's network as the trials see it, with its kvstore or with the ledger application. It waits after each block:
+// unless a trial names that pause, the one that gives the wanted interval is measured first.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
@@ -11,6 +11,8 @@ import {
 import {
   CALM,
   FASTEST,
+  LEDGER,
+  onDemand,
   paced,
   type Settings,
   SHORT_TIMEOUTS,
@@ -23,11 +25,14 @@ import {
   type Contender,
   type DecidedBlock,
   intervalMsOf,
+  mostPaymentsPerSec,
   reach,
 } from "./chain.ts";
 import { cometbftApi } from "./cometbft-api.ts";
 import { counterOf, total } from "./counters.ts";
 import { observerOf } from "./json-post.ts";
+import { ledgerGenesis } from "./ledger-vectors.ts";
+import { fundedPayments } from "./signed-payments.ts";
 import { type Encoded, Transactions } from "./transactions.ts";
 
 const START_MS = 300_000;
@@ -75,8 +80,20 @@ function keyToSet(index: number): Encoded {
   return { bytes: Buffer.from(`${key}=${value}`), txid: new Uint8Array() };
 }
 
-async function chainOf(program: string, plan: CometbftPlan): Promise<Chain> {
-  const network = await CometbftNetwork.create(program, plan);
+interface Program {
+  readonly path: string;
+  readonly application: Application;
+}
+
+async function chainOf({ path, application }: Program, plan: CometbftPlan): Promise<Chain> {
+  const genesis = application === "ledger" ? ledgerGenesis(1) : undefined;
+  const network = await CometbftNetwork.create(
+    path,
+    genesis === undefined
+      ? plan
+      : { ...plan, settings: { ...plan.settings, ...LEDGER }, appState: genesis.appState },
+  );
+  const rpcUrls = network.nodes.map((node) => rpcUrlOf(node.plan));
   const [first] = network.nodes;
   if (first === undefined) throw new Error("a network has nodes");
   const api = cometbftApi(observerOf(rpcUrlOf(first.plan)));
@@ -89,10 +106,10 @@ async function chainOf(program: string, plan: CometbftPlan): Promise<Chain> {
         hasSigned: (above: number) => hasSigned(first, address, above),
       });
     }),
-    rpcUrls: network.nodes.map(({ plan }) => rpcUrlOf(plan)),
+    rpcUrls,
     height: () => heightOf(first),
     block: (height) => blockOf(first, height),
-    transactions: async (chains) => new Transactions(api, chains, keyToSet),
+    transactions: async (chains) => genesis === undefined ? new Transactions(api, chains, keyToSet) : await fundedPayments({ ...genesis, api, rpcUrls }, chains),
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };
@@ -122,7 +139,7 @@ function tuned(validators: number, settings: Settings): CometbftPlan {
 }
 
 /** The pause after a block that gives this interval. */
-async function pauseFor(program: string, validators: number, blockMs: number): Promise<number> {
+async function pauseFor(program: Program, validators: number, blockMs: number): Promise<number> {
   const chain = await chainOf(program, tuned(validators, paced(blockMs)));
   try {
     for (const node of chain.nodes) node.start();
@@ -136,13 +153,20 @@ async function pauseFor(program: string, validators: number, blockMs: number): P
   }
 }
 
-/** @param program the path of `cometbft`. */
-export function cometbft(program: string, _application: Application): Contender {
+/** Each validator handles each of the kvstore's transactions, in more than 30 µs. */
+const mostKeysPerSec = (validators: number): number => Math.ceil(2.5 * mostPaymentsPerSec(validators));
+
+/** @param path of the program that has this application. */
+export function cometbft(path: string, application: Application): Contender {
+  const program = { path, application };
   /** By validators and interval: measured once. */
   const pauses = new Map<string, Promise<number>>();
-  const planOf = async ({ validators, blockMs }: Conditions): Promise<CometbftPlan> => {
+  const planOf = async ({ validators, blockMs, pauseMs }: Conditions): Promise<CometbftPlan> => {
     if (blockMs === undefined) return { validators, settings: {} };
     if (blockMs === 0) return tuned(validators, FASTEST);
+    if (pauseMs !== undefined) {
+      return tuned(validators, pauseMs < blockMs ? onDemand(pauseMs, blockMs) : paced(pauseMs));
+    }
     const key = `${validators} ${blockMs}`;
     const pause = pauses.get(key) ?? pauseFor(program, validators, blockMs);
     pauses.set(key, pause);
@@ -150,7 +174,7 @@ export function cometbft(program: string, _application: Application): Contender 
   };
   return {
     name: "cometbft",
-    mostTxPerSec: (validators) => Math.ceil(60_000 / Math.max(4, validators)),
+    mostTxPerSec: application === "ledger" ? mostPaymentsPerSec : mostKeysPerSec,
     async create(conditions: Conditions): Promise<Chain> {
       const plan = await planOf(conditions);
       const timeouts = conditions.areTimeoutsAlike === true ? SHORT_TIMEOUTS : {};

@@ -5,7 +5,7 @@ import type { Progress } from "../../tools/progress.ts";
 import { Capacities, type KnownCapacities } from "./capacities.ts";
 import type { Application, Contender } from "./chain.ts";
 import { cometbft } from "./cometbft.ts";
-import { COMETBFT_VERSION, cometbftProgram } from "./cometbft-program.ts";
+import { COMETBFT_VERSION, programOf } from "./cometbft-program.ts";
 import { type Conditions, conditions } from "./machine.ts";
 import { keyOf, type Result } from "./results.ts";
 import { type Extent, runTrials } from "./run-trials.ts";
@@ -52,7 +52,7 @@ export class TrialRunner {
   async #contendersOf({ peer = "kvstore" }: Trial): Promise<readonly Contender[]> {
     const { isOursAlone, progress } = this.#options;
     if (isOursAlone || peer === "none") return [this.#ours];
-    const contender = this.#peers.get(peer) ?? cometbft(await cometbftProgram(progress), peer);
+    const contender = this.#peers.get(peer) ?? cometbft(await programOf(peer, progress), peer);
     this.#peers.set(peer, contender);
     return [this.#ours, contender];
   }

@@ -1,5 +1,5 @@
-// A network of CometBFT validators on loopback addresses, each a process of its own, with its own kvstore: the peer
-// that ours is measured against. The files are those of `cometbft testnet`, with other ports and settings.
+// A network of CometBFT validators on loopback addresses, each a process of its own, with the application in it: the
+// peer that ours is measured against. The files are those of `cometbft testnet`, with other ports and settings.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,6 +23,7 @@ const loopback = ({ host, p2pPort, rpcPort, opsPort }: NodePlan, peers: string):
   "p2p.max_num_inbound_peers": 200,
   "p2p.max_num_outbound_peers": 200,
   "rpc.laddr": `tcp://${host}:${rpcPort}`,
+  "rpc.max_request_batch_size": 100,
   "instrumentation.prometheus": true,
   "instrumentation.prometheus_listen_addr": `${host}:${opsPort}`,
 });
@@ -70,6 +71,14 @@ export interface CometbftPlan {
   readonly settings: Settings;
   /** Peers that each node dials; all if absent. It has about twice as many links. */
   readonly dialled?: number;
+  /** The application's part of the genesis. */
+  readonly appState?: object;
+}
+
+function addAppState(home: string, appState: object): void {
+  const path = join(home, "config/genesis.json");
+  const genesis = JSON.parse(readFileSync(path, "utf8")) as object;
+  writeFileSync(path, JSON.stringify({ ...genesis, app_state: appState }));
 }
 
 /** The 1st, 3rd, 7th, ... in the circle: few links, and every node is near. */
@@ -90,7 +99,7 @@ export class CometbftNetwork {
   /** Keys, genesis and configuration of `validators` nodes in a new directory; nothing runs yet. */
   static async create(
     program: string,
-    { validators, settings, dialled }: CometbftPlan,
+    { validators, settings, dialled, appState }: CometbftPlan,
   ): Promise<CometbftNetwork> {
     const directory = mkdtempSync(join(tmpdir(), "cometbft-net-"));
     const addresses = ["--populate-persistent-peers", "--starting-ip-address", "127.0.0.1"];
@@ -98,6 +107,7 @@ export class CometbftNetwork {
     await run(program, args, { timeoutMs: TESTNET_MS });
     const { nodes: plans, claim } = await choosePorts(validators, undefined);
     const homes = plans.map((_, index) => join(directory, `node${index}`));
+    if (appState !== undefined) for (const home of homes) addAppState(home, appState);
     const configs = homes.map((home) => join(home, "config/config.toml"));
     const written = readFileSync(configs[0] ?? "", "utf8");
     const ids = [...written.matchAll(/([0-9a-f]{40})@/g)].map(([, id]) => id);

@@ -20,8 +20,8 @@ export function withSettings(toml: string, settings: Settings): string {
 }
 
 /**
- * Short waits between its messages, links without a limit, a mempool that takes all, and no index of transactions.
- * Its timeouts stay as they are: with short ones it loses rounds where it is loaded.
+ * Short waits between its messages, links without a limit, a mempool that takes all and checks nothing twice, and
+ * no index or results of transactions. Its timeouts stay as they are: with short ones it loses rounds under load.
  */
 const TUNED: Settings = {
   ".log_level": "error",
@@ -31,8 +31,13 @@ const TUNED: Settings = {
   "p2p.recv_rate": 104_857_600,
   "mempool.size": 100_000,
   "mempool.cache_size": 300_000,
+  "mempool.recheck": false,
+  "storage.discard_abci_responses": true,
   "tx_index.indexer": "null",
 };
+
+/** With the ledger application it keeps an index of transactions, as our node does. */
+export const LEDGER: Settings = { "tx_index.indexer": "kv" };
 
 /** Where many nodes share the cores, shorter waits only cost. */
 export const CALM: Settings = {
@@ -44,6 +49,12 @@ export const CALM: Settings = {
 export const paced = (commitMs: number): Settings => ({
   ...TUNED,
   "consensus.timeout_commit": `${commitMs}ms`,
+});
+
+/** As our node paces itself: a short pause if transactions are pending, and otherwise an empty block at intervals. */
+export const onDemand = (commitMs: number, emptyMs: number): Settings => ({
+  ...paced(commitMs),
+  "consensus.create_empty_blocks_interval": `${emptyMs}ms`,
 });
 
 /** Blocks as fast as they come. */
