@@ -16,6 +16,7 @@ import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
+import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
 import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
@@ -45,6 +46,7 @@ import { OPERATOR_RACES_BENCHMARKS } from "./operator/races-benchmarks.ts";
 import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
 import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
+import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
 import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
@@ -77,6 +79,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_OVERHEAD_BENCHMARK,
   ...DEVNET_BENCHMARKS,
   ...FIRST_MINUTE_BENCHMARKS,
+  ...PERF_BENCHMARKS,
+  SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,
   ...MEMBERSHIP_BENCHMARKS,

@@ -1,24 +1,30 @@
-// `npm run benchmarks -- NAME [--json] [--scale 0.01]` measures one benchmark and ends with its verdict; `-- list`
-// names them all. A scale below 1 is a quick try of a long benchmark: it says so, and never passes.
+// `npm run benchmarks -- NAME [--json] [--scale 0.01]` measures one benchmark and ends with its verdict, or several
+// in turn; `-- list` names them all. A scale below 1 is a quick try of a long benchmark, and never passes.
 // With --json the last line is {"name", "figure", "bar", "pass", "detail", "tables"} on standard output, and
 // what it does goes to standard error. Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong name.
 
 import { parseArgs } from "node:util";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { ALL_BENCHMARKS } from "./all-benchmarks.ts";
-import type { Benchmark } from "./benchmark.ts";
+import type { Benchmark, Selection } from "./benchmark.ts";
 
 const OPTIONS = {
   json: { type: "boolean", default: false },
   scale: { type: "string", default: "1" },
+  validators: { type: "string" },
+  repeats: { type: "string" },
+  part: { type: "string" },
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
-const HELP = `npm run benchmarks -- NAME [--scale 0.01] [--json]   measure one benchmark
-npm run benchmarks -- list                           name them all
+const HELP = `npm run benchmarks -- NAME... [--scale 0.01] [--json]   measure one benchmark, or several in turn
+npm run benchmarks -- list                              name them all
 
-  --scale N   a quick try with a part of the work, above 0 and at most 1; it never passes
-  --json      the result as one line of JSON on standard output
+  --scale N         a quick try with a part of the work, above 0 and at most 1; it never passes
+  --json            the result as one line of JSON on standard output
+  --validators N,M  perf.throughput, perf.overload, perf.finality, perf.cpu: only these sizes
+  --repeats N       the same and sync.thousand: so many runs instead of 3
+  --part K/N        safety: the Kth of N equal parts of the seeds
 
 Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
@@ -34,13 +40,40 @@ async function main(): Promise<number> {
       throw usage(`--scale is above 0 and at most 1, not "${values.scale}"`);
     }
     if (name === "list") return list();
-    const chosen = ALL_BENCHMARKS.find((benchmark) => benchmark.name === name);
-    if (chosen === undefined) throw usage(`there is no benchmark "${name}"`);
-    return await measure(chosen, scale, values.json);
+    const selection = selectionOf(values);
+    const chosen = positionals.map((wanted) => {
+      const found = ALL_BENCHMARKS.find((benchmark) => benchmark.name === wanted);
+      if (found === undefined) throw usage(`there is no benchmark "${wanted}"`);
+      return found;
+    });
+    const codes: number[] = [];
+    for (const one of chosen) codes.push(await measure(one, scale, selection, values.json));
+    return Math.max(...codes);
   } catch (error) {
     console.error(formatFailure(error));
     return error instanceof ToolingError && error.code === "BENCHMARK_USAGE" ? 2 : 1;
   }
+}
+
+function selectionOf({
+  validators,
+  repeats,
+  part,
+}: ReturnType<typeof readOptions>["values"]): Selection {
+  const wholeOf = (option: string, text: string): number => {
+    if (/^[1-9]\d*$/.test(text)) return Number(text);
+    throw usage(`${option} takes whole numbers above 0, not "${text}"`);
+  };
+  const [number = 1, count = 0, ...rest] = (part ?? "1/1")
+    .split("/")
+    .map((one) => wholeOf("--part", one));
+  if (number > count || rest.length > 0)
+    throw usage(`--part is K/N with K at most N, not "${part}"`);
+  return {
+    validators: validators?.split(",").map((one) => wholeOf("--validators", one)),
+    repeats: repeats === undefined ? undefined : wholeOf("--repeats", repeats),
+    part: { number, count },
+  };
 }
 
 function help(): number {
@@ -57,10 +90,15 @@ function list(): number {
   return 0;
 }
 
-async function measure(chosen: Benchmark, scale: number, isJson: boolean): Promise<number> {
+async function measure(
+  chosen: Benchmark,
+  scale: number,
+  selection: Selection,
+  isJson: boolean,
+): Promise<number> {
   const { name, target } = chosen;
   const say = (line: string): void => console.error(line);
-  const { figure, pass, detail, tables } = await chosen.measure(say, scale);
+  const { figure, pass, detail, tables } = await chosen.measure(say, scale, selection);
   if (isJson) console.log(JSON.stringify({ name, figure, bar: target, pass, detail, tables }));
   else console.log(`${pass ? "holds" : "FAILS"}: ${name} ${figure} (must be ${target}); ${detail}`);
   return pass ? 0 : 1;

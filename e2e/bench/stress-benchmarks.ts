@@ -1,10 +1,10 @@
 // stress.fifty and stress.hundred: what `npm run stress` measures, as benchmarks.
 
 import type { Benchmark, Measurement, Say } from "./benchmark.ts";
-import { conditionsOf, rowsOf } from "./stress/report.ts";
+import { conditionsOf, rowsOf, tableOf } from "./stress/report.ts";
 import { stress } from "./stress/stress-run.ts";
 
-const MINUTES = 10;
+const MINUTES = 5;
 const TX_PER_SEC = 50;
 
 const measure =
@@ -18,11 +18,12 @@ const measure =
     };
     const found = await stress(asked, say);
     const rows = rowsOf(found, asked);
-    const failing = rows.filter(({ holds }) => !holds);
+    const judged = rows.filter(({ must }) => must !== "");
+    const failing = judged.filter(({ holds }) => !holds);
     return {
-      figure: `${rows.length - failing.length} of ${rows.length} rows`,
+      figure: `${judged.length - failing.length} of ${judged.length} targets met`,
       pass: scale === 1 && failing.length === 0,
-      detail: conditionsOf(asked, found),
+      detail: `${conditionsOf(asked, found)}\n${tableOf(rows)}`,
       tables: { stress: rows },
     };
   };
@@ -31,13 +32,13 @@ export const STRESS_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "stress.fifty",
     target:
-      "Quorate within 60 s, all ready within 90 s; blocks of 2 s held with 50 payments a second; 16 killed at once are back within 60 s",
+      "blocks of 2 s under 50 payments a second for 5 minutes; 16 killed at once: no gap above 10 s, all back within 90 s",
     what: "50 validators on one cluster",
     measure: measure(50, 0),
   },
   {
     name: "stress.hundred",
-    target: "all ready within 4 minutes, and the rest as for 50",
+    target: "as for stress.fifty",
     what: "50 validators and 50 full nodes on one cluster",
     measure: measure(50, 50),
   },

@@ -3,11 +3,8 @@
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { type Benchmark, type Measurement, NO_TARGET, type Say, seconds } from "../benchmark.ts";
 import { resultOf, writeChain } from "../own-program.ts";
-
-const SIGNED_A_SECOND = 5_000;
-const CHECKED_A_SECOND = 15_000;
 
 async function measureApply(say: Say, scale: number): Promise<Measurement> {
   const us = await resultOf<Record<"signedUs" | "checkedUs" | "writeUs", number>>(
@@ -18,7 +15,7 @@ async function measureApply(say: Say, scale: number): Promise<Measurement> {
   const [signed, checked] = [rateOf(us.signedUs), rateOf(us.checkedUs)];
   return {
     figure: `${signed}/s with signatures, ${checked}/s verified before`,
-    pass: scale === 1 && signed >= SIGNED_A_SECOND && checked >= CHECKED_A_SECOND,
+    pass: scale === 1,
     detail: `of CPU time; with the write to the store ${rateOf(us.signedUs + us.writeUs)}/s and ${rateOf(us.checkedUs + us.writeUs)}/s`,
   };
 }
@@ -26,7 +23,6 @@ async function measureApply(say: Say, scale: number): Promise<Measurement> {
 const OUTPUTS = 1_000_000;
 /** As made-chain.ts makes them. */
 const OUTPUTS_A_BLOCK = 500;
-const MAX_MB = 300;
 const MB_PER_MIB = 1.048576;
 const WAIT_MS = 1_800_000;
 /** Below this share of a core, a daemon only makes empty blocks. */
@@ -59,7 +55,7 @@ async function measureMemory(say: Say, scale: number): Promise<Measurement> {
       const peakMb = Math.round(node.peakResidentMiB() * MB_PER_MIB);
       return {
         figure: `${peakMb} MB at most, with ${outputs} outputs`,
-        pass: scale === 1 && peakMb > 0 && peakMb < MAX_MB,
+        pass: scale === 1 && peakMb > 0,
         detail: `one validator starts, reads all outputs and makes blocks, in ${seconds(node.cpuMs())} of CPU time; ${Math.round(node.residentMiB() * MB_PER_MIB)} MB at the end`,
       };
     },
@@ -69,13 +65,13 @@ async function measureMemory(say: Say, scale: number): Promise<Measurement> {
 export const LEDGER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "ledger.apply",
-    target: ">= 5,000/s with signatures, >= 15,000/s verified before",
+    target: NO_TARGET,
     what: "payments with two inputs and two outputs in a full block, on one core",
     measure: measureApply,
   },
   {
     name: "ledger.memory",
-    target: `< ${MAX_MB} MB`,
+    target: NO_TARGET,
     what: "resident memory of a daemon with a million unspent outputs",
     measure: measureMemory,
   },

@@ -15,7 +15,9 @@ const FIRST_WINDOW = 16_000;
 
 /** Pools and blocks fill before anything counts. Large networks have longer blocks. */
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
-const stepSecondsOf = (validators: number): number => Math.ceil(5 + validators / 5);
+/** A step lasts for several blocks: it finalises its window this often at the rate of the step before. */
+const WINDOWS_IN_STEP = 3;
+const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 
 export interface Capacity {
   readonly txPerSec: number;
@@ -94,14 +96,16 @@ export class Capacities {
       return measured;
     };
     const first = Math.ceil(FIRST_WINDOW / Math.max(4, validators));
-    const stepSeconds = Math.min(seconds, stepSecondsOf(validators));
+    let lastRate = Infinity;
+    const rateAt = async (size: number): Promise<number> => {
+      const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
+      lastRate = (await step(size, Math.min(seconds, Math.ceil(wanted)))).finalPerSec;
+      return lastRate;
+    };
     const window =
       this.#runsOf(contender, validators)[0]?.window ??
       known.window(contender, validators) ??
-      (await bestWindow(
-        { least: Math.ceil(first / 8), first, most },
-        async (size) => (await step(size, stepSeconds)).finalPerSec,
-      ));
+      (await bestWindow({ least: Math.ceil(first / 8), first, most }, rateAt));
     const { finalPerSec, cpuUsPerTx, lost } = await step(window, seconds);
     if (finalPerSec === 0) throw new Error("there are no two blocks to measure between");
     if (lost > 0) throw new Error(`${lost} accepted transactions did not become final`);

@@ -109,7 +109,10 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
     rpcUrls,
     height: () => heightOf(first),
     block: (height) => blockOf(first, height),
-    transactions: async (chains) => genesis === undefined ? new Transactions(api, chains, keyToSet) : await fundedPayments({ ...genesis, api, rpcUrls }, chains),
+    transactions: async (chains) =>
+      genesis === undefined
+        ? new Transactions(api, chains, keyToSet)
+        : await fundedPayments({ ...genesis, api, rpcUrls }, chains),
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };
@@ -154,7 +157,8 @@ async function pauseFor(program: Program, validators: number, blockMs: number): 
 }
 
 /** Each validator handles each of the kvstore's transactions, in more than 30 µs. */
-const mostKeysPerSec = (validators: number): number => Math.ceil(2.5 * mostPaymentsPerSec(validators));
+const mostKeysPerSec = (validators: number): number =>
+  Math.ceil(2.5 * mostPaymentsPerSec(validators));
 
 /** @param path of the program that has this application. */
 export function cometbft(path: string, application: Application): Contender {

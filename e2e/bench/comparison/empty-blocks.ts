@@ -75,6 +75,8 @@ export const IDLE_TRIAL: Trial = {
     idleMemory: {
       what: "resident memory of a node, a block a second",
       unit: "MiB",
+      // Measured sizes, which must not rise.
+      targets: { 4: 107, 16: 110, 31: 116, 50: 117 },
     },
     sent: { what: "sent to peers by a node, a block a second", unit: "kB/s" },
   },

@@ -11,8 +11,11 @@ import { post } from "./json-post.ts";
 import type { Refusal, Transactions } from "./transactions.ts";
 
 const TURN_MS = 5;
-/** Requests in flight to one node, each on a connection of its own. Ours allows 128 from one address. */
-const MAX_REQUESTS = 100;
+/**
+ * Requests in flight to one node, each on a connection of its own. From one address, ours lets 64 requests wait for
+ * admission, and accepts 128 connections. A flood goes beyond the first limit.
+ */
+const MAX_REQUESTS = { window: 64, even: 64, flood: 100 };
 /** The code of calls whose request got no valid response. */
 const NO_RESPONSE = "NO_RESPONSE";
 
@@ -26,7 +29,7 @@ export type Pace =
 
 export type Offer = Pace & {
   readonly seconds: number;
-  /** Calls in a request at a rate; by default, those that are due in one turn. */
+  /** Calls in a request at a rate; by default, those that are due. */
   readonly inBatch?: number;
   /** The pause when nothing is due. */
   readonly turnMs?: number;
@@ -138,7 +141,7 @@ export class OfferedLoad {
 
   #sendDue(run: Run): void {
     const spread = Math.ceil(this.#freeInWindow(run.offer) / this.#entries.length);
-    for (let entry = this.#freeEntry(); entry !== undefined; entry = this.#freeEntry()) {
+    for (let entry = this.#freeEntry(run); entry !== undefined; entry = this.#freeEntry(run)) {
       const batch = this.#nextBatch(run, Math.min(MAX_BATCH, spread));
       if (batch.length === 0) return;
       this.#turn++;
@@ -153,10 +156,10 @@ export class OfferedLoad {
     return offer.mode === "window" ? Math.max(0, offer.size - this.#backlog.open) : 0;
   }
 
-  #freeEntry(): Entry | undefined {
+  #freeEntry({ offer }: Run): Entry | undefined {
     for (let tried = 0; tried < this.#entries.length; tried++, this.#turn++) {
       const entry = this.#entries[this.#turn % this.#entries.length];
-      if (entry !== undefined && entry.requests < MAX_REQUESTS) return entry;
+      if (entry !== undefined && entry.requests < MAX_REQUESTS[offer.mode]) return entry;
     }
     return undefined;
   }
@@ -180,7 +183,9 @@ export class OfferedLoad {
     if (offer.mode === "window") return takeNew(Math.min(spread, this.#freeInWindow(offer)), nowMs);
     const dueMs = startMs + (1_000 * sent.length) / offer.txPerSec;
     if (dueMs > nowMs) return [];
-    return takeNew(Math.min(batchSizeOf(offer), totalOf(offer) - sent.length), dueMs);
+    const overdue = Math.floor(((nowMs - dueMs) * offer.txPerSec) / 1_000);
+    const size = offer.inBatch ?? Math.max(batchSizeOf(offer), overdue);
+    return takeNew(Math.min(size, MAX_BATCH, totalOf(offer) - sent.length), dueMs);
   }
 
   async #post(run: Run, entry: Entry, batch: readonly Sent[]): Promise<void> {

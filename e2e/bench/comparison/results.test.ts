@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { changeOf, type Result, ratioOf, verdictOf } from "./results.ts";
+import { appended, changeOf, type Result, ratioOf, verdictOf } from "./results.ts";
 import type { Figure } from "./trial.ts";
 
 const result = (ours: readonly number[], cometbft: readonly number[] = []): Result => ({
@@ -39,6 +39,20 @@ describe("results", () => {
     expect(verdictOf(result([80], [100]), GAIN)).toEqual({ target: "≥ 0.8 ×", holds: true });
     expect(verdictOf(result([79], [100]), GAIN).holds).toBe(false);
     expect(verdictOf({ ...result([79], [100]), validators: 7 }, GAIN)).toEqual({ target: "" });
+  });
+
+  it("count the worst run if the figure says so", () => {
+    const lost: Figure = { what: "lost", unit: "tx", targets: 0, isWorstCounted: true };
+    expect(verdictOf(result([0, 0, 0]), lost).holds).toBe(true);
+    expect(verdictOf(result([0, 1, 0]), lost).holds).toBe(false);
+  });
+
+  it("add to earlier runs of the same commit and length only", () => {
+    const [earlier, later] = [result([1], [2]), result([3], [4])];
+    expect(appended(earlier, later)).toEqual(result([1, 3], [2, 4]));
+    const conditions = { ...earlier.conditions, commit: "def" };
+    expect(appended({ ...earlier, conditions }, later)).toEqual(later);
+    expect(appended({ ...earlier, seconds: 5 }, later)).toEqual(later);
   });
 
   it("report a change of more than a tenth, of the ratio if there is one", () => {

@@ -2,6 +2,7 @@
 // small networks, as a run's cost grows with n². The ranges are fixed, so a verdict can be repeated; a
 // scale below 1 takes the first part of each.
 
+import type { Selection } from "../benchmark.ts";
 import type { SeedRange } from "./simulations.ts";
 
 /** Fast runs by size: together 300,000. With n = 3k + 2 a wrong quorum shows that shows nowhere else. */
@@ -22,7 +23,7 @@ const FAST: readonly SeedRange[] = [
 ];
 
 /** Whole runs by size: together 30,000. Other seeds than the fast ones. */
-const WHOLE: readonly SeedRange[] = [
+export const WHOLE_PLAN: readonly SeedRange[] = [
   { nodes: 3, firstSeed: 10_000_000, runs: 1_500, mode: "whole" },
   { nodes: 4, firstSeed: 10_000_000, runs: 20_358, mode: "whole" },
   { nodes: 5, firstSeed: 10_000_000, runs: 4_000, mode: "whole" },
@@ -33,7 +34,12 @@ const WHOLE: readonly SeedRange[] = [
   { nodes: 31, firstSeed: 10_000_000, runs: 12, mode: "whole" },
 ];
 
-export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE];
+export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE_PLAN];
+
+/** Whole runs in which validators join, leave and change their keys. The set begins with four. */
+export const MEMBERS_PLAN: readonly SeedRange[] = [
+  { nodes: 4, firstSeed: 1, runs: 5_000, mode: "members" },
+];
 
 /** Runs with f + 1 faulty validators, one more than the protocol bears. */
 export const BEYOND_PLAN: readonly SeedRange[] = [
@@ -45,6 +51,18 @@ export const BEYOND_PLAN: readonly SeedRange[] = [
 /** The first `scale` of each range, one run at least. */
 export const scaledPlan = (scale: number, plan = SEED_PLAN): readonly SeedRange[] =>
   plan.map((range) => ({ ...range, runs: Math.max(1, Math.round(range.runs * scale)) }));
+
+/** One of equal parts of each range. Together, the parts have each seed once. */
+export function partOfPlan(
+  plan: readonly SeedRange[],
+  { number, count }: Selection["part"] = { number: 1, count: 1 },
+): readonly SeedRange[] {
+  return plan.flatMap((range) => {
+    const from = Math.floor((range.runs * (number - 1)) / count);
+    const to = Math.floor((range.runs * number) / count);
+    return from === to ? [] : { ...range, firstSeed: range.firstSeed + from, runs: to - from };
+  });
+}
 
 /** The ranges as people read them. */
 export const describePlan = (ranges: readonly SeedRange[]): string =>

@@ -9,8 +9,8 @@ export interface SeedRange {
   readonly nodes: number;
   readonly firstSeed: number;
   readonly runs: number;
-  /** Default fast. */
-  readonly mode?: "fast" | "whole";
+  /** Default fast. With `members`, whole nodes run, and the scenario sets their number. */
+  readonly mode?: "fast" | "whole" | "members";
 }
 
 export interface SimulationCounts {
@@ -23,11 +23,14 @@ export interface SimulationCounts {
 
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
+/** A run with set changes lasts several epochs. */
+const MEMBERS_WEIGHT = 8;
 
 /** Cuts ranges into jobs of about equal work. */
 export function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
   return ranges.flatMap(({ nodes, firstSeed, runs, ...way }) => {
-    const size = Math.max(1, Math.round(JOB_WEIGHT / (nodes / 4) ** 2));
+    const weight = (way.mode === "members" ? MEMBERS_WEIGHT : 1) * (nodes / 4) ** 2;
+    const size = Math.max(1, Math.round(JOB_WEIGHT / weight));
     return Array.from({ length: Math.ceil(runs / size) }, (_, job) => ({
       ...way,
       nodes,
@@ -62,9 +65,12 @@ export async function runSimulations(
   const total = { runs: 0, unsafe: 0, stuck: 0, forked: 0 };
   let done = 0;
   await onAllCores(jobs, async ({ nodes, firstSeed, runs, mode = "fast" }) => {
-    const size = ["--nodes", `${nodes}`, "--seed", `${firstSeed}`, "--runs", `${runs}`];
-    const args = [...size, "--mode", mode, "--json"];
-    const { output } = await runSimulator([...args, "--faulty", faulty], say);
+    const network =
+      mode === "members"
+        ? ["--members"]
+        : ["--nodes", `${nodes}`, "--mode", mode, "--faulty", faulty];
+    const seeds = ["--seed", `${firstSeed}`, "--runs", `${runs}`];
+    const { output } = await runSimulator([...network, ...seeds, "--json"], say);
     const counts = countsOf(output);
     total.runs += counts.runs;
     total.unsafe += counts.unsafe;

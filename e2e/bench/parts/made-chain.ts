@@ -65,6 +65,10 @@ const validatorKeys = plan.nodes.map(({ name }) => keyIn(paths.validatorKey(name
 const payer = keyIn(paths.accountKey("account-1"));
 const payee = keyHashOf(keyIn(paths.accountKey("account-2")).publicKey);
 
+/** Payments go to so many addresses. */
+const PAYEES = 1_000;
+const payeeAt = (index: number): Uint8Array => keyHashOf(sha256(Buffer.from(`${index % PAYEES}`)));
+
 function keyIn(path: string): SigningKey {
   return openSigningKey(readSeedFile(path).seed);
 }
@@ -97,11 +101,11 @@ function nextPayments(coins: readonly Utxo[], view: Pick<Store, "utxo">, height:
   if ((height - 1) * OUTPUTS_A_BLOCK < outputs) return spread(coins, view, height);
   if (payments === 0) return { transactions: [], coins };
   if (height === 1) return split(coins, view);
-  const transactions = coins.map((coin) => {
+  const transactions = coins.map((coin, index) => {
     const change = coin.value - PAID - feeOf(coin.value);
     const outputs = [
       { value: change, address },
-      { value: PAID, address: payee },
+      { value: PAID, address: payeeAt(height * payments + index) },
     ];
     return pay(coin, outputs, view);
   });

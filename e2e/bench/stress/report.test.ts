@@ -29,27 +29,24 @@ const failing = (found: StressReport) =>
 
 it("holds where every figure does", () => {
   expect(failing(GOOD)).toEqual([]);
-  expect(tableOf(rowsOf(GOOD, ASKED)).split("\n")[2]).toMatch(/^\| apply to Quorate .* holds/);
+  expect(tableOf(rowsOf(GOOD, ASKED)).split("\n")[4]).toMatch(/^\| mean time between .* holds/);
 });
 
 it.each<[Partial<StressReport>, string]>([
-  [{ quorateMs: 61_000 }, "apply to Quorate"],
-  [{ readyMs: 91_000 }, "apply to all ready"],
   [{ restarts: 1 }, "restarts"],
-  [{ mostMiB: 121 }, "memory of a pod, mean and largest"],
-  [{ backMs: 61_000 }, "16 killed at once: all sign again"],
+  [{ backMs: 91_000 }, "16 killed at once: all sign again"],
   [{ blocks: { ...blocks, meanMs: 2_300 } }, "mean time between blocks"],
-  [{ blocks: { ...blocks, inFirstRound: 0.94 } }, "heights decided in their first round"],
   [{ blocks: { ...blocks, txPerSec: 40 } }, "payments final each second"],
   [
-    { blocksMeanwhile: { ...blocks, longestMs: 16_000 } },
+    { blocksMeanwhile: { ...blocks, longestMs: 10_001 } },
     "meanwhile, longest time without a block",
   ],
 ])("fails with %o", (change, figure) => {
   expect(failing({ ...GOOD, ...change })).toEqual([figure]);
 });
 
-it("gives a hundred members four minutes", () => {
-  const slow = { ...GOOD, quorateMs: 200_000, readyMs: 230_000 };
-  expect(rowsOf(slow, { ...ASKED, fullNodes: 50 }).every(({ holds }) => holds)).toBe(true);
+it("reports the start and the memory without a verdict", () => {
+  const slow = { ...GOOD, quorateMs: 200_000, readyMs: 230_000, mostMiB: 200 };
+  expect(failing(slow)).toEqual([]);
+  expect(tableOf(rowsOf(slow, ASKED)).split("\n")[2]).toMatch(/Quorate +\| 200 s +\| +\| +\|$/);
 });

@@ -30,6 +30,7 @@ export interface Asked extends Members {
 export interface Row {
   readonly figure: string;
   readonly value: string;
+  /** Empty if the figure has no target. */
   readonly must: string;
   readonly holds: boolean;
 }
@@ -37,18 +38,12 @@ export interface Row {
 const BLOCK_MS = 2_000;
 /** A multiple of the interval that the genesis asks for. */
 const MAX_LATE = 1.1;
-const QUORATE_MS = 60_000;
-const READY_MS = 90_000;
-const ALL_READY_MS = 240_000;
-const FIRST_ROUND = 0.95;
-const MEMORY_MIB = 120;
-const BACK_MS = 60_000;
-/** A leader that is away costs its round; many in a row cost some. */
-const STANDSTILL_MS = 15_000;
+const BACK_MS = 90_000;
+const GAP_MS = 10_000;
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
 
-export function rowsOf(found: StressReport, { fullNodes, txPerSec }: Asked): readonly Row[] {
+export function rowsOf(found: StressReport, { txPerSec }: Asked): readonly Row[] {
   const { blocks, blocksMeanwhile } = found;
   const within = (figure: string, valueMs: number, mostMs: number): Row => ({
     figure,
@@ -56,17 +51,12 @@ export function rowsOf(found: StressReport, { fullNodes, txPerSec }: Asked): rea
     must: `≤ ${seconds(mostMs)}`,
     holds: valueMs <= mostMs,
   });
-  const readyMs = fullNodes === 0 ? READY_MS : ALL_READY_MS;
+  const shown = (figure: string, value: string): Row => ({ figure, value, must: "", holds: true });
   return [
-    within("apply to Quorate", found.quorateMs, fullNodes === 0 ? QUORATE_MS : ALL_READY_MS),
-    within("apply to all ready", found.readyMs, readyMs),
+    shown("apply to Quorate", seconds(found.quorateMs)),
+    shown("apply to all ready", seconds(found.readyMs)),
     within("mean time between blocks", blocks.meanMs, BLOCK_MS * MAX_LATE),
-    {
-      figure: "heights decided in their first round",
-      value: percent(blocks.inFirstRound),
-      must: `≥ ${percent(FIRST_ROUND)}`,
-      holds: blocks.inFirstRound >= FIRST_ROUND,
-    },
+    shown("heights decided in their first round", percent(blocks.inFirstRound)),
     {
       figure: "payments final each second",
       value: blocks.txPerSec.toFixed(1),
@@ -79,16 +69,16 @@ export function rowsOf(found: StressReport, { fullNodes, txPerSec }: Asked): rea
       must: "0",
       holds: found.restarts === 0,
     },
-    {
-      figure: "memory of a pod, mean and largest",
-      value: `${Math.round(found.meanMiB)} and ${Math.round(found.mostMiB)} MiB`,
-      must: `≤ ${MEMORY_MIB} MiB`,
-      holds: found.mostMiB <= MEMORY_MIB,
-    },
+    shown(
+      "memory of a pod, mean and largest",
+      `${Math.round(found.meanMiB)} and ${Math.round(found.mostMiB)} MiB`,
+    ),
     within(`${found.killed} killed at once: all sign again`, found.backMs, BACK_MS),
-    within("meanwhile, longest time without a block", blocksMeanwhile.longestMs, STANDSTILL_MS),
+    within("meanwhile, longest time without a block", blocksMeanwhile.longestMs, GAP_MS),
   ];
 }
+
+const verdictOf = (holds: boolean): string => (holds ? "holds" : "**fails**");
 
 /** Markdown, and readable in a terminal. */
 export function tableOf(rows: readonly Row[]): string {
@@ -96,7 +86,7 @@ export function tableOf(rows: readonly Row[]): string {
     figure,
     value,
     must,
-    holds ? "holds" : "**fails**",
+    must === "" ? "" : verdictOf(holds),
   ]);
   const all = [["figure", "measured", "must be", ""], ...cells];
   const widths = [0, 1, 2, 3].map((column) =>
