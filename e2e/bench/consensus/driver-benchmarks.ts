@@ -67,7 +67,7 @@ export const DRIVER_BENCHMARKS: readonly Benchmark[] = [
     name: "sim.crash-points",
     target: "all recover, 0 double signs",
     what: "a crash at every boundary of log, sign state and database",
-    measure: measureCrashPoints,
+    measure: (say, scale) => measureCrashPoints(say, scale),
   },
   {
     name: "chain.crash-points",
