@@ -313,21 +313,8 @@ function assemble(
   const stopping = lifecycle.stopping.signal;
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => status().sync.state === "caughtUp";
-  return {
-    node,
-    status,
-    facts: rpcFacts({
-      ...about,
-      ...node,
-      store,
-      isCaughtUp,
-      commits,
-      stopping,
-      bans,
-      metrics,
-      limits: config.rpc,
-    }),
-  };
+  const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
+  return { node, status, facts: rpcFacts({ ...about, ...node, ...rpc }) };
 }
 
 /** Persists a halt, so that a restart does not resume. */
