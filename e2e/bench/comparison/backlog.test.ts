@@ -9,7 +9,7 @@ it("hands out a transaction only when the one that it spends is final", () => {
   const first = backlog.takeNew(10, 0);
   backlog.answered(first, [], at(1));
   expect([indicesOf(first), backlog.takeNew(10, 0), backlog.pending]).toEqual([[0, 1, 2], [], 3]);
-  backlog.finalised([1], at(2, 2));
+  backlog.finalized([1], at(2, 2));
   expect(indicesOf(backlog.takeNew(10, 0))).toEqual([4]);
   expect(first[1]).toMatchObject({ admittedHeight: 1, finalHeight: 2, finalMs: 2 });
 });
@@ -25,7 +25,7 @@ it("hands out a refused transaction again at its time, and an accepted one never
 it("counts a transaction that is final before its response arrives", () => {
   const backlog = new Backlog({ count: 2, chains: 2 });
   const batch = backlog.takeNew(2, 0);
-  backlog.finalised([0, 1], at(1));
+  backlog.finalized([0, 1], at(1));
   backlog.answered(batch, [{ index: 1, code: "NO_RESPONSE" }], at(2));
   expect([backlog.pending, backlog.final, backlog.takeRefused(2, Infinity)]).toEqual([0, 2, []]);
 });
@@ -37,6 +37,6 @@ it("goes on in the next load with what was refused or not yet made, unless that 
   backlog.answered(backlog.takeNew(4, 0), refusals, at(1));
   transactions.count = 8;
   backlog.rewind();
-  backlog.finalised([2], at(2));
+  backlog.finalized([2], at(2));
   expect(indicesOf(backlog.takeNew(8, 0))).toEqual([1, 3, 6]);
 });

@@ -118,7 +118,7 @@ export class Backlog {
   }
 
   /** Records the transactions of a block. */
-  finalised(indices: readonly number[], { nowMs, height }: Moment): void {
+  finalized(indices: readonly number[], { nowMs, height }: Moment): void {
     for (const index of indices) {
       this.#final++;
       this.#ready.push(index + this.#transactions.chains);

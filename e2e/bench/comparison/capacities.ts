@@ -10,12 +10,12 @@ import { withChain } from "./with-chain.ts";
 
 /** The interval of empty blocks, and CometBFT's pause after each block. */
 export const BLOCK_MS = 1_000;
-/** Divided by the validators: about two seconds of what two cores finalise. */
+/** Divided by the validators: about two seconds of what two cores finalize. */
 const FIRST_WINDOW = 16_000;
 
 /** Pools and blocks fill before anything counts. Large networks have longer blocks. */
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
-/** A step lasts for several blocks: it finalises its window this often at the rate of the step before. */
+/** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
 const WINDOWS_IN_STEP = 3;
 const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 

@@ -59,7 +59,7 @@ export type Application = "kvstore" | "ledger";
 /** One of the two programs. */
 export interface Contender {
   readonly name: "ours" | "cometbft";
-  /** More than it can finalise: so many transactions are made for each second of a load. */
+  /** More than it can finalize: so many transactions are made for each second of a load. */
   mostTxPerSec(validators: number): number;
   create(conditions: Conditions): Promise<Chain>;
 }

@@ -82,7 +82,7 @@ export class OfferedLoad {
     this.#entries = rpcUrls.map((url) => ({ url: new URL(url), requests: 0 }));
     this.#backlog = new Backlog(transactions);
     this.#follower = new BlockFollower(transactions, (indices, moment) =>
-      this.#backlog.finalised(indices, moment),
+      this.#backlog.finalized(indices, moment),
     );
   }
 

@@ -75,7 +75,7 @@ function split(coin: OwnedCoin, parts: number, first: number, genesisHash: Uint8
 }
 
 /** Sends transactions that do not depend on each other, and waits until all are final. */
-async function finalise({ api, rpcUrls }: Funds, all: readonly Transaction[]): Promise<void> {
+async function finalize({ api, rpcUrls }: Funds, all: readonly Transaction[]): Promise<void> {
   const transactions = new Transactions(api, all.length, (index) => {
     const tx = all[index];
     if (tx === undefined) throw new RangeError(`there is no transaction ${index}`);
@@ -129,9 +129,9 @@ export function paymentMaker(
 export async function fundedPayments(funds: Funds, chains: number): Promise<Transactions> {
   const { api, genesisHash, coin } = funds;
   const root = split(coin, Math.ceil(chains / SPLIT), 0, genesisHash);
-  await finalise(funds, [root.tx]);
+  await finalize(funds, [root.tx]);
   const leaves = root.coins.map((part, index) => split(part, SPLIT, index * SPLIT, genesisHash));
-  await finalise(
+  await finalize(
     funds,
     leaves.map(({ tx }) => tx),
   );

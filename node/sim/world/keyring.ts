@@ -60,7 +60,7 @@ export function writeUint32(bytes: Uint8Array, at: number, value: number): void 
   bytes[at + 3] = value;
 }
 
-/** Binds the key to one lane of the digest: the finaliser of murmur3 over both. */
+/** Binds the key to one lane of the digest: the finalizer of murmur3 over both. */
 function mix(lane: number, key: number): number {
   let mixed = Math.imul(lane ^ Math.imul(key, 0x9e3779b1), 0x85ebca6b);
   mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);

@@ -390,7 +390,7 @@ describe("methods", () => {
     });
   });
 
-  it("take, find and finalise a transaction", async () => {
+  it("take, find and finalize a transaction", async () => {
     const hex = toHex(encodeTransaction(transfer(1)));
     const { result: txid } = await call("sendrawtransaction", [hex]);
     expect((await call("getrawmempool")).result).toEqual([txid]);

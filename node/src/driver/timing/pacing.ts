@@ -4,7 +4,7 @@
 //
 // Validators should begin together, and none should control the pace of empty blocks. So only three things end the
 // wait early:
-// - a transaction in this node's mempool;
+// - a transaction in this node's mempool, or a last block with many (transactions/tx-flow.ts);
 // - a valid proposal of round 0 that holds a transaction;
 // - votes of more than f power at this height (CoreView.othersPower). One of those voters is honest and began in
 //   time.

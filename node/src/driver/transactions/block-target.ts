@@ -1,4 +1,4 @@
-// Estimates the block target: how many bytes of transactions a height can finalise within its time budget. A leader
+// Estimates the block target: how many bytes of transactions a height can finalize within its time budget. A leader
 // builds blocks of that size, and the admission windows are shares of it (docs/adr/0071).
 //
 // A sample is the time from entering the deciding round to the commit. So it includes building, sending, verifying
@@ -8,7 +8,6 @@
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
 import type { Height, Round } from "@timecoin/protocol/types/chain";
 import type { Clock } from "../../ports.ts";
-import type { PacingParams } from "../timing/pacing.ts";
 
 /** Divided by the number of validators, as they may all share a few cores. */
 const INITIAL_BYTES = 1024 * 1024;
@@ -26,7 +25,7 @@ export const PAYMENT_BYTES = 210;
 export interface BlockTargetOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly params: Pick<LedgerParams, "maxBlockBytes" | "maxBlockTxs">;
-  readonly pacing: Pick<PacingParams, "minBlockMs">;
+  readonly pacing: { readonly minBlockMs: number };
 }
 
 export interface BlockSize {

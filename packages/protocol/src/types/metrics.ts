@@ -77,7 +77,7 @@ export const METRICS = {
   block_txs: histogram("Transactions per block.", COUNTS),
   block_bytes: histogram("Encoded block size.", BYTES),
   block_target_bytes: gauge(
-    "Bytes of transactions that a height is measured to finalise within its time budget.",
+    "Bytes of transactions that a height is measured to finalize within its time budget.",
   ),
   block_apply_seconds: histogram("Time to check and apply a block.", WORK),
   verify_threads: gauge("Worker threads that verify signatures."),
