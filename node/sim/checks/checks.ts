@@ -1,9 +1,9 @@
 // The invariants of a run, whatever the faults. They are checked on observable events: a signature that leaves its
 // signer, a block that becomes durable, a log line, a process that ends, a peer that is banned. No check reads a
-// node's internal state.
+// node's internal state, except for the size of its mempool, which the RPC reports too.
 
-import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { decodeFrame, type Message } from "@timecoin/protocol/codec/frames";
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
 import {
@@ -18,6 +18,7 @@ import type { Conflict, ForkFound } from "@timecoin/protocol/types/fork";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import type { SignRequest } from "../../src/ports.ts";
+import { isOfVersion3 } from "../../test/version-3.ts";
 import { indexOfKey } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
@@ -26,6 +27,7 @@ import { Forgeries } from "./forgeries.ts";
 import { forkFaults } from "./fork-proof.ts";
 import { Genuine } from "./genuine.ts";
 import { OwnMessages } from "./own-messages.ts";
+import { PendingPayments } from "./pending-payments.ts";
 import { RoundReasons } from "./round-reasons.ts";
 import { SeenForks } from "./seen-forks.ts";
 import { SentMessages } from "./sent-messages.ts";
@@ -45,12 +47,17 @@ const MANY_ROUNDS = 5;
 const KEPT_ROUNDS = 64;
 /** No honest clock is further ahead in any plan, and the delay allowed to a proposal grows slowly. */
 const MAX_AHEAD_MS = 30_000;
+const typeByteOf = (message: Message): number | undefined => encodeFrame(message)[0];
+const GET_PROPOSAL = typeByteOf({ type: "getProposal", height: 1, blockHash: ZERO_HASH });
+const TX_IDS = typeByteOf({ type: "txIds", witnessIds: [] });
+const FORWARDED_TXS = typeByteOf({ type: "forwardedTxs", transactions: [] });
 
 export class Checks {
   /** The violations in order; empty in a safe run. */
   readonly violations: string[] = [];
   readonly coverage = new Coverage();
   readonly decisions: Decisions;
+  readonly payments: PendingPayments;
   /** With f + 1 faulty: the conflict in the first halt marker of an honest validator. */
   conflict: Conflict | undefined;
   /** With f + 1 faulty: the broken invariant that ended an honest process. */
@@ -80,6 +87,7 @@ export class Checks {
     this.#first = history.length;
     const report = (what: string) => this.report(what);
     this.decisions = new Decisions(options, report);
+    this.payments = new PendingPayments({ chain, coverage: this.coverage, report });
     this.#signatures = new Signatures(chain.set.length, {
       // Computed here, because the product's quorum may be the bug.
       quorumAt: (height) => Math.floor((2 * this.decisions.setAt(height).length) / 3) + 1,
@@ -135,6 +143,7 @@ export class Checks {
     this.#signatures.signs(index, request, isHonest);
     if (this.#options.mayFork === true) return;
     const { height, step, signBytes } = request;
+    if (isHonest) this.payments.signs(machine, height);
     if (isHonest) this.#reasons.enters(index, height, round);
     if (isHonest) this.#ownMessages.signs(machine, request, hashIn(signBytes));
     if (isHonest && step === 1) this.#shown.proposes(machine, request, validRoundIn(signBytes));
@@ -199,6 +208,8 @@ export class Checks {
     const isFirst = this.decisions.decides(place, certified, head);
     if (isFirst && this.#options.mayFork !== true)
       this.#ownMessages.decided(certified.block, head.blockHash);
+    if (isFirst) this.payments.decided(certified.block);
+    this.payments.commits(machine, certified.block, nowMsOf(machine));
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
     if (aheadMs > MAX_AHEAD_MS)
       this.report(`time: ${place} decides a block of ${aheadMs} ms ahead`);
@@ -254,9 +265,20 @@ export class Checks {
     else if (message === ACCUSATION) this.#accuses(machine, fields as Accusation);
   }
 
-  /** The node requests a proposal whose block it lacks, possibly not for the first time. */
-  asks(machine: Machine, nowMs: number, frame: Uint8Array): void {
+  /** A frame leaves a node. Only the few types that are judged here are decoded. */
+  sends(machine: Machine, peerId: string, frame: Uint8Array): void {
     if (!this.isHonest(machine)) return;
+    const type = frame[0];
+    if (type === GET_PROPOSAL) this.#asks(machine, frame);
+    if ((type === TX_IDS || type === FORWARDED_TXS) && this.payments.isWatching)
+      this.payments.sends(machine, machine.options.reader.read(frame));
+    if (!isOfVersion3(frame) && machine.peers.some((to) => to.id === peerId && to.version < 4))
+      this.report(`versions: validator ${machine.options.index} sends type ${type} to an old peer`);
+  }
+
+  /** The node requests a proposal whose block it lacks, possibly not for the first time. */
+  #asks(machine: Machine, frame: Uint8Array): void {
+    const nowMs = nowMsOf(machine);
     const last = this.#asked.get(machine);
     const isSame = last !== undefined && equalBytes(last.frame, frame);
     if (isSame && nowMs > last.atMs) this.coverage.count("fetchedAgain");

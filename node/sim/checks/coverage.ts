@@ -26,6 +26,15 @@ export const COUNTERS = [
   /** Disks lost, and members that started late. */
   "wipes",
   "lateStarts",
+  /** A client found its node's admission window closed; a high fee passed such a window. */
+  "closedWindows",
+  "outbids",
+  /** A payment was forwarded to a coming leader; forwarded again; announced by gossip after that. */
+  "forwards",
+  "forwardsAgain",
+  "overdueGossip",
+  /** Runs with links of version 3 of the peer protocol. */
+  "oldLinks",
 ] as const;
 export type Counter = (typeof COUNTERS)[number];
 

@@ -48,7 +48,8 @@ export function traced(
       events.stopped(machine, error);
     },
     forked: (machine, found) => events.forked(machine, found),
-    asked: (machine, frame) => events.asked(machine, frame),
+    sent: (machine, peerId, frame) => events.sent(machine, peerId, frame),
+    unlinked: (machine) => events.unlinked(machine),
     losses: () => events.losses(),
   };
 }
@@ -77,6 +78,9 @@ function showMessage(message: Message): string | undefined {
       return `${message.certificate.height}: ${showCertificate(message.certificate)}`;
     case "roundCertificate":
       return `${message.certificate.height}: ${showRoundCertificate(message.certificate)}`;
+    case "txs":
+    case "forwardedTxs":
+      return `${message.type}: ${message.transactions.length}`;
     case "status":
       return `status, height ${message.status.height}`;
     default:

@@ -6,12 +6,14 @@ import { encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { PREVOTE, type VoteType } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../src/consensus/tally.ts";
+import { roundPositionOf } from "../world/round-cuts.ts";
 import { certifier, forger } from "./bad-certificates.ts";
 import { badBlock, stale, unjustified, usurper } from "./bad-proposals.ts";
 import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
 import { accuser, confessor, impostor, swapper } from "./impostors.ts";
 import { fuzzed, liar } from "./noise.ts";
+import { censor, flooder } from "./payment-abuse.ts";
 import { drawSides, Plot, splitting } from "./plot.ts";
 import { keyOf } from "./seen.ts";
 
@@ -30,6 +32,7 @@ const OTHER: ReadonlySet<Message["type"]> = new Set<Message["type"]>([
   "txIds",
   "getTxs",
   "txs",
+  "forwardedTxs",
   "ping",
   "pong",
   "peers",
@@ -74,6 +77,23 @@ const hider: Behaviour = (culprit) => (message, to) => {
   const { height } = own.proposal;
   const place = (to.index + height) % count;
   return place < 2 * quorum - count + 1 ? undefined : NOTHING;
+};
+
+/** Stays connected and votes, but never proposes. So nobody can tell in advance that its rounds will fail. */
+const idler: Behaviour = (culprit) => (message) =>
+  culprit.ownProposal(message) === undefined ? undefined : NOTHING;
+
+/**
+ * Votes honestly, but abuses its turns as the relay of votes. In each round, the certificates and the votes of others
+ * that it passes on reach nobody, or only every second validator.
+ */
+const splitter: Behaviour = (culprit) => (message, to) => {
+  if (culprit.ownVote(message) !== undefined) return undefined;
+  const position = roundPositionOf(message);
+  if (position === undefined || position.steps.includes("proposal")) return undefined;
+  // At 2, no index matches.
+  const favored = (position.height + 2 * position.round) % 3;
+  return to.index % 2 === favored ? undefined : NOTHING;
 };
 
 /** Goes silent permanently at one of its first votes. */
@@ -190,6 +210,10 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   swapper,
   accuser: votes(accuser),
   confessor,
+  censor,
+  flooder,
+  idler,
+  splitter,
   twins: asItIs,
   amnesia: asItIs,
 };

@@ -25,6 +25,10 @@ export const CULPRIT_KINDS = [
   "swapper",
   "accuser",
   "confessor",
+  "censor",
+  "flooder",
+  "idler",
+  "splitter",
   "twins",
   "amnesia",
 ] as const;

@@ -57,6 +57,8 @@ export class CulpritAdapter {
   readonly world: CulpritWorld;
   readonly rng: Rng;
   readonly seen = new Seen();
+  /** Incoming frames of these types do not reach the node. */
+  readonly ignored = new Set<Message["type"]>();
   /** Validators at genesis. */
   readonly count: number;
   readonly quorum: number;
@@ -159,16 +161,14 @@ export class CulpritAdapter {
     return {
       ...events,
       frame: (peer, frame) => {
-        this.#hear(frame);
-        events.frame(peer, frame);
+        const message = this.world.reader.tryRead(frame);
+        if (message !== undefined) this.#hear(message);
+        if (message === undefined || !this.ignored.has(message.type)) events.frame(peer, frame);
       },
     };
   }
 
-  /** Frames that do not decode are ignored. */
-  #hear(frame: Uint8Array): void {
-    const message = this.world.reader.tryRead(frame);
-    if (message === undefined) return;
+  #hear(message: Message): void {
     this.seen.hear(message);
     if (this.#waiting.length === 0) return;
     this.#waiting = this.#waiting.filter((one) => !one.say() && --one.triesLeft > 0);

@@ -10,6 +10,7 @@ import { newRng, type Rng } from "../world/rng.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
 import { drawDeadLinks, silentOnes } from "./dead-links.ts";
 import { drawCulprits } from "./draw-culprits.ts";
+import { drawFloods } from "./draw-floods.ts";
 import { drawRoundCuts } from "./draw-round-cuts.ts";
 import type { Death, FaultName, FaultPlan, Partition, Payment, PlanChange } from "./plan.ts";
 import { UNTRUSTED_PEER_KINDS } from "./untrusted-peer.ts";
@@ -60,6 +61,8 @@ const DISK_POINTS = ["disk", "sync", "sync"] as const;
 const AGAIN = 0.5;
 /** In runs with payments: how often one is invalid, and how often one spends a coin again later. */
 const BAD_PAYMENTS = 0.4;
+/** How often clients flood a run whose Byzantine validators abuse forwarding. */
+const ABUSED_FLOODS = 0.7;
 const LAST_WALLET = WALLETS - 1;
 
 const NOTHING: FaultPlan = {
@@ -98,6 +101,8 @@ const NOTHING: FaultPlan = {
   clocks: [],
   jumps: [],
   payments: [],
+  floods: [],
+  oldNodes: [],
   startHeight: 0,
 };
 
@@ -119,6 +124,7 @@ export function drawFaults(options: FaultOptions): FaultPlan {
     if (without.includes(name)) return 0;
     if (name === "wipes" && plan.startHeight > 0) return WIPED_LATE;
     if (name === "lateStarts" && oldCopyIn(plan) !== undefined) return LATE_COPY;
+    if (name === "floods" && abusesForwarding(plan)) return ABUSED_FLOODS;
     return shareOf(name, isCalm);
   };
   for (const name of FAULT_NAMES) {
@@ -131,6 +137,9 @@ export function drawFaults(options: FaultOptions): FaultPlan {
 
 /** The wipe that restores an old copy of a disk, if any. */
 const oldCopyIn = ({ wipes }: FaultPlan) => wipes.find(({ isOld }) => isOld);
+
+const abusesForwarding = ({ culprits }: FaultPlan): boolean =>
+  culprits.some(({ kind }) => kind === "censor" || kind === "flooder");
 
 /** Culprits are always drawn if the options ask for them or dead links need them. */
 const isForced = (
@@ -272,6 +281,12 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
     byMs: rng.pick([-5_000, -300, 300, 5_000]),
   })),
   payments: drawPayments,
+  floods: drawFloods,
+  // From one to all but one, as during a rolling upgrade.
+  oldNodes: ({ nodes }, rng) => {
+    const first = rng.int(nodes);
+    return Array.from({ length: 1 + rng.int(nodes - 1) }, (_, i) => (first + i) % nodes);
+  },
 };
 
 /** Mostly of one machine, because what its log has lost shows only at the next restart. */

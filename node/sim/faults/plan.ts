@@ -5,6 +5,7 @@
 
 import type { PaymentFault } from "../world/chain.ts";
 import type { DiskTrouble } from "../world/disks.ts";
+import type { Wallets } from "../world/flood-payments.ts";
 import type { CulpritKind } from "./culprit-kinds.ts";
 import type { UntrustedPeerKind } from "./untrusted-peer.ts";
 
@@ -68,6 +69,15 @@ export interface Payment extends MachineAt {
   readonly outputs: number;
   /** What is wrong with it. */
   readonly fault?: PaymentFault;
+}
+
+/** A client that offers more payments to one node than its admission window holds. */
+export interface Flood extends MachineAt {
+  readonly wallets: Wallets;
+  /** Payments of each wallet. Each spends the one before. */
+  readonly depth: number;
+  /** Its first wallet pays a high fee instead, once the window has closed. */
+  readonly outbids: boolean;
 }
 
 export interface MachineError {
@@ -151,6 +161,9 @@ export interface FaultPlan extends Conditions {
   readonly clocks: readonly MachineError[];
   readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
+  readonly floods: readonly Flood[];
+  /** Validators whose links all have version 3 of the peer protocol. Permanently. */
+  readonly oldNodes: readonly number[];
   /** The number of blocks that exist when the run begins. */
   readonly startHeight: number;
 }
@@ -172,6 +185,10 @@ export const isJudgedTwice = (
   startHeight > 0 ||
   payments.some(({ fault }) => fault !== undefined) ||
   culprits.some(({ kind, also = [] }) => [kind, ...also].includes("badProposer"));
+
+/** Whether the run needs the chain with small blocks and many wallets (world/flood-payments.ts). */
+export const isBusy = ({ floods, culprits }: FaultPlan): boolean =>
+  floods.length > 0 || culprits.some(({ kind, also = [] }) => [kind, ...also].includes("flooder"));
 
 /** E.g. "equivocator+mute at 2". */
 export const describeCulprit = ({ kind, index, also = [] }: Culprit): string =>

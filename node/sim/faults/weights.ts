@@ -43,6 +43,8 @@ export const WEIGHTS: Readonly<Record<FaultName, Weight>> = {
   clocks: { share: 0.8 },
   jumps: { share: 0.3 },
   payments: { share: 0.5, calm: 0.3 },
+  floods: { share: 0.06, calm: 0.1 },
+  oldNodes: { share: 0.1, calm: 0.1 },
 };
 
 /** How often a fault is drawn in a run of either kind. */

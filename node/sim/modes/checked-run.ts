@@ -135,8 +135,12 @@ export abstract class CheckedRun implements MachineEvents {
     this.#all?.bans(machine, peerId, reason);
   }
 
-  asked(machine: Machine, frame: Uint8Array): void {
-    this.#all?.asks(machine, this.time.monotonicMs(), frame);
+  sent(machine: Machine, peerId: string, frame: Uint8Array): void {
+    this.#all?.sends(machine, peerId, frame);
+  }
+
+  unlinked(machine: Machine): void {
+    this.checks.payments.unlinked(machine);
   }
 
   logged(machine: Machine, message: string, fields: object): void {

@@ -1,5 +1,6 @@
 // Schedules the faults of a plan on the virtual clock.
 
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type FaultPlan, isApart, type Partition } from "../faults/plan.ts";
@@ -19,6 +20,7 @@ interface World {
   readonly troubled: Set<Machine>;
   /** A machine loses all of its disk, or gets an old copy of it; false if it is too early for that. */
   readonly wiped: (machine: Machine, isOld: boolean) => boolean;
+  readonly submit: (machine: Machine, tx: Transaction) => void;
   readonly heal: () => void;
 }
 
@@ -66,7 +68,7 @@ export function schedule(plan: FaultPlan, world: World): void {
     at(atMs, () => on(machine).clock.jump(byMs));
   }
   for (const { machine, atMs, ...spend } of plan.payments) {
-    at(atMs, () => on(machine).node?.driver.submit(payment(chain, spend)));
+    at(atMs, () => world.submit(on(machine), payment(chain, spend)));
   }
   for (const partition of plan.partitions) {
     at(partition.fromMs, () => begin(partition, world));

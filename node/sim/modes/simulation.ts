@@ -1,9 +1,10 @@
 // One seeded run: production nodes on a virtual clock, network and disks, under the seed's fault plan. A run is unsafe
 // if a check fails. It is stuck if no event is left, or if after healing the honest nodes do not reach the target
-// within LIVENESS_BOUND_MS of virtual time (over slow links: the next height within SLOW_BOUND_MS). The same options
-// give the same report. Timed tables use such runs with their own plan (timed/run.ts).
+// within LIVENESS_BOUND_MS of virtual time (over slow links: the next height within SLOW_BOUND_MS), or a payment is
+// still waiting PAYMENT_BOUND_BLOCKS after the target. The same options give the same report.
+// Timed tables use such runs with their own plan (timed/run.ts).
 
-import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { conflictLine } from "../checks/fork-proof.ts";
 import type { RunReport } from "../command/run-report.ts";
@@ -11,10 +12,13 @@ import { BEHAVIOURS } from "../faults/behaviours.ts";
 import { newCollusion } from "../faults/collusion.ts";
 import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
+import { FloodClient } from "../faults/flood-client.ts";
 import {
   type Culprit,
   describeCulprit,
   type FaultPlan,
+  type Flood,
+  isBusy,
   isJudgedTwice,
   isSlow,
 } from "../faults/plan.ts";
@@ -22,6 +26,7 @@ import { drawSides, Plot, splitting } from "../faults/plot.ts";
 import { UntrustedPeer } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
+import { BUSY_CHAIN } from "../world/flood-payments.ts";
 import { historyOf } from "../world/history.ts";
 import { Links } from "../world/links.ts";
 import {
@@ -57,6 +62,8 @@ const SLOW_BOUND_MS = 240_000;
 const HEIGHTS_AFTER_HEAL = 2;
 /** Heights that must be decided after a disk was lost: its key signs again after ten. */
 const HEIGHTS_AFTER_WIPE = 13;
+/** After healing, and beyond the target: twice the blocks that the largest flood fills, with every third one empty. */
+const PAYMENT_BOUND_BLOCKS = 100;
 const MAX_EVENTS = 4_000_000;
 /**
  * A node that was shown a fork before it decides does not decide. The other nodes are watched for this long after the
@@ -67,7 +74,7 @@ const FORK_MS = 300;
 const DOWN_MS = [5, 100, 1_500, 1_500] as const;
 /** In one run of so many, evidence is soon too old. */
 const RUNS_PER_SHORT_AGE = 3;
-const SHORT_AGE = { parameters: { maxEvidenceAgeBlocks: 3 } };
+const SHORT_AGE = { maxEvidenceAgeBlocks: 3 };
 
 export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "nodes"> {
   /** Default fast. */
@@ -87,6 +94,13 @@ export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "node
 /** Runs one seed to its end. */
 export const simulate = (options: SimulationOptions): RunReport => new Simulation(options).run();
 
+/** The chain that the seed and its plan call for. */
+function chainFor({ seed, nodes = 4, faulty }: SimulationOptions, plan: FaultPlan): Chain {
+  const age = faulty !== "f+1" && seed % RUNS_PER_SHORT_AGE === 0 ? SHORT_AGE : {};
+  if (!isBusy(plan)) return chainOf(nodes, { parameters: age });
+  return chainOf(nodes, { ...BUSY_CHAIN, parameters: { ...BUSY_CHAIN.parameters, ...age } });
+}
+
 export class Simulation extends CheckedRun {
   readonly #options: SimulationOptions;
   readonly #rng: Rng;
@@ -98,7 +112,9 @@ export class Simulation extends CheckedRun {
   readonly #twins = new Map<number, TwinLinks>();
   /** Machines whose disk was in trouble since their process started. */
   readonly #troubled = new Set<Machine>();
+  readonly #clients: FloodClient[] = [];
   #target: number;
+  #isHealed = false;
   /** A height or the target has changed since completeness was last judged. */
   #moved = false;
   /** The height that all honest machines have. */
@@ -111,9 +127,8 @@ export class Simulation extends CheckedRun {
   constructor(options: SimulationOptions) {
     const { seed, nodes = 4, heights = 8, trace, judges = "all" } = options;
     const mayFork = options.faulty === "f+1";
-    const isShort = !mayFork && seed % RUNS_PER_SHORT_AGE === 0;
-    const { chain = chainOf(nodes, isShort ? SHORT_AGE : {}) } = options;
     const plan = drawFaults({ ...options, nodes });
+    const { chain = chainFor(options, plan) } = options;
     const places = plan.culprits.map(({ index }) => index);
     super({
       seed,
@@ -166,12 +181,9 @@ export class Simulation extends CheckedRun {
       const isOver = isDrained || nowMs > this.#forkedMs + FORK_MS;
       return isOver ? { outcome: "forked", reason: conflictLine(conflict) } : undefined;
     }
-    if (this.counts.events > (this.#options.maxEvents ?? MAX_EVENTS) || nowMs > this.#deadlineMs) {
+    if (this.#isOverdue(nowMs)) {
       if (isForked) return { outcome: "unsafe", reason: "conflict: nobody saw the fork" };
-      return {
-        outcome: "stuck",
-        reason: `not at height ${this.#target}, but at ${this.heightsText}`,
-      };
+      return { outcome: "stuck", reason: this.#whatIsMissing() };
     }
     if (halt !== undefined) return { outcome: "halted", reason: halt };
     return !isForked && this.#isComplete() ? OK : undefined;
@@ -181,11 +193,13 @@ export class Simulation extends CheckedRun {
     this.#moved = true;
     if (machine === this.honest[0]) this.counts.transactions += certified.block.transactions.length;
     super.committed(machine, certified, head);
+    for (const client of this.#clients) client.committed(machine);
   }
 
   override stopped(machine: Machine, error: unknown): void {
     this.counts.deaths++;
     this.timed?.ended(machine);
+    this.checks.payments.ended(machine);
     if (error !== undefined) this.checks.fails(machine, error, this.#troubled.has(machine));
     const downMs = 1 + this.#rng.int(this.#rng.pick(DOWN_MS));
     this.time.startTimer(downMs, () => this.start(machine));
@@ -196,7 +210,7 @@ export class Simulation extends CheckedRun {
   }
 
   #startAll(): void {
-    const { lateStarts, strangers, deadLinks } = this.#plan;
+    const { lateStarts, strangers, deadLinks, oldNodes, floods } = this.#plan;
     for (const [place, machine] of this.machines.entries()) {
       const late = lateStarts.find((moment) => moment.machine === place);
       if (late === undefined) this.start(machine);
@@ -205,6 +219,8 @@ export class Simulation extends CheckedRun {
     const { coverage } = this.checks;
     if (lateStarts.length > 0) coverage.once("lateStarts");
     if (deadLinks.length > 0) coverage.once("deadLinks");
+    if (oldNodes.length > 0) coverage.once("oldLinks");
+    for (const flood of floods) this.#startClient(flood);
     const world = { chain: this.chain, time: this.time, hub: this.hub, rng: this.#rng };
     for (const [place, kind] of strangers.entries()) {
       new UntrustedPeer(kind, place, world).start();
@@ -216,8 +232,27 @@ export class Simulation extends CheckedRun {
       machines: this.machines,
       troubled: this.#troubled,
       wiped: (machine, isOld) => this.#wiped(machine, isOld),
+      submit: (machine, tx) => this.#submit(machine, tx, false),
       heal: () => this.#heal(),
     });
+  }
+
+  #startClient(flood: Flood): void {
+    const { chain, time, checks } = this;
+    const machine = this.machines[flood.machine];
+    if (machine === undefined || !checks.isHonest(machine)) return;
+    const submit = (tx: Transaction, isInWindow: boolean) => this.#submit(machine, tx, isInWindow);
+    const { coverage } = checks;
+    this.#clients.push(new FloodClient(flood, { chain, time, machine, coverage, submit }));
+  }
+
+  #submit(machine: Machine, tx: Transaction, isInWindow: boolean): void {
+    const { faulty, judges = "all" } = this.#options;
+    const { payments } = this.checks;
+    const isFollowed = judges === "all" && faulty !== "f+1";
+    if (isFollowed) payments.submitted(tx);
+    if (machine.submit(tx) && isFollowed && this.checks.isHonest(machine))
+      payments.admitted(machine, tx, isInWindow);
   }
 
   protected override start(machine: Machine): void {
@@ -239,16 +274,22 @@ export class Simulation extends CheckedRun {
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
       config: config ?? nodeConfigFor(seed, this.#plan),
       corrupt: culprit?.corrupt.bind(culprit),
+      version: this.#versionOf(index),
       forgetful: kind === "amnesia",
       openLinks: kind === "twins" ? () => this.#twinLinks(index, place) : undefined,
       ports: this.timed?.started.bind(this.timed) ?? ports,
     });
   }
 
+  #versionOf(index: number): number | undefined {
+    return this.#plan.oldNodes.includes(index) ? 3 : undefined;
+  }
+
   #twinLinks(index: number, place: number): ProcessLinks {
     const { chain, hub } = this;
+    const version = this.#versionOf(index);
     const links =
-      this.#twins.get(index) ?? new TwinLinks(() => newTransport({ chain, index, hub }));
+      this.#twins.get(index) ?? new TwinLinks(() => newTransport({ chain, index, hub, version }));
     this.#twins.set(index, links);
     return links.open(place === index ? 0 : 1);
   }
@@ -280,6 +321,7 @@ export class Simulation extends CheckedRun {
   /** Ends the temporary faults. Byzantine validators continue. */
   #heal(): void {
     const { clockErrorMs } = this.#plan;
+    this.#isHealed = true;
     this.links.heal();
     for (const machine of this.machines) {
       machine.gate.dieAt(Infinity);
@@ -296,6 +338,27 @@ export class Simulation extends CheckedRun {
     this.#moved = true;
   }
 
+  #isOverdue(nowMs: number): boolean {
+    const { maxEvents = MAX_EVENTS } = this.#options;
+    if (this.counts.events > maxEvents || nowMs > this.#deadlineMs) return true;
+    const isFarBeyond = this.#isHealed && this.#lowest > this.#target + PAYMENT_BOUND_BLOCKS;
+    return isFarBeyond && this.#unfinishedPayments > 0;
+  }
+
+  #whatIsMissing(): string {
+    if (this.#lowest < this.#target || this.#unfinishedPayments === 0)
+      return `not at height ${this.#target}, but at ${this.heightsText}`;
+    const { count } = this.checks.payments;
+    const waiting = this.#unfinishedPayments - count;
+    return `${count} admitted payments are not final and ${waiting} wait for a window, at ${this.heightsText}`;
+  }
+
+  /** Those that clients still hold, and those that must become final. */
+  get #unfinishedPayments(): number {
+    if (this.#options.faulty === "f+1") return 0;
+    return this.#clients.reduce((sum, { waiting }) => sum + waiting, this.checks.payments.count);
+  }
+
   #isComplete(): boolean {
     if (!this.#moved) return false;
     this.#moved = false;
@@ -304,7 +367,7 @@ export class Simulation extends CheckedRun {
       this.#deadlineMs = Math.max(this.#deadlineMs, this.time.monotonicMs() + SLOW_BOUND_MS);
     }
     this.#lowest = lowest;
-    return this.isDone();
+    return this.isDone() && this.#unfinishedPayments === 0;
   }
 
   /** Asked after each block. */

@@ -32,6 +32,8 @@ export interface Spend {
   readonly from: number;
   readonly to: number;
   readonly outputs: number;
+  /** In place of the usual fee. */
+  readonly fee?: bigint;
   /** What is wrong with it: no ledger may take it. */
   readonly fault?: PaymentFault | undefined;
 }
@@ -105,12 +107,12 @@ export function chainOf(validators: number, options: ChainOptions = {}): Chain {
 
 /** A payment of wallet `from`'s genesis allocation to wallet `to`, split into `outputs` outputs. */
 export function payment({ genesisHash, state }: Chain, spend: Spend): Transaction {
-  const { from, to, outputs: count, fault } = spend;
+  const { from, to, outputs: count, fault, fee: usual = FEE } = spend;
   const utxo = state.utxos[from];
   invariant(utxo !== undefined, "a wallet has its allocation");
   const address = keyHashOf(walletKey(to).publicKey);
   const small = Array.from({ length: count - 1 }, () => ({ value: SMALL, address }));
-  const fee = { free: 0n, rich: -FEE, unsigned: FEE, stolen: FEE, none: FEE }[fault ?? "none"];
+  const fee = { free: 0n, rich: -FEE, unsigned: FEE, stolen: FEE, none: usual }[fault ?? "none"];
   const value = utxo.value - fee - SMALL * BigInt(count - 1);
   const body: TransactionBody = {
     version: 1,

@@ -16,7 +16,7 @@ import {
 } from "../../src/daemon/consensus-node.ts";
 import { seenSigning } from "../../src/daemon/keys/seen-signing.ts";
 import { around } from "../../src/faults/around.ts";
-import type { LastingSigner, Log, Metrics, SignRequest, Transport } from "../../src/ports.ts";
+import type { LastingSigner, Log, Metrics, Peer, SignRequest, Transport } from "../../src/ports.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
@@ -56,8 +56,10 @@ export interface MachineEvents {
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void;
   /** It closed a link and refuses the peer from now on. */
   banned(machine: Machine, peerId: string, reason: string): void;
-  /** It asks a peer for a proposal whose block it lacks. */
-  asked(machine: Machine, frame: Uint8Array): void;
+  /** Its node sends a frame. The link may still lose it, and a Byzantine validator may alter it. */
+  sent(machine: Machine, peerId: string, frame: Uint8Array): void;
+  /** One of its links has ended. */
+  unlinked(machine: Machine): void;
   /** A frame was read that came from this peer. */
   readonly heard: ((machine: Machine, message: Message, from: string) => void) | undefined;
   /** It saw two certified blocks at one height, and has written its halt marker. */
@@ -89,6 +91,8 @@ export interface MachineOptions {
   readonly corrupt?: ((transport: Transport) => Transport) | undefined;
   /** Its links, if it does not have those of its own id for itself. */
   readonly openLinks?: (() => ProcessLinks) | undefined;
+  /** The newest peer protocol of its links; the current one by default. */
+  readonly version?: number | undefined;
   /** Adjusts the built node before it starts. */
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
   /** True: nothing remembers what this key has signed. */
@@ -141,6 +145,10 @@ export class Machine {
     return this.#running;
   }
 
+  get peers(): readonly Peer[] {
+    return this.#running?.links.peers() ?? [];
+  }
+
   get isUp(): boolean {
     return this.#running !== undefined;
   }
@@ -158,12 +166,13 @@ export class Machine {
     }
   }
 
-  /** Gives the node a transaction. The process may die while it passes that on. */
-  submit(tx: Transaction): void {
+  /** Gives the node a transaction, and returns whether it is admitted. The process may die while it passes that on. */
+  submit(tx: Transaction): boolean {
     try {
-      this.#running?.driver.submit(tx);
+      return this.#running?.driver.submit(tx).ok ?? false;
     } catch (error) {
       this.#stop(error);
+      return false;
     }
   }
 
@@ -221,7 +230,8 @@ export class Machine {
       wal,
       transport: gatedTransport(corrupt?.(links) ?? links, gate, {
         banned: (peerId, reason) => events.banned(this, peerId, reason),
-        asked: (frame) => events.asked(this, frame),
+        sent: (peerId, frame) => events.sent(this, peerId, frame),
+        unlinked: () => events.unlinked(this),
         came: (peerId, frame) => events.heard && reader.came(frame, peerId),
       }),
       signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
@@ -293,14 +303,14 @@ export class Machine {
 
 /** The links of a machine that has its node id for itself. */
 export function newTransport(
-  options: Pick<MachineOptions, "chain" | "index" | "hub">,
+  options: Pick<MachineOptions, "chain" | "index" | "hub" | "version">,
 ): MemoryTransport {
-  const { chain, index, hub } = options;
+  const { chain, index, hub, version } = options;
   const peers = addressesOf(chain);
   const [address = ""] = peers.splice(index, 1);
   const id = chain.nodeIds[index] ?? "";
   const { nodeKey } = identityOf(chain, index);
-  return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers });
+  return new MemoryTransport({ hub, id, nodeKey, role: "validator", address, peers, version });
 }
 
 /** A store with genesis and `history` in it; what is written later is durable after WRITE_MS. */

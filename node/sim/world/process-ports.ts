@@ -1,8 +1,6 @@
 // Wraps the store and the transport of one process. Each output is a crash point, and a failing disk fails the store's
 // batches with the database's errors.
 
-import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
-import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import { storeError } from "../../src/adapters/level-store/errors.ts";
 import { around } from "../../src/faults/around.ts";
@@ -32,16 +30,15 @@ export function gatedStore(
 interface LinkEvents {
   /** It refuses a peer from now on. */
   banned(peerId: string, reason: string): void;
-  /** It asks a peer for a proposal. */
-  asked(frame: Uint8Array): void;
+  /** It sends a frame, which the link may still lose. */
+  sent(peerId: string, frame: Uint8Array): void;
+  /** A link has ended. */
+  unlinked(): void;
   /** A peer's frame has arrived. */
   came(peerId: string, frame: Uint8Array): void;
 }
 
-/** Type byte of a frame that asks for a proposal. */
-const GET_PROPOSAL = encodeFrame({ type: "getProposal", height: 1, blockHash: ZERO_HASH })[0];
-
-/** `transport` with a point before each frame; `events` hear of every ban and of some frames. */
+/** `transport` with a point before each frame; `events` hear of every ban and frame. */
 export function gatedTransport(
   transport: Transport,
   gate: ProcessGate,
@@ -51,6 +48,10 @@ export function gatedTransport(
     start: (heard) =>
       transport.start({
         ...heard,
+        disconnected(peer, reason) {
+          events.unlinked();
+          heard.disconnected(peer, reason);
+        },
         frame(peer, frame) {
           events.came(peer.id, frame);
           heard.frame(peer, frame);
@@ -58,7 +59,7 @@ export function gatedTransport(
       }),
     send(peerId, frame) {
       gate.pass("send");
-      if (frame[0] === GET_PROPOSAL) events.asked(frame);
+      events.sent(peerId, frame);
       return transport.send(peerId, frame);
     },
     disconnect(peerId, reason, banMs) {

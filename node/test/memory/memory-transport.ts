@@ -20,6 +20,8 @@ export interface MemoryTransportOptions {
   readonly address: string;
   readonly peers: readonly string[];
   readonly redialMs?: number;
+  /** The newest peer protocol that it speaks; the current one by default. A link has the lower of its two ends. */
+  readonly version?: number | undefined;
 }
 
 /** One connection, shared by both ends. */
@@ -174,7 +176,7 @@ export class MemoryTransport implements Transport {
   /** On a real link the receiver's bytes are never the sender's; one copy serves all receivers. */
   #copyOf(frame: Uint8Array): Uint8Array {
     if (this.#sent?.frame === frame) return this.#sent.copy;
-    const copy = Uint8Array.from(frame);
+    const copy = new Uint8Array(frame);
     this.#sent = { frame, copy };
     return copy;
   }
@@ -208,7 +210,9 @@ export class MemoryTransport implements Transport {
   #enter(remote: MemoryTransport, link: MemoryLink, outbound: boolean): void {
     const { nodeKey, role, address } = remote.#options;
     const connectedAtMs = this.#hub.scheduler.nowMs();
-    const version = PROTOCOL_VERSION;
+    const version = Math.min(
+      ...[this, remote].map((end) => end.#options.version ?? PROTOCOL_VERSION),
+    );
     const peer: Peer = { id: remote.id, nodeKey, role, address, outbound, connectedAtMs, version };
     const route = this.#hub.route(this.id, remote.id);
     this.#entries.set(remote.id, { peer, link, remote, route });

@@ -19,7 +19,7 @@ interface Coin {
   readonly address: string;
   readonly height: number;
   /** What it adds to the accumulator: 1,024 lanes of two bytes, stretched once, when the coin is made. */
-  readonly lanes: Buffer;
+  readonly lanes: Uint16Array;
 }
 
 function newCoin(key: string, value: bigint, address: Uint8Array, height: number): Coin {
@@ -32,7 +32,9 @@ function newCoin(key: string, value: bigint, address: Uint8Array, height: number
     address,
     little(height, 8),
   ]);
-  const lanes = createHash("shake128", { outputLength: 2048 }).update(element).digest();
+  const bytes = createHash("shake128", { outputLength: 2048 }).update(element).digest();
+  const lanes = new Uint16Array(1024);
+  for (let i = 0; i < 1024; i++) lanes[i] = (bytes[2 * i] ?? 0) + 256 * (bytes[2 * i + 1] ?? 0);
   return { value, address: hexOf(address), height, lanes };
 }
 
@@ -150,12 +152,11 @@ export class NaiveLedger {
   }
 
   stateRoot(): Buffer {
+    const totals = new Uint16Array(1024);
+    for (const { lanes } of this.coins.values())
+      for (let i = 0; i < 1024; i++) totals[i] = (totals[i] ?? 0) + (lanes[i] ?? 0);
     const sum = Buffer.alloc(2048);
-    for (const { lanes } of this.coins.values()) {
-      for (let at = 0; at < 2048; at += 2) {
-        sum.writeUInt16LE((sum.readUInt16LE(at) + lanes.readUInt16LE(at)) % 65536, at);
-      }
-    }
+    for (let i = 0; i < 1024; i++) sum.writeUInt16LE(totals[i] ?? 0, 2 * i);
     return sha(
       tag("TIME/state/2"),
       sha(sum),

@@ -1,0 +1,215 @@
+// Follows each payment that an honest node admits from a client, for as long as that process runs.
+// - It becomes final, unless a conflicting payment does. A run does not end before that.
+// - If blocks leave it out, the node forwards it again, and later announces it by gossip. Either would make up for the
+//   lack of the other, so each is checked by the frames that the node sends.
+// - A node admits no more than its window from clients, and its mempool stays within a few blocks.
+// The limits are stated here, with some margin, and not imported: the product's may be the bug.
+
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Block, Height, Transaction } from "@timecoin/protocol/types/chain";
+import type { Chain } from "../world/chain.ts";
+import type { Machine } from "../world/machine.ts";
+import type { Coverage } from "./coverage.ts";
+
+/** A node that takes part in this many heights in a row must forward its payment in one of them, or lead one. */
+const FORWARD_BLOCKS = 3;
+/** A payment that this many blocks have left out must be announced, within ANNOUNCE_MS and 1 ms per pair of nodes. */
+const OVERDUE_BLOCKS = 5;
+const ANNOUNCE_MS = 300;
+const WINDOW_BLOCKS = 2;
+const LEAST_WINDOW_BYTES = 2_048;
+/** A window for its clients, two for the validators together, and one for the equal shares that each is granted. */
+const POOL_WINDOWS = 4;
+/** No payment counts as smaller than this. */
+const PAYMENT_BYTES = 256;
+
+interface Admitted {
+  readonly machine: Machine;
+  readonly txid: string;
+  readonly witnessId: string;
+  /** What it takes of the node's window; 0 if it did not have to wait for that. */
+  readonly windowBytes: number;
+  forwards: number;
+  isAnnounced: boolean;
+  /** The node has had all of its links since the admission. Otherwise it may have had nobody to send to. */
+  isLinked: boolean;
+  /** Blocks of its node that left it out: all, and those since the node last forwarded it. */
+  missedBlocks: number;
+  unsentBlocks: number;
+}
+
+export interface PendingPaymentsOptions {
+  readonly chain: Chain;
+  readonly coverage: Coverage;
+  readonly report: (what: string) => void;
+}
+
+export class PendingPayments {
+  readonly #options: PendingPaymentsOptions;
+  /** By witness id. */
+  readonly #pending = new Map<string, Admitted>();
+  /** By witness id: when it must have been announced, even if it is final by then. */
+  readonly #overdue = new Map<string, { readonly payment: Admitted; readonly dueMs: number }>();
+  /** By txid: the coins that each submitted payment spends, as "txid/index". */
+  readonly #inputs = new Map<string, readonly string[]>();
+  /** By coin: the txid of the final payment that spent it. */
+  readonly #spentBy = new Map<string, string>();
+  readonly #signedHeights = new Map<Machine, Height>();
+  #largestBytes = PAYMENT_BYTES;
+
+  constructor(options: PendingPaymentsOptions) {
+    this.#options = options;
+  }
+
+  /** Payments that must still become final. */
+  get count(): number {
+    return this.#pending.size;
+  }
+
+  /** Any payment that a client offers, whether it is admitted or not. */
+  submitted(tx: Transaction): void {
+    this.#inputs.set(toHex(txidOf(tx.body)), coinsOf(tx));
+    this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
+  }
+
+  admitted(machine: Machine, tx: Transaction, isInWindow: boolean): void {
+    const [txid, witnessId] = [toHex(txidOf(tx.body)), toHex(witnessIdOf(tx))];
+    // A node that lags admits what the chain has settled already.
+    if (this.#isSettled(txid)) return;
+    const usedBytes = this.#of(machine).reduce((sum, { windowBytes }) => sum + windowBytes, 0);
+    if (isInWindow && usedBytes >= this.#windowBytes)
+      this.#report(machine, "window", `admits a payment beside ${usedBytes} pending bytes`);
+    const { nodeIds } = this.#options.chain;
+    const links = machine.peers.filter(({ id }) => nodeIds.includes(id));
+    this.#pending.set(witnessId, {
+      machine,
+      txid,
+      witnessId,
+      windowBytes: isInWindow ? transactionSizeBytes(tx) : 0,
+      forwards: 0,
+      isAnnounced: false,
+      isLinked: links.length > 0 && links.length === nodeIds.length - 1,
+      missedBlocks: 0,
+      unsentBlocks: 0,
+    });
+  }
+
+  /** Whether `sends` has a use for frames now. */
+  get isWatching(): boolean {
+    return this.#pending.size + this.#overdue.size > 0;
+  }
+
+  sends(machine: Machine, message: Message): void {
+    if (message.type === "forwardedTxs")
+      for (const tx of message.transactions) this.#forwards(machine, toHex(witnessIdOf(tx)));
+    if (message.type === "txIds")
+      for (const id of message.witnessIds) this.#announces(machine, toHex(id));
+  }
+
+  signs(machine: Machine, height: Height): void {
+    this.#signedHeights.set(machine, height);
+    const heldBytes = machine.node?.mempool.sizeBytes ?? 0;
+    const shareBytes = LEAST_WINDOW_BYTES + this.#largestBytes;
+    const mostBytes =
+      POOL_WINDOWS * this.#windowBytes + this.#options.chain.set.length * shareBytes;
+    if (heldBytes > mostBytes) this.#report(machine, "mempool", `holds ${heldBytes} bytes`);
+  }
+
+  /** The first honest node has made this block durable. */
+  decided({ transactions }: Block): void {
+    if (transactions.length === 0) return;
+    for (const tx of transactions) {
+      const txid = toHex(txidOf(tx.body));
+      for (const coin of coinsOf(tx)) this.#spentBy.set(coin, txid);
+    }
+    for (const { txid, witnessId } of this.#pending.values())
+      if (this.#isSettled(txid)) this.#pending.delete(witnessId);
+  }
+
+  /** Follows `decided`, for each honest node. */
+  commits(machine: Machine, { header }: Block, nowMs: number): void {
+    if (!this.isWatching) return;
+    const { chain } = this.#options;
+    const ownKey = chain.set[machine.options.index]?.publicKey ?? new Uint8Array(0);
+    const couldForward =
+      this.#signedHeights.get(machine) === header.height &&
+      toHex(header.proposer) !== toHex(ownKey) &&
+      machine.peers.every(({ version }) => version >= 4);
+    const dueMs = nowMs + ANNOUNCE_MS + chain.set.length ** 2;
+    for (const payment of this.#of(machine)) {
+      payment.missedBlocks++;
+      payment.unsentBlocks = couldForward ? payment.unsentBlocks + 1 : 0;
+      if (!payment.isLinked || payment.isAnnounced) continue;
+      if (payment.unsentBlocks >= FORWARD_BLOCKS)
+        this.#report(machine, "forwarding", `keeps ${payment.txid} to itself at ${header.height}`);
+      if (payment.missedBlocks === OVERDUE_BLOCKS)
+        this.#overdue.set(payment.witnessId, { payment, dueMs });
+    }
+    for (const overdue of this.#overdue.values())
+      if (nowMs > overdue.dueMs && overdue.payment.machine === machine)
+        this.#report(machine, "gossip", `does not announce overdue ${overdue.payment.txid}`);
+  }
+
+  /** One of its links has ended. */
+  unlinked(machine: Machine): void {
+    for (const payment of this.#of(machine)) payment.isLinked = false;
+    for (const [id, { payment }] of this.#overdue)
+      if (payment.machine === machine) this.#overdue.delete(id);
+  }
+
+  /** Its process has ended, and its mempool is lost. */
+  ended(machine: Machine): void {
+    this.unlinked(machine);
+    for (const { witnessId } of this.#of(machine)) this.#pending.delete(witnessId);
+  }
+
+  get #windowBytes(): number {
+    const { maxBlockBytes, maxBlockTxs } = this.#options.chain.genesis.parameters;
+    return WINDOW_BLOCKS * Math.min(maxBlockBytes, maxBlockTxs * this.#largestBytes);
+  }
+
+  #forwards(machine: Machine, witnessId: string): void {
+    const payment = this.#pending.get(witnessId);
+    if (payment?.machine !== machine) return;
+    this.#options.coverage.count(payment.forwards === 0 ? "forwards" : "forwardsAgain");
+    payment.forwards++;
+    payment.unsentBlocks = 0;
+  }
+
+  #announces(machine: Machine, witnessId: string): void {
+    const payment = this.#pending.get(witnessId) ?? this.#overdue.get(witnessId)?.payment;
+    if (payment?.machine !== machine || payment.isAnnounced) return;
+    if (payment.isLinked && payment.forwards > 1) this.#options.coverage.count("overdueGossip");
+    payment.isAnnounced = true;
+    this.#overdue.delete(witnessId);
+  }
+
+  /** Whether it is final, or can never be. */
+  #isSettled(txid: string): boolean {
+    const inputs = this.#inputs.get(txid) ?? [];
+    return inputs.some((coin) => this.#spentBy.has(coin)) || this.#hasLost(txid);
+  }
+
+  /** Whether another payment has spent one of its coins, or one of an ancestor's. */
+  #hasLost(txid: string): boolean {
+    return (this.#inputs.get(txid) ?? []).some((coin) => {
+      const spender = this.#spentBy.get(coin);
+      const [parent = ""] = coin.split("/");
+      return spender === undefined ? this.#hasLost(parent) : spender !== txid;
+    });
+  }
+
+  #of(machine: Machine): readonly Admitted[] {
+    return [...this.#pending.values()].filter((payment) => payment.machine === machine);
+  }
+
+  #report({ options }: Machine, subject: string, what: string): void {
+    this.#options.report(`${subject}: validator ${options.index} ${what}`);
+  }
+}
+
+const coinsOf = ({ body }: Transaction): readonly string[] =>
+  body.inputs.map(({ txid, index }) => `${toHex(txid)}/${index}`);

@@ -1,0 +1,29 @@
+// Draws the clients that flood a run: one at a single honest validator, or one at each.
+
+import { CLIENT_WALLETS } from "../world/flood-payments.ts";
+import type { Rng } from "../world/rng.ts";
+import type { FaultPlan, Flood } from "./plan.ts";
+
+/** Floods begin within this time, so that even a calm run meets them. */
+const BEGIN_MS = 150;
+/** How often a client also has a payment with a high fee. */
+const OUTBIDS = 0.3;
+
+export function drawFloods(
+  { nodes, culprits }: Pick<FaultPlan, "culprits"> & { readonly nodes: number },
+  rng: Rng,
+): readonly Flood[] {
+  const honest = [...Array(nodes).keys()].filter((i) => !culprits.some(({ index }) => index === i));
+  if (honest.length === 0) return [];
+  const entries = rng.chance(0.5) ? [rng.pick(honest)] : honest.slice(0, CLIENT_WALLETS.count);
+  const count = Math.floor(CLIENT_WALLETS.count / entries.length);
+  // With more entry nodes each has fewer wallets, and needs longer chains to fill its window.
+  const depth = rng.pick([1, 2]) * Math.ceil(entries.length / 4);
+  return entries.map((machine, i) => ({
+    machine,
+    atMs: rng.int(BEGIN_MS),
+    wallets: { first: CLIENT_WALLETS.first + i * count, count },
+    depth: Math.min(depth, 4),
+    outbids: rng.chance(OUTBIDS),
+  }));
+}
