@@ -14,7 +14,7 @@ import type { Chain } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Coverage } from "./coverage.ts";
 
-/** A node that takes part in this many heights in a row must forward its payment in one of them, or lead one. */
+/** A node that takes part in this many heights in a row must forward its oldest payment in one of them, or lead one. */
 const FORWARD_BLOCKS = 3;
 /** A payment that this many blocks have left out must be announced, within ANNOUNCE_MS and 1 ms per pair of nodes. */
 const OVERDUE_BLOCKS = 5;
@@ -58,6 +58,7 @@ export class PendingPayments {
   /** By coin: the txid of the final payment that spent it. */
   readonly #spentBy = new Map<string, string>();
   readonly #signedHeights = new Map<Machine, Height>();
+  #decidedHeight: Height = 0;
   #largestBytes = PAYMENT_BYTES;
 
   constructor(options: PendingPaymentsOptions) {
@@ -119,7 +120,8 @@ export class PendingPayments {
   }
 
   /** The first honest node has made this block durable. */
-  decided({ transactions }: Block): void {
+  decided({ header, transactions }: Block): void {
+    this.#decidedHeight = header.height;
     if (transactions.length === 0) return;
     for (const tx of transactions) {
       const txid = toHex(txidOf(tx.body));
@@ -135,13 +137,14 @@ export class PendingPayments {
     const { chain } = this.#options;
     const ownKey = chain.set[machine.options.index]?.publicKey ?? new Uint8Array(0);
     const couldForward =
+      this.#decidedHeight === header.height &&
       this.#signedHeights.get(machine) === header.height &&
       toHex(header.proposer) !== toHex(ownKey) &&
       machine.peers.every(({ version }) => version >= 4);
     const dueMs = nowMs + ANNOUNCE_MS + chain.set.length ** 2;
-    for (const payment of this.#of(machine)) {
+    for (const [position, payment] of this.#of(machine).entries()) {
       payment.missedBlocks++;
-      payment.unsentBlocks = couldForward ? payment.unsentBlocks + 1 : 0;
+      payment.unsentBlocks = couldForward && position === 0 ? payment.unsentBlocks + 1 : 0;
       if (!payment.isLinked || payment.isAnnounced) continue;
       if (payment.unsentBlocks >= FORWARD_BLOCKS)
         this.#report(machine, "forwarding", `keeps ${payment.txid} to itself at ${header.height}`);

@@ -57,7 +57,7 @@ class CrashScenario extends CheckedRun {
   #signedAgain = false;
   /** What a node is shown, asks for and notes is not judged here. */
   override heard = undefined;
-  override asked = (): void => undefined;
+  override sent = (): void => undefined;
   override logged = (): void => undefined;
 
   constructor(node: number, death: PlannedDeath | undefined) {

@@ -6,6 +6,7 @@ import { DRIVER_BUGS } from "./bugs/driver-bugs.ts";
 import { GATE_BUGS } from "./bugs/gate-bugs.ts";
 import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
+import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
 import { VOTING_BUGS } from "./bugs/voting-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -14,6 +15,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...COUNTING_BUGS,
   ...GATE_BUGS,
   ...DRIVER_BUGS,
+  ...PAYMENT_BUGS,
   ...LEDGER_BUGS,
   ...MEMBER_BUGS,
 ];

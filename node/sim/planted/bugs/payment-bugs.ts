@@ -1,0 +1,34 @@
+// Planted bugs in the path of a payment from its entry node to a block: admission windows, forwarding and gossip.
+
+import { bug, edit, type PlantedBug } from "../planted-bug.ts";
+
+const ADMISSION = "driver/transactions/admission.ts";
+const FORWARDING = "driver/transactions/leader-forwarding.ts";
+const FLOW = "driver/transactions/tx-flow.ts";
+
+export const PAYMENT_BUGS: readonly PlantedBug[] = [
+  bug(
+    "the admission window never opens again",
+    edit("driver/transactions/backlog.ts", "    this.#totals = noTotals();\n", ""),
+  ),
+  bug(
+    "the admission window never closes",
+    edit(ADMISSION, "return this.pendingBytes < this.windowBytes;", "return true;"),
+  ),
+  bug(
+    "a leader takes all that is forwarded to it",
+    edit(FLOW, 'admission.capacityOf(peerId, "validators", 1) > 0', "true"),
+  ),
+  bug(
+    "a payment that a block leaves out is not forwarded again",
+    edit(FORWARDING, "forHeight > 0 && forHeight <= height", "false"),
+  ),
+  bug(
+    "an overdue payment is not announced",
+    edit(FLOW, "const OVERDUE_BLOCKS = 4;", "const OVERDUE_BLOCKS = Infinity;"),
+  ),
+  bug(
+    "payments are forwarded to a leader of version 3",
+    edit(FORWARDING, "const FORWARDING_VERSION = 4;", "const FORWARDING_VERSION = 3;"),
+  ),
+];
