@@ -33,12 +33,12 @@ describe.each([
     expect(failed(reports)).toEqual([]);
   });
 
-  it("really meet faults: rounds fail, processes die, payments are made, every culprit occurs", () => {
+  it("really meet faults: rounds fail, processes die, payments are made, culprits vary", () => {
     expect(reports.filter(({ maxRound }) => maxRound > 0).length).toBeGreaterThan(count / 3);
     expect(sum(reports, "deaths")).toBeGreaterThan(count / 2);
     expect(sum(reports, "transactions")).toBeGreaterThan(count / 3);
     const kinds = new Set(reports.map(({ byzantine }) => byzantine.split(" ")[0]));
-    expect(kinds.size).toBeGreaterThan(CULPRIT_KINDS.length / 2);
+    expect(kinds.size).toBeGreaterThan(count / 3);
   });
 });
 
