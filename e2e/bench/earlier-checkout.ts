@@ -7,18 +7,27 @@ import { run } from "../tools/run-command.ts";
 
 const TIMEOUT = { timeoutMs: 120_000 };
 
+/** The oldest supported release (docs/compatibility.md). */
+export const RELEASE = "b1dcf56a";
+
+const git = async (...args: readonly string[]): Promise<string> =>
+  (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();
+
+/** Extracts the files of a commit into `folder`. */
+export async function checkOut(folder: string, commit: string): Promise<void> {
+  const archive = join(folder, "checkout.tar");
+  await git("archive", "--output", archive, commit);
+  await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);
+}
+
 /** Extracts the parent of the last commit that these arguments of `git log` select, and returns its id. */
 export async function checkOutBefore(
   folder: string,
   ...selection: readonly string[]
 ): Promise<string> {
-  const git = async (...args: readonly string[]) =>
-    (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();
   const change = await git("log", "-1", "--format=%H", ...selection);
   const commit = await git("rev-parse", "--short", `${change}^`);
-  const archive = join(folder, "checkout.tar");
-  await git("archive", "--output", archive, commit);
-  await run("tar", ["-xf", archive, "-C", folder], TIMEOUT);
+  await checkOut(folder, commit);
   return commit;
 }
 

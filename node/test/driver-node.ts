@@ -93,6 +93,8 @@ export class TestNode {
   signer: LastingSigner | undefined;
   /** What is between the node and its ports from its next start on. */
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
+  /** The newest peer protocol of its links from its next start on; the current one by default. */
+  peerVersion: number | undefined;
   /** How far the node's wall clock is ahead. */
   skewMs = 0;
   /** Set: the next blocks cannot be written. */
@@ -146,7 +148,8 @@ export class TestNode {
     this.#points = 0;
     this.metrics = new RecordedMetrics();
     const role = key === undefined ? "full" : "validator";
-    const transport = new MemoryTransport({ hub, id, nodeKey, role, address, peers });
+    const version = this.peerVersion;
+    const transport = new MemoryTransport({ hub, id, nodeKey, role, address, peers, version });
     const power = { on: true };
     const node = buildNode(
       this.around({

@@ -17,10 +17,10 @@ import { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { RELEASE } from "../earlier-checkout.ts";
 import { settleUnder } from "../operator/upgrade-benchmarks.ts";
 import { SETTLED_MS, SpreadNetwork } from "../operator/workers.ts";
 
-const RELEASE = "b1dcf56a";
 const NAME = "upgrade";
 const GIT_MS = 120_000;
 

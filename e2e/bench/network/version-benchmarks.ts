@@ -9,6 +9,7 @@ import { Payments } from "../../tools/processes/payments.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { checkOutBefore, linkDependencies } from "../earlier-checkout.ts";
+import { MIXED_FLOOD } from "./mixed-flood.ts";
 
 const WAIT_MS = 120_000;
 const PAYMENTS_A_STAGE = 50;
@@ -84,4 +85,5 @@ export const VERSION_BENCHMARKS: readonly Benchmark[] = [
     what: "daemons of the last version of the peer protocol beside today's, and their upgrade",
     measure: measureVersions,
   },
+  MIXED_FLOOD,
 ];
