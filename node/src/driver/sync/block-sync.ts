@@ -1,7 +1,7 @@
 // Requests the block ranges that the planner chooses, checks that each response matches its request, and buffers the
 // blocks for catch-up.ts, which verifies them.
 //
-// Bounds: those of the planner. While MAX_WAITING_BYTES are buffered, only the next block is requested.
+// Bounds: those of the planner. While MAX_WAITING_BYTES are buffered, only the next range is requested.
 
 import { certifiedBlockSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
@@ -16,7 +16,8 @@ import {
 } from "./plan/planner.ts";
 import { SyncScores } from "./plan/scores.ts";
 
-const MAX_WAITING_BYTES = 32 * 1024 * 1024;
+/** More than a second of execution. Decoded blocks take about ten times their size. */
+const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 /** The minimum wait before a second peer is asked for the lowest range. */
 const MIN_GRACE_MS = 500;
 

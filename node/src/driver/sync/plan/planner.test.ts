@@ -102,10 +102,12 @@ describe("planRequests", () => {
     expect(planRequests(next)).toEqual([{ peerId: "c", fromHeight: 31, count: 20 }]);
   });
 
-  it("asks for no more than the next block while too many bytes wait", () => {
+  it("asks for no more than the next range while too many bytes wait", () => {
     const waiting = new Set([12, 13]);
     const full = facts({ peers: [peer("a", 50), peer("b", 50)], waiting, isFull: true });
     expect(planRequests(full)).toEqual([{ peerId: "a", fromHeight: 11, count: 1 }]);
+    const gap = { ...full, waiting: new Set([15, 16]) };
+    expect(planRequests(gap)).toEqual([{ peerId: "a", fromHeight: 11, count: 4 }]);
   });
 
   it("never asks a height twice, stays in bounds, and is not moved far by dishonest peers", () => {

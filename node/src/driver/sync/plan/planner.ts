@@ -7,7 +7,8 @@
 // takes too long, a second peer is asked for it too.
 //
 // Bounds: one open request per peer, and MAX_PARALLEL in total plus one for the second peer. Nothing beyond MAX_AHEAD
-// blocks is requested, and only the next block while `isFull`. So the buffered blocks are bounded.
+// blocks is requested, and while `isFull` only a range that begins with the next block. So the buffered blocks are
+// bounded.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 
@@ -116,9 +117,9 @@ class Plan {
     const { open, headHeight, isFull } = this.#facts;
     if (open.length + this.ranges.length >= MAX_PARALLEL || this.busy.has(id)) return;
     if (tier === "untrusted" && this.#untrusted >= MAX_UNTRUSTED) return;
-    const limit = headHeight + (isFull ? 1 : MAX_AHEAD);
-    const range = this.#lowestFree(Math.min(limit, height), window);
+    const range = this.#lowestFree(Math.min(headHeight + MAX_AHEAD, height), window);
     if (range === undefined || range.fromHeight < baseHeight) return;
+    if (isFull && range.fromHeight > headHeight + 1) return;
     this.ranges.push({ peerId: id, ...range });
     this.busy.add(id);
     this.#take(range.fromHeight, range.count);
