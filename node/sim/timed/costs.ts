@@ -54,6 +54,7 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   compactProposal: true,
   getBlockTxs: true,
   blockTxs: true,
+  proposing: true,
   getProposal: true,
   vote: true,
   certificate: true,

@@ -32,6 +32,12 @@ export interface ConsensusParams {
   readonly messageDelayMs: number;
 }
 
+/**
+ * More failed rounds than one silent leader explains. Rounds can keep failing before T_rebroadcast: in a ring of
+ * four, each node sees a quorum of votes, but no two see the same.
+ */
+export const STALLED_ROUNDS = 2;
+
 /** How long round 0 of a height waits, as measured by this node; liveness only, so nodes may differ. */
 export interface HeightTimeouts {
   readonly proposeMs: number;

@@ -26,7 +26,7 @@ function after(inputs: readonly Input[]): ConsensusState | undefined {
 function askAll(core: CoreView, hashes: readonly Uint8Array[], rounds: readonly number[]) {
   return [
     core.context,
-    [core.round, core.step, core.isDecided, core.faultyPower, core.othersPower, core.ownVotes],
+    [core.round, core.step, core.isDecided, core.faultyPower, core.othersPower, core.validBlock],
     core.counted(),
     core.quorumsOfPrecommits(),
     ...hashes.map((hash) => [
@@ -38,6 +38,8 @@ function askAll(core: CoreView, hashes: readonly Uint8Array[], rounds: readonly 
     ...rounds.map((round) => [
       core.keeps(round),
       core.nilPower(round),
+      core.hasBlockPrevote(round),
+      core.proposalIn(round),
       core.polkaOf(round),
       hashes.map((hash) => core.prevotersFor(round, hash)),
     ]),

@@ -46,6 +46,11 @@ export class CoreView {
     return timeoutMs(this.#state(), "propose", this.round);
   }
 
+  /** T_vote of the round in progress, in ms. */
+  get voteMs(): number {
+    return timeoutMs(this.#state(), "prevote", this.round);
+  }
+
   get step(): Exclude<Step, "rebroadcast"> {
     return this.#state().step;
   }
@@ -71,10 +76,19 @@ export class CoreView {
     return power;
   }
 
-  /** This node's last votes of this height. */
-  get ownVotes(): readonly Vote[] {
-    const { ownPrevote, ownPrecommit } = this.#state();
-    return [ownPrevote, ownPrecommit].filter((vote) => vote !== undefined);
+  /** The highest round in which this validator was seen voting at this height; -1: none. */
+  highestRoundOf(validatorIndex: number): Round {
+    return this.#state().highestRound[validatorIndex] ?? -1;
+  }
+
+  /** The valid value, which this node proposes if it leads. */
+  get validBlock(): Block | undefined {
+    return this.#state().valid?.block;
+  }
+
+  /** The leader's first proposal of this round, if it is held. */
+  proposalIn(round: Round): ProposalMessage | undefined {
+    return this.#state().rounds.get(round)?.proposal;
   }
 
   /** Whether votes and proposals of this round are kept. */
@@ -133,6 +147,15 @@ export class CoreView {
   nilPower(round: Round): number {
     const prevotes = this.#state().rounds.get(round)?.prevotes;
     return prevotes?.values.find(({ nil }) => nil)?.power ?? 0;
+  }
+
+  /** Whether any validator prevoted a block in this round. */
+  hasBlockPrevote(round: Round): boolean {
+    return (
+      this.#state()
+        .rounds.get(round)
+        ?.prevotes.values.some(({ nil }) => !nil) ?? false
+    );
   }
 
   /** Whether more than one block was prevoted in one round of this height. Then a leader or a voter is faulty. */

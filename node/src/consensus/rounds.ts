@@ -5,7 +5,7 @@
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import type { Round } from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
-import type { Effect, HeldMessages } from "./api.ts";
+import { type Effect, type HeldMessages, STALLED_ROUNDS } from "./api.ts";
 import { askForBlock } from "./commit.ts";
 import { polcOf } from "./lock.ts";
 import { propose } from "./propose.ts";
@@ -20,12 +20,6 @@ import {
 } from "./state.ts";
 import { rebroadcastMs, timeoutMs } from "./timeouts.ts";
 import { countVote } from "./vote.ts";
-
-/**
- * More failed rounds than one silent leader explains. Rounds can keep failing before T_rebroadcast: in a ring of
- * four, each node sees a quorum of votes, but no two see the same.
- */
-export const STALLED_ROUNDS = 2;
 
 /** Paper lines 11-13 and 20-21. Enters `round`, above the current one (or 0 at the start of a height). */
 export function startRound(

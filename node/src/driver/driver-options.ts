@@ -19,7 +19,7 @@ import type {
   Wal,
 } from "../ports.ts";
 import type { ChainState } from "./chain/chain-state.ts";
-import type { VoteRelayMode } from "./gossip/vote-relay.ts";
+import type { VoteRelayMode } from "./gossip/collectors.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import type { SyncOptions } from "./sync/plan/planner.ts";
 import type { PacingParams } from "./timing/pacing.ts";

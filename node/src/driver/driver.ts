@@ -44,8 +44,9 @@ export class Driver implements DriverCallbacks {
     this.#onFatal = options.onFatal;
     this.#meter = new CommitMeter(options);
     this.#parts = buildParts(options, this);
-    const { peers, safety, gossip, transactions, flow, effects, sync, heartbeat } = this.#parts;
-    this.#features = [safety, gossip, transactions, flow, effects, sync, heartbeat];
+    const { peers, safety, gossip, transactions, flow, effects, sync, waits, heartbeat } =
+      this.#parts;
+    this.#features = [safety, gossip, transactions, flow, effects, sync, waits, heartbeat];
     this.peers = peers;
   }
 
@@ -168,7 +169,8 @@ export class Driver implements DriverCallbacks {
   }
 
   onTimeout(timeout: FiredTimeout): void {
-    const { reach, timers, pace, loop } = this.#parts;
+    const { reach, timers, pace, loop, waits } = this.#parts;
+    if (waits.postpones(timeout)) return;
     // Height 1 waits while validators are still connecting: rounds without them would fail and slow their start.
     if (timeout.step === "newHeight" && timeout.height === 1 && reach.isLinking) {
       timers.start({ type: "startTimeout", ...timeout, delayMs: LINKING_POLL_MS });
@@ -192,6 +194,7 @@ export class Driver implements DriverCallbacks {
     const startedAtMs = clock.monotonicMs();
     this.#committing = true;
     timers.cancelAll();
+    this.#parts.waits.decided();
     safety.forks.decided(certified.certificate, this.core.quorumsOfPrecommits());
     gossip.onDecided(certified);
     this.#parts.flow.onDecided();
@@ -226,6 +229,7 @@ export class Driver implements DriverCallbacks {
     const { height, round } = certified.certificate;
     log.info({ height, round, txs: applied.txids.length }, "block committed");
     this.#meter.committed(certified.block);
+    this.#parts.timing.committed(certified.block, this.core.context.validators);
     pool.committed(applied, certified.block);
     flow.committed(certified);
     transactions.committed(applied);
@@ -277,9 +281,8 @@ export class Driver implements DriverCallbacks {
   #nextContext(): HeightContext {
     const { chain, peers, timing, gossip } = this.#parts;
     const context = chain.nextContext();
-    const hops = gossip.relay.hopsOf(context);
+    const hops = gossip.relay.entered(context);
     const timeouts = timing.timeouts(context.validators, context.self, peers.validators(), hops);
-    gossip.relay.entered(context);
     return { ...context, timeouts };
   }
 

@@ -2,7 +2,7 @@
 // else's. The signer has made them durable by then.
 
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
-import type { Effect } from "../consensus/api.ts";
+import { type Effect, STALLED_ROUNDS } from "../consensus/api.ts";
 import type { Clock, Log, Metrics, Signer } from "../ports.ts";
 import type { ChainState } from "./chain/chain-state.ts";
 import type { CoreLoop } from "./core/core-loop.ts";
@@ -15,6 +15,8 @@ import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
 import { Signing } from "./safety/signing.ts";
 import type { Sync } from "./sync/sync.ts";
+import type { LiveLeaders } from "./timing/live-leaders.ts";
+import type { RoundWaits } from "./timing/round-waits.ts";
 import type { Timing } from "./timing/timing.ts";
 import type { TxFlow } from "./transactions/tx-flow.ts";
 import type { DriverPool } from "./transactions/waiting-transactions.ts";
@@ -32,6 +34,8 @@ export interface EffectsOptions {
   readonly outbound: Outbound;
   readonly timers: ConsensusTimers;
   readonly timing: Pick<Timing, "entered" | "voted">;
+  readonly waits: Pick<RoundWaits, "started" | "voted">;
+  readonly leaders: Pick<LiveLeaders, "unexplainedFailures">;
   readonly signer: Signer | undefined;
   readonly gossip: Gossip;
   readonly sync: Pick<Sync, "catchUp">;
@@ -84,6 +88,7 @@ export class Effects {
         if (effect.step === "propose") timing.entered(effect, chain.otherLeader(effect.round));
         if (effect.step === "propose")
           this.#options.flow.target.entered(effect.height, effect.round);
+        this.#options.waits.started(effect);
         // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
         if (effect.step === "newHeight" && !hold.mayBegin(effect.height)) this.#withheld = effect;
         else timers.start(effect);
@@ -93,7 +98,7 @@ export class Effects {
       case "broadcastRoundCertificate":
         return outbound.toValidators({ type: "roundCertificate", certificate: effect.certificate });
       case "standsStill":
-        return this.#options.reach.onStall();
+        return this.#standsStill(effect);
       case "rebroadcast":
         return gossip.rebroadcast(effect);
       case "fetchBlock":
@@ -134,7 +139,16 @@ export class Effects {
     if (vote === undefined) return;
     this.#options.gossip.relay.vote(vote);
     this.#options.timing.voted(vote);
+    this.#options.waits.voted();
     this.#options.loop.feed({ type: "vote", vote });
+  }
+
+  /** The rounds of absent leaders do not count: their failure says nothing about the links between the others. */
+  #standsStill({ round }: Extract<Effect, { type: "standsStill" }>): void {
+    const { leaders, gossip, reach } = this.#options;
+    if (leaders.unexplainedFailures(round) < STALLED_ROUNDS) return;
+    gossip.relay.fallBack();
+    reach.onStall();
   }
 
   #note({ name, height, round, reason }: Extract<Effect, { type: "note" }>): void {
@@ -142,7 +156,7 @@ export class Effects {
     if (name === "newRound") {
       metrics.gauge("consensus_round", round);
       if (round > 0) metrics.count("consensus_rounds_total", { reason });
-      if (round === 1) this.#options.gossip.sendToDissenter();
+      if (round > 0) this.#options.gossip.sendToDissenter();
     }
     log.debug({ height, round, reason }, name);
   }

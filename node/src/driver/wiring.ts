@@ -22,8 +22,10 @@ import { Warnings } from "./peers/warnings.ts";
 import { haltOnDivergence, haltOnFork } from "./safety/halt.ts";
 import { type HoldListener, Safety } from "./safety/safety.ts";
 import { Sync } from "./sync/sync.ts";
+import { LiveLeaders } from "./timing/live-leaders.ts";
 import { isCurrent, Pace } from "./timing/pacing.ts";
 import { RoundTrips } from "./timing/round-trips.ts";
+import { RoundWaits } from "./timing/round-waits.ts";
 import { Timing } from "./timing/timing.ts";
 import { TxFlow } from "./transactions/tx-flow.ts";
 import { TxRelay } from "./transactions/tx-relay.ts";
@@ -49,7 +51,9 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const pace = new Pace(shared);
   const roundTrips = new RoundTrips({ ...shared, clocks });
   const heartbeat = new Heartbeat({ ...shared, roundTrips, clocks });
-  const gossip = new Gossip({ ...shared, forks, timing, pace });
+  const leaders = new LiveLeaders({ ...shared, roundTrips });
+  const gossip = new Gossip({ ...shared, forks, timing, pace, leaders });
+  const waits = new RoundWaits({ ...shared, pace, leaders, gossip });
   const sync = new Sync({
     ...shared,
     safety,
@@ -62,7 +66,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     delayWork: (peer, ms) => scheduler.delay(peer, ms),
     isFinal: (txid) => store.transaction(txid) !== undefined,
   });
-  const features = { safety, gossip, transactions, flow, sync, roundTrips, heartbeat };
+  const features = { safety, gossip, transactions, flow, sync, roundTrips, waits, heartbeat };
   const inbound = new Inbound({ ...shared, ...features });
   const scheduler = new InboundScheduler({
     ...shared,
@@ -73,9 +77,10 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     ...shared,
     ...features,
     timing,
+    leaders,
     decide: (certified, blockHash) => driver.onDecided(certified, blockHash),
   });
-  return { ...shared, ...features, timing, pace, scheduler, effects };
+  return { ...shared, ...features, timing, pace, leaders, scheduler, effects };
 }
 
 /** The ports, the core and the peer links, which all features use. */

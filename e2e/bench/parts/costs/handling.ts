@@ -30,6 +30,7 @@ const PAYMENTS = 600;
 const SELDOM = [
   ["roundCertificate", "certificate"],
   ["evidence", "vote"],
+  ["proposing", "status"],
   ["getProposal", "vote"],
   ["getBlocks", "vote"],
   ["blocks", "peers"],

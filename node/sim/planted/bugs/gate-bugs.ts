@@ -60,7 +60,7 @@ export const GATE_BUGS: readonly PlantedBug[] = [
     "a proposed block is not judged",
     edit(
       "driver/gossip/proposal-intake.ts",
-      "const fault = chain.judge(block, blockHash);",
+      "const fault = chain.judge(message.block, blockHash);",
       "const fault = undefined;",
     ),
   ),

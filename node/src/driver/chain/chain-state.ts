@@ -180,11 +180,6 @@ export class ChainState {
     return leader === this.#next.self ? undefined : this.#next.validators[leader]?.publicKey;
   }
 
-  /** Whether this block was found valid on this head, so that judging it again costs little. */
-  hasJudged(blockHash: HashHex): boolean {
-    return this.#judged.has(blockHash);
-  }
-
   /** Whether a valid block that was not decided has this transaction, so that its signatures are valid. */
   hasVerified(witnessId: HashHex): boolean {
     return this.#undecided.has(witnessId);

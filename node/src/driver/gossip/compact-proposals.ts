@@ -110,6 +110,11 @@ export class CompactProposals {
     else this.#ask(pending, peer);
   }
 
+  /** Whether a proposal of this round waits for its transactions. */
+  hasRound(round: number): boolean {
+    return [...this.#pending].some(({ message }) => message.proposal.round === round);
+  }
+
   /** A response counts only if its request is open. */
   onTransactions(peer: Peer, requestId: number, transactions: readonly Transaction[]): void {
     const { metrics, penalize } = this.#options;

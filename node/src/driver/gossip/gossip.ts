@@ -7,7 +7,7 @@
 // - Past heights: only late votes of the last height, signs of a fork and the delay of a proposal matter. A peer that
 //   sends anything older learns our height from our status.
 
-import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Round } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
@@ -146,6 +146,11 @@ export class Gossip implements Feature<GossipType> {
     this.#proposals.pending.clear();
   }
 
+  /** Whether a proposal of this round has arrived without its transactions, which are being requested. */
+  isCompleting(round: Round): boolean {
+    return this.#proposals.pending.hasRound(round);
+  }
+
   /** Removes and returns the frames that were buffered for the current height. */
   takeFuture(): ReturnType<FutureFrames["take"]> {
     return this.#future.take(this.#options.chain.head.height + 1);
@@ -157,7 +162,7 @@ export class Gossip implements Feature<GossipType> {
     outbound.toValidators(proposalFrame(message, chain, isKnown ? compactFromBytes : Infinity));
   }
 
-  /** After round 0 has failed: sends its proposal to a validator that prevoted another block. */
+  /** After a round has failed: sends its proposal to a validator that prevoted another block. */
   sendToDissenter(): void {
     const { outbound, chain, compactFromBytes } = this.#options;
     const dissent = this.relay.forDissenter();

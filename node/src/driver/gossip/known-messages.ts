@@ -133,13 +133,6 @@ export class KnownMessages {
     return known.length < MAX_PROPOSALS && !known.some((one) => isSame(one, proposal));
   }
 
-  /** Whether this very proposal is the first that the core knows of its round. */
-  isFirst(proposal: Proposal): boolean {
-    this.#follow();
-    const first = this.#rounds.get(proposal.round)?.proposals[0];
-    return first === undefined || isSame(first, proposal);
-  }
-
   /** Whether the core has this vote, or would not keep it. */
   #holds(vote: VoteBody, validatorIndex: number): boolean {
     const { round, blockHash } = vote;

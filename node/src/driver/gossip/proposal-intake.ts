@@ -8,12 +8,10 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import type { HashHex } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import {
-  type Refusal,
   refuseCertificate,
   refuseCompactProposal,
   refuseProposal,
@@ -34,7 +32,7 @@ type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 
 export interface ProposalIntakeOptions extends CompactProposalsOptions {
   readonly chain: ChainState;
-  readonly timing: Pick<Timing, "validated" | "awaitsProposal" | "proposalArrived">;
+  readonly timing: Pick<Timing, "awaitsProposal" | "proposalArrived">;
   readonly known: KnownMessages;
 
   readonly forks: Pick<ForkWatch, "past">;
@@ -102,11 +100,11 @@ export class ProposalIntake implements ProposalSink {
 
   /** Validates the block of a verified proposal, and feeds both to the core. */
   complete(message: ProposalMessage, sender: Peer | undefined): void {
-    const { warnings, pace, loop } = this.#options;
+    const { chain, warnings, pace, loop } = this.#options;
     this.#arrived(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
-    const fault = this.#judge(message, blockHash);
+    const fault = chain.judge(message.block, blockHash);
     if (fault !== undefined) {
       const fields = { height, round, proposerIndex, fault };
       warnings.warn(`validator ${proposerIndex}`, fields, "proposal of an invalid block");
@@ -153,20 +151,6 @@ export class ProposalIntake implements ProposalSink {
       return;
     if (refuseCertificate(chain.contextAt(head.height), lastCommit) === undefined)
       forks.past(peer, lastCommit);
-  }
-
-  /**
-   * The validation time counts towards T_propose only for a valid block that is the first of its round. So a leader
-   * adds one sample per round, and cannot use blocks that cost nothing to make.
-   */
-  #judge({ proposal, block }: ProposalMessage, blockHash: HashHex): Refusal {
-    const { chain, clock, timing, known } = this.#options;
-    const isJudged = chain.hasJudged(blockHash);
-    const startedAtMs = clock.monotonicMs();
-    const fault = chain.judge(block, blockHash);
-    const isSample = !isJudged && fault === undefined && known.isFirst(proposal);
-    if (isSample) timing.validated(clock.monotonicMs() - startedAtMs);
-    return fault;
   }
 
   #drop(reason: "proposal" | "compactProposal"): void {

@@ -10,6 +10,7 @@ import type { ChainState } from "../chain/chain-state.ts";
 import { refuseVote, type VerifyContext } from "../chain/verify-message.ts";
 import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused, type Penalize } from "../peers/penalties.ts";
+import type { LiveLeaders } from "../timing/live-leaders.ts";
 import type { Timing } from "../timing/timing.ts";
 import type { EvidenceExchange } from "./evidence-exchange.ts";
 import type { KnownMessages } from "./known-messages.ts";
@@ -17,6 +18,7 @@ import type { KnownMessages } from "./known-messages.ts";
 export interface VoteIntakeOptions {
   readonly chain: ChainState;
   readonly timing: Pick<Timing, "heardVote">;
+  readonly leaders: Pick<LiveLeaders, "heardVote">;
   readonly known: KnownMessages;
   readonly exchange: Pick<EvidenceExchange, "isNewLateVote" | "noteLate">;
   readonly metrics: Metrics;
@@ -68,12 +70,14 @@ export class VoteIntake {
   }
 
   #verify(peer: Peer, vote: Vote, context: VerifyContext): boolean {
-    const { penalize, timing } = this.#options;
+    const { penalize, timing, leaders } = this.#options;
     if (isRefused(penalize, peer, refuseVote(context, vote))) return false;
     const signer = context.validators[vote.validatorIndex];
-    // For a directly connected validator, the round-trip time is the better measure.
     const isPassedOn = signer !== undefined && !equalBytes(signer.nodeKey, peer.nodeKey);
-    if (isPassedOn) timing.heardVote(vote, signer.publicKey);
+    // For a directly connected validator, the round-trip time is the better measure.
+    if (!isPassedOn) return true;
+    timing.heardVote(vote, signer.publicKey);
+    leaders.heardVote(vote.validatorIndex, vote);
     return true;
   }
 

@@ -135,8 +135,8 @@ describe("a commit certificate in a mesh", () => {
     const shown = running.map(({ metrics }) =>
       metrics.value("p2p_messages_total", { direction: "out", type: "certificate" }),
     );
-    // Without the wait each shows each block's to 30 others.
-    expect(Math.max(...shown)).toBeLessThan(30);
+    // Only the four leaders send theirs to all, for any validator that relays its votes.
+    expect(shown.filter((count) => count >= 30).length).toBeLessThanOrEqual(4);
   });
 
   it("goes to everybody at once if every vote is needed", () => {

@@ -1,10 +1,10 @@
 // Decides who gets this node's votes and certificates (docs/reference/protocol.md#vote-relay). In a mesh every vote
-// goes to every validator: 3 network delays to finality, and n² messages. With the relay, a round 0 vote for a block
-// goes only to the leader, which broadcasts the polka and the commit: 5 delays, and O(n) messages.
+// goes to every validator: 3 network delays to finality, and n² messages. With the relay, a vote goes only to the
+// collectors of its round (collectors.ts), which broadcast each quorum as a certificate: 5 delays, and O(n) messages.
 //
-// A silent leader costs at most one T_rebroadcast. Nil votes and later rounds always go to everybody. So does the
-// whole height after its first rebroadcast, or after f + 1 nil prevotes, because round 0 cannot decide then. A
-// precommit also goes to the next height's leader, which puts it into its block.
+// Only the expected vote is relayed: for a block if the leader is present, for nil if it is absent. Any other goes to
+// everybody. A round falls back to the mesh once it shows that its collectors will get no quorum, and the whole height
+// does once it stalls. So a silent collector costs at most one T_rebroadcast.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the
 // votes and reveal that by their next status or vote, so this node waits for that first. It does not wait if only a
@@ -16,7 +16,7 @@
 
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import { type Certificate, type Height, PREVOTE } from "@timecoin/protocol/types/chain";
+import { type Certificate, type Height, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightContext } from "../../consensus/api.ts";
 import { isCommit } from "../../consensus/conflict.ts";
@@ -27,17 +27,14 @@ import { allToAllMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
+import { isAfter, isSame, type Position } from "../timing/position.ts";
+import { Collectors, type CollectorsOptions, MESH_VALIDATORS } from "./collectors.ts";
 
-export type VoteRelayMode = "mesh" | "leader" | "auto";
-
-/** `auto` uses the relay for sets larger than this. */
-const MESH_VALIDATORS = 31;
 /** Time for a validator to decide from the votes, write the block and report its height. */
 const OWN_DECISION_MS = 200;
 
-export interface VoteRelayOptions {
+export interface VoteRelayOptions extends CollectorsOptions {
   readonly clock: Clock;
-  readonly voteRelay: VoteRelayMode;
   readonly peers: PeerBook;
   readonly outbound: Pick<Outbound, "to" | "toValidators">;
   readonly reach: Pick<Reachability, "isPartial">;
@@ -47,7 +44,7 @@ export interface VoteRelayOptions {
     | "context"
     | "round"
     | "isDecided"
-    | "ownVotes"
+    | "hasBlockPrevote"
     | "nilPower"
     | "othersPower"
     | "faultyPower"
@@ -57,128 +54,198 @@ export interface VoteRelayOptions {
   >;
 }
 
+/** An own vote that only collectors have received. */
+interface RelayedVote {
+  readonly vote: Vote;
+  readonly peerIds: Set<string>;
+}
+
 export class VoteRelay {
   readonly #options: VoteRelayOptions;
-  /** The height that has gone back to the mesh. */
-  #meshHeight: Height = 0;
+  readonly #collectors: Collectors;
+  /** The rounds of this height up to this one have gone back to the mesh. */
+  #meshUpTo: Position = { height: 0, round: 0 };
+  /** Those of the last round in which this node voted: at most two. */
+  #relayed: RelayedVote[] = [];
   /** The last height that was decided without the mesh. */
   #relayedHeight: Height = 0;
-  /** The height whose polka this node has broadcast as the leader. */
-  #polkaHeight: Height = 0;
+  /** The last round whose polka this node has broadcast as the leader. */
+  #polkaSent: Position = { height: 0, round: 0 };
   /** The height whose commit certificate a peer has sent. */
   #learnedHeight: Height = 0;
+  /** The last other certificate that a peer has sent. */
+  #learned: Certificate | undefined;
   /** The commit certificate that is held back until others have reported their heights. */
   #waiting: { readonly certificate: Certificate; readonly timer: Timer } | undefined;
 
   constructor(options: VoteRelayOptions) {
     this.#options = options;
+    this.#collectors = new Collectors(options);
   }
 
   stop(): void {
     this.#waiting?.timer.cancel();
   }
 
-  /** A height begins. */
-  entered(context: HeightContext): void {
-    this.#options.metrics.gauge("consensus_vote_relay", this.#isOn(context) ? 1 : 0);
+  /** A height begins. Returns how many hops its votes take to reach everybody. */
+  entered(context: HeightContext): number {
+    this.#collectors.entered(context);
+    this.#relayed = [];
+    const { isOn } = this.#collectors;
+    this.#options.metrics.gauge("consensus_vote_relay", isOn ? 1 : 0);
+    return isOn ? 2 : 1;
   }
 
-  /** How many hops a vote of this height takes to reach everybody. */
-  hopsOf(context: HeightContext): number {
-    return this.#isOn(context) ? 2 : 1;
-  }
-
-  /** Whether the leader has carried all votes of this decided height. */
+  /** Whether the leader has sent the commit of this decided height to all validators. */
   wasRelayed(height: Height): boolean {
     return this.#relayedHeight === height;
   }
 
+  /** Whether this node's votes of this round of the current height go to collectors. */
+  isRelayed(round: Round): boolean {
+    return this.#linksFor(round) !== undefined;
+  }
+
   /** Sends a vote that this node has just signed. */
   vote(vote: Vote): void {
-    const { outbound, core } = this.#options;
-    const peerIds = this.#isRelayed(vote) ? this.#collectors(core.context, vote) : undefined;
-    if (peerIds === undefined) outbound.toValidators({ type: "vote", vote });
-    else for (const peerId of peerIds) outbound.to(peerId, { type: "vote", vote });
+    const relayed = { vote, peerIds: new Set<string>() };
+    this.#relayed = this.#relayed.filter((earlier) => earlier.vote.round === vote.round);
+    if (this.#relay(relayed)) this.#relayed.push(relayed);
+    else this.#options.outbound.toValidators({ type: "vote", vote });
+  }
+
+  /** The collectors may have changed: sends the votes of the current round to the new ones, or to everybody. */
+  reroute(): void {
+    if (!this.#relayedNow().every((relayed) => this.#relay(relayed))) this.#revealRound();
   }
 
   /** Switches to the mesh for the rest of the height. */
   fallBack(): void {
-    this.#meshHeight = this.#options.core.context.height;
+    this.#meshUpTo = { height: this.#options.core.context.height, round: Infinity };
+    this.#relayed = [];
   }
 
-  /** While round 0 is relayed, checks whether to broadcast the polka or to fall back to the mesh. */
+  /** Checks whether to fall back to the mesh, or to broadcast the polka. */
   onNewInput(): void {
-    const { context, round, isDecided } = this.#options.core;
-    if (!this.#isOn(context) || round !== 0 || isDecided) return;
-    this.#spread(context.height);
-    this.#broadcastPolka(context);
+    const { round, isDecided } = this.#options.core;
+    if (isDecided) return;
+    if (this.#collectors.isOn && !this.#isMesh(round) && this.#isDivided(round))
+      this.#revealRound();
+    if (this.#collectors.servesAsLeader(round)) this.#broadcastPolka(round);
   }
 
   /**
-   * Once more than f power has prevoted nil, no block can get a polka, but only a node that sees all prevotes can
-   * prove that. So each node broadcasts the votes that only the leader has, and the round ends without a rebroadcast.
+   * Whether votes of this round contradict the relayed ones, so that the collectors may get no quorum. Only a node
+   * that sees all prevotes can then end the round.
    */
-  #spread(height: Height): void {
-    const { core, outbound } = this.#options;
-    if (this.#meshHeight === height || core.nilPower(0) <= core.faultyPower) return;
-    this.fallBack();
-    const hidden = core.ownVotes.filter((vote) => !isNil(vote.blockHash));
-    for (const vote of hidden) outbound.toValidators({ type: "vote", vote });
+  #isDivided(round: Round): boolean {
+    const { core } = this.#options;
+    if (this.#collectors.isSkipped(round)) return core.hasBlockPrevote(round);
+    return core.nilPower(round) > core.faultyPower || core.hasSplitRound;
   }
 
-  /** The leader broadcasts the polka of its round. */
-  #broadcastPolka(context: HeightContext): void {
+  /** Switches to the mesh for the current round, and broadcasts the votes that only its collectors have. */
+  #revealRound(): void {
     const { core, outbound } = this.#options;
-    if (this.#polkaHeight === context.height || leaderOf(context, 0) !== context.self) return;
-    const certificate = core.polkaOf(0);
+    for (const { vote } of this.#relayedNow()) outbound.toValidators({ type: "vote", vote });
+    this.#meshUpTo = { height: core.context.height, round: core.round };
+    this.#relayed = [];
+  }
+
+  #relayedNow(): readonly RelayedVote[] {
+    return this.#relayed.filter(({ vote }) => vote.round === this.#options.core.round);
+  }
+
+  /** Sends a vote to the collectors that do not have it. False if it must go to everybody. */
+  #relay({ vote, peerIds }: RelayedVote): boolean {
+    const { type, round, blockHash } = vote;
+    const isSkipped = this.#collectors.isSkipped(round);
+    const links = isNil(blockHash) === isSkipped ? this.#linksFor(round) : undefined;
+    if (links === undefined) return false;
+    // The next height's leader puts the precommits into its block.
+    const next = type === PREVOTE || isSkipped ? [] : this.#collectors.nextHeightLinks();
+    for (const peerId of [...links, ...next]) {
+      if (!peerIds.has(peerId)) this.#options.outbound.to(peerId, { type: "vote", vote });
+      peerIds.add(peerId);
+    }
+    return true;
+  }
+
+  #linksFor(round: Round): readonly string[] | undefined {
+    return this.#isMesh(round) ? undefined : this.#collectors.linksFor(round);
+  }
+
+  #isMesh(round: Round): boolean {
+    return !isAfter({ height: this.#options.core.context.height, round }, this.#meshUpTo);
+  }
+
+  #broadcastPolka(round: Round): void {
+    const { core, outbound } = this.#options;
+    const position = { height: core.context.height, round };
+    const certificate = isSame(this.#polkaSent, position) ? undefined : core.polkaOf(round);
     if (certificate === undefined) return;
-    this.#polkaHeight = context.height;
+    this.#polkaSent = position;
     outbound.toValidators({ type: "certificate", certificate });
   }
 
   /**
-   * After round 0 has failed: its proposal, and the link of one validator that prevoted another block. That one then
+   * After a round has failed: its proposal, and the link of one validator that prevoted another block. That one then
    * has two proposals of the leader, which are evidence. In a mesh the leader's two votes are evidence already. With
    * a relay nobody receives them. Each node picks by its own index, so that faulty voters do not get all copies.
    */
   forDissenter(): { readonly peerId: string; readonly proposal: ProposalMessage } | undefined {
     const { core, peers } = this.#options;
-    const dissent = this.#isOn(core.context) ? core.dissentIn(0) : undefined;
+    const dissent = this.#collectors.isOn ? core.dissentIn(core.round - 1) : undefined;
     if (dissent === undefined) return undefined;
     const index = dissent.voters[(core.context.self ?? 0) % dissent.voters.length];
     const link = peers.validators().find(({ validatorIndex }) => validatorIndex === index);
     return link && { peerId: link.peer.id, proposal: dissent.proposal };
   }
 
-  /** A peer that sends a message of a height has decided the one before. By lying it only misses certificates. */
-  heard(peerId: string, height: Height): void {
-    this.#options.peers.decided(peerId, height - 1);
-  }
-
   /** A peer has sent a verified certificate. */
   learned(peerId: string, certificate: Certificate): void {
-    if (!isCommit(certificate)) return;
+    if (!isCommit(certificate)) {
+      this.#learned = certificate;
+      return;
+    }
     this.#learnedHeight = certificate.height;
     this.#options.peers.decided(peerId, certificate.height);
   }
 
   /** Sends a certificate that the core wants broadcast. */
   certificate(certificate: Certificate): void {
-    const { clock, outbound, core } = this.#options;
-    if (!isCommit(certificate)) {
+    if (isCommit(certificate)) this.#sendCommit(certificate);
+    else this.#sendProof(certificate);
+  }
+
+  /** A polka or a quorum for nil. With the relay, collectors broadcast it, and others send it only to them. */
+  #sendProof(certificate: Certificate): void {
+    const { core, outbound } = this.#options;
+    const { round, blockHash } = certificate;
+    const isCollector = this.#collectors.hasSelf(round) || this.#collectors.hasSelf(core.round);
+    const links = isCollector || !this.isRelayed(round) ? undefined : this.#linksFor(core.round);
+    if (links === undefined) {
       outbound.toValidators({ type: "certificate", certificate });
       return;
     }
+    // Its collector has sent it to all. Only the polka of an earlier round is worth repeating, for the new leader.
+    if (certificate === this.#learned && (isNil(blockHash) || round === core.round)) return;
+    for (const peerId of links) outbound.to(peerId, { type: "certificate", certificate });
+  }
+
+  #sendCommit(certificate: Certificate): void {
+    const { clock, core } = this.#options;
     const { height, round } = certificate;
-    const isRelayed = round === 0 && this.#isOn(core.context) && this.#meshHeight !== height;
+    const isRelayed = this.isRelayed(round) && !this.#collectors.isSkipped(round);
     if (isRelayed) this.#relayedHeight = height;
-    if (isRelayed && this.#learnedHeight === height) return;
+    if (isRelayed && this.#learnedHeight === height && !this.#collectors.hasSelf(round)) return;
     // Over a one-way link a peer cannot request the previous height, so its certificate must not be skipped.
     this.#sendWaiting();
     const waitMs = Math.max(OWN_DECISION_MS, allToAllMs(core.context.validators));
     const timer = clock.startTimer(waitMs, () => this.#sendWaiting());
     this.#waiting = { certificate, timer };
-    if (isRelayed || !this.#mayWait()) this.#sendWaiting();
+    const isDue = isRelayed || this.#collectors.servesAsLeader(round);
+    if (isDue || !this.#mayWait()) this.#sendWaiting();
     else this.#sendToNextLeader(certificate);
   }
 
@@ -235,29 +302,5 @@ export class VoteRelay {
     const { validators } = core.context;
     if (core.faultyPower === 0) return false;
     return core.othersPower < quorumPower(totalPowerOf(validators)) || core.hasSplitRound;
-  }
-
-  #isOn({ validators }: HeightContext): boolean {
-    const { voteRelay: mode } = this.#options;
-    return mode === "leader" || (mode === "auto" && validators.length > MESH_VALIDATORS);
-  }
-
-  #isRelayed({ height, round, blockHash }: Vote): boolean {
-    const isOn = this.#isOn(this.#options.core.context);
-    const isOpen = round === 0 && this.#meshHeight !== height && isOn;
-    return isOpen && !isNil(blockHash);
-  }
-
-  /** The receivers of a relayed vote; undefined, meaning everybody, if the leader is not connected. */
-  #collectors(context: HeightContext, { type, height }: Vote): readonly string[] | undefined {
-    const leader = leaderOf(context, 0);
-    const wanted = new Set([leader]);
-    if (type !== PREVOTE) wanted.add(leaderOf({ ...context, height: height + 1 }, 0));
-    const linked = this.#options.peers
-      .validators()
-      .filter(({ validatorIndex }) => validatorIndex !== undefined && wanted.has(validatorIndex));
-    const hasLeader =
-      leader === context.self || linked.some(({ validatorIndex }) => validatorIndex === leader);
-    return hasLeader ? linked.map(({ peer }) => peer.id) : undefined;
   }
 }

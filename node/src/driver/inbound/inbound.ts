@@ -12,6 +12,7 @@ import { heightOf, isOfVoters } from "../peers/voter-links.ts";
 import type { Safety } from "../safety/safety.ts";
 import type { Sync } from "../sync/sync.ts";
 import type { RoundTrips } from "../timing/round-trips.ts";
+import type { RoundWaits } from "../timing/round-waits.ts";
 import type { TxRelay } from "../transactions/tx-relay.ts";
 
 export interface InboundOptions {
@@ -24,6 +25,7 @@ export interface InboundOptions {
   readonly transactions: TxRelay;
   readonly sync: Sync;
   readonly roundTrips: RoundTrips;
+  readonly waits: RoundWaits;
   readonly heartbeat: Heartbeat;
 }
 
@@ -80,6 +82,8 @@ export class Inbound {
         return sync.onMessage(sender, message);
       case "heightReports":
         return safety.onMessage(sender, message);
+      case "proposing":
+        return this.#options.waits.onMessage(sender, message);
       case "ping":
       case "pong":
         return roundTrips.onMessage(sender, message);

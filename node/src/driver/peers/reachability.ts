@@ -79,6 +79,11 @@ export class Reachability {
     this.#silent.delete(peerId);
   }
 
+  /** Whether no frame has come by this link since this monotonic time. */
+  isQuietSince(peerId: string, atMs: number): boolean {
+    return (this.#heardAtMs.get(peerId) ?? -Infinity) < atMs;
+  }
+
   /** The current height is stalled, so this node reports which validators it does not hear. */
   onStall(): void {
     if (this.isLinking) return;

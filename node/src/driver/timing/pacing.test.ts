@@ -44,7 +44,9 @@ describe("the chain's pace", () => {
     network.untilHeight(2);
     const [first, ...others] = network.nodes;
     first?.crash();
-    network.untilHeight(12, ...others);
+    // Its links stay open, so its first turn takes a whole timeout.
+    network.loosePeer(0);
+    network.untilHeight(7, ...others);
     const intervals = intervalsMs(network.at(1), 3);
     const views = network
       .at(1)

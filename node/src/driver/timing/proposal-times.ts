@@ -11,22 +11,13 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
-import type { HashHex, Height, Round, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { HashHex, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import { isAfter, isSame, type Position } from "./position.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
 
 /** Heights that count, of each leader. */
 const SAMPLES = 2;
 const MAX_OPEN = 64;
-
-export interface Position {
-  readonly height: Height;
-  readonly round: Round;
-}
-
-const isSame = (a: Position, b: Position): boolean => a.height === b.height && a.round === b.round;
-
-const isAfter = (a: Position, b: Position): boolean =>
-  a.height > b.height || (a.height === b.height && a.round > b.round);
 
 interface Sample {
   readonly height: Height;

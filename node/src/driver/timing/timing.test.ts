@@ -5,11 +5,9 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
-import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
-import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { PeerBook } from "../peers/peer-book.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
-import { delayTo, Timing, timeoutsFor } from "./timing.ts";
+import { delayTo, timeoutsFor } from "./timing.ts";
 
 const FLOOR = { proposeMs: 300, voteMs: 100 };
 
@@ -51,15 +49,20 @@ describe("quorumDelayMs", () => {
 });
 
 describe("timeoutsFor", () => {
-  it("gives two delays and the check to a proposal, one and a half to votes", () => {
-    expect(timeoutsFor(FLOOR, 200, 50)).toEqual({ proposeMs: 450, voteMs: 300 });
+  const IDLE = { delayMs: 0, busyMs: 0, proposalMs: 0, voteHops: 1 };
+
+  it("gives a proposal twice the delay and the last block's time, and votes 1.5 delays per hop", () => {
+    const measured = { ...IDLE, delayMs: 200, busyMs: 50 };
+    expect(timeoutsFor(FLOOR, measured)).toEqual({ proposeMs: 500, voteMs: 300 });
+    expect(timeoutsFor(FLOOR, { ...measured, voteHops: 2 }).voteMs).toBe(600);
   });
 
   it("stays between the configured values and 5 s and 3 s", () => {
-    expect(timeoutsFor(FLOOR, 2, 1)).toEqual(FLOOR);
-    expect(timeoutsFor(FLOOR, 60_000, 0)).toEqual({ proposeMs: 5_000, voteMs: 3_000 });
+    expect(timeoutsFor(FLOOR, { ...IDLE, delayMs: 2, busyMs: 1, voteHops: 2 })).toEqual(FLOOR);
+    const far = { ...IDLE, delayMs: 60_000 };
+    expect(timeoutsFor(FLOOR, far)).toEqual({ proposeMs: 5_000, voteMs: 3_000 });
     const long = { proposeMs: 8_000, voteMs: 4_000 };
-    expect(timeoutsFor(long, 60_000, 0)).toEqual(long);
+    expect(timeoutsFor(long, far)).toEqual(long);
   });
 });
 
@@ -112,21 +115,6 @@ describe("delayTo", () => {
 
   it("is unknown before a quorum has responded", () => {
     expect(delayAfter(4, [])).toBeUndefined();
-  });
-});
-
-describe("Timing", () => {
-  it("adds the 95th percentile of the last 100 checks", () => {
-    const timing = new Timing({
-      clock: new VirtualClock(),
-      adaptive: true,
-      floor: { proposeMs: 1, voteMs: 1 },
-      metrics: new RecordedMetrics(),
-    });
-    const alone = [{ publicKey: new Uint8Array(32), nodeKey: new Uint8Array(32), power: 1 }];
-    for (let i = 0; i < 50; i++) timing.validated(4_000);
-    for (let i = 1; i <= 100; i++) timing.validated(i);
-    expect(timing.timeouts(alone, 0, [])).toEqual({ proposeMs: 95, voteMs: 1 });
   });
 });
 

@@ -1,48 +1,59 @@
 // Adaptive timeouts (docs/reference/protocol.md#timeouts). They affect only liveness, so each node may have its own,
 // and a replay may run with different ones.
 //
-// T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D, but at least the configured timeouts.
+// T_propose = max(2 D + 2 B, 1.25 X) and T_vote = 1.5 D for each hop of a vote, but at least the configured timeouts.
+// A height begins with these. round-waits.ts adjusts them within a round.
 // - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
 //   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
 //   votes (vote-times.ts). If less than a quorum is measured, an estimate from the size of the set is used
 //   (peers/all-to-all.ts).
 // - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
-// - P is the time to validate a block.
-// Up to f Byzantine validators can neither raise D or X above the slowest honest validator's, nor starve them.
+// - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
+//   still be busy with it. B halves with each height, so an idle network does not wait for it.
+// Up to f Byzantine validators can neither raise D or X above the slowest honest validator's, nor starve them. They
+// can raise B only with a large block that is decided, and only up to the cap on T_propose.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
-import type { HashHex, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Block, HashHex, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
-import { type Position, ProposalTimes } from "./proposal-times.ts";
+import { isLarge } from "./large-blocks.ts";
+import type { Position } from "./position.ts";
+import { ProposalTimes } from "./proposal-times.ts";
 import { quorumDelayMs } from "./quorum-delay.ts";
 import { VoteTimes } from "./vote-times.ts";
 
 /** The cap on measured timeouts, before they grow with the round. Configured ones may be higher. */
-const MAX_PROPOSE_MS = 5_000;
-const MAX_VOTE_MS = 3_000;
+export const MAX_PROPOSE_MS = 5_000;
+export const MAX_VOTE_MS = 3_000;
 /** A block that is a little larger, or comes a little later, than the last ones is still waited for. */
 const PROPOSAL_MARGIN = 1.25;
-/** The last so many checks of a block count. */
-const VALIDATIONS = 100;
 
-/** T_propose = max(2 D + P, 1.25 X) and T_vote = 1.5 D, between the configured values and the upper bounds. */
-export function timeoutsFor(
-  floor: HeightTimeouts,
-  delayMs: number,
-  validationMs: number,
-  proposalMs = 0,
-): HeightTimeouts {
+/** What the timeouts of a height follow. */
+export interface Measured {
+  /** D. */
+  readonly delayMs: number;
+  /** B. */
+  readonly busyMs: number;
+  /** X. */
+  readonly proposalMs: number;
+  /** 2 if votes go by way of the leader. */
+  readonly voteHops: number;
+}
+
+/** T_propose and T_vote, between the configured values and the upper bounds. */
+export function timeoutsFor(floor: HeightTimeouts, measured: Measured): HeightTimeouts {
+  const { delayMs, busyMs, proposalMs, voteHops } = measured;
   const within = (ms: number, least: number, most: number): number =>
     Math.max(least, Math.round(Math.min(ms, most)));
-  const proposeMs = Math.max(2 * delayMs + validationMs, PROPOSAL_MARGIN * proposalMs);
+  const proposeMs = Math.max(2 * (delayMs + busyMs), PROPOSAL_MARGIN * proposalMs);
   return {
     proposeMs: within(proposeMs, floor.proposeMs, MAX_PROPOSE_MS),
-    voteMs: within(1.5 * delayMs, floor.voteMs, MAX_VOTE_MS),
+    voteMs: within(1.5 * delayMs * voteHops, floor.voteMs, MAX_VOTE_MS * voteHops),
   };
 }
 
@@ -58,24 +69,27 @@ export class Timing {
   readonly #options: TimingOptions;
   readonly #proposals = new ProposalTimes();
   readonly #votes = new VoteTimes();
-  /** A ring of the last VALIDATIONS durations. */
-  readonly #validationsMs: number[] = [];
-  #validations = 0;
+  /** When the last proposal arrived, or this node began to build its own. */
+  #lastProposal: { readonly height: Height; readonly atMs: number } | undefined;
+  #busyMs = 0;
 
   constructor(options: TimingOptions) {
     this.#options = options;
   }
 
-  /** A block was checked for the first time, in `ms`. */
-  validated(ms: number): void {
-    this.#validationsMs[this.#validations % VALIDATIONS] = ms;
-    this.#validations++;
+  /** A block of this set has been stored. */
+  committed(block: Block, validators: ValidatorSet): void {
+    const last = this.#lastProposal;
+    const isSample = last?.height === block.header.height && isLarge(block, validators);
+    const tookMs = isSample ? Math.min(this.#nowMs() - last.atMs, MAX_PROPOSE_MS) : 0;
+    this.#busyMs = Math.max(tookMs, this.#busyMs / 2);
   }
 
   /** A round has begun, and this leader's proposal is awaited. Undefined if this node leads. */
   entered(position: Position, leader: Uint8Array | undefined): void {
     const key = leader === undefined ? undefined : toHex(leader);
     this.#proposals.entered(position, key, this.#nowMs());
+    if (leader === undefined) this.#noteProposal(position);
   }
 
   /** Whether the round was entered and this leader's proposal has not come. */
@@ -86,6 +100,7 @@ export class Timing {
   /** The proposal of the round's leader is here, whole; or it is given up. */
   proposalArrived(position: Position, leader: Uint8Array): void {
     this.#proposals.arrived(position, toHex(leader), this.#nowMs());
+    this.#noteProposal(position);
   }
 
   /** An own vote. */
@@ -100,7 +115,7 @@ export class Timing {
 
   /**
    * The timeouts of a height of `validators`, seen from member `self` (or from outside).
-   * @param voteHops 2 if votes go by way of the leader: T_vote is twice as long then.
+   * @param voteHops 2 if votes go by way of the leader.
    */
   timeouts(
     validators: ValidatorSet,
@@ -113,13 +128,8 @@ export class Timing {
     const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
     const proposalMs = this.#proposals.quorumMs(validators, self);
     const assumedMs = delayMs ?? allToAllMs(validators) / 2;
-    const { proposeMs, voteMs } = timeoutsFor(
-      floor,
-      assumedMs,
-      this.#validationP95Ms(),
-      proposalMs,
-    );
-    const timeouts = adaptive ? { proposeMs, voteMs: voteHops * voteMs } : floor;
+    const measured = { delayMs: assumedMs, busyMs: this.#busyMs, proposalMs, voteHops };
+    const timeouts = adaptive ? timeoutsFor(floor, measured) : floor;
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
     metrics.gauge("consensus_proposal_seconds", proposalMs / 1_000);
     metrics.gauge("consensus_timeout_seconds", timeouts.proposeMs / 1_000, { step: "propose" });
@@ -127,9 +137,9 @@ export class Timing {
     return timeouts;
   }
 
-  #validationP95Ms(): number {
-    const sorted = this.#validationsMs.toSorted((a, b) => a - b);
-    return sorted[Math.ceil(sorted.length * 0.95) - 1] ?? 0;
+  #noteProposal({ height }: Position): void {
+    if (height >= (this.#lastProposal?.height ?? 0))
+      this.#lastProposal = { height, atMs: this.#nowMs() };
   }
 
   #nowMs(): number {

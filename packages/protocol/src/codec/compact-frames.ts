@@ -1,5 +1,6 @@
 // Frames for full and compact proposals (docs/reference/protocol.md#compact-proposals). A compact proposal carries
-// witness ids instead of transactions. A node requests the transactions that it lacks by index.
+// witness ids instead of transactions. A node requests the transactions that it lacks by index. A leader announces a large
+// block before it builds it.
 
 import { ContainerType, ListBasicType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
@@ -36,6 +37,8 @@ export type ProposalFrames =
       readonly proposal: ProposalMessage;
       readonly witnessIds: readonly Uint8Array[];
     }
+  /** The sender leads this round, and is about to propose a large block. From peer protocol 4 on. */
+  | { readonly type: "proposing"; readonly height: number; readonly round: number }
   /** Requests a proposal of this block. A peer that has one responds with the full proposal, others do not respond. */
   | { readonly type: "getProposal"; readonly height: number; readonly blockHash: Uint8Array }
   | { readonly type: "getBlockTxs"; readonly request: BlockTxsRequest }
@@ -50,6 +53,7 @@ const CompactProposalSchema = new ContainerType({
   proposal: ProposalMessageSchema,
   witnessIds: new ListCompositeType(bytes32, MAX_BLOCK_TXS),
 });
+const ProposingSchema = new ContainerType({ height: uint64, round: uint32 });
 const GetProposalSchema = new ContainerType({ height: uint64, blockHash: bytes32 });
 const GetBlockTxsSchema = new ContainerType({
   requestId: uint32,
@@ -106,6 +110,15 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
       transactions: transactions as BlockTxsWire["transactions"],
     }),
     ({ requestId, transactions }) => ({ type: "blockTxs", requestId, transactions }),
+  ),
+  proposing: frameCodec(
+    { byte: 0x1b, name: "announcement of a proposal", maxBytes: SMALL_BYTES },
+    ProposingSchema,
+    (message) => message,
+    ({ height, round }) => {
+      safeInteger(height, "announced height");
+      return { type: "proposing", height, round };
+    },
   ),
   getProposal: frameCodec(
     { byte: 0x17, name: "request of a proposal", maxBytes: SMALL_BYTES },

@@ -196,6 +196,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
         .map((indices) => indices.toSorted((a, b) => a - b)),
     }),
   }),
+  fc.record({ type: is("proposing"), height: safe, round: uint32 }),
   fc.record({ type: is("getProposal"), height: safe, blockHash: hash }),
   fc.record({
     type: is("blockTxs"),

@@ -226,7 +226,7 @@ const Consensus = z.strictObject({
     .enum(["mesh", "leader", "auto"])
     .default("auto")
     .describe(
-      "mesh broadcasts votes, leader relays them through the leader, auto uses leader above 31 validators",
+      "mesh broadcasts votes, leader relays them through the leader, auto uses leader above 31 validators, or from 10 on fast links",
     ),
   compactFromBytes: z
     .int()

@@ -1,0 +1,121 @@
+// Decides whether this node relays its votes, and who collects those of a round
+// (docs/reference/protocol.md#vote-relay). The collector is the round's leader. If that is absent, the next two leaders
+// that are not absent collect, so that one of them may be frozen or still catching up.
+//
+// Nodes may disagree on all of this: each has its own configuration, links and measurements. So a leader serves as the
+// collector in every set in which others may relay, even if it does not relay itself.
+
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Round } from "@timecoin/protocol/types/chain";
+import type { HeightContext } from "../../consensus/api.ts";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Peer } from "../../ports.ts";
+import type { PeerBook } from "../peers/peer-book.ts";
+import type { LiveLeaders } from "../timing/live-leaders.ts";
+
+export type VoteRelayMode = "mesh" | "leader" | "auto";
+
+/** `auto` relays in sets larger than this, whatever the links. */
+export const MESH_VALIDATORS = 31;
+/** From this size on, `auto` relays if links are fast. */
+const RELAY_VALIDATORS = 10;
+/** On links with a shorter round trip, the relay's two further delays cost less than the mesh's frames. */
+const FAST_ROUND_TRIP_MS = 20;
+const SUBSTITUTES = 2;
+/** An older peer collects only in round 0 as its leader, and under `auto` only above MESH_VALIDATORS. */
+const COLLECTOR_VERSION = 4;
+
+export interface CollectorsOptions {
+  readonly voteRelay: VoteRelayMode;
+  readonly core: Pick<CoreView, "context">;
+  readonly peers: Pick<PeerBook, "validators">;
+  readonly leaders: Pick<LiveLeaders, "isAbsent" | "from">;
+}
+
+export class Collectors {
+  readonly #options: CollectorsOptions;
+  /** Whether the mode and the size of the set turn the relay on, for peers of every version. */
+  #isAlwaysOn = false;
+  #isOn = false;
+
+  constructor(options: CollectorsOptions) {
+    this.#options = options;
+  }
+
+  /** Whether this node relays its votes at the current height. */
+  get isOn(): boolean {
+    return this.#isOn;
+  }
+
+  /** A height begins. */
+  entered(context: HeightContext): void {
+    const { voteRelay: mode } = this.#options;
+    const { length } = context.validators;
+    this.#isAlwaysOn = mode === "leader" || (mode === "auto" && length > MESH_VALIDATORS);
+    this.#isOn =
+      this.#isAlwaysOn ||
+      (mode === "auto" && length >= RELAY_VALIDATORS && this.#hasFastQuorum(context));
+  }
+
+  /** Whether the leader of this round is absent. */
+  isSkipped(round: Round): boolean {
+    const { core, leaders } = this.#options;
+    return leaders.isAbsent(leaderOf(core.context, round));
+  }
+
+  /** Whether this node leads this round, and must broadcast its polka and its commit. */
+  servesAsLeader(round: Round): boolean {
+    const { context } = this.#options.core;
+    const mayBeRelayed = this.#isOn || context.validators.length >= RELAY_VALIDATORS;
+    return mayBeRelayed && leaderOf(context, round) === context.self;
+  }
+
+  /** Whether this node is a collector of this round. */
+  hasSelf(round: Round): boolean {
+    return this.#of(round).some((index) => index === this.#options.core.context.self);
+  }
+
+  /** The peer ids of this round's collectors, without this node; undefined if its votes cannot be relayed. */
+  linksFor(round: Round): readonly string[] | undefined {
+    if (!this.#isOn) return undefined;
+    const { self } = this.#options.core.context;
+    const collectors = this.#of(round);
+    const anyVersion = this.#isAlwaysOn && round === 0 && !this.isSkipped(round);
+    const links = this.#linksTo(collectors).filter(
+      ({ version }) => anyVersion || version >= COLLECTOR_VERSION,
+    );
+    const isServed = links.length > 0 || (self !== undefined && collectors.includes(self));
+    return isServed ? links.map(({ id }) => id) : undefined;
+  }
+
+  /** The peer id of the validator that is expected to propose the next height's block, if it is connected. */
+  nextHeightLinks(): readonly string[] {
+    const { core, leaders } = this.#options;
+    const next = leaders.from({ height: core.context.height + 1, round: 0 }, 1);
+    return this.#linksTo(next).map(({ id }) => id);
+  }
+
+  #of(round: Round): readonly number[] {
+    const { core, leaders } = this.#options;
+    const { height } = core.context;
+    return leaders.from({ height, round }, this.isSkipped(round) ? SUBSTITUTES : 1);
+  }
+
+  #linksTo(indices: readonly number[]): readonly Peer[] {
+    return this.#options.peers
+      .validators()
+      .filter(({ validatorIndex: index }) => index !== undefined && indices.includes(index))
+      .map(({ peer }) => peer);
+  }
+
+  /** A link's shortest recent round trip counts, because a busy peer responds late on a fast link too. */
+  #hasFastQuorum({ validators, self }: HeightContext): boolean {
+    let power = self === undefined ? 0 : (validators[self]?.power ?? 0);
+    for (const { validatorIndex, rttRecentMs } of this.#options.peers.validators()) {
+      if (validatorIndex !== undefined && rttRecentMs.some((ms) => ms <= FAST_ROUND_TRIP_MS))
+        power += validators[validatorIndex]?.power ?? 0;
+    }
+    return power >= quorumPower(totalPowerOf(validators));
+  }
+}

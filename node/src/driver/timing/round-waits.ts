@@ -1,0 +1,247 @@
+// Adjusts the timeouts of the round in progress to what happens in it (docs/reference/protocol.md#within-a-round). The
+// core asks for timeouts that were fixed when the height began. This module fires one early, or postpones it.
+//
+// T_propose fires at once if the leader is absent (live-leaders.ts). A timeout is postponed:
+// - while a large block is on its way or being verified. Its leader announces it with `proposing`;
+// - while this node began early with nothing to propose, so that the leader may not have begun;
+// - while relayed votes have had less time than the mesh would take;
+// - once if its timer fired late, because the frames that arrived meanwhile have not been read.
+//
+// Each postponement ends a fixed time after an event that occurs once per round. So a Byzantine leader can prolong only
+// its own round, and by a bounded time. Bound: one announcement per connected validator.
+
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Round } from "@timecoin/protocol/types/chain";
+import type { Effect, Step } from "../../consensus/api.ts";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Clock, Peer } from "../../ports.ts";
+import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
+import type { Feature, MessageOf } from "../feature.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
+import type { Outbound } from "../peers/outbound.ts";
+import type { PeerBook } from "../peers/peer-book.ts";
+import { isLarge, isLargeSize } from "./large-blocks.ts";
+import type { LiveLeaders } from "./live-leaders.ts";
+import type { Pace } from "./pacing.ts";
+import { isSame, type Position } from "./position.ts";
+import { MAX_PROPOSE_MS, MAX_VOTE_MS } from "./timing.ts";
+
+type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
+
+/** A timer that fires later than this shows that the process was busy or not running. */
+const LATE_MS = 20;
+/** The first peer protocol with `proposing`. */
+const PROPOSING_VERSION = 4;
+
+export interface RoundWaitsOptions {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  /** False: no timeout is postponed for large blocks, large sets or late timers. */
+  readonly adaptive: boolean;
+  readonly core: CoreView;
+  readonly peers: Pick<PeerBook, "get" | "validators">;
+  readonly outbound: Pick<Outbound, "toEach">;
+  readonly pool: { readonly size: number; readonly sizeBytes: number };
+  readonly timers: Pick<ConsensusTimers, "start">;
+  readonly pace: Pick<Pace, "delayMs">;
+  readonly leaders: LiveLeaders;
+  readonly gossip: {
+    readonly relay: { isRelayed(round: Round): boolean; reroute(): void };
+    isCompleting(round: Round): boolean;
+  };
+}
+
+/** A running timeout. Times are monotonic. */
+interface Wait {
+  readonly startedAtMs: number;
+  /** When its timer should fire; Infinity once it was postponed for firing late. */
+  dueAtMs: number;
+}
+
+interface CurrentRound extends Position {
+  readonly enteredAtMs: number;
+  readonly waits: Map<Step, Wait>;
+  votedAtMs: number;
+  /** Until when the leader may still be waiting for the height to begin. */
+  idleUntilMs: number;
+  /** It has waited in full for a proposal or for votes. */
+  hasTimedOut: boolean;
+}
+
+export class RoundWaits implements Feature<"proposing"> {
+  readonly #options: RoundWaitsOptions;
+  /** By peer id: the last round for which it has announced a large block. */
+  readonly #announced = new Map<string, Position>();
+  #current: CurrentRound | undefined;
+  /** When the current height begins if no transaction is pending. */
+  #emptyBlockAtMs = 0;
+
+  constructor(options: RoundWaitsOptions) {
+    this.#options = options;
+  }
+
+  onMessage(sender: Peer, { height, round }: MessageOf<"proposing">): undefined {
+    if (this.#options.peers.get(sender.id)?.isVoter === true)
+      this.#announced.set(sender.id, { height, round });
+  }
+
+  onDisconnect(peerId: string): void {
+    this.#announced.delete(peerId);
+    this.#options.leaders.disconnected(peerId);
+    this.#review();
+  }
+
+  /** A probe may have become overdue, or the first links complete. */
+  onTick(): void {
+    this.#review();
+  }
+
+  /** The core has asked for this timeout. */
+  started(timeout: StartTimeout): void {
+    const { leaders, pace } = this.#options;
+    const nowMs = this.#nowMs();
+    if (timeout.step === "newHeight") {
+      this.#emptyBlockAtMs = nowMs + pace.delayMs(false);
+      leaders.review();
+      return;
+    }
+    if (timeout.step === "propose") this.#enter(timeout);
+    if (this.#current !== undefined && isSame(this.#current, timeout)) {
+      const wait = { startedAtMs: nowMs, dueAtMs: nowMs + timeout.delayMs };
+      this.#current.waits.set(timeout.step, wait);
+    }
+  }
+
+  /** This node has signed a vote. */
+  voted(): void {
+    if (this.#current !== undefined) this.#current.votedAtMs = this.#nowMs();
+  }
+
+  /** The height is decided, and the core still holds its votes. */
+  decided(): void {
+    this.#current = undefined;
+    this.#options.leaders.review();
+  }
+
+  /** A timer has fired. True if it has been started again, so that the core must not see it yet. */
+  postpones(timeout: FiredTimeout): boolean {
+    const { core, timers } = this.#options;
+    const { step } = timeout;
+    const current = this.#current;
+    const wait = current?.waits.get(step);
+    if (current === undefined || wait === undefined || !isSame(current, timeout)) return false;
+    if (step === "propose" && this.#skipsLeader()) return false;
+    if ((step === "propose" || step === "prevote") && core.step !== step) return false;
+    const nowMs = this.#nowMs();
+    const leftMs = Math.max(this.#deadlineMs(current, step, wait) - nowMs, this.#lateMs(wait));
+    if (leftMs < 1) {
+      current.hasTimedOut = true;
+      return false;
+    }
+    // The reason to wait may end sooner, so it is checked again after one T_propose.
+    const delayMs = Math.ceil(Math.min(leftMs, core.proposeMs));
+    if (wait.dueAtMs !== Infinity) wait.dueAtMs = nowMs + delayMs;
+    timers.start({ type: "startTimeout", ...timeout, delayMs });
+    return true;
+  }
+
+  #enter({ height, round }: Position): void {
+    const last = this.#current;
+    this.#current = {
+      height,
+      round,
+      enteredAtMs: this.#nowMs(),
+      waits: new Map(),
+      votedAtMs: -Infinity,
+      idleUntilMs: -Infinity,
+      hasTimedOut: false,
+    };
+    this.#review();
+    if (last?.hasTimedOut === true) this.#options.leaders.probe(last.enteredAtMs);
+    this.#announce({ height, round });
+  }
+
+  #review(): void {
+    const { core, leaders, gossip, timers } = this.#options;
+    if (this.#current === undefined) return;
+    leaders.review();
+    gossip.relay.reroute();
+    if (core.step !== "propose" || !this.#skipsLeader()) return;
+    const { height } = core.context;
+    timers.start({ type: "startTimeout", height, round: core.round, step: "propose", delayMs: 0 });
+  }
+
+  /** The leader announces a large block before it builds, logs and sends it. */
+  #announce({ height, round }: Position): void {
+    const { core, peers, pool, outbound } = this.#options;
+    const { validators, self } = core.context;
+    if (leaderOf(core.context, round) !== self) return;
+    const { validBlock } = core;
+    const isDue =
+      validBlock === undefined
+        ? isLargeSize(pool.sizeBytes, validators)
+        : isLarge(validBlock, validators);
+    if (!isDue) return;
+    const receivers = peers.validators().filter(({ peer }) => peer.version >= PROPOSING_VERSION);
+    outbound.toEach(receivers, { type: "proposing", height, round });
+  }
+
+  /** The time before which this timeout must not fire. */
+  #deadlineMs(current: CurrentRound, step: Step, wait: Wait): number {
+    const { core, gossip, adaptive } = this.#options;
+    const isBusy = adaptive && this.#hasLargeBlock(current);
+    if (step === "prevote" || step === "precommit")
+      return isBusy ? wait.startedAtMs + MAX_VOTE_MS : -Infinity;
+    const votesMs = 2 * core.voteMs;
+    if (core.step === "propose") {
+      const busyUntilMs = isBusy ? current.enteredAtMs + MAX_PROPOSE_MS : -Infinity;
+      const proposalAtMs = Math.max(busyUntilMs, this.#idleUntilMs(current));
+      return step === "propose" ? proposalAtMs : proposalAtMs + votesMs;
+    }
+    const isRelayed = adaptive && gossip.relay.isRelayed(current.round);
+    const meshMs = isRelayed ? allToAllMs(core.context.validators) : 0;
+    return current.votedAtMs + Math.max(votesMs, meshMs, isBusy ? MAX_PROPOSE_MS : 0);
+  }
+
+  /** Whether this round's block is large: by its proposal, or else by its leader's announcement. */
+  #hasLargeBlock(current: Position): boolean {
+    const { core, peers } = this.#options;
+    const proposal = core.proposalIn(current.round);
+    if (proposal !== undefined) return isLarge(proposal.block, core.context.validators);
+    if (core.step !== "propose") return false;
+    const leader = leaderOf(core.context, current.round);
+    const link = peers.validators().find(({ validatorIndex }) => validatorIndex === leader);
+    const announced = link && this.#announced.get(link.peer.id);
+    return announced !== undefined && isSame(announced, current);
+  }
+
+  /**
+   * A leader without transactions begins at the empty-block time. Once this node has one, or more than f power has
+   * voted, the leader has the same reason to begin, and gets at least one T_propose more.
+   */
+  #idleUntilMs(current: CurrentRound): number {
+    const { core, pool } = this.#options;
+    if (current.round === 0 && pool.size === 0 && core.othersPower <= core.faultyPower) {
+      const beginsAtMs = Math.min(this.#emptyBlockAtMs, this.#nowMs() + core.proposeMs);
+      current.idleUntilMs = beginsAtMs + core.proposeMs;
+    }
+    return current.idleUntilMs;
+  }
+
+  /** How late the timer has fired; 0 if that does not count, or has counted before. */
+  #lateMs(wait: Wait): number {
+    const lateMs = this.#nowMs() - wait.dueAtMs;
+    if (!this.#options.adaptive || lateMs <= LATE_MS) return 0;
+    wait.dueAtMs = Infinity;
+    return lateMs;
+  }
+
+  /** The transactions of a compact proposal can come from others, even if its leader is gone. */
+  #skipsLeader(): boolean {
+    const { core, leaders, gossip } = this.#options;
+    return leaders.isAbsent(leaderOf(core.context, core.round)) && !gossip.isCompleting(core.round);
+  }
+
+  #nowMs(): number {
+    return this.#options.clock.monotonicMs();
+  }
+}
