@@ -17,6 +17,8 @@ const FIRST_WINDOW = 16_000;
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
 /** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
 const WINDOWS_IN_STEP = 3;
+/** A step with fewer blocks says little, and is repeated for longer. */
+const MIN_BLOCKS = 3;
 const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 
 export interface Capacity {
@@ -99,7 +101,13 @@ export class Capacities {
     let lastRate = Infinity;
     const rateAt = async (size: number): Promise<number> => {
       const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
-      lastRate = (await step(size, Math.min(seconds, Math.ceil(wanted)))).finalPerSec;
+      let forSeconds = Math.min(seconds, Math.ceil(wanted));
+      let measured = await step(size, forSeconds);
+      while (measured.blocks.length < MIN_BLOCKS && forSeconds < seconds) {
+        forSeconds = Math.min(seconds, 2 * forSeconds);
+        measured = await step(size, forSeconds);
+      }
+      lastRate = measured.finalPerSec;
       return lastRate;
     };
     const window =

@@ -174,18 +174,18 @@ export class OfferedLoad {
       return taken;
     };
     if (offer.mode === "flood") {
-      if (startMs + (1_000 * run.calls) / offer.txPerSec > nowMs) return [];
-      const again = this.#backlog.takeRefused(batchSizeOf(offer), Infinity);
-      return [...again, ...takeNew(batchSizeOf(offer) - again.length, nowMs)];
+      const size = dueCalls(offer, nowMs - startMs, run.calls);
+      const again = this.#backlog.takeRefused(size, Infinity);
+      return [...again, ...takeNew(size - again.length, nowMs)];
     }
     const again = this.#backlog.takeRefused(MAX_BATCH, nowMs);
     if (again.length > 0) return again;
     if (offer.mode === "window") return takeNew(Math.min(spread, this.#freeInWindow(offer)), nowMs);
-    const dueMs = startMs + (1_000 * sent.length) / offer.txPerSec;
-    if (dueMs > nowMs) return [];
-    const overdue = Math.floor(((nowMs - dueMs) * offer.txPerSec) / 1_000);
-    const size = offer.inBatch ?? Math.max(batchSizeOf(offer), overdue);
-    return takeNew(Math.min(size, MAX_BATCH, totalOf(offer) - sent.length), dueMs);
+    const size = Math.min(
+      dueCalls(offer, nowMs - startMs, sent.length),
+      totalOf(offer) - sent.length,
+    );
+    return takeNew(size, startMs + (1_000 * sent.length) / offer.txPerSec);
   }
 
   async #post(run: Run, entry: Entry, batch: readonly Sent[]): Promise<void> {
@@ -207,8 +207,13 @@ type AtRate = Extract<Offer, { readonly txPerSec: number }>;
 
 const totalOf = ({ txPerSec, seconds }: AtRate): number => Math.round(txPerSec * seconds);
 
-function batchSizeOf({ txPerSec, inBatch, turnMs = TURN_MS }: AtRate): number {
-  return Math.min(MAX_BATCH, Math.max(1, inBatch ?? Math.round((txPerSec * turnMs) / 1_000)));
+/** The size of the next batch at a rate; 0 if its first call is not due. A client that is behind fills its batches. */
+function dueCalls(offer: AtRate, elapsedMs: number, done: number): number {
+  const { txPerSec, inBatch, turnMs = TURN_MS } = offer;
+  const overdue = (txPerSec * elapsedMs) / 1_000 - done;
+  if (overdue < 0) return 0;
+  const size = inBatch ?? Math.max(1, overdue, (txPerSec * turnMs) / 1_000);
+  return Math.min(MAX_BATCH, Math.round(size));
 }
 
 /** Refused calls, whatever their code. */
