@@ -24,8 +24,6 @@ type Labels = Readonly<Record<string, string>>;
 type Instrument = Counter | Gauge | Histogram;
 
 const NO_LABELS: Labels = {};
-/** A key that no combination of label values can produce. */
-const OTHER = "other";
 
 function instrumentOf(row: MetricRow, registry: Registry): Instrument {
   const shape = {
@@ -41,14 +39,21 @@ function instrumentOf(row: MetricRow, registry: Registry): Instrument {
 
 interface Series {
   readonly labels: Labels;
-  /** For a counter: the increase since the last scrape. */
-  counted: number;
+  /** A counter's increase since the last scrape, or a gauge's value. */
+  value: number;
+}
+
+/** Leads to a series by its label values, one level for each label, so that a look-up builds no key. */
+interface Branch {
+  series?: Series;
+  next?: Map<string | undefined, Branch>;
 }
 
 /** The series of one metric. Folds label values into "other" once it has MAX_SERIES combinations of them. */
 class SeriesBound {
   readonly #row: MetricRow;
-  readonly #seen = new Map<string, Series>();
+  readonly #root: Branch = {};
+  readonly #all: Series[] = [];
 
   constructor(row: MetricRow) {
     this.#row = row;
@@ -56,34 +61,47 @@ class SeriesBound {
 
   /** Runs four times per peer frame, so known label sets skip validation. */
   of(labels: Labels): Series {
-    let key = "";
-    for (const name of this.#row.labels) key += `${labels[name]}\u0000`;
-    const known = this.#seen.get(key);
+    const known = this.#find(labels);
     if (known !== undefined) return known;
     const { name, labels: wanted } = this.#row;
     const fits =
       Object.keys(labels).length === wanted.length && wanted.every((label) => label in labels);
     invariant(fits, `metric ${name} takes the labels [${wanted.join(", ")}]`);
-    if (this.#seen.size < MAX_SERIES) return this.#add(key, labels);
+    if (this.#all.length < MAX_SERIES) return this.#add(labels);
     const other = Object.fromEntries(wanted.map((label) => [label, "other"]));
-    return this.#seen.get(OTHER) ?? this.#add(OTHER, other);
+    return this.#find(other) ?? this.#add(other);
   }
 
   /**
-   * Passes the counts to the library. Doing that on every increment costs 2 % of a daemon's CPU
+   * Passes the values to the library. Doing that on every change costs over 2 % of a daemon's CPU
    * time.
    */
-  flush(counter: Counter): void {
-    for (const series of this.#seen.values()) {
-      counter.inc(series.labels, series.counted);
-      series.counted = 0;
+  flush(instrument: Instrument): void {
+    for (const series of this.#all) {
+      if (instrument instanceof Gauge) instrument.set(series.labels, series.value);
+      if (!(instrument instanceof Counter)) continue;
+      instrument.inc(series.labels, series.value);
+      series.value = 0;
     }
   }
 
-  #add(key: string, labels: Labels): Series {
-    const series = { labels: { ...labels }, counted: 0 };
-    this.#seen.set(key, series);
-    return series;
+  #find(labels: Labels): Series | undefined {
+    let branch: Branch | undefined = this.#root;
+    for (const name of this.#row.labels) branch = branch?.next?.get(labels[name]);
+    return branch?.series;
+  }
+
+  #add(labels: Labels): Series {
+    let branch = this.#root;
+    for (const name of this.#row.labels) {
+      branch.next ??= new Map();
+      const child = branch.next.get(labels[name]) ?? {};
+      branch.next.set(labels[name], child);
+      branch = child;
+    }
+    branch.series = { labels: { ...labels }, value: 0 };
+    this.#all.push(branch.series);
+    return branch.series;
   }
 }
 
@@ -169,20 +187,19 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
     contentType: registry.contentType,
     text() {
       beforeScrape?.();
-      for (const { instrument, series } of entries.values())
-        if (instrument instanceof Counter) series.flush(instrument);
+      for (const { instrument, series } of entries.values()) series.flush(instrument);
       return registry.metrics();
     },
     count(name, labels = NO_LABELS, by = 1) {
       const { instrument, series } = find(name);
       invariant(instrument instanceof Counter, "what is counted is a counter");
       invariant(by >= 0 && by < Infinity, "a counter grows by a finite number");
-      series.of(labels).counted += by;
+      series.of(labels).value += by;
     },
     gauge(name, value, labels = NO_LABELS) {
       const { instrument, series } = find(name);
       invariant(instrument instanceof Gauge, "what is set is a gauge");
-      instrument.set(series.of(labels).labels, value);
+      series.of(labels).value = value;
     },
     observe(name, value, labels = NO_LABELS) {
       const { instrument, series } = find(name);
