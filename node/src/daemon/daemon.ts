@@ -46,7 +46,7 @@ import { seenSigning } from "./keys/seen-signing.ts";
 import { openControl, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts";
-import { openTransport, protectValidators } from "./open-transport.ts";
+import { followValidators, openTransport } from "./open-transport.ts";
 import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { nodeStatus } from "./status/node-status.ts";
@@ -287,14 +287,14 @@ function assemble(
       if (height === opened.trust?.height) forgetTrust(config.dataDir);
       upkeep.committed(height);
       signers.add(certified);
-      protectValidators(transport, chain);
+      protectValidators();
       commits.notify(certified, txids);
       if (height === config.consensus.stopHeight)
         log.warn({ height }, "consensus.stopHeight is reached: no further block is committed");
     },
   });
   const { chain } = node;
-  protectValidators(transport, chain);
+  const protectValidators = followValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
   const sync = syncStateOf(node, opened);
   const version = buildVersion(env);

@@ -2,6 +2,8 @@
 
 import { lookup } from "node:dns";
 import { networkInterfaces } from "node:os";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { ValidatorSet } from "@timecoin/protocol/types/chain";
 import { parseIp, rangeOf, SIDECAR_ADDRESSES } from "@timecoin/protocol/types/ip-range";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
@@ -9,6 +11,7 @@ import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
 import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import { openWsTransport, type WsTransport } from "../adapters/ws-transport/ws-transport.ts";
+import type { HeightContext } from "../consensus/api.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Metrics } from "../ports.ts";
@@ -56,10 +59,29 @@ function hostFacts(): HostFacts {
   return { isPod, addresses: interfaces.flatMap((each) => each ?? []).map((one) => one.address) };
 }
 
-/** The validators of the current and the next height always get a slot. */
-export function protectValidators(transport: WsTransport, chain: ChainState): void {
-  const { validators, nextValidators } = chain.head.validatorState;
-  transport.protect([...validators, ...nextValidators].map(({ nodeKey }) => nodeKey));
+/**
+ * The validators of the current and the next height always get a slot, and the coming leaders are dialled first.
+ * Returns a function to call after each block.
+ */
+export function followValidators(transport: WsTransport, chain: ChainState): () => void {
+  let known: readonly ValidatorSet[] = [];
+  const follow = (): void => {
+    const { validators, nextValidators } = chain.head.validatorState;
+    if (validators === known[0] && nextValidators === known[1]) return;
+    known = [validators, nextValidators];
+    transport.protect(known.flat().map(({ nodeKey }) => nodeKey));
+  };
+  transport.dialFirst(() => comingLeaders(chain.nextContext()));
+  follow();
+  return follow;
+}
+
+/** Node keys, from the leader of the current height on. */
+export function comingLeaders(
+  context: Pick<HeightContext, "height" | "validators" | "leaderOrder">,
+): readonly Uint8Array[] {
+  const { validators, leaderOrder } = context;
+  return leaderOrder.flatMap((_, turn) => validators[leaderOf(context, turn)]?.nodeKey ?? []);
 }
 
 /** Not routed on the internet. Some clusters take their pod addresses from it. */

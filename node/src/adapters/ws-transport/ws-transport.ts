@@ -3,6 +3,7 @@
 // in an event, a log line and a metric, never in an exception. An exception from the driver's own
 // handler is not caught.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
 import type { Peer, ScoredPenalty, Timer, Transport, TransportEvents } from "../../ports.ts";
@@ -47,6 +48,7 @@ export class WsTransport implements Transport {
   readonly #listener: PeerListener;
   readonly #names: DialNames;
   readonly #dials = new Set<{ abort(): void }>();
+  #comingLeaders: () => readonly Uint8Array[] = () => [];
   #table: LinkTable | undefined;
   #sweep: Timer | undefined;
   #port = 0;
@@ -79,6 +81,7 @@ export class WsTransport implements Transport {
       limits: this.#limits,
       isValidator: options.role === "validator",
       isProtected: (peerId) => protectedPeers.has(peerId),
+      comingLeaders: () => protectedPeers.idsOf(this.#comingLeaders()),
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,
@@ -111,6 +114,11 @@ export class WsTransport implements Transport {
   /** Sets the node keys of the current and upcoming validators, which always get a slot. */
   protect(nodeKeys: readonly Uint8Array[]): void {
     this.#gate.protectedPeers.follow(nodeKeys);
+  }
+
+  /** Sets where to read the node keys of the coming leaders, which are dialled before other peers. */
+  dialFirst(comingLeaders: () => readonly Uint8Array[]): void {
+    this.#comingLeaders = comingLeaders;
   }
 
   /**
@@ -327,7 +335,7 @@ export class WsTransport implements Transport {
     this.#reports.connected(channel);
     this.#gate.protectedPeers.foundAt(channel.peerId, channel.ip);
     this.#addresses.selfAdvertised(advertisedAddress(channel), channel.ip.group);
-    this.#dialler.linked(channel.peerId);
+    this.#dialler.linked(channel.peerId, toHex(channel.hello.session));
   }
 
   #startSweep(): void {

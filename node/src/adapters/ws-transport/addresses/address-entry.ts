@@ -27,6 +27,8 @@ export interface AddressEntry {
   linkedSinceMs: number | undefined;
   /** Wall-clock time at which it was last linked; 0 if never. */
   lastLinkedMs: number;
+  /** The session in its last hello to this process, in hex. It changes when the peer restarts. */
+  session: string | undefined;
   isDialing: boolean;
   /** The protocol version for the next dial, if the peer refused a newer one. */
   version: number | undefined;
@@ -49,6 +51,7 @@ export function newEntry(
     nextDialMs: 0,
     linkedSinceMs: undefined,
     lastLinkedMs: 0,
+    session: undefined,
     isDialing: false,
     version: undefined,
     lastReason: undefined,

@@ -17,6 +17,7 @@ const addressOf = (number: number, host = "host"): PeerAddress => {
 function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
   const clock = new VirtualClock();
   const validators = new Set<string>();
+  const leaders: string[] = [];
   const apart = { now: false };
   const fullGroups = new Set<string>();
   const isProtected = (id: string) => validators.has(id);
@@ -38,6 +39,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     isValidator,
     outboundLinks: () => linked.size,
     isProtected,
+    comingLeaders: () => leaders,
     lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
     bannedUntil: (id) => banned.get(id),
@@ -48,7 +50,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
       clock.startTimer(1, () => {
         if (result) {
           linked.add(id);
-          dialler.linked(id);
+          dialler.linked(id, "first process");
         }
         dialler.dialled(id, result ? "proved" : undefined);
       });
@@ -62,6 +64,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     clock,
     book,
     validators,
+    leaders,
     apart,
     fullGroups,
     dials,
@@ -189,6 +192,40 @@ describe("dialler", () => {
     expect(dialsOf(6)).toBe(before.six + 1);
   });
 
+  it("does not redial lost peers early when one returns from a restart", () => {
+    const { clock, book, dials, succeeds, dialler, lose } = openDialler();
+    for (const number of [1, 2]) book.configure(addressOf(number));
+    succeeds.set("all", true);
+    dialler.start();
+    clock.advance(20_000);
+    succeeds.set("all", false);
+    for (const number of [1, 2]) lose(idOf(number));
+    clock.advance(60_000);
+    const dialsOfSecond = (): number => dials.filter(({ id }) => id === idOf(2)).length;
+    const before = dialsOfSecond();
+    while (dialsOfSecond() === before) clock.next();
+    clock.advance(10);
+    dialler.linked(idOf(1), "second process");
+    clock.advance(4_000);
+    expect(dialsOfSecond()).toBe(before + 1);
+  });
+
+  it("dials the coming leaders first, and then the rest", () => {
+    const { clock, book, validators, leaders, dials, succeeds, dialler } = openDialler(
+      { maxDialing: 1 },
+      true,
+    );
+    leaders.push(...[4, 2, 3].map(idOf));
+    for (const id of leaders) validators.add(id);
+    for (const number of [1, 2, 3]) book.configure(addressOf(number));
+    book.learn(addressOf(4), "source");
+    succeeds.set("all", true);
+    clock.advance(1);
+    dialler.start();
+    clock.advance(10);
+    expect(dials.map(({ id }) => id)).toEqual([4, 2, 3, 1].map(idOf));
+  });
+
   it("dials validators and configured peers every second while it reaches no quorum, and only these", () => {
     const { clock, book, dials, validators, apart, succeeds, dialler, lose } = openDialler();
     for (let i = 1; i <= 3; i++) book.configure(addressOf(i));
@@ -250,7 +287,7 @@ describe("dialler", () => {
       lose(idOf(2));
       clock.advance(50);
       linked.add(idOf(2));
-      dialler.linked(idOf(2));
+      dialler.linked(idOf(2), "first process");
       clock.advance(50);
     }
     const toFirst = dials.slice(before).filter(({ id }) => id === idOf(1));

@@ -1,10 +1,13 @@
 // Keeps the node connected.
 // - Configured peers are always dialled, and a validator dials all other validators. Other peers
 //   are dialled until there are targetPeers outbound links.
+// - The address that has been due longest goes first. At a start all are due at once, and the coming
+//   leaders go first: they collect the votes.
 // - Each address backs off exponentially, with jitter, from minBackoffMs up to maxBackoffMs
 //   (maxUntrustedBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
 //   backoff, so a flapping address is rarely dialled.
-// - When a lost protected peer returns, the other lost ones are dialled at once.
+// - When a lost protected peer returns, the other lost ones are dialled at once, unless it has
+//   restarted. Then the network was not at fault, and each of the others dials when it is up.
 // - While a validator cannot reach a quorum, one missing link may be halting the chain, so
 //   protected peers back off for at most a second (longer if more than five are missing).
 // - Untrusted peers are dialled at a bounded rate and at random: first a source, then one of its
@@ -42,6 +45,8 @@ export interface DiallerOptions {
   readonly outboundLinks: () => number;
   /** A validator of the chain, or a configured peer. */
   readonly isProtected: (peerId: string) => boolean;
+  /** The node ids of the validators, in the order in which they lead from now on. */
+  readonly comingLeaders: () => readonly string[];
   /** Whether this node is a validator that is linked to less than a quorum. */
   readonly lacksQuorum: () => boolean;
   /** Whether this address group has reached its limit of outbound links to untrusted peers. */
@@ -89,12 +94,13 @@ export class Dialler {
     this.#timer?.cancel();
   }
 
-  /** A link to the peer opened, in either direction. */
-  linked(peerId: string): void {
+  /** A link to the peer opened, in either direction. `session` identifies the peer's process. */
+  linked(peerId: string, session: string): void {
     const { book, clock } = this.#options;
     const entry = book.get(peerId);
     if (entry === undefined) return;
-    const isBack = this.#isLost(entry);
+    const isBack = this.#isLost(entry) && entry.session === session;
+    entry.session = session;
     entry.linkedSinceMs ??= clock.monotonicMs();
     entry.lastLinkedMs = clock.nowMs();
     entry.lastReason = undefined;
@@ -172,7 +178,7 @@ export class Dialler {
     this.#outbound = this.#options.outboundLinks();
     const nowMs = clock.monotonicMs();
     const { sure, untrusted, nextMs } = this.#due(nowMs);
-    for (const entry of sure.toSorted(longestDueFirst)) {
+    for (const entry of this.#inOrder(sure)) {
       // Without capacity, the dialler wakes again when a link or dial ends.
       if (this.#hasCapacity(this.#targetFor(entry))) this.#dial(entry);
     }
@@ -180,6 +186,19 @@ export class Dialler {
     const wakeMs = Math.min(nextMs, untrustedMs);
     if (wakeMs === Infinity || this.#timer !== undefined) return;
     this.#timer = clock.startTimer(wakeMs - nowMs, () => this.wake());
+  }
+
+  /** The longest-due address goes first, so that peers whose handshakes hang cannot starve the others. */
+  #inOrder(entries: readonly AddressEntry[]): readonly AddressEntry[] {
+    if (entries.length < 2) return entries;
+    const turns = new Map(this.#options.comingLeaders().map((id, turn) => [id, turn]));
+    const turnOf = ({ address }: AddressEntry): number => turns.get(address.id) ?? turns.size;
+    return entries.toSorted(
+      (a, b) =>
+        a.nextDialMs - b.nextDialMs ||
+        turnOf(a) - turnOf(b) ||
+        Number(b.isConfigured) - Number(a.isConfigured),
+    );
   }
 
   /** What is to be dialled now, and when the next one will be due. */
@@ -282,11 +301,4 @@ export class Dialler {
     const [byte = 0] = random.bytes(1);
     entry.nextDialMs = clock.monotonicMs() + ceilingMs * (0.5 + byte / 512);
   }
-}
-
-/**
- * The longest-due address goes first, so that peers whose handshakes hang cannot starve the others.
- */
-function longestDueFirst(a: AddressEntry, b: AddressEntry): number {
-  return a.nextDialMs - b.nextDialMs || Number(b.isConfigured) - Number(a.isConfigured);
 }

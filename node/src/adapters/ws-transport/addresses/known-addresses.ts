@@ -62,6 +62,8 @@ export class KnownAddresses {
     const source = protectedPeers.has(fromPeerId) || group === "" ? fromPeerId : group;
     let isChanged = false;
     for (const text of addresses) {
+      // In a connected network every new link brings the same list.
+      if (this.book.get(text.slice(0, text.indexOf("@")))?.address.text === text) continue;
       const parsed = parsePeerAddress(text);
       if (parsed.ok) isChanged = this.book.learn(parsed.value, source) || isChanged;
     }

@@ -35,6 +35,11 @@ export class ProtectedPeers {
     for (const id of this.#addresses.keys()) if (!this.has(id)) this.#addresses.delete(id);
   }
 
+  /** The node ids of those keys that belong to validators, in the same order. */
+  idsOf(nodeKeys: readonly Uint8Array[]): readonly string[] {
+    return nodeKeys.flatMap((key) => this.#idOfKey.get(toHex(key)) ?? []);
+  }
+
   get validatorCount(): number {
     return this.#validators.size;
   }
