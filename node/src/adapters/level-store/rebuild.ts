@@ -44,12 +44,14 @@ export async function copyReadable(
   const writer = new BatchWriter(to);
   await writer.add([put(KEYS.version, VersionRecord, { version: FORMAT_VERSION })]);
   await writer.add([put(KEYS.genesis, GenesisRecord, state), putBase(state.base)]);
-  await eachBatch(from, UTXO_RANGE, async (records) => {
-    for (const [key, value] of records) {
-      const utxo = { outPoint: outPointOfKey(key), ...UtxoRecord.deserialize(unseal(key, value)) };
-      await writer.addOutputs([utxo]);
-    }
-  });
+  await eachBatch(from, UTXO_RANGE, (records) =>
+    writer.addOutputs(
+      records.map(([key, value]) => ({
+        outPoint: outPointOfKey(key),
+        ...UtxoRecord.deserialize(unseal(key, value)),
+      })),
+    ),
+  );
   for (let height = state.base; height <= state.head.height; height++) {
     const certified = readBlock(from, height);
     if (certified !== undefined) await writer.addBlock(storedBlockOf(certified));
@@ -97,7 +99,7 @@ export class BatchWriter {
   }
 
   async addOutputs(utxos: readonly Utxo[]): Promise<void> {
-    for (const utxo of utxos) this.#batch.putOutput(utxo);
+    this.#batch.putOutputs(utxos);
     await this.#flushIfFull();
   }
 

@@ -8,7 +8,7 @@ import { unseal } from "./records.ts";
 import { type OutputChange, UnspentOutputs } from "./unspent-outputs.ts";
 import { Batch } from "./writes.ts";
 
-/** Only a byte in the middle differs, so all outputs share one slot, and all addresses too. */
+/** Only a byte in the middle differs, so all outputs share one bucket, and all addresses too. */
 const colliding = (length: number, i: number): Uint8Array => new Uint8Array(length).fill(i, 9, 10);
 
 const coin = (i: number, owner = i): Utxo => ({
@@ -69,15 +69,15 @@ describe("UnspentOutputs", () => {
     expect([...seen(spent), ...seen(created)]).toEqual([undefined, 0n, created, created.value]);
   });
 
-  it("forgets a spent output that nothing replaces in its slot", () => {
+  it("forgets a spent output and its balance", () => {
     const { outputs, stage } = world(coin(1));
     stage({ spent: [coin(1)], created: [] })();
     expect(outputs.utxo(coin(1).outPoint)).toBeUndefined();
     expect(outputs.balanceOf(coin(1).address)).toEqual({ balance: 0n, count: 0 });
   });
 
-  it("keeps apart the records that share a slot", () => {
-    const coins = [coin(1), coin(2), coin(3)];
+  it("keeps apart the records that share a bucket", () => {
+    const coins = [1, 2, 3, 5, 6, 7].map((i) => coin(i));
     const { outputs } = world(...coins);
     for (const utxo of [...coins, ...coins]) {
       expect(outputs.utxo(utxo.outPoint)).toEqual(utxo);

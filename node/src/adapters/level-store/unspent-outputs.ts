@@ -2,7 +2,7 @@
 // cache always agrees with `read`: it takes a change at the moment at which reads begin to see it.
 // An output that is created and spent within one commit is never written.
 //
-// Bounds: CACHED_OUTPUTS and CACHED_BALANCES, 5.1 MiB together.
+// Bounds: CACHED_OUTPUTS and CACHED_BALANCES, 12.5 MiB together.
 
 import { outPointKey } from "@timecoin/protocol/codec/out-point";
 import type { OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
@@ -22,8 +22,8 @@ import { RecordCache } from "./record-cache.ts";
 import { corrupt, keyName } from "./records.ts";
 import type { Batch } from "./writes.ts";
 
-/** Several times the inputs and outputs of a full block. */
-const CACHED_OUTPUTS = 65_536;
+/** Several times the inputs of a full mempool. Change is often spent while it is still here. */
+const CACHED_OUTPUTS = 131_072;
 const CACHED_BALANCES = 16_384;
 
 const NO_BALANCE: Balance = { balance: 0n, count: 0 };
@@ -81,23 +81,23 @@ export class UnspentOutputs {
     for (const utxo of spent) {
       if (!this.#loadOutput(utxo.outPoint))
         throw corrupt(`the spent output ${keyName(OUTPUT.key)} is missing`);
-      batch.deleteOutput(utxo);
       const sum = this.#sumOf(balances, utxo.address);
       sum.balance -= utxo.value;
       sum.count--;
     }
     for (const utxo of created) {
-      batch.putOutput(utxo);
       const sum = this.#sumOf(balances, utxo.address);
       sum.balance += utxo.value;
       sum.count++;
     }
-    for (const sum of balances.values()) {
-      if (sum.count < 0 || sum.balance < 0n)
-        throw corrupt(`the balance ${keyName(balanceKey(sum.address).key)} is wrong`);
-      batch.setBalance(sum.address, sum);
-    }
-    return { created, spent, balances: [...balances.values()] };
+    const sums = [...balances.values()];
+    const wrong = sums.find(({ balance, count }) => count < 0 || balance < 0n);
+    if (wrong !== undefined)
+      throw corrupt(`the balance ${keyName(balanceKey(wrong.address).key)} is wrong`);
+    batch.deleteOutputs(spent);
+    batch.putOutputs(created);
+    batch.setBalances(sums);
+    return { created, spent, balances: sums };
   }
 
   /** The batch is written, and reads see it from now on. */

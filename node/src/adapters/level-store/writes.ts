@@ -45,6 +45,34 @@ export const putHead = ({ head, utxoCount }: StoredHead): Write => {
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });
 
+const txidOf = ({ outPoint }: Utxo): Uint8Array => outPoint.txid;
+const addressOf = ({ address }: Pick<Utxo, "address">): Uint8Array => address;
+
+/** More than the length of any array. */
+const MAX_ITEMS = 2 ** 32;
+
+/**
+ * Visits items in the order of the first two bytes of their keys. LevelDB inserts each record into
+ * a skip list, which takes half as long if the path to it is still in the processor's cache. The
+ * order changes nothing else.
+ */
+function inKeyOrder<T>(
+  items: readonly T[],
+  keyOf: (item: T) => Uint8Array,
+  visit: (item: T, index: number) => void,
+): void {
+  // Each number holds the two bytes and the index, because numbers sort without a callback.
+  const order = new Float64Array(items.length);
+  items.forEach((item, index) => {
+    const key = keyOf(item);
+    order[index] = (256 * (key[0] ?? 0) + (key[1] ?? 0)) * MAX_ITEMS + index;
+  });
+  for (const packed of order.sort()) {
+    const index = packed >>> 0;
+    visit(items[index] as T, index);
+  }
+}
+
 /**
  * Records that are written together or not at all. It is LevelDB's chained batch, which copies each
  * record at once. An array of records costs more than twice as much.
@@ -72,7 +100,11 @@ export class Batch {
     const key = KEYS.block(height);
     this.#put(key, seal(key, encodeCertifiedBlock(certified)));
     this.add(put(KEYS.hash(blockHash), HeightRecord, { height }));
-    txids.forEach((txid, index) => this.#putFixed(locationRecord(txid, height, index)));
+    inKeyOrder(
+      txids,
+      (txid) => txid,
+      (txid, index) => this.#putFixed(locationRecord(txid, height, index)),
+    );
   }
 
   /** Deletes what putBlock() wrote. */
@@ -82,21 +114,23 @@ export class Batch {
     for (const txid of txids) this.delete(KEYS.tx(txid));
   }
 
-  /** An output and its entry in the address index. */
-  putOutput(utxo: Utxo): void {
-    this.#putFixed(outputRecord(utxo));
-    this.#putFixed(listedRecord(utxo));
+  /** Outputs and their entries in the address index. */
+  putOutputs(utxos: readonly Utxo[]): void {
+    inKeyOrder(utxos, txidOf, (utxo) => this.#putFixed(outputRecord(utxo)));
+    inKeyOrder(utxos, addressOf, (utxo) => this.#putFixed(listedRecord(utxo)));
   }
 
-  deleteOutput(utxo: Utxo): void {
-    this.delete(outputKey(utxo.outPoint).key);
-    this.delete(listedKey(utxo).key);
+  deleteOutputs(utxos: readonly Utxo[]): void {
+    inKeyOrder(utxos, txidOf, (utxo) => this.delete(outputKey(utxo.outPoint).key));
+    inKeyOrder(utxos, addressOf, (utxo) => this.delete(listedKey(utxo).key));
   }
 
   /** An address without outputs has no record. */
-  setBalance(address: Uint8Array, balance: Balance): void {
-    if (balance.count === 0) this.delete(balanceKey(address).key);
-    else this.#putFixed(balanceRecord(address, balance));
+  setBalances(balances: readonly (Balance & Pick<Utxo, "address">)[]): void {
+    inKeyOrder(balances, addressOf, (balance) => {
+      if (balance.count === 0) this.delete(balanceKey(balance.address).key);
+      else this.#putFixed(balanceRecord(balance.address, balance));
+    });
   }
 
   delete(key: Uint8Array): void {
