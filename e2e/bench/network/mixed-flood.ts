@@ -82,7 +82,7 @@ async function judge(network: LocalNetwork, kinds: readonly Kind[], say: Say, sc
   const banning = nodes.filter((node) => node.log().includes("PEER_BANNED")).length;
   return {
     figure: `${admitted} payments admitted, ${lost} not final, ${forks} forks, ${banning} nodes banned a peer`,
-    pass: lost + forks + banning === 0 && byStage.every((count) => count > 0),
+    pass: scale === 1 && lost + forks + banning === 0 && byStage.every((count) => count > 0),
     detail: `${height} blocks; final before the restarts and after each: ${byStage.join(", ")}; ${refused} calls refused`,
   };
 }
@@ -113,7 +113,7 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
 
 export const MIXED_FLOOD: Benchmark = {
   name: "net.mixed-flood",
-  target: "payments become final at each stage, and so does every admitted one; no fork, no ban",
+  target: "every admitted payment final, and some at each stage; no fork, no ban",
   what: `two daemons of ${RELEASE} beside two of this checkout, flooded through one of each, with a restart of each kind`,
   measure,
 };

@@ -29,6 +29,7 @@ import { Genuine } from "./genuine.ts";
 import { OwnMessages } from "./own-messages.ts";
 import { PendingPayments } from "./pending-payments.ts";
 import { RoundReasons } from "./round-reasons.ts";
+import { Savings } from "./savings.ts";
 import { SeenForks } from "./seen-forks.ts";
 import { SentMessages } from "./sent-messages.ts";
 import { ShownProofs } from "./shown-proofs.ts";
@@ -64,6 +65,7 @@ export class Checks {
   halt: string | undefined;
   /** Highest round that an honest validator signed in. */
   maxRound = 0;
+  readonly #savings = new Savings(this.coverage);
   readonly #signatures: Signatures;
   readonly #reasons: RoundReasons;
   readonly #shown: ShownProofs;
@@ -143,6 +145,7 @@ export class Checks {
     this.#signatures.signs(index, request, isHonest);
     if (this.#options.mayFork === true) return;
     const { height, step, signBytes } = request;
+    if (isHonest) this.#savings.signs(machine, request, nowMsOf(machine));
     if (isHonest) this.payments.signs(machine, height);
     if (isHonest) this.#reasons.enters(index, height, round);
     if (isHonest) this.#ownMessages.signs(machine, request, hashIn(signBytes));
@@ -208,6 +211,7 @@ export class Checks {
     const isFirst = this.decisions.decides(place, certified, head);
     if (isFirst && this.#options.mayFork !== true)
       this.#ownMessages.decided(certified.block, head.blockHash);
+    this.#savings.commits(machine, nowMsOf(machine));
     if (isFirst) this.payments.decided(certified.block);
     this.payments.commits(machine, certified.block, nowMsOf(machine));
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
@@ -268,6 +272,7 @@ export class Checks {
   /** A frame leaves a node. Only the few types that are judged here are decoded. */
   sends(machine: Machine, peerId: string, frame: Uint8Array): void {
     if (!this.isHonest(machine)) return;
+    this.#savings.sends(machine, frame);
     const type = frame[0];
     if (type === GET_PROPOSAL) this.#asks(machine, frame);
     if ((type === TX_IDS || type === FORWARDED_TXS) && this.payments.isWatching)
@@ -329,6 +334,7 @@ export class Checks {
   /** A round may be entered only if an honest node can have left the previous one. */
   #enters(machine: Machine, { height, round }: { height: number; round: number }): void {
     this.#rounds.set(machine, { height, round });
+    this.#savings.enters(machine, nowMsOf(machine));
     // Beyond f faults the culprits' votes alone pull an honest node ahead.
     if (this.#options.mayFork === true) return;
     this.#shown.enters(machine, { height, round });

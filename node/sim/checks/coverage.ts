@@ -35,6 +35,14 @@ export const COUNTERS = [
   "overdueGossip",
   /** Runs with links of version 3 of the peer protocol. */
   "oldLinks",
+  /** A validator that lacks a link prevoted nil as soon as its round began. */
+  "skippedLeaders",
+  /** A vote of a round above 0 went to one peer only. */
+  "relayedLaterVotes",
+  /** Runs in which an honest leader announced a large block. */
+  "largeBlocks",
+  /** A validator sent no status between two blocks. */
+  "sparedStatuses",
 ] as const;
 export type Counter = (typeof COUNTERS)[number];
 

@@ -79,9 +79,23 @@ const hider: Behaviour = (culprit) => (message, to) => {
   return place < 2 * quorum - count + 1 ? undefined : NOTHING;
 };
 
-/** Stays connected and votes, but never proposes. So nobody can tell in advance that its rounds will fail. */
-const idler: Behaviour = (culprit) => (message) =>
-  culprit.ownProposal(message) === undefined ? undefined : NOTHING;
+/**
+ * Stays connected and votes, but never proposes. So nobody can tell in advance that its rounds will fail. In its first
+ * turn it announces a large block to about half of the others, who then wait longer.
+ */
+const idler: Behaviour = (culprit) => {
+  const reached = new Set<string>();
+  return (message, to) => {
+    const own = culprit.ownProposal(message);
+    if (own === undefined) return undefined;
+    const { height, round } = own.proposal;
+    const isFirst = !reached.has(to.id);
+    reached.add(to.id);
+    return isFirst && culprit.rng.chance(0.5)
+      ? sent({ type: "proposing", height, round })
+      : NOTHING;
+  };
+};
 
 /**
  * Votes honestly, but abuses its turns as the relay of votes. In each round, the certificates and the votes of others

@@ -8,6 +8,10 @@ import type { FaultPlan, Flood } from "./plan.ts";
 const BEGIN_MS = 150;
 /** How often a client also has a payment with a high fee. */
 const OUTBIDS = 0.3;
+/** How often the payments are few and large, so that bytes limit a block and its leader announces it. */
+const LARGE = 0.12;
+const LARGE_PAYMENTS = 24;
+const LARGE_OUTPUTS = 128;
 
 export function drawFloods(
   { nodes, culprits }: Pick<FaultPlan, "culprits"> & { readonly nodes: number },
@@ -15,8 +19,10 @@ export function drawFloods(
 ): readonly Flood[] {
   const honest = [...Array(nodes).keys()].filter((i) => !culprits.some(({ index }) => index === i));
   if (honest.length === 0) return [];
-  const entries = rng.chance(0.5) ? [rng.pick(honest)] : honest.slice(0, CLIENT_WALLETS.count);
-  const count = Math.floor(CLIENT_WALLETS.count / entries.length);
+  const isLarge = rng.chance(LARGE);
+  const wallets = isLarge ? LARGE_PAYMENTS : CLIENT_WALLETS.count;
+  const entries = rng.chance(0.5) ? [rng.pick(honest)] : honest.slice(0, wallets);
+  const count = Math.floor(wallets / entries.length);
   // With more entry nodes each has fewer wallets, and needs longer chains to fill its window.
   const depth = rng.pick([1, 2]) * Math.ceil(entries.length / 4);
   return entries.map((machine, i) => ({
@@ -24,6 +30,7 @@ export function drawFloods(
     atMs: rng.int(BEGIN_MS),
     wallets: { first: CLIENT_WALLETS.first + i * count, count },
     depth: Math.min(depth, 4),
+    outputs: isLarge ? LARGE_OUTPUTS : 1,
     outbids: rng.chance(OUTBIDS),
   }));
 }

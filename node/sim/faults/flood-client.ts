@@ -31,12 +31,14 @@ export class FloodClient {
   #timer: { cancel(): void };
   #isStarted = false;
 
-  constructor({ atMs, wallets, depth, outbids }: Flood, options: FloodClientOptions) {
+  constructor({ atMs, wallets, depth, outputs, outbids }: Flood, options: FloodClientOptions) {
     this.#options = options;
     const { chain, time } = options;
     const [first = 0, ...others] = walletsIn(wallets);
     const usual = outbids ? others : [first, ...others];
-    this.#waiting = usual.flatMap((wallet) => paymentsOf(chain, wallet, depth));
+    this.#waiting = usual.flatMap((from) =>
+      outputs === 1 ? paymentsOf(chain, from, depth) : payment(chain, { from, to: from, outputs }),
+    );
     if (outbids) this.#urgent = payment(chain, { from: first, to: 0, outputs: 1, fee: HIGH_FEE });
     this.#timer = time.startTimer(atMs, () => this.#offer());
   }

@@ -76,6 +76,8 @@ export interface Flood extends MachineAt {
   readonly wallets: Wallets;
   /** Payments of each wallet. Each spends the one before. */
   readonly depth: number;
+  /** Outputs of each payment. With more than one, `depth` does not apply. */
+  readonly outputs: number;
   /** Its first wallet pays a high fee instead, once the window has closed. */
   readonly outbids: boolean;
 }

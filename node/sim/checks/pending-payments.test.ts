@@ -1,0 +1,89 @@
+// The check knows which payments must still become final, and detects a node that keeps one to itself or holds too many.
+
+import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Block, Transaction } from "@timecoin/protocol/types/chain";
+import { describe, expect, it } from "vitest";
+import { chainOf, keyOf, payment, paymentAfter } from "../world/chain.ts";
+import { BUSY_CHAIN } from "../world/flood-payments.ts";
+import type { Machine } from "../world/machine.ts";
+import { Coverage } from "./coverage.ts";
+import { PendingPayments } from "./pending-payments.ts";
+
+const chain = chainOf(4, BUSY_CHAIN);
+const spend = (from: number, to = from) => payment(chain, { from, to, outputs: 1 });
+const BLOCK_MS = 200;
+
+/** Validator 0 with all of its links, and blocks that validator 1 proposes. */
+function scene() {
+  const subjects = new Set<string>();
+  const report = (what: string) => subjects.add(what.split(":")[0] ?? "");
+  const payments = new PendingPayments({ chain, coverage: new Coverage(), report });
+  const mempool = { sizeBytes: 0 };
+  const peers = chain.nodeIds.slice(1).map((id) => ({ id, version: 4 }));
+  const machine = { options: { index: 0 }, peers, node: { mempool } } as unknown as Machine;
+  let height = 0;
+  const admit = (tx: Transaction) => {
+    payments.submitted(tx);
+    payments.admitted(machine, tx, true);
+  };
+  const commit = (...transactions: readonly Transaction[]) => {
+    const header = { height: ++height, proposer: keyOf(chain, 1).publicKey };
+    const block = { header, transactions } as Block;
+    payments.signs(machine, height);
+    payments.decided(block);
+    payments.commits(machine, block, height * BLOCK_MS);
+  };
+  return { payments, machine, mempool, admit, commit, reported: () => [...subjects] };
+}
+
+describe("an admitted payment", () => {
+  it("is pending until it is final, and its child after that", () => {
+    const { payments, admit, commit } = scene();
+    const [parent, child] = [spend(0), paymentAfter(chain, 0, spend(0))];
+    for (const tx of [parent, child]) admit(tx);
+    commit(spend(1));
+    expect(payments.count).toBe(2);
+    commit(parent);
+    expect(payments.count).toBe(1);
+    commit(child);
+    expect(payments.count).toBe(0);
+  });
+
+  it("is given up if a rival of its parent is final, or if its process ends", () => {
+    const { payments, machine, admit, commit } = scene();
+    for (const tx of [spend(0), paymentAfter(chain, 0, spend(0)), spend(1)]) admit(tx);
+    commit(spend(0, 5));
+    expect(payments.count).toBe(1);
+    payments.ended(machine);
+    expect(payments.count).toBe(0);
+  });
+
+  it.each([
+    { forwards: false, announces: false, expected: ["forwarding", "gossip"] },
+    { forwards: true, announces: false, expected: ["gossip"] },
+    { forwards: true, announces: true, expected: [] },
+  ])("that blocks leave out must be sent again: %j", ({ forwards, announces, expected }) => {
+    const { payments, machine, admit, commit, reported } = scene();
+    const tx = spend(0);
+    admit(tx);
+    for (let height = 1; height <= 8; height++) {
+      if (forwards) payments.sends(machine, { type: "forwardedTxs", transactions: [tx] });
+      if (announces && height === 6)
+        payments.sends(machine, { type: "txIds", witnessIds: [witnessIdOf(tx)] });
+      commit();
+    }
+    expect(reported()).toEqual(expected);
+  });
+});
+
+it("a node may neither admit nor hold more than a few blocks", () => {
+  const { mempool, admit, commit, reported } = scene();
+  for (let wallet = 0; wallet < 32; wallet++) admit(spend(wallet));
+  mempool.sizeBytes = 30_000;
+  commit();
+  expect(reported()).toEqual([]);
+  for (let wallet = 32; wallet < 64; wallet++) admit(spend(wallet));
+  mempool.sizeBytes = 60_000;
+  commit();
+  expect(reported()).toEqual(["window", "mempool"]);
+});
