@@ -84,7 +84,10 @@ export const outputIn = ({ payload, payloadView }: FixedRecord, outPoint: OutPoi
 export function listedKey({ address, value, outPoint }: Utxo): FixedRecord {
   const { key, keyView } = LISTED_OUTPUT;
   key.set(address, 1);
-  keyView.setBigUint64(21, BigInt.asUintN(64, ~value));
+  // Inverted in halves, because inverting a bigint allocates.
+  keyView.setBigUint64(21, value);
+  keyView.setInt32(21, ~keyView.getInt32(21));
+  keyView.setInt32(25, ~keyView.getInt32(25));
   key.set(outPoint.txid, 29);
   keyView.setUint32(61, outPoint.index);
   return LISTED_OUTPUT;

@@ -44,9 +44,22 @@ export interface StagedChange extends OutputChange {
 /** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
 type ReadPayload = (key: Uint8Array) => Uint8Array | undefined;
 
-/** An address as a map key. */
-const nameOf = (address: Uint8Array): string =>
-  Reflect.apply(String.fromCharCode, undefined, address);
+/** An address as a map key: its 20 bytes as 10 UTF-16 code units. */
+function nameOf(address: Uint8Array): string {
+  const pair = (at: number): number => (address[at] ?? 0) | ((address[at + 1] ?? 0) << 8);
+  return String.fromCharCode(
+    pair(0),
+    pair(2),
+    pair(4),
+    pair(6),
+    pair(8),
+    pair(10),
+    pair(12),
+    pair(14),
+    pair(16),
+    pair(18),
+  );
+}
 
 export class UnspentOutputs {
   readonly #read: ReadPayload;

@@ -57,13 +57,13 @@ export function encodeWalRecord(
     case "certifiedBlock":
       return record(KIND.certifiedBlock, nowMs, encodeCertifiedBlock(input.certified));
     case "blockBuilt":
-      return record(KIND.blockBuilt, nowMs, withNumbers([input.round], encodeBlock(input.block)));
+      return record(KIND.blockBuilt, nowMs, encodeBlock(input.block), [input.round]);
     case "timeout":
-      return record(
-        KIND.timeout,
-        nowMs,
-        withNumbers([input.height, input.round, STEPS.indexOf(input.step)], NO_BODY),
-      );
+      return record(KIND.timeout, nowMs, NO_BODY, [
+        input.height,
+        input.round,
+        STEPS.indexOf(input.step),
+      ]);
   }
 }
 
@@ -139,18 +139,19 @@ function messageInput(message: Message, valid: boolean): Input {
   }
 }
 
-function record(kind: number, nowMs: number, body: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(HEADER_BYTES + body.length);
+/** The numbers come before the body, with 8 bytes each. */
+function record(
+  kind: number,
+  nowMs: number,
+  body: Uint8Array,
+  numbers: readonly number[] = [],
+): Uint8Array {
+  const bodyAt = HEADER_BYTES + numbers.length * 8;
+  const bytes = new Uint8Array(bodyAt + body.length);
   bytes[0] = kind;
   putNumber(bytes, 1, nowMs);
-  bytes.set(body, HEADER_BYTES);
-  return bytes;
-}
-
-function withNumbers(numbers: readonly number[], body: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(numbers.length * 8 + body.length);
-  numbers.forEach((value, i) => putNumber(bytes, i * 8, value));
-  bytes.set(body, numbers.length * 8);
+  numbers.forEach((value, i) => putNumber(bytes, HEADER_BYTES + i * 8, value));
+  bytes.set(body, bodyAt);
   return bytes;
 }
 
