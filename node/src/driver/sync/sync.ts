@@ -4,7 +4,7 @@
 import type { StatusMessage } from "@timecoin/protocol/codec/frames";
 import type { Peer, Store } from "../../ports.ts";
 import type { Feature, MessageOf, Work } from "../feature.ts";
-import { hasSendCapacity } from "../peers/outbound.ts";
+import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { Safety } from "../safety/safety.ts";
 import { BlockRepair, type BlockRepairOptions } from "./block-repair.ts";
 import { blockResponse } from "./block-responses.ts";
@@ -29,6 +29,7 @@ export type SyncFeatureOptions = Omit<
   "sync" | "forks" | "offsetMs"
 > & {
   readonly store: Pick<Store, "encodedBlock">;
+  readonly outbound: Pick<Outbound, "blocksTo">;
   readonly sync: SyncOptions;
   readonly safety: Pick<Safety, "forks" | "clocks" | "reviewHold">;
 };
