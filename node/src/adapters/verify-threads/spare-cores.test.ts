@@ -11,33 +11,35 @@ it.each([
   expect(limitIn(text)).toBe(cores);
 });
 
-/** A machine that `pass` advances, with so many cores idle meanwhile. */
+/** Lets time pass with so many cores available, and counts the spare ones. */
 function machine(allowed: number) {
-  let cores = { allowed, idleMs: 0, atMs: 0 };
+  let cores = { allowed, availableMs: 0, atMs: 0 };
   const spare = new SpareCores(() => cores);
-  return (ms: number, idle: number): number => {
-    cores = { allowed, idleMs: cores.idleMs + idle * ms, atMs: cores.atMs + ms };
+  return (ms: number, available: number): number => {
+    cores = { allowed, availableMs: cores.availableMs + available * ms, atMs: cores.atMs + ms };
     return spare.count();
   };
 }
 
 it.each([
-  ["one daemon on two cores", 2, 0.8, 1],
-  ["fifty daemons on two cores", 2, 0.2, 0],
+  ["one daemon on two cores", 2, 1.9, 1],
+  ["one daemon beside a little other work", 2, 1.3, 1],
+  ["two busy daemons on two cores", 2, 1, 0],
+  ["fifty daemons on two cores", 2, 0.04, 0],
   ["a pod with a limit of one core", 1, 61, 0],
   ["a pod with a limit of two cores", 2, 34, 1],
   ["a large machine", 64, 61, 2],
-  ["a large machine that is full", 64, 0, 0],
-])("gives threads to %s by what it can spare", (_, allowed, idle, threads) => {
-  expect(machine(allowed)(1_000, idle)).toBe(threads);
+  ["a large machine that is full", 64, 0.9, 0],
+])("gives threads to %s by what it can spare", (_, allowed, available, threads) => {
+  expect(machine(allowed)(1_000, available)).toBe(threads);
 });
 
 it("does not take the idle time before a load for a spare core", () => {
   const countAfter = machine(2);
-  expect([countAfter(60_000, 2), countAfter(500, 0), countAfter(500, 1)]).toEqual([0, 0, 1]);
+  expect([countAfter(60_000, 2), countAfter(500, 0.5), countAfter(500, 2)]).toEqual([0, 0, 1]);
 });
 
 it("adds up periods that are too short to judge", () => {
   const countAfter = machine(2);
-  expect([countAfter(60, 1), countAfter(60, 1)]).toEqual([0, 1]);
+  expect([countAfter(60, 2), countAfter(60, 2)]).toEqual([0, 1]);
 });

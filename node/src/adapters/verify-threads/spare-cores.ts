@@ -1,5 +1,5 @@
-// The default number of verification threads, recomputed whenever threads are about to start. A
-// thread only moves work to another core, so it needs one that is idle.
+// The default number of verification threads. A thread only moves work to another core, and costs
+// about a tenth more. So it needs a core that other processes do not use.
 
 import { readFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
@@ -10,6 +10,8 @@ import { availableParallelism, cpus } from "node:os";
  */
 const MOST_THREADS = 2;
 
+/** A core counts as spare if this much of it is free. */
+const MIN_SHARE = 0.25;
 /** Idle time is counted in ticks of 10 ms, so a shorter period says little. */
 const MIN_PERIOD_MS = 100;
 /** A longer period says little about the present. */
@@ -19,8 +21,8 @@ const MAX_PERIOD_MS = 10_000;
 export interface Cores {
   /** Cores that this process may use, given its affinity and its container's CPU limit. */
   readonly allowed: number;
-  /** The idle time of all the machine's cores together. */
-  readonly idleMs: number;
+  /** The idle time of all the machine's cores, plus this process's own CPU time. */
+  readonly availableMs: number;
   /** Monotonic. */
   readonly atMs: number;
 }
@@ -45,10 +47,15 @@ export function limitIn(text: string): number {
   return quota > 0 && period > 0 ? Math.floor(quota / period) : Infinity;
 }
 
+function availableMs(): number {
+  const { user, system } = process.cpuUsage();
+  return cpus().reduce((sum, { times }) => sum + times.idle, (user + system) / 1_000);
+}
+
 export const coresNow = (): Cores => ({
   // Node reads the limit, too, but misses it in some containers with cgroups v1.
   allowed: Math.min(availableParallelism(), limitIn(LIMIT_FILES.map(textOf).join(" "))),
-  idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0),
+  availableMs: availableMs(),
   atMs: performance.now(),
 });
 
@@ -61,15 +68,16 @@ export class SpareCores {
     this.#last = measure();
   }
 
-  /** The cores that were idle since the last call, or 0 if that period is too short or too long. */
+  /** The spare cores since the last call, or 0 if that period is too short or too long. */
   count(): number {
     const [last, now] = [this.#last, this.#measure()];
     const periodMs = now.atMs - last.atMs;
     if (periodMs < MIN_PERIOD_MS) return 0;
     this.#last = now;
     if (periodMs > MAX_PERIOD_MS) return 0;
-    const idle = Math.round((now.idleMs - last.idleMs) / periodMs);
+    const available = (now.availableMs - last.availableMs) / periodMs;
+    const cores = Math.min(now.allowed, Math.floor(available + 1 - MIN_SHARE));
     // One core is the main thread's.
-    return Math.max(0, Math.min(MOST_THREADS, now.allowed - 1, idle));
+    return Math.max(0, Math.min(MOST_THREADS, cores - 1));
   }
 }

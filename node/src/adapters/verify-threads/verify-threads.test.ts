@@ -22,6 +22,7 @@ import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import {
   IDLE_MS,
   MANY_SIGNATURES,
+  REVIEW_MS,
   START_MS,
   VerifyThreads,
   type VerifyThreadsOptions,
@@ -161,6 +162,19 @@ describe("VerifyThreads", () => {
     announce(MANY_SIGNATURES - 2);
     clock.advance(IDLE_MS);
     expect(running()).toBe(0);
+  });
+
+  it("ends them once other processes need the cores", () => {
+    let spare = 1;
+    const { announce, running, clock } = setUp({ threads: () => spare });
+    const runningAfter = (ms: number): number => {
+      clock.advance(ms);
+      announce(MANY_SIGNATURES);
+      return running();
+    };
+    expect([runningAfter(0), runningAfter(REVIEW_MS)]).toEqual([1, 1]);
+    spare = 0;
+    expect([runningAfter(REVIEW_MS - 1), runningAfter(1)]).toEqual([1, 0]);
   });
 
   it("starts none if no core is spare", () => {

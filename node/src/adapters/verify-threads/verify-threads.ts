@@ -1,7 +1,7 @@
 // The Verifier port on worker threads (docs/adr/0063). The workers verify transaction signatures
 // that the node will need soon. The main thread trusts only a "valid" result and verifies
 // everything else itself, so a slow, hung or dead worker changes no result and delays nothing.
-// Workers start under load, and stop when idle.
+// Workers start under load, and stop when idle or when no core is spare any more.
 
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";
@@ -16,12 +16,14 @@ export const MANY_SIGNATURES = 2_000;
 export const START_MS = 1_000;
 /** Workers stop if fewer arrive within this time. After a failure, none starts for this long. */
 export const IDLE_MS = 30_000;
+/** Under load, the number of spare cores is checked this often. */
+export const REVIEW_MS = 5_000;
 /** Next to this file, in both the sources and the build. */
 const PROGRAM = join(import.meta.dirname, `verify-thread${extname(import.meta.filename)}`);
 
 export interface VerifyThreadsOptions {
   readonly genesisHash: Uint8Array;
-  /** How many threads may start now. */
+  /** How many threads may run now. */
   readonly threads: () => number;
   readonly clock: Clock;
   readonly metrics: Metrics;
@@ -40,6 +42,7 @@ export class VerifyThreads implements Verifier {
   #count = 0;
   #sinceMs = -Infinity;
   #failedAtMs = -Infinity;
+  #reviewedAtMs = -Infinity;
 
   constructor(options: VerifyThreadsOptions) {
     this.#options = options;
@@ -48,6 +51,7 @@ export class VerifyThreads implements Verifier {
   readonly verifyAhead: Verifier["verifyAhead"] = (transactions) => {
     const { clock, genesisHash } = this.#options;
     const nowMs = clock.monotonicMs();
+    if (this.#queue !== undefined && nowMs - this.#reviewedAtMs >= REVIEW_MS) this.#review();
     if (this.#queue === undefined && nowMs - this.#sinceMs > START_MS) this.#resetCount();
     for (const { tx } of transactions) this.#count += tx.witnesses.length;
     if (this.#queue === undefined && this.#count >= MANY_SIGNATURES) this.#start();
@@ -85,6 +89,11 @@ export class VerifyThreads implements Verifier {
     this.#sinceMs = this.#options.clock.monotonicMs();
   }
 
+  #review(): void {
+    this.#reviewedAtMs = this.#options.clock.monotonicMs();
+    if (this.#options.threads() === 0) this.stop();
+  }
+
   #start(): void {
     const { clock, metrics, program = PROGRAM } = this.#options;
     this.#resetCount();
@@ -92,6 +101,7 @@ export class VerifyThreads implements Verifier {
     if (threads === 0) return;
     const queue = new SignatureQueue();
     this.#queue = queue;
+    this.#reviewedAtMs = clock.monotonicMs();
     metrics.gauge("verify_threads", threads);
     this.#endWhenIdle();
     const failed = (cause: unknown): void => {
