@@ -59,7 +59,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     safety,
     written: (error, next) => driver.onWritten(error, next),
   });
-  const flow = new TxFlow({ ...shared, onAdmitted: () => pace.hurry() });
+  const flow = new TxFlow({ ...shared, leaders, onAdmitted: () => pace.hurry() });
   const transactions: TxRelay = new TxRelay({
     ...shared,
     flow,

@@ -4,10 +4,10 @@
 // Bounds: a leader gets at most MAX_WINDOWS admission windows for a height, and nothing while its link is congested.
 // Between consensus events, at most BATCHES_PER_HEIGHT batches leave in a height.
 
-import { toHex } from "@timecoin/protocol/codec/hex";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
-import type { Proposal } from "@timecoin/protocol/types/consensus";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Timer, Transport } from "../../ports.ts";
@@ -30,7 +30,8 @@ const CONGESTED_BYTES = 256 * 1024;
 
 export interface LeaderForwardingOptions {
   readonly clock: Pick<Clock, "monotonicMs" | "startTimer">;
-  readonly chain: Pick<ChainState, "nextContext" | "witnessIdsOf">;
+  readonly chain: Pick<ChainState, "nextContext">;
+  readonly leaders: { isAbsent(validatorIndex: number): boolean };
   readonly core: Pick<CoreView, "context" | "step" | "isDecided">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly outbound: Pick<Outbound, "to">;
@@ -64,10 +65,10 @@ export class LeaderForwarding {
   }
 
   /** A valid proposal has arrived. What it leaves out goes to the next leader while this block is voted on. */
-  proposed({ height, blockHash }: Proposal): void {
+  proposed({ proposal: { height }, block }: ProposalMessage): void {
     const sent = this.#sentFor(height);
     if (sent.length > 0) {
-      const included = new Set(this.#options.chain.witnessIdsOf(toHex(blockHash))?.map(toHex));
+      const included = new Set(block.transactions.map((tx) => identify(tx).id));
       for (const pending of sent) if (!included.has(pending.entry.id)) pending.forHeight = 0;
     }
     this.flush(height + 1);
@@ -125,7 +126,7 @@ export class LeaderForwarding {
   }
 
   /**
-   * The first leader of `height` that is connected; undefined if this node leads before that one. For the next height
+   * The first leader of `height` that is connected and responds; undefined if this node leads before that one. For the next height
    * this is a forecast: the order changes with the epoch and the set.
    */
   #leaderOf(height: Height): PeerState | undefined {
@@ -135,7 +136,7 @@ export class LeaderForwarding {
       const index = leaderOf({ leaderOrder, height }, round);
       if (index === self) return undefined;
       const leader = linked.find(({ validatorIndex }) => validatorIndex === index);
-      if (leader !== undefined) return leader;
+      if (leader !== undefined && !this.#options.leaders.isAbsent(index)) return leader;
     }
     return undefined;
   }

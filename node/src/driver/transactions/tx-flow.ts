@@ -121,7 +121,7 @@ export class TxFlow {
   /** An input changed the core's state. */
   onNewInput(input: Input): void {
     if (input.type === "proposal" && input.valid && this.#isValidator())
-      this.#forwarding.proposed(input.message.proposal);
+      this.#forwarding.proposed(input.message);
   }
 
   /** The next leader builds as soon as it has stored the decided block, so this is the last moment to reach it. */

@@ -174,7 +174,7 @@ describe("TxRelay", () => {
     relay.announced(second(all), ids(50));
     expect(idsSent("getTxs")).toEqual([]);
     capacity = 20;
-    relay.committed({ txids: [], witnessIds: [] });
+    relay.committed({ txids: [], ids: [] });
     expect(idsSent("getTxs")).toEqual([
       ["p0", 10],
       ["p1", 10],
@@ -378,7 +378,7 @@ describe("TxRelay", () => {
   it("asks for nothing that is final, and charges nobody for it", () => {
     const { clock, relay, all, idsSent, charges } = world();
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
-    relay.committed({ txids: [], witnessIds: [witnessIdOf(txOf(0)), witnessIdOf(txOf(1))] });
+    relay.committed({ txids: [], ids: [idOf(txOf(0)), idOf(txOf(1))] });
     relay.announced(second(all), [witnessIdOf(txOf(1))]);
     clock.advance(2_000);
     relay.onTick();
@@ -441,7 +441,7 @@ describe("TxRelay", () => {
     relay.announced(first(all), [witnessIdOf(child)]);
     receive(first(all), [child]);
     isParentFinal = true;
-    relay.committed({ txids: [txidOf(parent.body)], witnessIds: [witnessIdOf(parent)] });
+    relay.committed({ txids: [txidOf(parent.body)], ids: [idOf(parent)] });
     expect([...held.keys()]).toEqual([idOf(child)]);
   });
 
@@ -478,7 +478,7 @@ describe("TxRelay", () => {
 describe("a block that overtakes a response", () => {
   const blockOf = (...txs: readonly Transaction[]) => ({
     txids: txs.map(({ body }) => txidOf(body)),
-    witnessIds: txs.map(witnessIdOf),
+    ids: txs.map(idOf),
   });
 
   it("does not hold up the peer that responds", () => {

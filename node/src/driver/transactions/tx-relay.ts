@@ -156,7 +156,7 @@ export class TxRelay implements Feature<TxType> {
     // Not for untrusted peers: no budget covers the work of other threads.
     const most = this.#isValidator(peer.id) ? VALIDATOR_WANTS.perRequest : 0;
     const named = transactions.slice(0, most).map(identify);
-    const isNew = ({ witnessId }: IdentifiedTx): boolean => !this.#isKnown(toHex(witnessId));
+    const isNew = ({ id }: IdentifiedTx): boolean => !this.#isKnown(id);
     this.#options.pool.verifyAhead?.(named.filter(isNew));
     let next = 0;
     return () => {
@@ -195,8 +195,8 @@ export class TxRelay implements Feature<TxType> {
   }
 
   /** Admits the children of a committed block's transactions, and requests more, as the window has opened. */
-  committed({ txids, witnessIds }: Pick<AppliedBlock, "txids" | "witnessIds">): void {
-    for (const id of witnessIds) this.#final.add(toHex(id));
+  committed({ txids, ids }: Pick<AppliedBlock, "txids" | "ids">): void {
+    for (const id of ids) this.#final.add(id);
     if (this.#early.size > 0) for (const txid of txids) this.#admitChildren(toHex(txid));
     this.#wants.dropSettled((hex) => this.#isKnown(hex));
     for (const peerId of this.#wants.announcers()) this.#ask(peerId);
@@ -286,7 +286,7 @@ export class TxRelay implements Feature<TxType> {
   /** False if the transaction proves that its sender relays without checking. */
   #onTransaction(peer: Peer, identified: IdentifiedTx): boolean {
     const nowMs = this.#options.clock.monotonicMs();
-    const witnessId = toHex(identified.witnessId);
+    const witnessId = identified.id;
     const isAsked =
       this.#wants.delivered(peer.id, witnessId) || this.#late.delivered(peer.id, witnessId, nowMs);
     // A validator's late response counts too. It can send only one per request (peers/open-requests.ts).
