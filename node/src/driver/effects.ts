@@ -77,7 +77,7 @@ export class Effects {
   }
 
   perform(effect: Effect): void {
-    const { outbound, gossip, sync, timers, hold, timing, chain } = this.#options;
+    const { outbound, gossip, sync } = this.#options;
     switch (effect.type) {
       case "buildBlock":
         return this.#build(effect);
@@ -85,14 +85,7 @@ export class Effects {
       case "signVote":
         return this.#signs.add(effect);
       case "startTimeout":
-        if (effect.step === "propose") timing.entered(effect, chain.otherLeader(effect.round));
-        if (effect.step === "propose")
-          this.#options.flow.target.entered(effect.height, effect.round);
-        this.#options.waits.started(effect);
-        // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
-        if (effect.step === "newHeight" && !hold.mayBegin(effect.height)) this.#withheld = effect;
-        else timers.start(effect);
-        return;
+        return this.#startTimeout(effect);
       case "broadcastCertificate":
         return gossip.relay.certificate(effect.certificate);
       case "broadcastRoundCertificate":
@@ -113,6 +106,18 @@ export class Effects {
       case "note":
         return this.#note(effect);
     }
+  }
+
+  #startTimeout(effect: StartTimeout): void {
+    const { timers, hold, timing, chain, flow, waits } = this.#options;
+    if (effect.step === "propose") {
+      timing.entered(effect, chain.otherLeader(effect.round));
+      flow.target.entered(effect.height, effect.round);
+    }
+    const timeout = waits.started(effect);
+    // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).
+    if (effect.step === "newHeight" && !hold.mayBegin(effect.height)) this.#withheld = timeout;
+    else timers.start(timeout);
   }
 
   #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {

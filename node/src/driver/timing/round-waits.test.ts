@@ -11,12 +11,12 @@ import type { TestNode } from "../../../test/driver-node.ts";
 const PAYMENTS = 80;
 
 /** Ten validators that wait for height 3. `delaysMs` slows frames by their type, and undefined drops them. */
-function waiting(emptyBlockIntervalMs = 2_000) {
+function waiting(emptyBlockIntervalMs = 2_000, timeoutVoteMs = 100) {
   const delaysMs = new Map<MessageType | undefined, number | undefined>();
   const network = new DriverNetwork({
     validators: 10,
     coins: PAYMENTS,
-    consensus: { compactFromBytes: 10_000_000 },
+    consensus: { compactFromBytes: 10_000_000, timeoutVoteMs },
     parameters: { emptyBlockIntervalMs },
     delayMs: (_from, _to, frame) => {
       const type = frame === undefined ? undefined : frameTypeOf(frame);
@@ -93,6 +93,15 @@ it("a small block that never comes costs one T_propose", () => {
   delaysMs.set("proposal", undefined);
   pay(network, 1);
   expect(leaveMs(network, others)).toBeLessThan(400);
+});
+
+it("relayed votes wait 5 s for their certificate, however long T_vote is", () => {
+  const { network, delaysMs, others } = waiting(2_000, 8_000);
+  delaysMs.set("certificate", undefined);
+  pay(network, 1);
+  const startedAtMs = network.clock.monotonicMs();
+  network.untilHeight(3, ...others);
+  expect(network.clock.monotonicMs() - startedAtMs).toBeCloseTo(5_000, -3);
 });
 
 it("validators that begin early without transactions wait for the leader's empty block", () => {

@@ -1,7 +1,8 @@
 // Adjusts the timeouts of the round in progress to what happens in it (docs/reference/protocol.md#within-a-round). The
 // core asks for timeouts that were fixed when the height began. This module fires one early, or postpones it.
 //
-// T_propose fires at once if the leader is absent (live-leaders.ts). A timeout is postponed:
+// T_propose fires at once if the leader is absent (live-leaders.ts), and relayed votes wait at most 5 s for their
+// certificate. A timeout is postponed:
 // - while a large block is on its way or being verified. Its leader announces it with `proposing`;
 // - while this node began early with nothing to propose, so that the leader may not have begun;
 // - while relayed votes have had less time than the mesh would take;
@@ -95,20 +96,23 @@ export class RoundWaits implements Feature<"proposing"> {
     this.#review();
   }
 
-  /** The core has asked for this timeout. */
-  started(timeout: StartTimeout): void {
+  /** The core has asked for this timeout. Returns the one to start. */
+  started(timeout: StartTimeout): StartTimeout {
     const { leaders, pace } = this.#options;
+    const { step } = timeout;
     const nowMs = this.#nowMs();
-    if (timeout.step === "newHeight") {
+    if (step === "newHeight") {
       this.#emptyBlockAtMs = nowMs + pace.delayMs(false);
       leaders.review();
-      return;
+      return timeout;
     }
-    if (timeout.step === "propose") this.#enter(timeout);
-    if (this.#current !== undefined && isSame(this.#current, timeout)) {
-      const wait = { startedAtMs: nowMs, dueAtMs: nowMs + timeout.delayMs };
-      this.#current.waits.set(timeout.step, wait);
-    }
+    if (step === "propose") this.#enter(timeout);
+    if (this.#current === undefined || !isSame(this.#current, timeout)) return timeout;
+    // The rebroadcast ends a relay that has failed. Its deadline follows from this node's last vote.
+    const isCapped = step === "rebroadcast" && this.#isRelayed(timeout.round);
+    const delayMs = isCapped ? Math.min(timeout.delayMs, MAX_PROPOSE_MS) : timeout.delayMs;
+    this.#current.waits.set(step, { startedAtMs: nowMs, dueAtMs: nowMs + delayMs });
+    return { ...timeout, delayMs };
   }
 
   /** This node has signed a vote. */
@@ -187,19 +191,27 @@ export class RoundWaits implements Feature<"proposing"> {
 
   /** The time before which this timeout must not fire. */
   #deadlineMs(current: CurrentRound, step: Step, wait: Wait): number {
-    const { core, gossip, adaptive } = this.#options;
+    const { core, adaptive } = this.#options;
     const isBusy = adaptive && this.#hasLargeBlock(current);
     if (step === "prevote" || step === "precommit")
       return isBusy ? wait.startedAtMs + MAX_VOTE_MS : -Infinity;
-    const votesMs = 2 * core.voteMs;
     if (core.step === "propose") {
-      const busyUntilMs = isBusy ? current.enteredAtMs + MAX_PROPOSE_MS : -Infinity;
-      const proposalAtMs = Math.max(busyUntilMs, this.#idleUntilMs(current));
-      return step === "propose" ? proposalAtMs : proposalAtMs + votesMs;
+      const proposeMs = Math.max(core.proposeMs, isBusy ? MAX_PROPOSE_MS : 0);
+      const proposalAtMs = Math.max(current.enteredAtMs + proposeMs, this.#idleUntilMs(current));
+      return step === "propose" ? proposalAtMs : proposalAtMs + this.#votesMs(current.round);
     }
-    const isRelayed = adaptive && gossip.relay.isRelayed(current.round);
-    const meshMs = isRelayed ? allToAllMs(core.context.validators) : 0;
-    return current.votedAtMs + Math.max(votesMs, meshMs, isBusy ? MAX_PROPOSE_MS : 0);
+    return current.votedAtMs + Math.max(this.#votesMs(current.round), isBusy ? MAX_PROPOSE_MS : 0);
+  }
+
+  /** How long after its last vote this node waits for a quorum before it rebroadcasts. */
+  #votesMs(round: Round): number {
+    const { voteMs, context } = this.#options.core;
+    if (!this.#isRelayed(round)) return 2 * voteMs;
+    return Math.min(Math.max(2 * voteMs, allToAllMs(context.validators)), MAX_PROPOSE_MS);
+  }
+
+  #isRelayed(round: Round): boolean {
+    return this.#options.adaptive && this.#options.gossip.relay.isRelayed(round);
   }
 
   /** Whether this round's block is large: by its proposal, or else by its leader's announcement. */

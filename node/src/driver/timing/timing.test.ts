@@ -97,6 +97,10 @@ describe("delayTo", () => {
     expect(delayAfter(4, [100])).toBe(150);
   });
 
+  it("forgets the slow round trips of a start at the first fast one", () => {
+    expect(delayAfter(4, [3_000, 2_000, 100])).toBe(150);
+  });
+
   it("does not see stragglers below half of the last nine", () => {
     expect(delayAfter(4, [100, 900, 100, 900, 100, 900, 100, 900, 100])).toBe(50);
   });

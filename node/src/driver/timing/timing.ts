@@ -32,6 +32,8 @@ export const MAX_PROPOSE_MS = 5_000;
 export const MAX_VOTE_MS = 3_000;
 /** A block that is a little larger, or comes a little later, than the last ones is still waited for. */
 const PROPOSAL_MARGIN = 1.25;
+/** With fewer round trips than this, a link counts no more than if its fastest were its only one. */
+const FEW_SAMPLES = 5;
 
 /** What the timeouts of a height follow. */
 export interface Measured {
@@ -173,9 +175,11 @@ function linkDelaysMs(
   peers: readonly PeerState[],
 ): ReadonlyMap<number, number> {
   const delaysMs = new Map<number, number>();
-  for (const { validatorIndex, rttMs, rttDeviationMs } of peers) {
+  for (const { validatorIndex, rttMs, rttDeviationMs, rttRecentMs } of peers) {
     if (validatorIndex === undefined || validatorIndex === self || rttMs === undefined) continue;
-    delaysMs.set(validatorIndex, (rttMs + 4 * rttDeviationMs) / 2);
+    // A link's first round trips fall into the handshakes of a start, and a large set pings each link seldom.
+    const mostMs = rttRecentMs.length < FEW_SAMPLES ? 3 * Math.min(...rttRecentMs) : Infinity;
+    delaysMs.set(validatorIndex, Math.min(rttMs + 4 * rttDeviationMs, mostMs) / 2);
   }
   return delaysMs;
 }
