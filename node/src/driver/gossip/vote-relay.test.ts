@@ -208,8 +208,8 @@ describe("a relaying leader that", () => {
   it("says nothing after its proposal costs one rebroadcast timeout", () => {
     const scene = proposed();
     scene.network.until("it has the votes", () => prevotesHeard(scene.peer).length === 3);
-    // T_propose + 2 T_vote = 700 ms, then a round of the mesh.
-    expectDecided(scene, 850);
+    // T_propose = 300 ms, then a round of the mesh.
+    expectDecided(scene, 450);
   });
 
   it("shows one another block, and votes nil, costs a few delays: the others show their votes", () => {
@@ -250,7 +250,7 @@ describe("a relaying leader that", () => {
     for (const vote of [...prevotesHeard(peer), own]) votes[vote.validatorIndex] = vote;
     const certificate = certificateOf(Array.from(votes), blockHash);
     peer.send(first, { type: "certificate", certificate });
-    expectDecided(scene, 850);
+    expectDecided(scene, 450);
     const block = first.store.block(scene.height)?.block;
     expect(block === undefined ? undefined : blockHashOf(block.header)).toEqual(blockHash);
   });

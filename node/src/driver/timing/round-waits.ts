@@ -5,7 +5,7 @@
 // certificate. A timeout is postponed:
 // - while a large block is on its way or being verified. Its leader announces it with `proposing`;
 // - while this node began early with nothing to propose, so that the leader may not have begun;
-// - while relayed votes have had less time than the mesh would take;
+// - while this node's last vote has had too little time to return in a quorum;
 // - once if its timer fired late, because the frames that arrived meanwhile have not been read.
 //
 // Each postponement ends a fixed time after an event that occurs once per round. So a Byzantine leader can prolong only
@@ -98,7 +98,7 @@ export class RoundWaits implements Feature<"proposing"> {
 
   /** The core has asked for this timeout. Returns the one to start. */
   started(timeout: StartTimeout): StartTimeout {
-    const { leaders, pace } = this.#options;
+    const { core, leaders, pace } = this.#options;
     const { step } = timeout;
     const nowMs = this.#nowMs();
     if (step === "newHeight") {
@@ -108,9 +108,10 @@ export class RoundWaits implements Feature<"proposing"> {
     }
     if (step === "propose") this.#enter(timeout);
     if (this.#current === undefined || !isSame(this.#current, timeout)) return timeout;
-    // The rebroadcast ends a relay that has failed. Its deadline follows from this node's last vote.
-    const isCapped = step === "rebroadcast" && this.#isRelayed(timeout.round);
-    const delayMs = isCapped ? Math.min(timeout.delayMs, MAX_PROPOSE_MS) : timeout.delayMs;
+    // The rebroadcast ends a relay that has failed. A leader that withholds its certificates should cost no more than
+    // a silent one, so it is due after T_propose, unless this node has voted lately.
+    const isSooner = step === "rebroadcast" && this.#isRelayed(timeout.round);
+    const delayMs = isSooner ? Math.min(core.proposeMs, MAX_PROPOSE_MS) : timeout.delayMs;
     this.#current.waits.set(step, { startedAtMs: nowMs, dueAtMs: nowMs + delayMs });
     return { ...timeout, delayMs };
   }
@@ -207,7 +208,7 @@ export class RoundWaits implements Feature<"proposing"> {
   #votesMs(round: Round): number {
     const { voteMs, context } = this.#options.core;
     if (!this.#isRelayed(round)) return 2 * voteMs;
-    return Math.min(Math.max(2 * voteMs, allToAllMs(context.validators)), MAX_PROPOSE_MS);
+    return Math.min(Math.max(2 * voteMs, allToAllMs(context.validators) / 2), MAX_PROPOSE_MS);
   }
 
   #isRelayed(round: Round): boolean {
