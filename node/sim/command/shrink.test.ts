@@ -9,7 +9,6 @@ import type { RunReport } from "./run-report.ts";
 import { type RunRequest, runRequest } from "./run-request.ts";
 import { kindOf, shrink } from "./shrink.ts";
 
-/** Seed 3 fails with two fuzzers and so few faults that none can be taken away. */
 const FIRST_SEED = 4;
 const SEARCHED = 40;
 
@@ -43,7 +42,7 @@ const sizeOf = (request: RunRequest): number =>
     request.heights,
   );
 
-describe.each(["plotter", "silent", "fuzzer"] as const)("two of four: %s", (kind) => {
+describe.each(["plotter", "silent", "runaway"] as const)("two of four: %s", (kind) => {
   const state: { request?: RunRequest; report?: RunReport; smallest?: RunRequest } = {};
 
   it("is found, by a seed that is fine without it", () => {
