@@ -122,8 +122,10 @@ function run(size: RunSize, sendUs: number): readonly Measured[] {
     { length: wallets ?? 0 },
     (_, i) => 2_000 * (1 + Math.floor(i / 100)),
   );
+  // Under load, proposals are compact only if payments travel by gossip, as they do over links of version 3.
+  const oldNodes = compactFromBytes === 1 ? [...Array(nodes).keys()] : [];
   const report = simulate({
-    ...devnetRun({ nodes, delayMs: 2, paysAtMs, consensus: { compactFromBytes } }),
+    ...devnetRun({ nodes, delayMs: 2, paysAtMs, consensus: { compactFromBytes } }, { oldNodes }),
     heights,
     mode: "whole",
     judges: "nothing",
