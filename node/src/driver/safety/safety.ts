@@ -66,7 +66,7 @@ export class Safety implements Feature<"heightReports"> {
     const { chain, hold } = this.#options;
     const height = chain.head.height + 1;
     const waited = !hold.mayBegin(height);
-    hold.compared(this.reports.powerUpTo(chain.head.height));
+    if (!hold.isCompared) hold.compared(this.reports.powerUpTo(chain.head.height));
     this.#recognizeNewKey();
     if (waited && hold.mayBegin(height)) this.#listener.onFirstHeightAllowed();
     this.#listener.onHoldReviewed();

@@ -76,6 +76,11 @@ export class SignHold {
     if (powerUpTo >= this.#comparedNeeded()) this.#isCompared = true;
   }
 
+  /** Whether f + 1 others have said so. From then on `compared` changes nothing. */
+  get isCompared(): boolean {
+    return this.#isCompared;
+  }
+
   /** The key is proven never to have had a vote (new-key.ts). False if a signature of it was seen nevertheless. */
   neverVoted(): boolean {
     const isNew = this.#elsewhereHeight === 0;

@@ -11,8 +11,8 @@ import type { ClockGuard } from "../safety/clock-guard.ts";
 
 /** Pings in a row on a new link, so that its delay is known soon. */
 const FIRST_PINGS = 8;
-/** A large set measures the delay over many links, so each link needs fewer. */
-const FEW_FIRST_PINGS = 2;
+/** A large set measures the delay over many links. More pings would only measure the load of the other handshakes. */
+const FEW_FIRST_PINGS = 1;
 
 export interface RoundTripsOptions {
   readonly clock: Clock;
