@@ -63,9 +63,11 @@ describe("eleven validators that relay their votes", () => {
 
   it("ping all once a round has failed", () => {
     const network = relaying((_to, type) => type === "proposal");
-    const pings = sent(network.at(0), "ping");
+    const links = network.at(0).node.driver.peers.all();
+    const before = links.map(({ rttSamples }) => rttSamples);
     network.run(5_000);
-    expect(sent(network.at(0), "ping") - pings).toBe(10);
+    const pinged = links.filter(({ rttSamples }, i) => rttSamples !== before[i]);
+    expect(pinged).toHaveLength(10);
   });
 
   it("send each height to a full node and to a validator of version 3", () => {
