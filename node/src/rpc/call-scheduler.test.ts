@@ -13,33 +13,40 @@ async function someTurns(): Promise<void> {
   for (let n = 0; n < 10; n++) await new Promise((resolve) => setImmediate(resolve));
 }
 
-it("runs short calls one after the other, and after 5 ms lets everything else have its turn", async () => {
-  let nowMs = 0;
-  const turns = new CallScheduler(() => nowMs);
-  const ran: string[] = [];
-  const all = Array.from({ length: 12 }, () =>
-    turns.run(
-      "a",
-      () => {
-        ran.push("call");
-        nowMs += 1;
-      },
-      false,
-    ),
-  );
-  const others = (): void => {
-    ran.push("others");
-    if (ran.length < 16) setImmediate(others);
-  };
-  setImmediate(others);
-  await Promise.all(all);
-  const slices = ran
-    .join(" ")
-    .split(" others")
-    .map((slice) => slice.match(/call/g)?.length ?? 0);
-  expect(slices.length).toBeGreaterThan(2);
-  expect(Math.max(...slices)).toBeLessThanOrEqual(6);
-});
+it.each([
+  { isPaying: false, sliceMs: 5 },
+  { isPaying: true, sliceMs: 25 },
+])(
+  "runs short calls for $sliceMs ms, then yields; they admit payments: $isPaying",
+  async ({ isPaying, sliceMs }) => {
+    let nowMs = 0;
+    const turns = new CallScheduler(() => nowMs);
+    const ran: string[] = [];
+    const all = Array.from({ length: 60 }, () =>
+      turns.run(
+        "a",
+        () => {
+          ran.push("call");
+          nowMs += 1;
+          if (isPaying) turns.lengthenSlice();
+        },
+        false,
+      ),
+    );
+    const others = (): void => {
+      ran.push("others");
+      if (nowMs < 60) setImmediate(others);
+    };
+    setImmediate(others);
+    await Promise.all(all);
+    const slices = ran
+      .join(" ")
+      .split(" others")
+      .map((slice) => slice.match(/call/g)?.length ?? 0);
+    expect(slices.length).toBeGreaterThan(2);
+    expect([sliceMs, sliceMs + 1]).toContain(Math.max(...slices));
+  },
+);
 
 it("pauses after a long call as long as the call took, and not after a short one", async () => {
   let nowMs = 0;

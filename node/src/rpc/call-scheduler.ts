@@ -9,6 +9,12 @@ const LONG_MS = 5;
 /** Equal to the slice that the driver gives its own deferrable work. */
 const SLICE_MS = 5;
 
+/**
+ * While payments are admitted. Their signatures must be verified anyway, and the admission window
+ * bounds them. With short slices, consensus would leave them too little time to fill its blocks.
+ */
+const PAYING_SLICE_MS = 25;
+
 type Start = () => void;
 
 export class CallScheduler {
@@ -16,10 +22,9 @@ export class CallScheduler {
   /** Queued calls by client; the next client to be served comes first. */
   readonly #waiting = new Map<string, Start[]>();
   #isBusy = false;
-  /**
-   * The deadline for starting calls in this event loop iteration; undefined if none has started.
-   */
-  #sliceEndMs: number | undefined;
+  /** When the first call of this event loop iteration started; undefined if none has. */
+  #sliceStartMs: number | undefined;
+  #sliceMs = SLICE_MS;
 
   constructor(cpuMs: () => number) {
     this.#cpuMs = cpuMs;
@@ -44,6 +49,11 @@ export class CallScheduler {
     } finally {
       if (!isWaiting) next();
     }
+  }
+
+  /** A payment was admitted in this slice. */
+  lengthenSlice(): void {
+    this.#sliceMs = PAYING_SLICE_MS;
   }
 
   #turnOf(client: string): Promise<void> {
@@ -71,13 +81,14 @@ export class CallScheduler {
   /** Whether another call may start in this event loop iteration. */
   #hasTime(): boolean {
     const nowMs = this.#cpuMs();
-    if (this.#sliceEndMs === undefined) {
-      this.#sliceEndMs = nowMs + SLICE_MS;
+    if (this.#sliceStartMs === undefined) {
+      this.#sliceStartMs = nowMs;
+      this.#sliceMs = SLICE_MS;
       setImmediate(() => {
-        this.#sliceEndMs = undefined;
+        this.#sliceStartMs = undefined;
       });
     }
-    return nowMs < this.#sliceEndMs;
+    return nowMs < this.#sliceStartMs + this.#sliceMs;
   }
 }
 

@@ -13,7 +13,7 @@ import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
 import type { NodeFacts } from "./node-facts.ts";
 import type { BusyReason, Ticket } from "./payment-queue.ts";
-import { MAX_BODY_VALUES } from "./raw-ids.ts";
+import { isFields, MAX_BODY_VALUES } from "./raw-ids.ts";
 import {
   type NoRequest,
   type Request,
@@ -40,8 +40,8 @@ export interface RequestContext extends CallContext {
   readonly buffer: ResponseShare;
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
-  /** Called for each payment that is refused with RPC_BUSY. */
-  readonly onBusy?: (retryAfterMs: number) => void;
+  /** Called for payments that are refused with RPC_BUSY. */
+  readonly onBusy?: (retryAfterMs: number, calls: number) => void;
 }
 
 /** A request body while its calls run. */
@@ -136,8 +136,11 @@ async function replyTo(
   { method, request, context }: Call,
   options: DispatchOptions,
 ): Promise<Reply> {
+  const { facts, turns } = options;
+  const { pendingBytes } = facts.admission;
   const outcome =
     obstacleTo(context) ?? (await outcomeOf(method, request.params, context, options));
+  if (facts.admission.pendingBytes > pendingBytes) turns.lengthenSlice();
   return { outcome, text: bounded(request, outcome, context) };
 }
 
@@ -148,13 +151,50 @@ const BUSY_MESSAGES: Readonly<Record<BusyReason, string>> = {
   stopping: "the network is busy, and the node stops",
 };
 
-/** Takes no turn, and creates no Error: under a flood most calls end here. */
-function busyReply({ request, context }: Call, reason: BusyReason, facts: NodeFacts): Reply {
+/** Counts so many refused payments, and returns their error. It takes no turn, and creates no Error. */
+function refusePayments(
+  calls: number,
+  reason: BusyReason,
+  context: BodyContext,
+  facts: NodeFacts,
+): RpcErrorObject {
   const retryAfterMs = Math.ceil(facts.admission.retryAfterMs());
-  const outcome = { error: busyError(BUSY_MESSAGES[reason], retryAfterMs) };
-  facts.paymentQueue.countRefusal(reason);
-  context.onBusy?.(retryAfterMs);
+  facts.paymentQueue.countRefusals(reason, calls);
+  context.onBusy?.(retryAfterMs, calls);
+  return busyError(BUSY_MESSAGES[reason], retryAfterMs);
+}
+
+function busyReply({ request, context }: Call, reason: BusyReason, facts: NodeFacts): Reply {
+  const outcome = { error: refusePayments(1, reason, context, facts) };
   return { outcome, text: bounded(request, outcome, context) };
+}
+
+/**
+ * The responses to the rest of a batch after a refusal, if those are all version 2 calls of one paying method. Under a
+ * flood most calls end here, so they share one serialized error.
+ */
+function refuseRest(
+  values: readonly unknown[],
+  context: BodyContext,
+  { facts, metrics }: DispatchOptions,
+): readonly string[] | undefined {
+  const reason = context.ticket.refusal;
+  const name = isFields(values[0]) ? values[0].method : undefined;
+  const method = typeof name === "string" ? methodNamed(name) : undefined;
+  if (reason === undefined || method?.skipsQueue === undefined) return undefined;
+  if (context.readsBatchesAsVersion1 === true) return undefined;
+  const ids: string[] = [];
+  for (const value of values) {
+    const request = readRequest(value);
+    const isAlike = !("reason" in request) && request.version === "2" && !request.isNotification;
+    if (!isAlike || request.method !== name) return undefined;
+    ids.push(JSON.stringify(request.id));
+  }
+  const error = JSON.stringify(refusePayments(ids.length, reason, context, facts));
+  metrics.count("rpc_requests_total", { method: method.name, result: "RPC_BUSY" }, ids.length);
+  const texts = ids.map((id) => `{"jsonrpc":"2.0","id":${id},"error":${error}}`);
+  context.buffer.add(texts.reduce((sum, text) => sum + text.length, 0));
+  return texts;
 }
 
 /** A call that cannot be judged runs at once, and reports its own error. */
@@ -235,12 +275,18 @@ async function batch(
   options: DispatchOptions,
 ): Promise<string | undefined> {
   const responses: string[] = [];
-  for (const value of values) {
+  for (const [index, value] of values.entries()) {
     if (context.signal.aborted) break;
+    const wasRefused = context.ticket.refusal !== undefined;
     const request = readRequest(value);
     const isOld = context.readsBatchesAsVersion1 === true && !("reason" in request);
     const text = await respond(isOld ? { ...request, version: "1" } : request, context, options);
     if (text !== undefined) responses.push(text);
+    if (wasRefused || context.ticket.refusal === undefined) continue;
+    const rest = refuseRest(values.slice(index + 1), context, options);
+    if (rest === undefined) continue;
+    responses.push(...rest);
+    break;
   }
   return responses.length === 0 ? undefined : `[${responses.join(",")}]`;
 }

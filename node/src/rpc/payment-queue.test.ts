@@ -137,6 +137,17 @@ it("lets a batch wait once, refuses its remaining payments, and runs its other c
   expect(admitted).toEqual([1]);
 });
 
+it("refuses the rest of a batch together, each with its own id, and counts every call", async () => {
+  const sent = connect("a").replies([1, 2, 3, 4].map(pay));
+  await block(1);
+  await pass(2_000);
+  const [admittedOne, refused, ...rest] = await sent;
+  expect(admittedOne).toHaveProperty("result");
+  expect(refused).toMatchObject({ id: 1, error: { data: { code: "RPC_BUSY" } } });
+  expect(rest).toEqual([2, 3].map((id) => ({ ...refused, id })));
+  expect(facts.paymentQueue.refused).toBe(3);
+});
+
 it("serves addresses in turn, and the connections of an address in turn", async () => {
   const sent = [connect("a").send(1, 2, 3), connect("a").send(11, 12), connect("b").send(21, 22)];
   await block(100);

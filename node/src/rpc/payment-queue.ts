@@ -101,10 +101,10 @@ export class PaymentQueue {
     this.#serveNext();
   }
 
-  /** Counts a call that got RPC_BUSY. */
-  countRefusal(reason: BusyReason): void {
-    this.#refused++;
-    this.#options.metrics.count("rpc_payments_refused_total", { reason });
+  /** Counts calls that got RPC_BUSY. */
+  countRefusals(reason: BusyReason, calls: number): void {
+    this.#refused += calls;
+    this.#options.metrics.count("rpc_payments_refused_total", { reason }, calls);
   }
 
   #join(ticket: Ticket): void {

@@ -43,10 +43,12 @@ export function parseKeepingIds(text: string): { readonly value: unknown } | und
   return { value };
 }
 
+/** JavaScript writes these back unchanged, and faster than a raw number. */
+const EXACT_INTEGER = /^(0|[1-9]\d{0,14})$/;
 const NUMBER_AFTER = /\s*:\s*(-?\d[\d.eE+-]*)/y;
 
 /**
- * Each request's numeric id, by the request's index; undefined if there are too many values. It
+ * Each numeric id that needs its digits kept, by the request's index; undefined if there are too many values. It
  * recognizes only strings, brackets and commas, which is enough for valid JSON. For invalid JSON
  * the result is meaningless and unused.
  */
@@ -61,7 +63,8 @@ function numberIds(text: string): ReadonlyMap<number, string> | undefined {
         NUMBER_AFTER.lastIndex = end + 1;
         const isId = depth === depthOfRequests && end === at + 3 && text.startsWith("id", at + 1);
         const id = isId ? NUMBER_AFTER.exec(text)?.[1] : undefined;
-        if (id !== undefined) ids.set(request, id);
+        if (id !== undefined && !EXACT_INTEGER.test(id)) ids.set(request, id);
+        else if (isId) ids.delete(request);
         at = end;
         break;
       }

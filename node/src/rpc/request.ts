@@ -26,7 +26,7 @@ export interface NoRequest {
 }
 
 /**
- * A plain number occurs if the "id" key was written with escapes, so its digits were not preserved.
+ * A plain number is a short integer, or its "id" key was written with escapes.
  */
 const isId = (id: unknown): id is RequestId =>
   id === null || typeof id === "string" || typeof id === "number" || JSON.isRawJSON(id);

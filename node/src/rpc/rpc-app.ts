@@ -129,8 +129,8 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
       buffer: share,
       readsBatchesAsVersion1:
         request.headers["user-agent"]?.startsWith(AUTH_SERVICE_PROXY) === true,
-      onBusy: (retryAfterMs) => {
-        busy.calls++;
+      onBusy: (retryAfterMs, calls) => {
+        busy.calls += calls;
         busy.retryAfterMs = retryAfterMs;
       },
     };
