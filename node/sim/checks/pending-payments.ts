@@ -18,9 +18,10 @@ import type { Coverage } from "./coverage.ts";
 const FORWARD_BLOCKS = 3;
 /** A payment that this many blocks have left out must be announced, within ANNOUNCE_MS and 1 ms per pair of nodes. */
 const OVERDUE_BLOCKS = 5;
+/** A block with payments may be full, and then counts as this part of one. */
+const LOADED_BLOCK_WEIGHT = 1 / 4;
 const ANNOUNCE_MS = 300;
 const WINDOW_BLOCKS = 2;
-const LEAST_WINDOW_BYTES = 2_048;
 /** A window for its clients, two for the validators together, and one for the equal shares that each is granted. */
 const POOL_WINDOWS = 4;
 /** No payment counts as smaller than this. */
@@ -36,7 +37,7 @@ interface Admitted {
   isAnnounced: boolean;
   /** The node has had all of its links since the admission. Otherwise it may have had nobody to send to. */
   isLinked: boolean;
-  /** Blocks of its node that left it out: all, and those since the node last forwarded it. */
+  /** Blocks of its node that left it out: all by their weight, and those since the node last forwarded it. */
   missedBlocks: number;
   unsentBlocks: number;
 }
@@ -113,7 +114,8 @@ export class PendingPayments {
   signs(machine: Machine, height: Height): void {
     this.#signedHeights.set(machine, height);
     const heldBytes = machine.node?.mempool.sizeBytes ?? 0;
-    const shareBytes = LEAST_WINDOW_BYTES + this.#largestBytes;
+    // Each sender may exceed its share by one payment, and one more may outbid the window.
+    const shareBytes = 2 * this.#largestBytes;
     const mostBytes =
       POOL_WINDOWS * this.#windowBytes + this.#options.chain.set.length * shareBytes;
     if (heldBytes > mostBytes) this.#report(machine, "mempool", `holds ${heldBytes} bytes`);
@@ -132,7 +134,7 @@ export class PendingPayments {
   }
 
   /** Follows `decided`, for each honest node. */
-  commits(machine: Machine, { header }: Block, nowMs: number): void {
+  commits(machine: Machine, { header, transactions }: Block, nowMs: number): void {
     if (!this.isWatching) return;
     const { chain } = this.#options;
     const ownKey = chain.set[machine.options.index]?.publicKey ?? new Uint8Array(0);
@@ -143,12 +145,12 @@ export class PendingPayments {
       machine.peers.every(({ version }) => version >= 4);
     const dueMs = nowMs + ANNOUNCE_MS + chain.set.length ** 2;
     for (const [position, payment] of this.#of(machine).entries()) {
-      payment.missedBlocks++;
+      payment.missedBlocks += transactions.length === 0 ? 1 : LOADED_BLOCK_WEIGHT;
       payment.unsentBlocks = couldForward && position === 0 ? payment.unsentBlocks + 1 : 0;
       if (!payment.isLinked || payment.isAnnounced) continue;
       if (payment.unsentBlocks >= FORWARD_BLOCKS)
         this.#report(machine, "forwarding", `keeps ${payment.txid} to itself at ${header.height}`);
-      if (payment.missedBlocks === OVERDUE_BLOCKS)
+      if (payment.missedBlocks >= OVERDUE_BLOCKS && !this.#overdue.has(payment.witnessId))
         this.#overdue.set(payment.witnessId, { payment, dueMs });
     }
     for (const overdue of this.#overdue.values())

@@ -71,6 +71,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const scheduler = new InboundScheduler({
     ...shared,
     inbound,
+    flow,
     requests: shared.outbound.requests,
   });
   const effects = new Effects({

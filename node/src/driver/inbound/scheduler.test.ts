@@ -19,6 +19,7 @@ const PEER: Peer = {
 function charged(frame: Uint8Array, isAsked = false) {
   const charges: Penalty[] = [];
   const order = new InboundScheduler({
+    flow: { isUrgent: () => false },
     clock: new VirtualClock(),
     voters: { has: () => false },
     requests: { answered: () => isAsked },
@@ -48,6 +49,7 @@ it.each([true, false])(
     const clock = new VirtualClock();
     const handled: string[] = [];
     const order = new InboundScheduler({
+      flow: { isUrgent: () => false },
       clock,
       voters: { has: ({ id }) => isVoter && id === "other" },
       requests: { answered: () => false },

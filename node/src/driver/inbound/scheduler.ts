@@ -1,5 +1,6 @@
 // Decides when each frame is handled (docs/adr/0023):
-// 1. At once: consensus messages from validators, and responses to this node's requests.
+// 1. At once: consensus messages from validators, what they forward for this node's block, and responses to this
+// node's requests.
 // 2. In the validators' lane: their other work, such as transactions and blocks.
 // 3. In the untrusted lane: everything else. The transport keeps that account (docs/adr/0019), because it also
 // measures what these frames cost before they arrive here.
@@ -13,6 +14,7 @@ import { UntrustedSampler } from "../gossip/untrusted-messages.ts";
 import { isResponse, type OpenRequests } from "../peers/open-requests.ts";
 import type { Penalize } from "../peers/penalties.ts";
 import { IS_OF_VOTERS, type VoterLinks } from "../peers/voter-links.ts";
+import type { TxFlow } from "../transactions/tx-flow.ts";
 import type { Inbound } from "./inbound.ts";
 import { WorkLane, type WorkShare } from "./work-lane.ts";
 
@@ -54,6 +56,7 @@ export interface InboundSchedulerOptions {
   readonly voters: Pick<VoterLinks, "has">;
   readonly requests: Pick<OpenRequests, "answered">;
   readonly transport: Pick<Transport, "workWaitMs" | "worked">;
+  readonly flow: Pick<TxFlow, "isUrgent">;
   readonly penalize: Penalize;
   readonly metrics: Metrics;
   readonly inbound: Pick<Inbound, "dispatch">;
@@ -95,6 +98,9 @@ export class InboundScheduler {
       else this.#drop(peer, frame, "notValidator");
     } else if (isResponse(type) && !this.#options.requests.answered(peer.id, type)) {
       this.#drop(peer, frame, "unsolicited");
+    } else if (type === "forwardedTxs" && this.#options.flow.isUrgent(peer.id, frame.length)) {
+      const work = this.#options.inbound.dispatch(peer, frame);
+      while (work?.() !== undefined);
     } else if (MAY_WAIT.has(type) || (!isVoter && !isResponse(type))) {
       this.#enqueue(peer, frame);
     } else {

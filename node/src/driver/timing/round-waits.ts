@@ -18,7 +18,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { allToAllMs } from "../peers/all-to-all.ts";
+import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { isLarge, isLargeSize } from "./large-blocks.ts";
@@ -194,14 +194,16 @@ export class RoundWaits implements Feature<"proposing"> {
   #deadlineMs(current: CurrentRound, step: Step, wait: Wait): number {
     const { core, adaptive } = this.#options;
     const isBusy = adaptive && this.#hasLargeBlock(current);
+    // A large set that gives up on a slow round goes back to the mesh, which makes the next round slower still.
+    const busyMs = isBusy ? Math.max(MAX_PROPOSE_MS, quietMs(core.context.validators)) : 0;
     if (step === "prevote" || step === "precommit")
-      return isBusy ? wait.startedAtMs + MAX_VOTE_MS : -Infinity;
+      return isBusy ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2) : -Infinity;
     if (core.step === "propose") {
-      const proposeMs = Math.max(core.proposeMs, isBusy ? MAX_PROPOSE_MS : 0);
+      const proposeMs = Math.max(core.proposeMs, busyMs);
       const proposalAtMs = Math.max(current.enteredAtMs + proposeMs, this.#idleUntilMs(current));
       return step === "propose" ? proposalAtMs : proposalAtMs + this.#votesMs(current.round);
     }
-    return current.votedAtMs + Math.max(this.#votesMs(current.round), isBusy ? MAX_PROPOSE_MS : 0);
+    return current.votedAtMs + Math.max(this.#votesMs(current.round), busyMs);
   }
 
   /** How long after its last vote this node waits for a quorum before it rebroadcasts. */

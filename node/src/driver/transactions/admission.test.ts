@@ -21,7 +21,15 @@ function node() {
   const add = (admittedHeight: number, rate = 1, source: Source = "clients", peerId?: string) => {
     const fee = BigInt(Math.ceil(rate * TX_BYTES));
     const entry = { sizeBytes: TX_BYTES, fee, admittedHeight } as MempoolEntry;
-    backlog.add({ entry, source, peerId, admittedAtMs: 0, isAnnounced: false, forHeight: 0 });
+    backlog.add({
+      entry,
+      source,
+      peerId,
+      admittedAtMs: 0,
+      passedBlocks: 0,
+      isAnnounced: false,
+      forHeight: 0,
+    });
   };
   const fill = (height: number): void => {
     while (window.isOpen()) add(height);

@@ -12,7 +12,6 @@ import type { BlockTarget } from "./block-target.ts";
 import type { DriverPool } from "./waiting-transactions.ts";
 
 const WINDOW_BLOCKS = 2;
-const MIN_WINDOW_BYTES = 2 * 1024;
 /** A mean wait of more blocks than this, from admission to finality, shrinks the window. */
 const LATE_BLOCKS = 2.75;
 /** The window then grows by this factor with each block, and faster after a block that left nothing pending. */
@@ -64,7 +63,8 @@ export class AdmissionWindow implements Admission {
 
   get windowBytes(): number {
     const bytes = WINDOW_BLOCKS * this.#scale * this.#shareBytes();
-    return Math.max(MIN_WINDOW_BYTES, Math.round(bytes));
+    // An empty window is always open for one transaction.
+    return Math.max(1, Math.round(bytes));
   }
 
   get pendingBytes(): number {
@@ -99,9 +99,7 @@ export class AdmissionWindow implements Admission {
     const { backlog, target } = this.#options;
     const isValidator = source === "validators";
     const limitBytes = isValidator ? VALIDATORS_BLOCKS * target.bytes : this.windowBytes;
-    const shareBytes = isValidator
-      ? Math.max(MIN_WINDOW_BYTES, WINDOW_BLOCKS * this.#equalBytes())
-      : limitBytes / senders;
+    const shareBytes = isValidator ? WINDOW_BLOCKS * this.#equalBytes() : limitBytes / senders;
     const freeBytes = (limitBytes - backlog.bytesOf(source)) / senders;
     return Math.max(0, freeBytes, shareBytes - backlog.bytesOfPeer(peerId));
   }

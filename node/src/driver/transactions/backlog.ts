@@ -14,6 +14,8 @@ export interface Pending {
   /** Undefined for a client's. */
   readonly peerId: string | undefined;
   readonly admittedAtMs: number;
+  /** The weighted count of blocks at its admission, from which it becomes overdue. */
+  readonly passedBlocks: number;
   /** Whether this node has announced it by gossip. */
   isAnnounced: boolean;
   /** The height whose leader it was last forwarded to; 0 while it has to be forwarded. */

@@ -10,15 +10,18 @@ import type { Height, Round } from "@timecoin/protocol/types/chain";
 import type { Clock } from "../../ports.ts";
 
 /** Divided by the number of validators, as they may all share a few cores. */
-const INITIAL_BYTES = 1024 * 1024;
-const MIN_BYTES = 16 * 1024;
+const INITIAL_BYTES = 512 * 1024;
+const MIN_BYTES = 8 * 1024;
 /** The time of a block up to this size counts as the fixed cost of a height. */
-const SMALL_BYTES = MIN_BYTES * 1.25;
+const SMALL_BYTES = 2 * MIN_BYTES;
 /** The fixed cost is the least of this many samples, so that slow leaders cannot raise it. */
 const FIXED_COST_SAMPLES = 8;
-const MIN_BUDGET_MS = 1_000;
-/** Up to this budget, transactions get three quarters of a height's time. Beyond it they get half. */
+/** The least time that a height has for transactions, beyond its fixed cost. */
+const LOAD_MS = 1_000;
+/** Up to this budget, transactions get three quarters of a height's time. */
 const LONG_BUDGET_MS = 2_000;
+/** The windows follow the targets of other nodes. With this margin a leader rarely leaves a payment out. */
+const LEADER_MARGIN = 1.75;
 /** A payment with one input and two outputs. */
 export const PAYMENT_BYTES = 210;
 
@@ -57,8 +60,8 @@ export class BlockTarget {
   /** How long a height with a block of the target's size should take. */
   get budgetMs(): number {
     const fixedMs = this.#fixedCostsMs.length === 0 ? 0 : Math.min(...this.#fixedCostsMs);
-    const scaledMs = Math.max(2 * fixedMs, Math.min(4 * fixedMs, LONG_BUDGET_MS));
-    return Math.max(MIN_BUDGET_MS, this.#options.pacing.minBlockMs, scaledMs);
+    const scaledMs = Math.min(4 * fixedMs, LONG_BUDGET_MS);
+    return Math.max(fixedMs + LOAD_MS, scaledMs, this.#options.pacing.minBlockMs);
   }
 
   /** How long the next height is expected to take while transactions are pending. */
@@ -68,7 +71,7 @@ export class BlockTarget {
 
   /** The size for a new block. Round 1 usually follows a dead leader; later rounds may have failed by their size. */
   bytesIn(round: Round): number {
-    return this.bytes / 2 ** Math.max(0, round - 1);
+    return (LEADER_MARGIN * this.bytes) / 2 ** Math.max(0, round - 1);
   }
 
   entered(height: Height, round: Round): void {

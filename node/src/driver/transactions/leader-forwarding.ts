@@ -4,13 +4,15 @@
 // Bounds: a leader gets at most MAX_WINDOWS admission windows for a height, and nothing while its link is congested.
 // Between consensus events, at most BATCHES_PER_HEIGHT batches leave in a height.
 
+import type { Message } from "@timecoin/protocol/codec/frames";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { identify } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Height, Transaction } from "@timecoin/protocol/types/chain";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
-import type { Clock, Timer, Transport } from "../../ports.ts";
+import type { MempoolEntry } from "../../mempool/rate-order.ts";
+import type { Clock, Peer, Timer, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook, PeerState } from "../peers/peer-book.ts";
@@ -39,8 +41,6 @@ export interface LeaderForwardingOptions {
   readonly admission: Pick<Admission, "windowBytes">;
   readonly backlog: Pick<Backlog, "records">;
   readonly target: Pick<BlockTarget, "heightMs">;
-  /** Spreads a transaction by gossip instead. */
-  readonly announce: (pending: Pending) => void;
 }
 
 const isDue = ({ source, forHeight }: Pending): boolean =>
@@ -82,7 +82,7 @@ export class LeaderForwarding {
 
   /** Sends what has to be forwarded, to the leader of `height`. */
   flush(height: Height = this.#comingHeight()): void {
-    const { transport, clock, announce } = this.#options;
+    const { transport, clock } = this.#options;
     this.stop();
     const due = this.#dueFor(height);
     if (due.length === 0) return;
@@ -90,9 +90,7 @@ export class LeaderForwarding {
     if (leader !== undefined && transport.queuedBytes(leader.id) > CONGESTED_BYTES) return;
     for (const pending of due) pending.forHeight = height;
     this.#sentAtMs = clock.monotonicMs();
-    if (leader === undefined) return;
-    if (leader.version >= FORWARDING_VERSION) this.#send(leader.id, due);
-    else for (const pending of due) announce(pending);
+    if (leader !== undefined) this.#send(leader, due);
   }
 
   stop(): void {
@@ -141,19 +139,25 @@ export class LeaderForwarding {
     return undefined;
   }
 
-  #send(peerId: string, due: readonly Pending[]): void {
-    const { outbound } = this.#options;
-    let transactions: Transaction[] = [];
+  #send(leader: Peer, due: readonly Pending[]): void {
+    let batch: MempoolEntry[] = [];
     let sizeBytes = 0;
     for (const { entry } of due) {
-      if (transactions.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
-        outbound.to(peerId, { type: "forwardedTxs", transactions });
-        transactions = [];
+      if (batch.length === MAX_TX_IDS || sizeBytes >= FRAME_BYTES) {
+        this.#options.outbound.to(leader.id, messageFor(leader, batch));
+        batch = [];
         sizeBytes = 0;
       }
-      transactions.push(entry.tx);
+      batch.push(entry);
       sizeBytes += entry.sizeBytes;
     }
-    outbound.to(peerId, { type: "forwardedTxs", transactions });
+    this.#options.outbound.to(leader.id, messageFor(leader, batch));
   }
+}
+
+/** An older leader gets the ids, and requests the transactions. */
+function messageFor({ version }: Peer, batch: readonly MempoolEntry[]): Message {
+  return version >= FORWARDING_VERSION
+    ? { type: "forwardedTxs", transactions: batch.map(({ tx }) => tx) }
+    : { type: "txIds", witnessIds: batch.map(({ witnessId }) => witnessId) };
 }

@@ -104,6 +104,22 @@ describe("under a flood", () => {
   });
 });
 
+it("gossip shows a single payment on an idle chain at every node, but not a burst", () => {
+  const { network, payments } = scene({
+    parameters: { minBlockMs: 5_000, emptyBlockIntervalMs: 30_000 },
+  });
+  const sizes = () => network.nodes.map(({ node }) => node.mempool.size).toSorted((a, b) => a - b);
+  const submit = (some: readonly Transaction[]): void => {
+    for (const tx of some) network.at(0).node.driver.submit(tx);
+    network.run(500);
+  };
+  submit(payments.slice(0, 1));
+  expect(sizes()).toEqual(Array(7).fill(1));
+  submit(payments.slice(1, 100));
+  expect(sizes().slice(0, 5)).toEqual(Array(5).fill(10));
+  expect(sizes().at(-1)).toBe(100);
+});
+
 it("a halted chain closes the window, and spreads what is pending to every node", () => {
   const { network, payments } = scene();
   for (const index of [4, 5, 6]) network.at(index).crash();

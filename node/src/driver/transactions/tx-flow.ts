@@ -2,7 +2,7 @@
 //
 // A validator forwards what enters the network there to the coming leader. Gossip, which reaches every node, is used
 // - while the chain is nearly idle, so that any node can show the transaction as pending;
-// - by nodes that are not validators, and for what arrived by gossip from a validator;
+// - by nodes that are not validators;
 // - for overdue transactions, so that censoring leaders and missing links only delay them.
 
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
@@ -12,6 +12,7 @@ import type { Input } from "../../consensus/api.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Metrics } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
+import { allToAllMs } from "../peers/all-to-all.ts";
 import { AdmissionWindow } from "./admission.ts";
 import { Backlog, type Pending } from "./backlog.ts";
 import { BlockTarget, type BlockTargetOptions, PAYMENT_BYTES } from "./block-target.ts";
@@ -21,8 +22,14 @@ import type { DriverPool } from "./waiting-transactions.ts";
 
 /** The chain is busy if the last block has this many transactions. */
 const BUSY_TXS = 8;
-/** A transaction is overdue after this many blocks, or this many time budgets of a block. */
+/** Otherwise it is nearly idle while the pending transactions, times the validators, are at most this many. */
+const IDLE_COPIES = 64;
+/** A transaction is overdue if this many blocks have passed it over, or if none has come in the time of as many. */
 const OVERDUE_BLOCKS = 4;
+/** A block of half the target or more counts as this part of one. Gossip would only add to the load of a full chain. */
+const FULL_BLOCK_WEIGHT = 1 / 4;
+/** Bounds the time for which one frame holds up consensus. */
+const MAX_URGENT_FRAME_BYTES = 64 * 1024;
 
 /** How a transaction reached this node. */
 export type Arrival =
@@ -30,7 +37,7 @@ export type Arrival =
   | { readonly by: "gossip" | "forwarding"; readonly peerId: string };
 
 export type TxFlowOptions = Omit<BlockTargetOptions, "params"> &
-  Omit<LeaderForwardingOptions, "admission" | "backlog" | "target" | "announce"> &
+  Omit<LeaderForwardingOptions, "admission" | "backlog" | "target"> &
   TxAnnouncementsOptions & {
     readonly chain: ChainState;
     readonly pool: DriverPool;
@@ -46,7 +53,12 @@ export class TxFlow {
   readonly #backlog = new Backlog();
   readonly #announcements: TxAnnouncements;
   readonly #forwarding: LeaderForwarding;
+  /** By peer, until the next commit. */
+  readonly #urgentBytesLeft = new Map<string, number>();
   #isBusy = false;
+  /** Blocks so far, by their weight. */
+  #passedBlocks = 0;
+  #committedAtMs = -Infinity;
   #announcedAgainAtMs = -Infinity;
 
   constructor(options: TxFlowOptions) {
@@ -56,11 +68,7 @@ export class TxFlow {
     const parts = { ...options, target: this.target, backlog: this.#backlog };
     this.admission = new AdmissionWindow(parts);
     this.#announcements = new TxAnnouncements(options);
-    this.#forwarding = new LeaderForwarding({
-      ...parts,
-      admission: this.admission,
-      announce: (pending) => this.#announceOnce(pending),
-    });
+    this.#forwarding = new LeaderForwarding({ ...parts, admission: this.admission });
     this.#measure();
   }
 
@@ -93,8 +101,20 @@ export class TxFlow {
     return admission.capacityOf(peerId, "validators", 1) > 0 || admission.outbids(tx, "validators");
   }
 
+  /**
+   * Whether a frame of forwarded transactions is handled at once. Deferred, they would miss this leader's block. Each
+   * validator may use that up to its capacity once in a height, whatever its frames hold.
+   */
+  isUrgent(peerId: string, sizeBytes: number): boolean {
+    if (this.#sourceOf(peerId) !== "validators") return false;
+    const leftBytes =
+      this.#urgentBytesLeft.get(peerId) ?? this.admission.capacityOf(peerId, "validators", 1);
+    this.#urgentBytesLeft.set(peerId, leftBytes - sizeBytes);
+    return leftBytes > 0 && sizeBytes <= MAX_URGENT_FRAME_BYTES;
+  }
+
   admitted(entry: MempoolEntry, arrival: Arrival): void {
-    const { chain, clock, pool, onAdmitted } = this.#options;
+    const { clock, onAdmitted } = this.#options;
     const peerId = arrival.by === "rpc" ? undefined : arrival.peerId;
     const source = peerId === undefined ? "clients" : this.#sourceOf(peerId);
     const admittedAtMs = clock.monotonicMs();
@@ -103,18 +123,15 @@ export class TxFlow {
       source,
       peerId,
       admittedAtMs,
+      passedBlocks: this.#passedBlocks,
       isAnnounced: false,
       forHeight: 0,
     };
     this.#backlog.add(pending);
-    if (source === "validators") {
-      if (arrival.by === "gossip") this.#announceOnce(pending);
-    } else if (chain.selfIndex === undefined) {
+    const isValidator = this.#isValidator();
+    if (isValidator && source !== "validators") this.#forwarding.schedule();
+    if (!isValidator || (arrival.by !== "forwarding" && this.#isIdle()))
       this.#announceOnce(pending);
-    } else {
-      this.#forwarding.schedule();
-      if (!this.#isBusy && pool.size <= BUSY_TXS) this.#announceOnce(pending);
-    }
     onAdmitted();
   }
 
@@ -133,19 +150,25 @@ export class TxFlow {
   committed({ block: { transactions }, certificate: { height, round } }: CertifiedBlock): void {
     const txBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
     const own = this.#sweep().filter(({ source }) => source !== "validators");
+    this.#urgentBytesLeft.clear();
     this.#isBusy = transactions.length >= BUSY_TXS;
     this.target.committed({ height, round, txs: transactions.length, txBytes });
     this.admission.committed(height, txBytes, own);
     if (this.#isValidator()) this.#forwarding.committed(height);
-    this.#announcePassedOver(height);
+    this.#passedBlocks += 2 * txBytes < this.target.bytes ? 1 : FULL_BLOCK_WEIGHT;
+    this.#committedAtMs = this.#options.clock.monotonicMs();
+    this.#announcePassedOver();
     this.#measure();
   }
 
   /** Announces what is overdue although no block has passed it over: the chain may be halted, or waiting idly. */
   onTick(): void {
-    const { clock, pool } = this.#options;
+    const { chain, clock, pool } = this.#options;
     if (this.#backlog.records.length > pool.size) this.#sweep();
-    const dueAtMs = clock.monotonicMs() - OVERDUE_BLOCKS * this.target.budgetMs;
+    const { budgetMs, heightMs } = this.target;
+    const blockMs = Math.max(budgetMs, heightMs, allToAllMs(chain.validators));
+    const dueAtMs = clock.monotonicMs() - OVERDUE_BLOCKS * blockMs;
+    if (this.#committedAtMs > dueAtMs) return;
     for (const pending of this.#backlog.records) {
       if (pending.admittedAtMs > dueAtMs) break;
       this.#announceOnce(pending);
@@ -158,12 +181,12 @@ export class TxFlow {
   }
 
   /** The oldest first, and repeatedly: a peer with a full window or mempool may have dropped them. */
-  #announcePassedOver(height: number): void {
+  #announcePassedOver(): void {
     const nowMs = this.#options.clock.monotonicMs();
     const isAgain = nowMs - this.#announcedAgainAtMs >= 2 * this.target.budgetMs;
     let again = isAgain ? MAX_TX_IDS : 0;
     for (const pending of this.#backlog.records) {
-      if (pending.entry.admittedHeight > height - OVERDUE_BLOCKS) break;
+      if (pending.passedBlocks > this.#passedBlocks - OVERDUE_BLOCKS) break;
       if (pending.isAnnounced && again-- > 0) {
         this.#announcements.add(pending.entry.id);
         this.#announcedAgainAtMs = nowMs;
@@ -179,6 +202,11 @@ export class TxFlow {
 
   #sweep(): readonly Pending[] {
     return this.#backlog.sweep((entry) => this.#options.pool.get(entry.id) === entry);
+  }
+
+  #isIdle(): boolean {
+    const { chain, pool } = this.#options;
+    return !this.#isBusy && pool.size <= Math.ceil(IDLE_COPIES / chain.validators.length);
   }
 
   #isValidator(): boolean {
