@@ -25,6 +25,7 @@ import {
   ValidatorSetSchema,
 } from "./schemas.ts";
 
+/** @public `@timecoin/node/codec/chain` exports it. */
 export { bodyWithin } from "./transaction.ts";
 
 export type BlockWire = ValueOf<typeof BlockSchema>;
