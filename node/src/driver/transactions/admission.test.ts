@@ -27,6 +27,7 @@ function node() {
       peerId,
       admittedAtMs: 0,
       passedBlocks: 0,
+      isOutbidding: false,
       isAnnounced: false,
       forHeight: 0,
     });

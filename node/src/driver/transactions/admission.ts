@@ -85,9 +85,13 @@ export class AdmissionWindow implements Admission {
 
   /** Also true if the transaction has no price, because the mempool would refuse it. */
   outbids(tx: Transaction, source: Source): boolean {
-    const { pool, backlog } = this.#options;
-    const rate = pool.feeRateOf(tx);
-    return rate === undefined || rate >= OUTBID_FACTOR * backlog.feeRateOf(source);
+    const rate = this.#options.pool.feeRateOf(tx);
+    return rate === undefined || this.isOutbidding(rate, source);
+  }
+
+  /** @param rate in satoshi per byte. */
+  isOutbidding(rate: number, source: Source): boolean {
+    return rate >= OUTBID_FACTOR * this.#options.backlog.feeRateOf(source);
   }
 
   /**
@@ -107,10 +111,11 @@ export class AdmissionWindow implements Admission {
   /** @param own the transactions that entered the network here and left the mempool with this block. */
   committed(height: Height, txBytes: number, own: readonly Pending[]): void {
     let bytes = 0;
-    let waitedBlocks = 0;
-    for (const { entry } of own) {
+    // Only the clients' wait counts, so that untrusted peers cannot shrink their window.
+    let blocksOverLimit = 0;
+    for (const { entry, source } of own) {
       bytes += entry.sizeBytes;
-      waitedBlocks += height - entry.admittedHeight;
+      if (source === "clients") blocksOverLimit += height - entry.admittedHeight - LATE_BLOCKS;
     }
     const { backlog } = this.#options;
     const leftBytes = backlog.bytesOf("clients") + backlog.bytesOf("untrusted");
@@ -121,7 +126,7 @@ export class AdmissionWindow implements Admission {
       this.#ownBytes = (this.#ownBytes + bytes) / 2;
     }
     if (leftBytes === 0) this.#scale = Math.min(1, this.#scale * IDLE_REGROWTH);
-    else if (wasFull && txBytes > 0 && waitedBlocks > LATE_BLOCKS * own.length)
+    else if (wasFull && txBytes > 0 && blocksOverLimit > 0)
       this.#scale = Math.min(this.#scale, this.#ownBytes / this.#shareBytes());
     else if (own.length > 0) this.#scale = Math.min(1, this.#scale * REGROWTH);
   }

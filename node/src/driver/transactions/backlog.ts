@@ -16,6 +16,8 @@ export interface Pending {
   readonly admittedAtMs: number;
   /** The weighted count of blocks at its admission, from which it becomes overdue. */
   readonly passedBlocks: number;
+  /** It paid more than the others of its source, enough to pass a closed window. */
+  readonly isOutbidding: boolean;
   /** Whether this node has announced it by gossip. */
   isAnnounced: boolean;
   /** The height whose leader it was last forwarded to; 0 while it has to be forwarded. */

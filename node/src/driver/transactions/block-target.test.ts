@@ -71,6 +71,12 @@ describe("the block target", () => {
     expect(target.budgetMs).toBeCloseTo(1_020, 0);
   });
 
+  it("takes neither its budget nor its forecast from one outage", () => {
+    const { run, target } = chain(600_000, 2);
+    run(1, 0);
+    expect([target.budgetMs, target.heightMs]).toEqual([1_000, 3_000]);
+  });
+
   it("stays within the ledger's limits, and shrinks from round 2 on", () => {
     const [fast, few] = [chain(1, 0), chain(1, 0, { maxBlockTxs: 10 })];
     for (const { run } of [fast, few]) run(20);

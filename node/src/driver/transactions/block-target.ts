@@ -16,6 +16,10 @@ const MIN_BYTES = 8 * 1024;
 const SMALL_BYTES = 2 * MIN_BYTES;
 /** The fixed cost is the least of this many samples, so that slow leaders cannot raise it. */
 const FIXED_COST_SAMPLES = 8;
+const MIN_FIXED_COST_SAMPLES = 3;
+const MAX_FIXED_COST_MS = 5_000;
+/** A longer height was an outage, and predicts nothing. */
+const MAX_HEIGHT_BUDGETS = 3;
 /** The least time that a height has for transactions, beyond its fixed cost. */
 const LOAD_MS = 1_000;
 /** Up to this budget, transactions get three quarters of a height's time. */
@@ -59,7 +63,8 @@ export class BlockTarget {
 
   /** How long a height with a block of the target's size should take. */
   get budgetMs(): number {
-    const fixedMs = this.#fixedCostsMs.length === 0 ? 0 : Math.min(...this.#fixedCostsMs);
+    const isMeasured = this.#fixedCostsMs.length >= MIN_FIXED_COST_SAMPLES;
+    const fixedMs = isMeasured ? Math.min(MAX_FIXED_COST_MS, ...this.#fixedCostsMs) : 0;
     const scaledMs = Math.min(4 * fixedMs, LONG_BUDGET_MS);
     return Math.max(fixedMs + LOAD_MS, scaledMs, this.#options.pacing.minBlockMs);
   }
@@ -83,7 +88,7 @@ export class BlockTarget {
     // A block from catch-up was not timed here.
     if (height !== this.#entered.height || round !== this.#entered.round) return;
     const tookMs = Math.max(1, this.#options.clock.monotonicMs() - this.#entered.atMs);
-    this.#heightMs = tookMs;
+    this.#heightMs = Math.min(tookMs, MAX_HEIGHT_BUDGETS * this.budgetMs);
     if (txBytes <= SMALL_BYTES)
       this.#fixedCostsMs = [...this.#fixedCostsMs, tookMs].slice(-FIXED_COST_SAMPLES);
     const fitsBytes = (txBytes * this.budgetMs) / tookMs;

@@ -1,7 +1,7 @@
 // Sends the transactions that entered the network at this validator to the coming leader, and again to the next one
 // whenever a block leaves them out (docs/reference/protocol.md#transactions-between-nodes).
 //
-// Bounds: a leader gets at most MAX_WINDOWS admission windows for a height, and nothing while its link is congested.
+// Bounds: a leader gets at most MAX_WINDOWS admission windows of each source for a height, and nothing while its link is congested.
 // Between consensus events, at most BATCHES_PER_HEIGHT batches leave in a height.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
@@ -24,7 +24,7 @@ const FORWARDING_VERSION = 4;
 /** Long enough to admit a client's batch, so that it is sent as one frame. */
 const AT_ONCE_MS = 2;
 const BATCHES_PER_HEIGHT = 4;
-/** One for clients, and one for untrusted peers or higher fees. */
+/** For each source. More than one is pending only after the window has shrunk, or after a restart. */
 const MAX_WINDOWS = 2;
 /** A vote on the same link waits for the frame that is being written. */
 const FRAME_BYTES = 32 * 1024;
@@ -98,15 +98,16 @@ export class LeaderForwarding {
     this.#timer = undefined;
   }
 
-  /** The oldest first, as far as the leader of `height` may still get any. */
+  /** The oldest of each source, as far as the leader of `height` may still get any, and those with a higher fee. */
   #dueFor(height: Height): readonly Pending[] {
     const { backlog, admission } = this.#options;
     const due: Pending[] = [];
-    let freeBytes = MAX_WINDOWS * admission.windowBytes;
+    const mostBytes = MAX_WINDOWS * admission.windowBytes;
+    const usedBytes = { clients: 0, untrusted: 0, validators: 0 };
     for (const pending of backlog.records) {
-      if (freeBytes <= 0) break;
-      if (isDue(pending)) due.push(pending);
-      if (isDue(pending) || pending.forHeight === height) freeBytes -= pending.entry.sizeBytes;
+      const { source, entry, forHeight, isOutbidding } = pending;
+      if (isDue(pending) && (isOutbidding || usedBytes[source] < mostBytes)) due.push(pending);
+      if (isDue(pending) || forHeight === height) usedBytes[source] += entry.sizeBytes;
     }
     return due;
   }

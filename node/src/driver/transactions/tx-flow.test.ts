@@ -67,6 +67,16 @@ describe("under a flood", () => {
     expect(Math.max(...flood(world, [world.network.at(7)]))).toBeLessThanOrEqual(6);
   });
 
+  it("a higher fee overtakes a backlog of many windows", () => {
+    const { network, payments } = scene();
+    const entry = network.at(0);
+    const urgent = network.payment(199, 0, 200_000n);
+    const before = entry.height;
+    for (const tx of [...payments.slice(0, 199), urgent]) entry.node.driver.submit(tx);
+    network.until("it is final", () => heightOf(entry, urgent) !== undefined);
+    expect(entry.height - before).toBeLessThanOrEqual(2);
+  });
+
   it("dead leaders are left out", () => {
     const world = scene();
     for (const index of [5, 6]) world.network.at(index).crash();

@@ -113,6 +113,11 @@ export class TxFlow {
     return leftBytes > 0 && sizeBytes <= MAX_URGENT_FRAME_BYTES;
   }
 
+  /** A validator has forwarded a transaction that was refused. Its further frames of this height wait for their turn. */
+  refusedForwarded(peerId: string): void {
+    this.#urgentBytesLeft.set(peerId, 0);
+  }
+
   admitted(entry: MempoolEntry, arrival: Arrival): void {
     const { clock, onAdmitted } = this.#options;
     const peerId = arrival.by === "rpc" ? undefined : arrival.peerId;
@@ -124,6 +129,7 @@ export class TxFlow {
       peerId,
       admittedAtMs,
       passedBlocks: this.#passedBlocks,
+      isOutbidding: this.admission.isOutbidding(entry.rate, source),
       isAnnounced: false,
       forHeight: 0,
     };

@@ -92,10 +92,12 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   };
   const metrics = new RecordedMetrics();
   const arrivals: Arrival[] = [];
+  const refusedFrom = new Set<string>();
   const flow = {
     admitted: (_entry: MempoolEntry, arrival: Arrival) => void arrivals.push(arrival),
     pullLimit: (_peerId: string, senders: number) => Math.ceil(capacity() / senders),
     takesForwarded: () => capacity() > 0,
+    refusedForwarded: (peerId: string) => void refusedFrom.add(peerId),
   };
   const penalized: string[] = [];
   const charges: { peer: string; holdMs: number; points: number }[] = [];
@@ -141,6 +143,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     ahead,
     idsSent,
     arrivals,
+    refusedFrom,
   };
 }
 
@@ -189,6 +192,26 @@ describe("TxRelay", () => {
     expect([...held.keys()]).toEqual([idOf(txOf(0)), idOf(txOf(1))]);
     expect(arrivals).toEqual(Array(2).fill({ by: "forwarding", peerId: "p0" }));
     expect(metrics.value("p2p_dropped_total", { reason: "window" })).toBe(3);
+  });
+
+  it("drops requested transactions once they have filled the window, without a penalty", () => {
+    const { relay, receive, all, held, charges } = world(1, {
+      capacity: () => (held.size === 0 ? 3 : 0),
+    });
+    const txs = [0, 1, 2].map(txOf);
+    relay.announced(first(all), txs.map(witnessIdOf));
+    receive(first(all), txs);
+    expect([held.size, charges]).toEqual([1, []]);
+  });
+
+  it("reports a validator that forwards transactions with unknown inputs", () => {
+    const { relay, all, refusedFrom } = world(1, {
+      areValidators: true,
+      refuse: () => "TX_INPUT_MISSING",
+    });
+    const work = relay.forwarded(first(all), [txOf(0)]);
+    while (work() !== undefined);
+    expect([...refusedFrom]).toEqual(["p0"]);
   });
 
   it("stops at the first forged transaction that a validator forwards, and closes its link", () => {

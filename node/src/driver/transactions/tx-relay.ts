@@ -75,7 +75,7 @@ export interface TxRelayOptions {
   readonly isFinal: (txid: Uint8Array) => boolean;
   /** Whether this node is near the tip. A lagging node cannot judge which transactions are useful. */
   readonly isHeadRecent: () => boolean;
-  readonly flow: Pick<TxFlow, "admitted" | "pullLimit" | "takesForwarded">;
+  readonly flow: Pick<TxFlow, "admitted" | "pullLimit" | "takesForwarded" | "refusedForwarded">;
 }
 
 type TxType = "txIds" | "getTxs" | "txs" | "forwardedTxs";
@@ -267,10 +267,12 @@ export class TxRelay implements Feature<TxType> {
     const { flow, metrics, clock, isFinal } = this.#options;
     if (!flow.takesForwarded(peer.id, identified.tx)) {
       metrics.count("p2p_dropped_total", { reason: "window" });
+      flow.refusedForwarded(peer.id);
       return true;
     }
     const taken = this.#take(identified, { by: "forwarding", peerId: peer.id });
     if (taken.ok) return true;
+    flow.refusedForwarded(peer.id);
     if (FAULTS.has(taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
@@ -296,6 +298,11 @@ export class TxRelay implements Feature<TxType> {
     }
     // A block has overtaken the response. That is no fault of the peer, and under load it happens all the time.
     if (this.#final.has(witnessId)) return true;
+    // A request counts ids, and the transactions may be far larger than payments.
+    if (this.#options.flow.pullLimit(peer.id, 1) === 0) {
+      this.#options.metrics.count("p2p_dropped_total", { reason: "window" });
+      return true;
+    }
     const taken = this.#take(identified, { by: "gossip", peerId: peer.id });
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
     else if (FAULTS.has(taken.code)) {
