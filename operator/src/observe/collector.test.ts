@@ -161,6 +161,24 @@ describe("NodeCollector", () => {
     expect(collector.clientOf("n")?.url).toBe("10.0.0.1");
   });
 
+  it("counts a silent member as responding for a minute", async () => {
+    let nowMs = 0;
+    const { collector } = bench(
+      {
+        status: async ({ address }) => (nowMs > 0 && address === "10.0.0.0" ? undefined : RESPONSE),
+        rpc: ({ address }): RpcClient => ({ url: address, call: async () => undefined }),
+      },
+      { ...systemClock, monotonicMs: () => nowMs },
+    );
+    collector.track("n", targets(2));
+    const counts: number[] = [];
+    for (nowMs of [0, 60_000, 60_001]) {
+      await collector.askRound("n");
+      counts.push(collector.respondingClientsOf("n").length);
+    }
+    expect(counts).toEqual([2, 2, 1]);
+  });
+
   it("gives no response of another pod of the member", async () => {
     const { collector } = bench();
     collector.track("n", targets(1));

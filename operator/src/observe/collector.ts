@@ -109,6 +109,9 @@ const BUDGET_MS: Readonly<Record<Attention, number>> = {
 /** Two rounds of a network at rest. */
 const CURRENT_MS = 2 * PERIOD_MS.Relaxed;
 
+/** A member that has been silent for this long counts as down, so that it cannot block a removal forever. */
+const SILENT_MS = 60_000;
+
 const RPC_MS = 3_000;
 
 /** Probes over HTTP. */
@@ -197,7 +200,8 @@ export class NodeCollector {
 
   /**
    * A client for payments; undefined while too few members agree on the validators. Under load only the node that
-   * accepted a payment reports it as pending. So this is always the first member that agrees and is up to date.
+   * accepted a payment reports it as pending. So this is the first member that agrees and is up to date, which seldom
+   * changes. To rule out a pending payment, ask all of `respondingClientsOf`.
    */
   clientOf(networkKey: string): RpcClient | undefined {
     const tracked = this.#networks.get(networkKey);
@@ -207,6 +211,18 @@ export class NodeCollector {
     const current = agreeing.filter(({ status }) => isUpToDate(status, newest.status));
     const first = tracked.targets.find((target) => current.some((each) => each.target === target));
     return this.#options.probe.rpc(first ?? newest.target);
+  }
+
+  /** A client for each member that runs and has responded to a probe lately, whether or not it is up to date. */
+  respondingClientsOf(networkKey: string): readonly RpcClient[] {
+    const { clock, probe } = this.#options;
+    const { targets = [] } = this.#networks.get(networkKey) ?? {};
+    const sinceMs = clock.monotonicMs() - SILENT_MS;
+    return targets.flatMap((target) => {
+      const response = this.responseOf(networkKey, target.member, target.podUID);
+      const isResponding = response?.status !== undefined && response.askedAtMs >= sinceMs;
+      return isResponding ? [probe.rpc(target)] : [];
+    });
   }
 
   /** A client for each member that runs, by its name. */

@@ -22,6 +22,7 @@ import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import pLimit from "p-limit";
 import type { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { MemberSeeds } from "../../observe/key-custody.ts";
@@ -79,10 +80,13 @@ export async function sendRequest(
 }
 
 const GONE: ReadonlySet<ChainState> = new Set(["New", "Left", "Ejected"]);
+/** How many members are asked for pending payments at a time. */
+const CONCURRENCY = 8;
 
 /**
  * Confirms with a node that the validator has no vote, because its objects are about to be deleted. False if its
- * registration may be in flight.
+ * registration may be in flight. Under load only the node that accepted it knows that, so all `members` are asked.
+ * @throws as ask() does, if one of them does not respond.
  */
 export async function isWithoutVote(
   client: RpcClient,
@@ -94,12 +98,18 @@ export async function isWithoutVote(
     /** Its address; undefined if there is none, so that nothing was ever paid. */
     readonly treasury: string | undefined;
   },
+  members: readonly RpcClient[],
 ): Promise<boolean> {
-  const list = await ask(client, "getvalidators", { publicKey }, ListSchema);
-  const chainState = chainStateOf(list, publicKey, genesis);
+  const stateAt = async (node: RpcClient): Promise<ChainState> =>
+    chainStateOf(await ask(node, "getvalidators", { publicKey }, ListSchema), publicKey, genesis);
+  const chainState = await stateAt(client);
   if (!GONE.has(chainState)) return false;
   if (chainState !== "New" || treasury === undefined) return true;
-  return !(await coinsOf(client, treasury)).hasPending;
+  // In this order, so that a registration that is committed between the two calls shows in the second.
+  const isClearAt = async (node: RpcClient): Promise<boolean> =>
+    !(await coinsOf(node, treasury)).hasPending && GONE.has(await stateAt(node));
+  const others = members.filter(({ url }) => url !== client.url);
+  return (await pLimit(CONCURRENCY).map([client, ...others], isClearAt)).every(Boolean);
 }
 
 async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<string | undefined> {

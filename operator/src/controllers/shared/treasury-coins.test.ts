@@ -50,7 +50,9 @@ it.each([25n, 150n])(
       const request = { kind, publicKey, seeds: seedsOf(4), treasury, genesis };
       expect(await sendRequest(client, request)).toBeDefined();
       expect(await sendRequest(client, request)).toBeUndefined();
-      expect(await isWithoutVote(client, { ...request, treasury: treasury.address })).toBe(false);
+      expect(await isWithoutVote(client, { ...request, treasury: treasury.address }, [])).toBe(
+        false,
+      );
       chain.grow();
     }
     chain.grow();
@@ -58,3 +60,24 @@ it.each([25n, 150n])(
     expect(chain.voters).toContain(publicKey);
   },
 );
+
+it("keeps a validator whose registration only another member knows of", async () => {
+  const coins = payoutsAt(1, [{ value: 2_000n * TIME, address: keyHashOf(key.publicKey) }]);
+  const [unaware, holder] = [new FakeChain(GENESIS, coins), new FakeChain(GENESIS, coins)];
+  const client = { ...unaware.client(), url: "unaware" };
+  const other = { ...holder.client(), url: "holder" };
+  const roster = { nextNumber: 0, validators: [] };
+  const hash = holder.genesisHash;
+  const genesis = { uid: "", hash, chainId: "demo-1", validators: [], roster, firstClaims: {} };
+  const subject = { publicKey: entryOf(4).publicKey, genesis };
+  const mayDelete = (member: RpcClient): Promise<boolean> =>
+    isWithoutVote(client, { ...subject, treasury: treasury.address }, [client, member]);
+  expect(await mayDelete(other)).toBe(true);
+  const silent = { url: "silent", call: () => Promise.reject(new Error("no response")) };
+  await expect(mayDelete(silent)).rejects.toThrow("no response");
+  const request = { ...subject, kind: "Register", seeds: seedsOf(4), treasury } as const;
+  expect(await sendRequest(other, request)).toBeDefined();
+  expect(await mayDelete(other)).toBe(false);
+  holder.grow();
+  expect(await mayDelete(other)).toBe(false);
+});

@@ -88,7 +88,8 @@ async function mayRemove(
   if (client === undefined || entry === undefined) return false;
   const treasury = await findTreasury(options, contextOf(options, view));
   const { publicKey } = entry;
-  const check = isWithoutVote(client, { publicKey, genesis, treasury });
+  const members = options.collector.respondingClientsOf(view.key);
+  const check = isWithoutVote(client, { publicKey, genesis, treasury }, members);
   return (await resultOrNothing(check)) ?? false;
 }
 
