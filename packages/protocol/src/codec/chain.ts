@@ -1,5 +1,8 @@
 // Encodes and decodes blocks, transactions and certificates. The SSZ library rounds a 64-bit number that a double
 // cannot hold; these decoders reject it.
+//
+// Decoded values must not be changed in place. A decoded transaction keeps its bytes, and its ids, its size and the
+// encoding of its block come from those (docs/adr/0074). To change one, build a copy.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import type {
@@ -22,6 +25,7 @@ import {
   CertifiedBlockSchema,
   ParsedTransactionSchema,
   TransactionBodySchema,
+  TransactionSchema,
   ValidatorSetSchema,
 } from "./schemas.ts";
 
@@ -58,13 +62,15 @@ export const encodeTransactionBody = (body: TransactionBody): Uint8Array =>
 
 type TransactionWire = ValueOf<typeof ParsedTransactionSchema>;
 
+/** Encodes the fields, also of a decoded transaction. */
 export const encodeTransaction = (tx: Transaction): Uint8Array =>
-  ParsedTransactionSchema.serialize(tx as TransactionWire);
+  TransactionSchema.serialize(tx as TransactionWire);
 
 /** The encoded size, computed without encoding. */
 export const transactionSizeBytes = (tx: Transaction): number =>
   ParsedTransactionSchema.value_serializedSize(tx as TransactionWire);
 
+/** The result must not be changed in place. */
 export const decodeTransaction = (bytes: Uint8Array): Transaction =>
   decodeSsz(ParsedTransactionSchema, bytes, "transaction", MAX_TX_BYTES);
 

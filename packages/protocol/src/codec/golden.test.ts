@@ -173,3 +173,9 @@ describe("domains", () => {
     expect(hexAll(DOMAINS)).toEqual(golden("domains"));
   });
 });
+
+it("gives each caller its own encoding of a validator state", () => {
+  const expected = encodeValidatorState(VALIDATOR_STATE).slice();
+  encodeValidatorState(VALIDATOR_STATE).fill(0);
+  expect(encodeValidatorState(VALIDATOR_STATE)).toEqual(expected);
+});

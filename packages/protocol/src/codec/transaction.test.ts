@@ -173,6 +173,13 @@ describe("a decoded transaction", () => {
     }
   });
 
+  it("is encoded from its fields by encodeTransaction", () => {
+    const tx = decoded();
+    tx.body.outputs[0]?.address.fill(0xab);
+    expect(encodeTransaction(tx)).not.toEqual(encodeTransaction(plain));
+    expect(decodeTransaction(encodeTransaction(tx))).toEqual(tx);
+  });
+
   it("shares no memory with the bytes that it is read from or written to", () => {
     const one = Buffer.from(encodeTransaction(plain));
     const list = Buffer.from(LibraryList.serialize([plain]));

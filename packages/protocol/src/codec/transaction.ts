@@ -28,6 +28,7 @@ const NO_PAYLOAD = new Uint8Array(0);
 /**
  * A transaction with the bytes that it was parsed from. The bytes and the ids are private, so a copy made by spreading
  * or cloning is a plain Transaction without them. Hashes, keys and signatures are views of the bytes.
+ * It must not be changed in place: the bytes and the ids would not follow.
  */
 export class ParsedTransaction implements Transaction {
   readonly body: TransactionBody;

@@ -70,6 +70,10 @@ const encodeMembers = oncePer((members: readonly Member[]) =>
 );
 
 /** The state root and the store share one encoding. */
-export const encodeValidatorState = oncePer((state: ValidatorState) =>
+const sharedEncoding = oncePer((state: ValidatorState) =>
   WithEncodedMembers.serialize(wireWith(state, encodeMembers(state.members))),
 );
+
+/** The caller owns the result. The encoding is remembered, so a state must not be changed in place. */
+export const encodeValidatorState = (state: ValidatorState): Uint8Array =>
+  sharedEncoding(state).slice();
