@@ -123,6 +123,22 @@ it("returns to a busy network after its time, and counts what never got in as bu
   expect(busyResponses).toBeGreaterThan(20);
 });
 
+it.each([
+  { later: "is silent", isUp: false },
+  { later: "accepts", isUp: true },
+])("records a network that is busy, and $later during the drain", async ({ isUp }) => {
+  class BusyLedger extends Ledger {
+    override submit(member: number, hexes: readonly string[]): Promise<readonly Submission[]> {
+      if (this.clock.nowMs() < 12_000)
+        return Promise.resolve(hexes.map(() => ({ retryAfterMs: 1_000 })));
+      return isUp ? super.submit(member, hexes) : Promise.resolve([]);
+    }
+  }
+  const { payments, acceptedInDrain } = await run(new BusyLedger(), 5);
+  expect(payments.filter(({ isBusy }) => isBusy)).toHaveLength(isUp ? 0 : 5);
+  expect(acceptedInDrain).toBe(isUp ? 5 : 0);
+});
+
 it("withholds what no coin is left for, and says so", async () => {
   const { payments, withheld } = await run(new Ledger(), 10);
   expect(payments.length).toBeLessThan(150);

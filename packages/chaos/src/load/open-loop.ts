@@ -34,7 +34,7 @@ interface Sent {
   readonly rival?: string;
   isAccepted: boolean;
   refusal?: string;
-  /** Its last response was RPC_BUSY. */
+  /** Its last response was RPC_BUSY. A try without a response does not change this. */
   isBusy?: boolean;
   tries: number;
   /** The member that received it last. */
@@ -84,6 +84,7 @@ export class OpenLoop {
   readonly #loops: readonly Promise<void>[];
   #withheld = 0;
   #busyResponses = 0;
+  #acceptedInDrain = 0;
   #due = 0;
   /** The member that received the last new payment. */
   #turn = -1;
@@ -118,7 +119,12 @@ export class OpenLoop {
         ...(rival === undefined ? {} : { rival }),
       }),
     );
-    return { payments, withheld: this.#withheld, busyResponses: this.#busyResponses };
+    return {
+      payments,
+      withheld: this.#withheld,
+      busyResponses: this.#busyResponses,
+      acceptedInDrain: this.#acceptedInDrain,
+    };
   }
 
   #isAwaited(): boolean {
@@ -216,13 +222,15 @@ export class OpenLoop {
 
   #onResponse(sent: Sent, { isAccepted = false, refusal, retryAfterMs }: Submission): void {
     const nowMs = this.#options.nowMs();
-    sent.isBusy = retryAfterMs !== undefined;
     if (retryAfterMs !== undefined) {
+      sent.isBusy = true;
       this.#busyResponses++;
       sent.retryAtMs = nowMs + busyDelayMs(retryAfterMs, jitterOf(sent));
       return;
     }
+    if (isAccepted || refusal !== undefined) sent.isBusy = false;
     if (refusal !== undefined) sent.refusal = refusal;
+    if (isAccepted && !sent.isAccepted && this.#offering.signal.aborted) this.#acceptedInDrain++;
     if (isAccepted) sent.isAccepted = true;
     // An invalid payment needs no retry once it was rejected.
     else if (refusal !== undefined && sent.kind === "Invalid") this.#open.delete(sent.signed.txid);

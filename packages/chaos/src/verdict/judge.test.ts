@@ -8,6 +8,7 @@ import { chartOf } from "./chart.ts";
 import { judge } from "./judge.ts";
 import { junitOf } from "./junit.ts";
 import type { BlockFact, LoadFacts, MemberFacts, Observations, Payment } from "./observations.ts";
+import { refusedPayments } from "./payments.ts";
 import { loadSummary, seriesOf } from "./report.ts";
 
 const INPUT: ExperimentInput = {
@@ -262,6 +263,25 @@ describe("the report", () => {
     const busy = { ...unsent, txid: "busy", isBusy: true };
     const load = { payments: [busy, { ...unsent, txid: "refused" }], withheld: 0 };
     expect(loadSummary(good, load)).toMatchObject({ offered: 2, busy: 1, refused: 1, pending: 0 });
+  });
+
+  it("excuses busy payments only if none was rejected and the network still accepts some", () => {
+    const busy: Payment = {
+      txid: "busy",
+      kind: "Plain",
+      dueAtMs: 0,
+      isAccepted: false,
+      isBusy: true,
+    };
+    const taken = { ...busy, txid: "taken", isAccepted: true, isBusy: false };
+    const check = (sent: readonly Payment[], more = {}) =>
+      refusedPayments({ ...good, load: { payments: sent, withheld: 0, ...more } })[0];
+    const flowing = { acceptedInDrain: 1 };
+    expect(check([taken, busy], flowing)).toMatchObject({ result: "Pass", samples: 1 });
+    expect(check([taken], { acceptedInDrain: 0 })?.result).toBe("Pass");
+    expect(check([taken, { ...busy, refusal: "TX_FEE" }], flowing)?.result).toBe("Fail");
+    expect(check([taken, busy], { acceptedInDrain: 0 })?.result).toBe("Fail");
+    expect(check([busy])?.result).toBe("Fail");
   });
 
   it("counts payments by their fate", () => {

@@ -131,6 +131,8 @@ export interface LoadFacts {
   readonly withheld: number;
   /** How often a member responded with RPC_BUSY. */
   readonly busyResponses?: number;
+  /** Payments that were first accepted after the load had stopped offering new ones. */
+  readonly acceptedInDrain?: number;
 }
 
 export interface Observations {

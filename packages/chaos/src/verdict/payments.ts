@@ -20,7 +20,7 @@ export interface PaymentFate {
   readonly lost: readonly Payment[];
   /** The waiting payments that no member accepted. A conflicting pair counts only if neither was accepted. */
   readonly refused: readonly Payment[];
-  /** Like `refused`, but the reason was a busy network, which is no failure. */
+  /** Like `refused`, but no member rejected them: the only reason was a busy network. */
   readonly busy: readonly Payment[];
 }
 
@@ -49,9 +49,12 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   const lost = waiting.filter(({ isAccepted }) => isAccepted);
   const taken = new Set(lost.flatMap(({ txid, rival }) => [txid, rival]));
   const untaken = waiting.filter(({ txid }) => !taken.has(txid));
-  const busy = untaken.filter(({ isBusy }) => isBusy === true);
-  return { final, waiting, lost, busy, refused: untaken.filter(({ isBusy }) => isBusy !== true) };
+  const refused = untaken.filter((payment) => !isOnlyBusy(payment));
+  return { final, waiting, lost, busy: untaken.filter(isOnlyBusy), refused };
 }
+
+const isOnlyBusy = ({ isBusy, refusal }: Payment): boolean =>
+  isBusy === true && refusal === undefined;
 
 const isKind = (kind: Payment["kind"]) => (payment: Payment) => payment.kind === kind;
 
@@ -95,13 +98,18 @@ export function lostPayments(seen: Observations, { slo }: ExperimentSpec): reado
   return [{ name: "LostTransactions", result, observed, limit: allowed, samples: accepted }];
 }
 
-/** Valid payments that no member accepted, despite retries until the end. */
+/**
+ * Valid payments that no member accepted, despite retries until the end. Busy ones are left out, unless the network
+ * accepted nothing, or nothing during the drain: a network that is merely busy keeps accepting some.
+ */
 export function refusedPayments(seen: Observations): readonly Check[] {
   const { load } = seen;
   if (load === undefined) return [];
-  const faults = fateOf(seen, load).refused.map(
-    ({ txid, refusal = "no answer" }) => `${txid} (${refusal})`,
-  );
+  const { refused, busy } = fateOf(seen, load);
+  const faults = refused.map(({ txid, refusal = "no answer" }) => `${txid} (${refusal})`);
   const valid = load.payments.filter(({ kind }) => kind !== "Invalid");
-  return [noneOf("ValidAccepted", faults, valid.length)];
+  const isStuck = load.acceptedInDrain === 0 || !valid.some(({ isAccepted }) => isAccepted);
+  if (!isStuck) return [noneOf("ValidAccepted", faults, valid.length - busy.length)];
+  const stuck = busy.map(({ txid }) => `${txid} (RPC_BUSY, and the drain got no payment accepted)`);
+  return [noneOf("ValidAccepted", [...faults, ...stuck], valid.length)];
 }
