@@ -114,10 +114,9 @@ async function outcomeOf(
 }
 
 /** Why a scheduled call should no longer run, if there is a reason. */
-function obstacleTo({ signal, buffer }: RequestContext): Outcome | undefined {
-  if (signal.aborted) return refusal("RPC_BUSY", "the client disconnected before the call ran");
-  if (buffer.hasSpace()) return undefined;
-  return refusal("RPC_BUSY", "too many response bytes are waiting to be read by clients");
+function obstacleTo({ signal, buffer }: RequestContext): BusyReason | undefined {
+  if (signal.aborted) return "disconnected";
+  return buffer.hasSpace() ? undefined : "buffer";
 }
 
 interface Reply {
@@ -132,14 +131,19 @@ interface Call {
 }
 
 /** The work of a call's turn, which includes serializing its response. */
-async function replyTo(
-  { method, request, context }: Call,
-  options: DispatchOptions,
-): Promise<Reply> {
+async function replyTo(call: Call, options: DispatchOptions): Promise<Reply> {
+  const { method, request, context } = call;
   const { facts, turns } = options;
+  const obstacle = obstacleTo(context);
+  if (obstacle !== undefined && method.skipsQueue !== undefined) {
+    facts.paymentQueue.refuse(context.ticket, obstacle);
+    return busyReply(call, obstacle, facts);
+  }
   const { pendingBytes } = facts.admission;
   const outcome =
-    obstacleTo(context) ?? (await outcomeOf(method, request.params, context, options));
+    obstacle === undefined
+      ? await outcomeOf(method, request.params, context, options)
+      : refusal("RPC_BUSY", BUSY_MESSAGES[obstacle]);
   if (facts.admission.pendingBytes > pendingBytes) turns.lengthenSlice();
   return { outcome, text: bounded(request, outcome, context) };
 }
@@ -149,6 +153,7 @@ const BUSY_MESSAGES: Readonly<Record<BusyReason, string>> = {
   timeout: "the network is busy",
   disconnected: "the client disconnected before the call ran",
   stopping: "the network is busy, and the node stops",
+  buffer: "too many response bytes are waiting to be read by clients",
 };
 
 /** Counts so many refused payments, and returns their error. It takes no turn, and creates no Error. */

@@ -55,11 +55,11 @@ interface Reply {
 const ignore = (): void => {};
 
 /** One connection from an address. */
-function connect(client: string) {
+function connect(client: string, hasSpace = (): boolean => true) {
   const closed = new AbortController();
   const replies = async (calls: readonly object[], padding = 0): Promise<readonly Reply[]> => {
     const body = JSON.stringify(calls.map((call, id) => ({ jsonrpc: "2.0", id, ...call })));
-    const buffer = new ResponseBuffer(RESPONSE_LIMITS).open();
+    const buffer = { ...new ResponseBuffer(RESPONSE_LIMITS).open(), hasSpace };
     const text = await dispatch(
       body + " ".repeat(padding),
       { client, signal: closed.signal, buffer, takeWaitingSlot: () => ignore },
@@ -249,3 +249,18 @@ it("yields to the rest of the node while it drains", async () => {
   await sent;
   expect(admitted).toHaveLength(50);
 });
+
+it.each([0, 10])(
+  "refuses the rest of a batch after a full response buffer, with a window of %i at first",
+  async (windowTxs) => {
+    node.windowTxs = windowTxs;
+    let checks = 0;
+    const sent = connect("a", () => checks++ > 0).replies([pay(1), pay(2)]);
+    const other = connect("b").send(3);
+    await block(10);
+    const busy = { error: { data: { code: "RPC_BUSY", retryAfterMs: 1_500 } } };
+    expect(await sent).toMatchObject([busy, busy]);
+    expect([await other, admitted]).toEqual(["ok", [3]]);
+    expect([facts.paymentQueue.refused, facts.paymentQueue.size]).toEqual([2, 0]);
+  },
+);

@@ -14,7 +14,7 @@ export const SLOT_CHARACTERS = 64 * 1024;
 /** How often the queue looks for expired requests and closed connections, while it is not empty. */
 const SWEEP_MS = 100;
 
-export type BusyReason = "full" | "timeout" | "disconnected" | "stopping";
+export type BusyReason = "full" | "timeout" | "disconnected" | "stopping" | "buffer";
 
 export interface PaymentQueueOptions {
   readonly isOpen: () => boolean;
@@ -98,6 +98,15 @@ export class PaymentQueue {
   leave(ticket: Ticket): void {
     if (ticket.isQueued !== true) return;
     this.#remove(ticket);
+    this.#serveNext();
+  }
+
+  /** Refuses a request whose turn has come, and those that wait behind it on its connection. */
+  refuse(ticket: Ticket, reason: BusyReason): void {
+    ticket.refusal = reason;
+    if (ticket.isQueued !== true) return;
+    const waiting = this.#clients.get(ticket.address)?.connections.get(ticket.connection);
+    this.#refuseAll(waiting ?? [], reason);
     this.#serveNext();
   }
 

@@ -151,7 +151,7 @@ export const METRICS = {
   rpc_seconds: histogram("Time of a JSON-RPC call.", WORK, "method"),
   rpc_payments_waiting: gauge("Requests whose payments wait for the admission window."),
   rpc_payments_refused_total: counter(
-    "Payments refused with RPC_BUSY, by reason: timeout, full, disconnected or stopping.",
+    "Payments refused with RPC_BUSY, by reason: timeout, full, disconnected, stopping or buffer.",
     "reason",
   ),
 };
