@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { busyDelayMs, retryFor } from "./retry-busy.ts";
 import { createRpcClient } from "./rpc-client.ts";
 
@@ -61,4 +61,24 @@ it("ends a pause, and all attempts, at an abort", async () => {
   stop.abort();
   await paused;
   expect(retry.leftMs()).toBe(0);
+});
+
+it("gives a later attempt the time that is left, but enough for the admission wait", async () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  let nowMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  const timeout = vi.spyOn(AbortSignal, "timeout");
+  const respondsAtMs = [20_000.5, 31_000, 33_000];
+  const error = { code: -12, message: "busy", data: { ...BUSY, action: "", retryAfterMs: 0 } };
+  const client = createRpcClient("http://node", {
+    timeoutMs: 30_000,
+    fetch: () => {
+      nowMs = respondsAtMs.shift() ?? Number.POSITIVE_INFINITY;
+      return Promise.resolve(Response.json({ jsonrpc: "2.0", id: 1, error }));
+    },
+  });
+  await expect(client.call("sendrawtransaction", ["00"])).rejects.toMatchObject({
+    code: "RPC_BUSY",
+  });
+  expect(timeout.mock.calls).toEqual([[32_000], [12_000], [3_000]]);
 });

@@ -78,12 +78,18 @@ function resultOf(text: string, url: string): unknown {
 }
 
 export interface RpcClientOptions extends HttpOptions {
-  /** How a payment that gets RPC_BUSY is repeated. Default: for `timeoutMs` from its first attempt. */
+  /**
+   * How a payment that gets RPC_BUSY is repeated; each attempt then has the whole timeout. By default all attempts
+   * share `timeoutMs` plus the admission wait of 2 s. The last one gets at least 3 s, so a call ends within `timeoutMs`
+   * plus 5 s.
+   */
   readonly busy?: BusyRetry | undefined;
 }
 
 /** How long a node with the default `rpc.admissionWaitMs` may hold a payment before it responds. */
 export const ADMISSION_WAIT_MS = 2_000;
+/** The least time for a repeated attempt: the admission wait, and a second for the response to arrive. */
+const MIN_ATTEMPT_MS = ADMISSION_WAIT_MS + 1_000;
 
 /** How long the node may wait before it responds. This time is added to the client's timeout. */
 function waitOf(method: string, params: Params): number {
@@ -98,14 +104,17 @@ export function createRpcClient(url: string, options: RpcClientOptions): RpcClie
       const json = JSON.stringify({ jsonrpc: "2.0", id: ID, method, params });
       const timeoutMs = options.timeoutMs + waitOf(method, params);
       const retry = options.busy ?? retryFor(timeoutMs, options.signal);
+      let attemptMs = timeoutMs;
       for (;;) {
         try {
-          return resultOf((await send(url, { ...options, timeoutMs }, json)).text, url);
+          return resultOf((await send(url, { ...options, timeoutMs: attemptMs }, json)).text, url);
         } catch (error) {
           const retryAfterMs = error instanceof RemoteError ? error.retryAfterMs : undefined;
           if (retryAfterMs === undefined || !(await pauseWhileBusy(retryAfterMs, retry)))
             throw error;
         }
+        if (options.busy === undefined)
+          attemptMs = Math.min(timeoutMs, Math.max(Math.ceil(retry.leftMs()), MIN_ATTEMPT_MS));
       }
     },
   };
