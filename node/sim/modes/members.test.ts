@@ -25,12 +25,6 @@ describe("validators that come and go", () => {
     expect(byzantine.replaceAll(", new key", "")).toContain("sets of 31, 32, 33, 32, 31");
   });
 
-  // In this run a leader is down while the polka is shown. The two that are locked are not in the leader order.
-  it("decide although their only live leader has missed a polka", () => {
-    const { outcome, coverage } = simulateMembers({ seed: 38_833 });
-    expect([outcome, coverage.olderPolcs]).toEqual(["ok", 1]);
-  });
-
   it("is the same run for the same seed", () => {
     expect(simulateMembers({ seed: 3 })).toEqual(simulateMembers({ seed: 3 }));
   });

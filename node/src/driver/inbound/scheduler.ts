@@ -10,6 +10,7 @@ import { unreadCostMs } from "@timecoin/protocol/codec/frame-costs";
 import { frameTypeOf, type MessageType } from "@timecoin/protocol/codec/frames";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Metrics, Peer, ScoredPenalty, Timer, Transport } from "../../ports.ts";
+import type { Work } from "../feature.ts";
 import { UntrustedSampler } from "../gossip/untrusted-messages.ts";
 import { isResponse, type OpenRequests } from "../peers/open-requests.ts";
 import type { Penalize } from "../peers/penalties.ts";
@@ -100,7 +101,7 @@ export class InboundScheduler {
       this.#drop(peer, frame, "unsolicited");
     } else if (type === "forwardedTxs" && this.#options.flow.isUrgent(peer.id, frame.length)) {
       const work = this.#options.inbound.dispatch(peer, frame);
-      while (work?.() !== undefined);
+      if (work !== undefined) finish(work);
     } else if (MAY_WAIT.has(type) || (!isVoter && !isResponse(type))) {
       this.#enqueue(peer, frame);
     } else {
@@ -160,6 +161,10 @@ export class InboundScheduler {
     this.#laneOf(peer).charge(peer.id, unreadCostMs(frame));
     this.#options.penalize(peer, PENALTIES[reason]);
   }
+}
+
+function finish(work: Work): void {
+  while (work() !== undefined);
 }
 
 /** One budget for all validators. Taking turns in the lane keeps it fair. */

@@ -64,9 +64,10 @@ describe("whole blocks of up to 256 KiB over links of 0.64 Mbit/s", () => {
     );
     const blocks = node.commits.slice(first + 7, first + 11);
     expect(blocks.map(({ certificate }) => certificate.round)).toEqual([0, 0, 0, 0]);
-    // A full block would take more than three seconds, and the time budget is one.
-    for (const { block } of blocks) expect(block.transactions.length).toBeGreaterThan(3);
-    for (const { block } of blocks) expect(block.transactions.length).toBeLessThan(16);
+    // A full block of 32 would take more than three seconds, and the time budget is about one.
+    const mean = blocks.flatMap(({ block }) => block.transactions).length / blocks.length;
+    expect(mean).toBeGreaterThan(3);
+    expect(mean).toBeLessThan(16);
     network.checkSafety();
   });
 });

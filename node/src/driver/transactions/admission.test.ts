@@ -14,7 +14,7 @@ function node() {
   const backlog = new Backlog();
   const window = new AdmissionWindow({
     backlog,
-    chain: { validators: Array(VALIDATORS).fill({}) as ValidatorSet },
+    chain: { validators: { length: VALIDATORS } as ValidatorSet },
     pool: { feeRateOf: (tx) => (tx as unknown as { rate: number | undefined }).rate },
     target: { bytes: BLOCK_TXS * TX_BYTES, heightMs: 800 },
   });

@@ -190,7 +190,7 @@ describe("TxRelay", () => {
     const work = relay.forwarded(first(all), [0, 1, 2, 3, 4].map(txOf));
     while (work() !== undefined);
     expect([...held.keys()]).toEqual([idOf(txOf(0)), idOf(txOf(1))]);
-    expect(arrivals).toEqual(Array(2).fill({ by: "forwarding", peerId: "p0" }));
+    expect(arrivals).toEqual([0, 1].map(() => ({ by: "forwarding", peerId: "p0" })));
     expect(metrics.value("p2p_dropped_total", { reason: "window" })).toBe(3);
   });
 
