@@ -29,6 +29,8 @@ export async function takeOperator(folder: string): Promise<NamedEntry[]> {
   const operator = start(folder, [
     "timecoin-operator",
     "--kubeconfig=kubeconfig",
+    // The API server runs in this busy process. An operator that lost its Lease would restart, and SIGTERM would kill it.
+    "--leader-elect=off",
     "--http-port",
     port,
   ]);
@@ -47,7 +49,8 @@ export async function takeOperator(folder: string): Promise<NamedEntry[]> {
       ]);
   } finally {
     operator.kill("SIGTERM");
-    entries.push(["exits timecoin-operator SIGTERM", { type: String((await operator).exitCode) }]);
+    const { exitCode, signal } = await operator;
+    entries.push(["exits timecoin-operator SIGTERM", { type: String(exitCode ?? signal) }]);
     await bench.close();
   }
   return entries;
