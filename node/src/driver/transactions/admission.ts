@@ -112,11 +112,14 @@ export class AdmissionWindow implements Admission {
   committed(height: Height, txBytes: number, own: readonly Pending[]): void {
     let bytes = 0;
     // Only the clients' wait counts, so that untrusted peers cannot shrink their window.
-    let blocksOverLimit = 0;
+    const waits = { count: 0, blocks: 0 };
     for (const { entry, source } of own) {
       bytes += entry.sizeBytes;
-      if (source === "clients") blocksOverLimit += height - entry.admittedHeight - LATE_BLOCKS;
+      if (source !== "clients") continue;
+      waits.count++;
+      waits.blocks += height - entry.admittedHeight;
     }
+    const meanBlocks = waits.blocks / Math.max(1, waits.count);
     const { backlog } = this.#options;
     const leftBytes = backlog.bytesOf("clients") + backlog.bytesOf("untrusted");
     // A few late transactions in an open window were not delayed by this node's load.
@@ -125,9 +128,11 @@ export class AdmissionWindow implements Admission {
       this.#blockBytes = (this.#blockBytes + txBytes) / 2;
       this.#ownBytes = (this.#ownBytes + bytes) / 2;
     }
-    if (leftBytes === 0) this.#scale = Math.min(1, this.#scale * IDLE_REGROWTH);
-    else if (wasFull && txBytes > 0 && blocksOverLimit > 0)
-      this.#scale = Math.min(this.#scale, this.#ownBytes / this.#shareBytes());
+    // By Little's law. A node's transactions often enter one block together, so the last blocks would overstate it.
+    const takenBytes = (bytes + leftBytes) / meanBlocks;
+    if (wasFull && txBytes > 0 && meanBlocks > LATE_BLOCKS)
+      this.#scale = Math.min(this.#scale, takenBytes / this.#shareBytes());
+    else if (leftBytes === 0) this.#scale = Math.min(1, this.#scale * IDLE_REGROWTH);
     else if (own.length > 0) this.#scale = Math.min(1, this.#scale * REGROWTH);
   }
 
