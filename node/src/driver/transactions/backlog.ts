@@ -20,7 +20,7 @@ export interface Pending {
   readonly isOutbidding: boolean;
   /** Whether this node has announced it by gossip. */
   isAnnounced: boolean;
-  /** The height whose leader it was last forwarded to; 0 while it has to be forwarded. */
+  /** The height whose leader it was last forwarded to; 0 while it has to be forwarded; Infinity if it never will be. */
   forHeight: Height;
 }
 

@@ -1,8 +1,10 @@
 // Sends the transactions that entered the network at this validator to the coming leader, and again to the next one
-// whenever a block leaves them out (docs/reference/protocol.md#transactions-between-nodes).
+// whenever a block leaves them out (docs/reference/protocol.md#transactions-between-nodes). A recent leader also passes
+// on, once, what other validators sent to it and its own block left out.
 //
-// Bounds: a leader gets at most MAX_WINDOWS admission windows of each source for a height, and nothing while its link is congested.
-// Between consensus events, at most BATCHES_PER_HEIGHT batches leave in a height.
+// Bounds: for a height, a leader gets at most MAX_WINDOWS admission windows of each source, and nothing while its
+// link is congested. Each proposal lets MAX_PASSED_BLOCKS block targets be passed on. Between consensus events, at most
+// BATCHES_PER_HEIGHT batches leave in a height.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
@@ -26,6 +28,10 @@ const AT_ONCE_MS = 2;
 const BATCHES_PER_HEIGHT = 4;
 /** For each source. More than one is pending only after the window has shrunk, or after a restart. */
 const MAX_WINDOWS = 2;
+/** For this many heights after its own, a leader still receives transactions from validators that lag. */
+const LATE_HEIGHTS = 2;
+/** In block targets: all that the windows of a network hold together. */
+const MAX_PASSED_BLOCKS = 2;
 /** A vote on the same link waits for the frame that is being written. */
 const FRAME_BYTES = 32 * 1024;
 const CONGESTED_BYTES = 256 * 1024;
@@ -40,16 +46,20 @@ export interface LeaderForwardingOptions {
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly admission: Pick<Admission, "windowBytes">;
   readonly backlog: Pick<Backlog, "records">;
-  readonly target: Pick<BlockTarget, "heightMs">;
+  readonly target: Pick<BlockTarget, "bytes" | "heightMs">;
 }
 
 const isDue = ({ source, forHeight }: Pending): boolean =>
   source !== "validators" && forHeight === 0;
 
+const isSentFor = ({ forHeight }: Pending, height: Height): boolean =>
+  forHeight > 0 && forHeight <= height;
+
 export class LeaderForwarding {
   readonly #options: LeaderForwardingOptions;
   #timer: Timer | undefined;
   #sentAtMs = -Infinity;
+  #ledHeight = -Infinity;
 
   constructor(options: LeaderForwardingOptions) {
     this.#options = options;
@@ -65,29 +75,32 @@ export class LeaderForwarding {
   }
 
   /** A valid proposal has arrived. What it leaves out goes to the next leader while this block is voted on. */
-  proposed({ proposal: { height }, block }: ProposalMessage): void {
-    const sent = this.#sentFor(height);
-    if (sent.length > 0) {
-      const included = new Set(block.transactions.map((tx) => identify(tx).id));
-      for (const pending of sent) if (!included.has(pending.entry.id)) pending.forHeight = 0;
-    }
+  proposed({ proposal: { height, round }, block }: ProposalMessage): void {
+    const { backlog, core } = this.#options;
+    if (leaderOf(core.context, round) === core.context.self) this.#ledHeight = height;
+    if (backlog.records.length === 0) return;
+    const included = new Set(block.transactions.map((tx) => identify(tx).id));
+    const leftOut = backlog.records.filter(({ entry }) => !included.has(entry.id));
+    for (const pending of leftOut) if (isSentFor(pending, height)) pending.forHeight = 0;
     this.flush(height + 1);
+    if (height <= this.#ledHeight + LATE_HEIGHTS) this.#passOn(height + 1, leftOut);
   }
 
   /** The chain has reached `height` without the transactions that are still pending. */
   committed(height: Height): void {
-    for (const pending of this.#sentFor(height)) pending.forHeight = 0;
-    if (this.#options.backlog.records.some(isDue)) this.schedule();
+    const { records } = this.#options.backlog;
+    for (const pending of records) if (isSentFor(pending, height)) pending.forHeight = 0;
+    if (records.some(isDue)) this.schedule();
   }
 
   /** Sends what has to be forwarded, to the leader of `height`. */
   flush(height: Height = this.#comingHeight()): void {
-    const { transport, clock } = this.#options;
+    const { clock } = this.#options;
     this.stop();
     const due = this.#dueFor(height);
     if (due.length === 0) return;
     const leader = this.#leaderOf(height)?.peer;
-    if (leader !== undefined && transport.queuedBytes(leader.id) > CONGESTED_BYTES) return;
+    if (leader !== undefined && this.#isCongested(leader)) return;
     for (const pending of due) pending.forHeight = height;
     this.#sentAtMs = clock.monotonicMs();
     if (leader !== undefined) this.#send(leader, due);
@@ -96,6 +109,29 @@ export class LeaderForwarding {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+  }
+
+  /**
+   * A leader takes transactions of equal fee in the order of their arrival. An entry node sends them again only after
+   * it has verified a block without them. So they would arrive behind newer ones, or too late, at each leader in turn.
+   */
+  #passOn(height: Height, leftOut: readonly Pending[]): void {
+    const leader = this.#leaderOf(height)?.peer;
+    if (leader === undefined || this.#isCongested(leader)) return;
+    const oldest: Pending[] = [];
+    let freeBytes = MAX_PASSED_BLOCKS * this.#options.target.bytes;
+    for (const pending of leftOut) {
+      if (pending.source !== "validators" || pending.forHeight !== 0) continue;
+      freeBytes -= pending.entry.sizeBytes;
+      if (freeBytes < 0) break;
+      pending.forHeight = Infinity;
+      oldest.push(pending);
+    }
+    if (oldest.length > 0) this.#send(leader, oldest);
+  }
+
+  #isCongested({ id }: Peer): boolean {
+    return this.#options.transport.queuedBytes(id) > CONGESTED_BYTES;
   }
 
   /** The oldest of each source, as far as the leader of `height` may still get any, and those with a higher fee. */
@@ -110,12 +146,6 @@ export class LeaderForwarding {
       if (isDue(pending) || forHeight === height) usedBytes[source] += entry.sizeBytes;
     }
     return due;
-  }
-
-  #sentFor(height: Height): readonly Pending[] {
-    return this.#options.backlog.records.filter(
-      ({ forHeight }) => forHeight > 0 && forHeight <= height,
-    );
   }
 
   /** The first height whose block is not built yet. A leader builds when its height begins. */

@@ -62,6 +62,14 @@ describe("under a flood", () => {
     expect(total(network, "p2p_messages_total", { type: "getBlockTxs", direction: "out" })).toBe(0);
   });
 
+  it("payments that a full block leaves out go before newer ones, even those of a distant node", () => {
+    let distant = "";
+    const world = scene({ delayMs: (from) => (from === distant ? 8 : 2) });
+    distant = world.network.at(6).options.id;
+    // Blocks are limited by count here, so a leader has no margin for more. Without passing on, the longest wait is 9.
+    expect(Math.max(...flood(world, world.network.nodes))).toBeLessThanOrEqual(7);
+  });
+
   it("a full node's payments are pulled within the validators' windows", () => {
     const world = scene({ fullNodes: 1 });
     expect(Math.max(...flood(world, [world.network.at(7)]))).toBeLessThanOrEqual(6);

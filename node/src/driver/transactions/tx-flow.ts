@@ -131,7 +131,7 @@ export class TxFlow {
       passedBlocks: this.#passedBlocks,
       isOutbidding: this.admission.isOutbidding(entry.rate, source),
       isAnnounced: false,
-      forHeight: 0,
+      forHeight: source === "validators" && arrival.by === "gossip" ? Infinity : 0,
     };
     this.#backlog.add(pending);
     const isValidator = this.#isValidator();
