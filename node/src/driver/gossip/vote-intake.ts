@@ -75,8 +75,7 @@ export class VoteIntake {
     const signer = context.validators[vote.validatorIndex];
     const isPassedOn = signer !== undefined && !equalBytes(signer.nodeKey, peer.nodeKey);
     // For a directly connected validator, the round-trip time is the better measure.
-    if (!isPassedOn) return true;
-    timing.heardVote(vote, signer.publicKey);
+    if (isPassedOn) timing.heardVote(vote, signer.publicKey);
     leaders.heardVote(vote.validatorIndex, vote);
     return true;
   }

@@ -114,6 +114,41 @@ describe("a leader without a link", () => {
   });
 });
 
+describe("a leader that returns after some blocks", () => {
+  it("costs no timeout while it has links but has not caught up, and leads again afterwards", () => {
+    const slow = new Set<string>();
+    const network = new DriverNetwork({
+      parameters: { emptyBlockIntervalMs: INTERVAL_MS },
+      consensus: { timeoutProposeMs: 1_000 },
+      // It is heard, but blocks reach it only after a long time.
+      delayMs: (_, to) => (slow.has(to) ? 20_000 : 2),
+    });
+    network.start();
+    network.untilHeight(2);
+    const [watched, returning] = [network.at(0), network.at(3)];
+    returning.crash();
+    network.untilHeight(6, watched);
+    slow.add(returning.options.id);
+    returning.start();
+    const isNextLeader = () => {
+      const { context, step } = watched.node.driver.core;
+      return step === "newHeight" && leaderOf(context, 0) === network.setIndexOf(3);
+    };
+    network.until("it is the next leader", isNextLeader);
+    expect(watched.node.transport.peers()).toHaveLength(3);
+    const { height } = watched;
+    network.until("it begins", () => watched.node.driver.core.step !== "newHeight");
+    const startedAtMs = network.clock.monotonicMs();
+    network.untilHeight(height + 1, watched);
+    expect(network.clock.monotonicMs() - startedAtMs).toBeLessThan(50);
+    slow.clear();
+    network.untilHeight(32);
+    expect(watched.commits.slice(24).filter(({ certificate }) => certificate.round > 0)).toEqual(
+      [],
+    );
+  });
+});
+
 describe("leaders that are frozen with their links open", () => {
   it("cost a timeout only until a probe is overdue, and lead again once they respond", () => {
     const consensus = { timeoutProposeMs: 1_000 };

@@ -2,7 +2,8 @@
 // (docs/adr/0072). A wrong verdict costs this node's vote in one round, and never safety.
 //
 // A validator is unheard if it has no link to this node, or if its link has carried nothing since a probe: a ping
-// that is sent after a round has timed out. An unheard validator is absent unless others may hear it:
+// that is sent after a round has timed out. One that has missed blocks stays unheard until it votes, because it has
+// links long before it has caught up. An unheard validator is absent unless others may hear it:
 // - this node is still making its first links, or hears less than a quorum itself;
 // - a vote that it cast after it became unheard has arrived through others, at this height or the one before.
 //
@@ -19,6 +20,8 @@ import { isAfter, type Position } from "./position.ts";
 
 /** A probe gets one T_propose for its response, and at least this long. */
 const PROBE_MS = 1_000;
+/** A validator that was unheard for this many heights has blocks to fetch. */
+const MISSED_HEIGHTS = 3;
 
 export interface LiveLeadersOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -94,7 +97,7 @@ export class LiveLeaders {
     }
   }
 
-  /** A vote has arrived through another validator, perhaps too late for the core. */
+  /** A vote has arrived, perhaps too late for the core. */
   heardVote(validatorIndex: number, position: Position): void {
     const unheard = this.#unheard.get(validatorIndex);
     if (unheard !== undefined && isAfter(position, unheard.since))
@@ -114,7 +117,7 @@ export class LiveLeaders {
     const heard = this.#heard();
     let heardPower = 0;
     for (const [index, { power }] of validators.entries()) {
-      if (heard.has(index)) {
+      if (heard.has(index) && !this.#isCatchingUp(index)) {
         heardPower += power;
         this.#unheard.delete(index);
       } else this.#noteUnheard(index);
@@ -123,6 +126,15 @@ export class LiveLeaders {
     if (reach.isLinking || heardPower < quorumPower(totalPowerOf(validators))) return;
     for (const [index, { votedHeight }] of this.#unheard)
       if (votedHeight < height - 1) this.#absent.add(index);
+  }
+
+  #isCatchingUp(index: number): boolean {
+    const { core } = this.#options;
+    const unheard = this.#unheard.get(index);
+    if (unheard === undefined || core.highestRoundOf(index) >= 0) return false;
+    return (
+      core.context.height - Math.max(unheard.since.height, unheard.votedHeight) >= MISSED_HEIGHTS
+    );
   }
 
   #noteUnheard(index: number): void {
