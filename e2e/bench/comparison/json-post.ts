@@ -6,13 +6,19 @@ import { Agent, request } from "node:http";
 /** Far above the time for which a node holds a call. */
 const TIMEOUT_MS = 60_000;
 
-/** Resolves with the body of the response, whatever its status. */
+/**
+ * Resolves with the body of the response, whatever its status. CometBFT closes a connection after 10 idle seconds, and a
+ * request may cross that. It is then sent again, which is safe for every call of a load.
+ */
 export function post(url: URL, agent: Agent, body: string): Promise<string> {
   const headers = { "content-type": "application/json", "content-length": body.length };
   return new Promise((resolve, reject) => {
     const sent = request(url, { method: "POST", agent, headers, timeout: TIMEOUT_MS });
     sent.on("timeout", () => sent.destroy(new Error(`${url.href} did not respond`)));
-    sent.on("error", reject);
+    sent.on("error", (error: NodeJS.ErrnoException) => {
+      if (sent.reusedSocket && error.code === "ECONNRESET") resolve(post(url, agent, body));
+      else reject(error);
+    });
     sent.on("response", (response) => {
       const chunks: Buffer[] = [];
       response.on("data", (chunk: Buffer) => chunks.push(chunk));
