@@ -47,4 +47,10 @@ describe("the page", () => {
     expect(pageOf([result({})], FIGURES, new Map())).toContain("Runs of each: 3.");
     expect(page.split("- 4 validators, ours: no leader was missing")).toHaveLength(2);
   });
+
+  it("names the figures that have fewer runs than others", () => {
+    const page = pageOf([result({}), result({ figure: "sent", ours: [1] })], FIGURES, new Map());
+    expect(page).toMatch(/Runs of each: 3\..*Measured: cost of a block \(4\)\./);
+    expect(page).toMatch(/Runs of each: 1\..*Measured: bytes sent \(4\)\./);
+  });
 });

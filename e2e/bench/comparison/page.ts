@@ -77,7 +77,10 @@ const describe = ({ commit, machine, node, cometbft }: Conditions): string =>
 
 /** One record holds the results of several runs; each run is described once. */
 function runsOf(results: readonly Result[], figures: Figures): readonly string[] {
-  const runs = Map.groupBy(results, ({ conditions }) => describe(conditions));
+  const runs = Map.groupBy(
+    results,
+    ({ conditions, ours }) => `${describe(conditions)}. Runs of each: ${ours.length}`,
+  );
   return [...runs].map(([run, ofRun]) => {
     const names = [...Map.groupBy(ofRun, ({ figure }) => figure)].map(
       ([figure, sizes]) =>
@@ -87,8 +90,7 @@ function runsOf(results: readonly Result[], figures: Figures): readonly string[]
     const others = `Other programs kept up to ${busy.toFixed(1)} cores busy`;
     const warning = busy > QUIET_CORES ? ", so these figures are unreliable" : "";
     const all = runs.size === 1 ? "all" : names.join("; ");
-    const repeats = Math.max(...ofRun.map(({ ours }) => ours.length));
-    return `- ${run}. Runs of each: ${repeats}. ${others}${warning}. Measured: ${all}.`;
+    return `- ${run}. ${others}${warning}. Measured: ${all}.`;
   });
 }
 

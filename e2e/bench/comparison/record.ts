@@ -31,7 +31,11 @@ export function record(results: readonly Result[], figures: Figures): void {
     JSON_FILE,
     `[\n${sorted.map((one) => `  ${JSON.stringify(one)}`).join(",\n")}\n]\n`,
   );
-  const measured = new Set(results.map(keyOf));
-  const before = new Map([...last].filter(([key]) => measured.has(key)));
+  // Other runs of the same commit show no change of the code.
+  const before = new Map(
+    [...last].filter(
+      ([key, { conditions }]) => all.get(key)?.conditions.commit !== conditions.commit,
+    ),
+  );
   writeFileSync(PAGE, pageOf(sorted, figures, before));
 }
