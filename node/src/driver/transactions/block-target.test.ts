@@ -77,14 +77,16 @@ describe("the block target", () => {
     expect([target.budgetMs, target.heightMs]).toEqual([1_000, 3_000]);
   });
 
-  it("stays within the ledger's limits, and shrinks from round 2 on", () => {
+  it("stays within the ledger's limits, and shrinks from round 2 on to no less than 8 KiB", () => {
     const [fast, few] = [chain(1, 0), chain(1, 0, { maxBlockTxs: 10 })];
     for (const { run } of [fast, few]) run(20);
     expect(few.target.bytes).toBe(2_100);
     expect(fast.target.bytes / MIB).toBeCloseTo(1, 2);
-    const { target } = few;
-    expect([0, 1, 2, 3].map((round) => target.bytesIn(round))).toEqual([
-      3_675, 3_675, 1_837.5, 918.75,
+    const { target } = fast;
+    expect([0, 1, 2, 3].map((round) => target.bytesIn(round) / target.bytes)).toEqual([
+      1.75, 1.75, 0.875, 0.4375,
     ]);
+    expect(target.bytesIn(20)).toBe(8 * 1024);
+    expect(few.target.bytesIn(6)).toBe(2_100);
   });
 });

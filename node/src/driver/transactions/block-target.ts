@@ -74,9 +74,13 @@ export class BlockTarget {
     return Math.max(this.#heightMs, this.#options.pacing.minBlockMs);
   }
 
-  /** The size for a new block. Round 1 usually follows a dead leader; later rounds may have failed by their size. */
+  /**
+   * The size for a new block. Round 1 usually follows a dead leader; later rounds may have failed by their size. No
+   * round fails by the least size, and a chain on slow links may need many rounds for every height.
+   */
   bytesIn(round: Round): number {
-    return (LEADER_MARGIN * this.bytes) / 2 ** Math.max(0, round - 1);
+    const halvedBytes = (LEADER_MARGIN * this.bytes) / 2 ** Math.max(0, round - 1);
+    return Math.max(halvedBytes, Math.min(MIN_BYTES, this.bytes));
   }
 
   entered(height: Height, round: Round): void {
