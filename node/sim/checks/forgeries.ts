@@ -49,6 +49,8 @@ export class Forgeries {
   readonly #heard = new Map<Judged, Heard>();
   /** What is wrong with the last certificate that a machine has read. */
   readonly #lies = new Map<Judged, string>();
+  /** Valid certificates of a machine's next height that it has read before it began that height, by `keyOf`. */
+  readonly #early = new Map<Judged, Set<string>>();
   /** The peers that a machine has banned. Their frames may still be in flight. */
   readonly #refused = new Map<Judged, Set<string>>();
 
@@ -63,8 +65,13 @@ export class Forgeries {
 
   enters(machine: Judged, { height, round }: { height: Height; round: Round }): void {
     const heard = this.#heard.get(machine);
-    if (heard?.height === height) heard.round = round;
-    else this.#heard.set(machine, { height, round, values: new Set(), open: { round, atMs: 0 } });
+    if (heard?.height === height) {
+      heard.round = round;
+      return;
+    }
+    const values = this.#early.get(machine) ?? new Set();
+    this.#early.delete(machine);
+    this.#heard.set(machine, { height, round, values, open: { round, atMs: 0 } });
   }
 
   /** It closes a link and refuses the peer. */
@@ -80,7 +87,10 @@ export class Forgeries {
     const lie = this.#lies.get(machine);
     if (lie !== undefined) report(`taken: validator ${index} takes a certificate with ${lie}`);
     const heard = this.#heard.get(machine);
-    if (heard === undefined || heard.height <= machine.height) return;
+    if (heard === undefined || heard.height <= machine.height) {
+      this.#hearsEarly(machine, reading);
+      return;
+    }
     const { height, round, open } = heard;
     if (round < open.round && reading.nowMs > open.atMs + WRITE_MS)
       report(`taken: validator ${index} stays in ${height}/${round}, and ${open.round} is open`);
@@ -88,6 +98,14 @@ export class Forgeries {
     if (!votes(reading.peerId, height)) return;
     const fault = this.#faultOf(heard, reading);
     if (fault !== undefined) this.#lies.set(machine, fault);
+  }
+
+  #hearsEarly(machine: Judged, { message }: Reading): void {
+    if (message.type !== "certificate") return;
+    const { certificate } = message;
+    if (certificate.height !== machine.height + 1) return;
+    if (this.#options.genuine.certificateFault(certificate) !== undefined) return;
+    this.#early.set(machine, (this.#early.get(machine) ?? new Set()).add(keyOf(certificate)));
   }
 
   /** The defect of a certificate that the node must verify, if it has one. */

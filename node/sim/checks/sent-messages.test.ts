@@ -102,6 +102,22 @@ it("prevotes only what it was shown a sound proposal of", () => {
   expect(faultsOf(2, { ...sound, block: otherBody })).toEqual(taken(2));
 });
 
+it("may drop a forged copy of a certificate that it read before the height began", () => {
+  const machine = { options: { index: 0 }, height: HEIGHT - 1 };
+  const reportsAfter = (early: Message) => {
+    const reported: string[] = [];
+    const report = (what: string) => reported.push(what);
+    const found = new Forgeries({ genuine: genuine(), votes: () => true, report });
+    found.hears(machine, { message: early, peerId: "other", nowMs: 0 });
+    found.enters(machine, { height: HEIGHT, round: 0 });
+    for (const nowMs of [1, 2])
+      found.hears(machine, { message: certificate([0, 1]), peerId: "liar", nowMs });
+    return reported.length;
+  };
+  expect(reportsAfter(certificate([0, 1, 2]))).toBe(0);
+  expect(reportsAfter(certificate([0, 2]))).toBe(1);
+});
+
 it("refuses whoever lies to it, and follows whoever does not", () => {
   const machine = { options: { index: 0 }, height: HEIGHT - 1 };
   const taken = (lie: Message, act: (found: Forgeries) => void = () => undefined) => {
