@@ -74,7 +74,7 @@ export async function followTransfer(
   let wasSeen = false;
   let wasSilent = false;
   for (;;) {
-    const leftMs = Math.max(0, deadlineMs - monotonicMs());
+    const leftMs = Math.max(0, Math.ceil(deadlineMs - monotonicMs()));
     const seen = await pollOnce(client, txid, Math.min(leftMs, WAIT_CALL_MS));
     const isSilent = seen instanceof CodedError;
     if (typeof seen === "object" && !isSilent) return { final: seen, wasSeen: true };

@@ -94,7 +94,7 @@ export async function send(
     json === undefined
       ? { method: "GET", headers: {} }
       : { method: "POST", headers: { "content-type": "application/json" }, body: json };
-  const timeout = AbortSignal.timeout(timeoutMs);
+  const timeout = AbortSignal.timeout(Math.ceil(timeoutMs));
   const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
   try {
     const response = await fetch(url, { ...message, signal });

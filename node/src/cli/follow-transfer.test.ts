@@ -1,0 +1,37 @@
+// Following a payment with a clock that has fractions of a millisecond, as the real one does.
+
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import { createRpcClient } from "@timecoin/sdk/rpc-client";
+import { expect, it, onTestFinished } from "vitest";
+import { followTransfer } from "./follow-transfer.ts";
+
+const finality = { height: 7, blockhash: "ab".repeat(32) };
+
+it("asks the node to wait for whole milliseconds, also if the timeout is short", async () => {
+  const asked: unknown[] = [];
+  const server = createServer(async (request, response) => {
+    const { id, params } = JSON.parse(await text(request));
+    asked.push(params.timeoutMs);
+    response.end(JSON.stringify({ jsonrpc: "2.0", id, result: { finality } }));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  let nowMs = 0;
+  const followed = await followTransfer(
+    createRpcClient(url, { timeoutMs: 1_000.5 }),
+    "cd".repeat(32),
+    5_000,
+    {
+      monotonicMs: () => (nowMs += 0.25),
+      pause: () => Promise.resolve(),
+      onSilence: () => undefined,
+      sendAgain: undefined,
+    },
+  );
+  expect(followed.final).toEqual(finality);
+  expect(asked).toEqual([5_000]);
+});
