@@ -95,8 +95,9 @@ function chosenTrials(rows: string | undefined): readonly Trial[] {
   if (rows === undefined) return TRIALS;
   return rows.split(",").map((name) => {
     const trial = TRIALS.find((one) => one.name === name);
-    if (trial === undefined) throw usageFailure(`there is no row "${name}"`, USAGE);
-    return trial;
+    if (trial !== undefined) return trial;
+    const names = TRIALS.map((one) => one.name).join(", ");
+    throw usageFailure(`there is no row "${name}"; the rows are ${names}`, USAGE);
   });
 }
 

@@ -100,21 +100,24 @@ function framesText(before: Traffic, after: Traffic, divisor: number): string {
     .join(", ");
 }
 
+const inMs = (ms: number): string =>
+  Number.isFinite(ms) ? `${ms.toFixed(0)} ms` : "never (refused until the end, or lost)";
+
 function rowsOf(load: MeasuredLoad, checkUs: number): Readonly<Record<string, string>> {
   const { outcome, blocksWaited, blocksSinceSent, finalityMs } = load;
   const sizes = load.blocks.map(({ count }) => count);
   const refusals = [...outcome.refusals].map(([code, count]) => `${code} ${count}`);
   return {
     "final a second": `${load.finalPerSec.toFixed(0)}, of ${load.offeredPerSec.toFixed(0)} calls a second`,
-    blocks: `${sizes.length}, one each ${load.intervalMs.toFixed(0)} ms`,
-    "payments a block": `least ${quantile(sizes, 0)}, p50 ${quantile(sizes, 0.5)}, most ${quantile(sizes, 1)}; the first: ${outcome.blocks
+    blocks: `${sizes.length} after the ramp, one each ${load.intervalMs.toFixed(0)} ms`,
+    "payments a block": `least ${quantile(sizes, 0)}, p50 ${quantile(sizes, 0.5)}, most ${quantile(sizes, 1)}; the first 30, with the ramp: ${outcome.blocks
       .slice(0, 30)
       .map(({ count }) => count)
       .join(" ")}`,
     "longest gap": `${load.longestGapMs.toFixed(0)} ms`,
     refused: `${refusals.join(", ") || "none"}; accepted and never final: ${load.lost}`,
     "blocks waited": `p50 ${blocksWaited.p50}, p99 ${blocksWaited.p99}; since the call was sent: p50 ${blocksSinceSent.p50}, p99 ${blocksSinceSent.p99}`,
-    finality: `p50 ${finalityMs.p50.toFixed(0)} ms, p99 ${finalityMs.p99.toFixed(0)} ms`,
+    finality: `p50 ${inMs(finalityMs.p50)}, p99 ${inMs(finalityMs.p99)}`,
     "CPU a payment": `${load.cpuUsPerTx.toFixed(0)} µs at a validator: ${(load.cpuUsPerTx / checkUs).toFixed(2)} signature checks of ${checkUs.toFixed(1)} µs`,
     "busy cores": `nodes ${load.nodeCores.toFixed(2)}, client ${load.clientCores.toFixed(2)}`,
     "most resident": `${load.peakMB.toFixed(0)} MB`,

@@ -168,7 +168,7 @@ export const TOOLING_ERRORS = {
   // benchmarks
   BENCHMARK_USAGE: entry(
     "The command line names no known benchmark, or has an unknown option.",
-    "`npm run benchmarks -- list` lists the benchmarks. The options are --json and --scale 0.01.",
+    "`npm run benchmarks -- list` lists the benchmarks, and `npm run benchmarks -- --help` the options.",
   ),
   STRESS_MACHINE: entry(
     "The machine or the cluster lacks resources for this many members. The error names the resource.",

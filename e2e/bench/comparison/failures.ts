@@ -108,7 +108,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
     validators: [4],
     figures: {
       deadLeader: {
-        what: "what a height takes longer without its leader, timeouts alike",
+        what: "delay from a frozen leader, with equal timeouts",
         unit: "ms",
       },
     },
@@ -121,7 +121,7 @@ export const FAILURE_TRIALS: readonly Trial[] = [
     validators: [4],
     figures: {
       deadLeaderDefaults: {
-        what: "the same, each with its defaults",
+        what: "delay from a frozen leader, with each program's defaults",
         unit: "ms",
       },
     },
@@ -153,7 +153,10 @@ export const FAILURE_TRIALS: readonly Trial[] = [
     name: "start-defaults",
     validators: [50],
     figures: {
-      startDefaults: { what: "the same, each with its defaults", unit: "s" },
+      startDefaults: {
+        what: "from the start of all processes to height 10, with each program's defaults",
+        unit: "s",
+      },
     },
     measure: async (run) => ({ startDefaults: await startSeconds(run) }),
   },

@@ -91,7 +91,7 @@ export const THROUGHPUT_TRIAL: Trial = {
     },
     paymentsWindow: { what: "payments sent and not yet final at that rate", unit: "tx" },
     paymentCpu: {
-      what: "CPU time of a validator for a payment at that rate",
+      what: "CPU time of a validator for a payment at that rate; like for like",
       unit: "signature checks",
       targets: 3,
     },
@@ -156,9 +156,12 @@ export const FINALITY_TRIAL: Trial = {
   validators: SIZES,
   peer: "ledger",
   figures: {
-    finalityRate: { what: "an even rate, half of our capacity; like for like", unit: "tx/s" },
+    finalityRate: {
+      what: "an even rate, half of our capacity as measured until then; like for like",
+      unit: "tx/s",
+    },
     finalityMedian: {
-      what: "from sending a payment to its finality at that rate, median",
+      what: "from sending a payment to its finality at that rate, median; like for like",
       unit: "ms",
       ratioTarget: 0.5,
     },

@@ -84,7 +84,12 @@ async function measured(run: Run, plan: Plan): Promise<Sample> {
     return { run, values, failure: undefined, busyCores: busy };
   }
   progress.log("bench", values);
-  return { run, values: {}, failure: `${contender.name}: ${values}`, busyCores: busy };
+  return {
+    run,
+    values: {},
+    failure: `${trial.name}, ${contender.name}: ${values}`,
+    busyCores: busy,
+  };
 }
 
 function resultsOf(samples: readonly Sample[], seconds: number, conditions: Conditions): Result[] {
