@@ -72,7 +72,7 @@ export function addLoadCommand(program: Command, io: CliIo): void {
       "--key <file>",
       "key file of a funded account; it pays the fees, and gets the rest back",
     )
-    .option("--rate <count>", "payments per second", wholeNumber(1, 2_000), 10)
+    .option("--rate <count>", "payments per second, at most 2000", wholeNumber(1, 2_000), 10)
     .option("--seconds <count>", "duration of the load", secondsOption(1, 86_400), 30)
     .option("--accounts <count>", "accounts that pay each other", wholeNumber(2, 1_000), 20)
     .option(
