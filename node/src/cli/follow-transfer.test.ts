@@ -12,10 +12,12 @@ const finality = { height: 7, blockhash: "ab".repeat(32) };
 
 it("asks the node to wait for whole milliseconds, also if the timeout is short", async () => {
   const asked: unknown[] = [];
-  const server = createServer(async (request, response) => {
-    const { id, params } = JSON.parse(await text(request));
-    asked.push(params.timeoutMs);
-    response.end(JSON.stringify({ jsonrpc: "2.0", id, result: { finality } }));
+  const server = createServer((request, response) => {
+    void text(request).then((body) => {
+      const { id, params } = JSON.parse(body);
+      asked.push(params.timeoutMs);
+      response.end(JSON.stringify({ jsonrpc: "2.0", id, result: { finality } }));
+    });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
