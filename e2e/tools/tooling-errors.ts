@@ -34,7 +34,7 @@ export const TOOLING_ERRORS = {
     "Check that the URL is reachable (HTTPS_PROXY and DOWNLOAD_MIRROR apply), then run the same command again.",
   ),
   CLUSTER_TOOL_MISSING: entry(
-    "kind, kubectl or helm is not on PATH, and could not be downloaded or built.",
+    "A tool, such as kind, helm or promtool, is not on PATH, and could not be downloaded or built.",
     "Install the named tool, then run the same command again.",
   ),
   CLUSTER_GO_MISSING: entry(
