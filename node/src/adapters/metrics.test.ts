@@ -16,23 +16,34 @@ describe("createMetrics", () => {
     expect(text).toContain('timecoin_block_txs_bucket{le="10"} 0\n');
   });
 
+  it("exports a counter at 0 before its first event, so that the event is an increase", async () => {
+    const metrics = createMetrics({ runtime: false });
+    const series = 'timecoin_double_sign_refused_total{code="SIGN_CONFLICT"}';
+    expect(await metrics.text()).toContain(`${series} 0\n`);
+    expect(await metrics.text()).toContain('votes_total{type="precommit",result="refused"} 0\n');
+    metrics.count("double_sign_refused_total", { code: "SIGN_CONFLICT" });
+    expect(await metrics.text()).toContain(`${series} 1\n`);
+  });
+
   it("refuses missing labels, and labels too many", () => {
     const metrics = createMetrics({ runtime: false });
-    const surplus = { type: "doublePrevote", peer: "a" };
-    expect(() => metrics.count("evidence_total", surplus)).toThrow(InvariantError);
+    const surplus = { reason: "load", peer: "a" };
+    expect(() => metrics.count("p2p_penalties_total", surplus)).toThrow(InvariantError);
     expect(() => metrics.count("evidence_total")).toThrow(InvariantError);
   });
 
   it("folds label values beyond the bound into one series", async () => {
     const metrics = createMetrics({ runtime: false });
     const total = MAX_SERIES + 10;
-    for (let i = 0; i < total; i++) metrics.count("p2p_bans_total", { reason: `r${i}` });
-    metrics.count("p2p_bans_total", { reason: "r0" });
+    for (let i = 0; i < total; i++) metrics.count("p2p_penalties_total", { reason: `r${i}` });
+    metrics.count("p2p_penalties_total", { reason: "r0" });
     const text = await metrics.text();
-    const series = text.split("\n").filter((line) => line.startsWith("timecoin_p2p_bans_total{"));
+    const series = text
+      .split("\n")
+      .filter((line) => line.startsWith("timecoin_p2p_penalties_total{"));
     expect(series).toHaveLength(MAX_SERIES + 1);
-    expect(text).toContain('timecoin_p2p_bans_total{reason="other"} 10\n');
-    expect(text).toContain('timecoin_p2p_bans_total{reason="r0"} 2\n');
+    expect(text).toContain('timecoin_p2p_penalties_total{reason="other"} 10\n');
+    expect(text).toContain('timecoin_p2p_penalties_total{reason="r0"} 2\n');
   });
 
   it("adds the runtime's metrics, each registry its own", async () => {

@@ -11,6 +11,7 @@ import {
   type MetricName,
   type MetricRow,
 } from "@timecoin/protocol/types/metrics";
+import { untypeMisnamedGauges } from "@timecoin/runtime/runtime-metrics";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Metrics } from "../ports.ts";
 
@@ -57,6 +58,11 @@ class SeriesBound {
 
   constructor(row: MetricRow) {
     this.#row = row;
+    if (row.values === undefined) return;
+    let known: readonly Labels[] = [NO_LABELS];
+    for (const [name, values] of Object.entries(row.values))
+      known = known.flatMap((labels) => values.map((value) => ({ ...labels, [name]: value })));
+    for (const labels of known) this.#add(labels);
   }
 
   /** Runs four times per peer frame, so known label sets skip validation. */
@@ -151,6 +157,7 @@ function collectLagParts(registry: Registry): () => void {
 /** Returns a function to call before each scrape. */
 function collectRuntime(registry: Registry): () => void {
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: HOUR_MS });
+  untypeMisnamedGauges(registry);
   let last = performance.eventLoopUtilization();
   const utilization = new Gauge({
     name: "event_loop_utilization",
@@ -190,18 +197,18 @@ export function createMetrics(options: { readonly runtime: boolean }): PromMetri
       for (const { instrument, series } of entries.values()) series.flush(instrument);
       return registry.metrics();
     },
-    count(name, labels = NO_LABELS, by = 1) {
+    count(name, labels: Labels = NO_LABELS, by = 1) {
       const { instrument, series } = find(name);
       invariant(instrument instanceof Counter, "what is counted is a counter");
       invariant(by >= 0 && by < Infinity, "a counter grows by a finite number");
       series.of(labels).value += by;
     },
-    gauge(name, value, labels = NO_LABELS) {
+    gauge(name, value, labels: Labels = NO_LABELS) {
       const { instrument, series } = find(name);
       invariant(instrument instanceof Gauge, "what is set is a gauge");
       series.of(labels).value = value;
     },
-    observe(name, value, labels = NO_LABELS) {
+    observe(name, value, labels: Labels = NO_LABELS) {
       const { instrument, series } = find(name);
       invariant(instrument instanceof Histogram, "what is observed is a histogram");
       instrument.observe(series.of(labels).labels, value);

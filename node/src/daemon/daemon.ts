@@ -49,6 +49,8 @@ import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts"
 import { followValidators, openTransport } from "./open-transport.ts";
 import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
+import { CatchUpMeter } from "./status/catch-up-meter.ts";
+import { measureAtScrape, measureAtStart } from "./status/node-metrics.ts";
 import { nodeStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
 import { SyncState } from "./status/sync-state.ts";
@@ -130,6 +132,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   let assembled = assemble(opened, lifecycle, options);
   const ops = await openOps(opened, {
     status: () => assembled.status(),
+    measure: () => measureAtScrape(opened, assembled.node, assembled.status()),
     // A node that is joining by snapshot counts as started, however long that takes, but not as
     // ready.
     isStarted: () => lifecycle.started || lifecycle.joining !== undefined,
@@ -234,6 +237,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   if (signer !== undefined) steps.add("validator key", () => signer.close());
   const identity = openNodeIdentity(readSeedFile(config.keys.nodeKeyFile).seed);
   const tools = { config, log, metrics: createMetrics({ runtime: true }) };
+  measureAtStart(tools, chain.genesis);
   const faults = await loadFaults(tools, chain);
   const isValidator = signer !== undefined;
   const transport = await openTransport({ ...chain, ...tools, identity, isValidator, faults });
@@ -267,6 +271,7 @@ function assemble(
   const { config, log, metrics, genesis, genesisHash, identity, store, transport } = opened;
   const upkeep = new ChainUpkeep({ ...opened, clock: systemClock, onFatal });
   const commits = new CommitListeners();
+  const catchUp = new CatchUpMeter({ metrics, clock: systemClock, ...genesis.parameters });
   const ports = {
     ...opened,
     transport: opened.links,
@@ -282,9 +287,10 @@ function assemble(
     ...haltMarkers(opened),
     signedElsewhere: opened.signedElsewhere,
     onCommit: (certified, { txids }) => {
-      const { height } = certified.block.header;
+      const { height, timestampMs } = certified.block.header;
       lifecycle.lastCommitAtMs = Date.now();
       if (height === opened.trust?.height) forgetTrust(config.dataDir);
+      catchUp.committed(timestampMs);
       upkeep.committed(height);
       signers.add(certified);
       protectValidators();

@@ -21,7 +21,6 @@ import { createOpsApp } from "../ops/ops-app.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 import { ConfigReload } from "./reload.ts";
-import { measureSync } from "./status/sync-state.ts";
 
 interface Tools {
   readonly config: NodeConfig;
@@ -32,16 +31,18 @@ interface Tools {
 interface OpsOptions {
   readonly status: () => NodeStatus;
   readonly isStarted: () => boolean;
+  /** Sets the gauges that are read at the time of a scrape. */
+  readonly measure: () => Promise<void>;
 }
 
 export async function openOps(
   { config, log, metrics }: Tools,
-  { status, isStarted }: OpsOptions,
+  { status, isStarted, measure }: OpsOptions,
 ): Promise<HttpListener> {
   const { contentType } = metrics;
-  const text = (): Promise<string> => {
-    measureSync(metrics, status().sync);
-    return metrics.text();
+  const text = async (): Promise<string> => {
+    await measure();
+    return await metrics.text();
   };
   const app = createOpsApp({
     facts: { nowMs: () => Date.now(), isStarted, status },

@@ -65,7 +65,8 @@ export class Driver implements DriverCallbacks {
     const { advice } = safety.standstill;
     const refusal =
       held === undefined || advice === undefined ? (held ?? loop.refusal) : `${held}; ${advice}`;
-    return { fromHeight: hold.signsFrom, refusal, clockOffsetMs: safety.clocks.offsetMs };
+    const { signsFrom: fromHeight, elsewhereHeight } = hold;
+    return { fromHeight, elsewhereHeight, refusal, clockOffsetMs: safety.clocks.offsetMs };
   }
 
   /** Replays the current height, then opens the links. */

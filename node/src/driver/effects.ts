@@ -50,6 +50,7 @@ export class Effects {
   readonly #signing: Signing;
   /** The timer that starts height 1, withheld until the node may begin it. */
   #withheld: StartTimeout | undefined;
+  #roundEnteredAtMs: number | undefined;
 
   constructor(options: EffectsOptions) {
     this.#options = options;
@@ -161,8 +162,16 @@ export class Effects {
     if (name === "newRound") {
       metrics.gauge("consensus_round", round);
       if (round > 0) metrics.count("consensus_rounds_total", { reason });
+      this.#measureViewChange(round);
       if (round > 0) this.#options.gossip.sendToDissenter();
     }
     log.debug({ height, round, reason }, name);
+  }
+
+  #measureViewChange(round: number): void {
+    const nowMs = this.#options.clock.monotonicMs();
+    const seconds = (nowMs - (this.#roundEnteredAtMs ?? nowMs)) / 1_000;
+    if (round > 0) this.#options.metrics.observe("consensus_view_change_seconds", seconds);
+    this.#roundEnteredAtMs = nowMs;
   }
 }

@@ -244,7 +244,7 @@ export class Gossip implements Feature<GossipType> {
     else this.#drop("evidenceQuota");
   }
 
-  #drop(reason: string): void {
+  #drop(reason: "future" | "evidenceQuota"): void {
     this.#options.metrics.count("p2p_dropped_total", { reason });
   }
 }

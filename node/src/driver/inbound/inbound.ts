@@ -41,7 +41,7 @@ export class Inbound {
     const { metrics, peers, sync } = this.#options;
     const message = decodeOrPenalize(this.#options, sender, frame);
     if (message === undefined) return undefined;
-    const labels = { direction: "in", type: message.type };
+    const labels = { direction: "in", type: message.type } as const;
     metrics.count("p2p_messages_total", labels);
     metrics.count("p2p_bytes_total", labels, frame.length);
     // A consensus message stands in for a status: its sender has the block before.

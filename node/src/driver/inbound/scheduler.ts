@@ -78,7 +78,11 @@ export class InboundScheduler {
     const { clock, inbound, metrics, transport } = options;
     this.#voters = options.voters;
     this.#sampler = new UntrustedSampler(clock);
-    const lane = (whose: string, share: WorkShare, maxBytes: number): WorkLane => {
+    const lane = (
+      whose: "validators" | "strangers",
+      share: WorkShare,
+      maxBytes: number,
+    ): WorkLane => {
       const worked = (ms: number): void =>
         metrics.count("p2p_work_seconds_total", { lane: whose }, ms / 1_000);
       return new WorkLane({ clock, share, maxBytes, inbound, worked });

@@ -106,6 +106,11 @@ export class SignHold {
     return isNew;
   }
 
+  /** The last height given to `signedElsewhere`; 0 if none. */
+  get elsewhereHeight(): Height {
+    return this.#elsewhereHeight;
+  }
+
   /** Holds every signature for `reason` until it is called without one. */
   pause(reason: string | undefined): void {
     this.#pause = reason;

@@ -13,6 +13,7 @@ import {
 } from "@timecoin/protocol/ledger/validate-transaction";
 import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { LabelsOf } from "@timecoin/protocol/types/metrics";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
@@ -58,7 +59,10 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
   const requests = new WaitingRequests(options);
   /** When an entry came; it lives as long as the entry does. */
   const arrivedAtMs = new WeakMap<MempoolEntry, number>();
-  const evicted = (reason: string, entries: readonly MempoolEntry[]): void => {
+  const evicted = (
+    reason: LabelsOf<"mempool_evicted_total">["reason"],
+    entries: readonly MempoolEntry[],
+  ): void => {
     if (entries.length > 0) metrics.count("mempool_evicted_total", { reason }, entries.length);
   };
   const measure = (): void => {

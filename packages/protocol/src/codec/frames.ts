@@ -191,6 +191,8 @@ function idsCodec<T extends "txIds" | "getTxs">(type: T, byte: number) {
   );
 }
 
+export const MESSAGE_TYPES = Object.keys(CODECS) as readonly MessageType[];
+
 const TYPE_BY_BYTE: ReadonlyMap<number, MessageType> = new Map(
   Object.entries(CODECS).map(([type, { byte }]) => [byte, type as MessageType]),
 );

@@ -2,16 +2,52 @@
 // docs/reference/metrics.md are derived from this table, and the Metrics port accepts no other
 // name. Peer ids never become labels: 50 nodes would create 2,500 series per metric.
 
+import { ERRORS, type ErrorCode } from "./errors.ts";
+
 export const METRIC_PREFIX = "timecoin_";
 
 /** Maximum label combinations per metric; further ones are counted under "other". */
 export const MAX_SERIES = 128;
 
-const counter = <L extends readonly string[]>(help: string, ...labels: L) => ({
+type LabelValues = Readonly<Record<string, readonly string[]>>;
+
+/**
+ * `values` has the values of each label. Every combination is exported from the start, at 0, because Prometheus sees
+ * no increase in a series that first appears at 1.
+ */
+const counter = <const V extends LabelValues = Record<never, never>>(help: string, values?: V) => ({
   type: "counter" as const,
   help,
-  labels,
+  labels: Object.keys(values ?? {}) as (keyof V & string)[],
+  values: (values ?? {}) as V,
 });
+
+/** For a label whose values another module owns. */
+const ANY: readonly string[] = [];
+
+const codesOf = <P extends string>(prefix: P) =>
+  Object.keys(ERRORS).filter((code): code is Extract<ErrorCode, `${P}${string}`> =>
+    code.startsWith(prefix),
+  );
+
+const DIRECTIONS = ["in", "out"] as const;
+const DROP_REASONS = [
+  "answerRoom",
+  "blockTxsQuota",
+  "compactProposal",
+  "evidenceQuota",
+  "future",
+  "known",
+  "load",
+  "notValidator",
+  "proposal",
+  "proposalQuota",
+  "sendBuffer",
+  "txIdsQuota",
+  "unsolicited",
+  "window",
+  ...codesOf("PEER_"),
+] as const;
 
 const gauge = <L extends readonly string[]>(help: string, ...labels: L) => ({
   type: "gauge" as const,
@@ -42,7 +78,13 @@ export const METRICS = {
   // consensus
   consensus_height: gauge("Current consensus height."),
   consensus_round: gauge("Current consensus round."),
-  consensus_rounds_total: counter("Rounds above 0 that were entered, by reason.", "reason"),
+  consensus_rounds_total: counter("Rounds above 0 that were entered, by reason.", {
+    reason: ["certificate", "votes"] as readonly string[],
+  }),
+  consensus_view_change_seconds: histogram(
+    "Time from entering a round that failed to entering a later one, at this node.",
+    ROUND_TRIP,
+  ),
   consensus_delay_seconds: gauge("Measured one-way delay to a quorum; 0 if unknown."),
   consensus_proposal_seconds: gauge(
     "Slowest recent time for proposals to arrive, over a quorum of leaders.",
@@ -53,8 +95,7 @@ export const METRICS = {
   ),
   consensus_votes_total: counter(
     "Votes received from peers: accepted, already known or rejected.",
-    "type",
-    "result",
+    { type: ["prevote", "precommit"], result: ["taken", "known", "refused"] },
   ),
   consensus_rebroadcasts_total: counter("Rebroadcasts of this node's latest consensus messages."),
   consensus_forwarded_total: counter(
@@ -62,17 +103,22 @@ export const METRICS = {
   ),
   consensus_compact_proposals_total: counter(
     "Compact proposals received, by the source of their transactions.",
-    "result",
+    { result: ["pool", "asked", "held", "late", "incomplete"] },
   ),
-  evidence_total: counter("Conflicting signatures seen, by kind.", "type"),
+  evidence_total: counter("Conflicting signatures seen, by kind.", {
+    type: ["doubleProposal", "doublePrevote", "doublePrecommit"],
+  }),
   fork_claims_total: counter(
     "Claims of a different block at a decided height, by result: asked, unproved, unanswered, certified (the node halts), departed (certified, but by at most f of the current set; the node continues).",
-    "result",
+    { result: ["asked", "unproved", "unanswered", "certified", "departed"] },
   ),
-  double_sign_refused_total: counter("Signatures that the double-sign guard refused.", "code"),
+  double_sign_refused_total: counter("Signatures that the double-sign guard refused.", {
+    code: ["SIGN_REGRESSION", "SIGN_CONFLICT"],
+  }),
   // blocks and finality
   block_height: gauge("Height of the last committed block."),
-  block_timestamp_seconds: gauge("Time of the last committed block."),
+  block_timestamp_seconds: gauge("Time of the last committed block; 0 before the first block."),
+  empty_block_interval_seconds: gauge("Time between blocks while no transaction is pending."),
   block_interval_seconds: histogram("Time between commits.", ROUND_TRIP),
   block_txs: histogram("Transactions per block.", COUNTS),
   block_bytes: histogram("Encoded block size.", BYTES),
@@ -96,37 +142,48 @@ export const METRICS = {
   validator_last_signed_height: gauge(
     "Last height whose certificate, in the next block, has this node's signature.",
   ),
+  validator_signed_elsewhere_height: gauge(
+    "Last height with a signature of this node's key that its sign state does not know; 0 if none.",
+  ),
   // peers
   p2p_peers: gauge("Open links, by direction and role.", "direction", "role"),
-  p2p_bytes_total: counter("Bytes on peer links.", "direction", "type"),
-  p2p_messages_total: counter("Messages on peer links.", "direction", "type"),
+  p2p_bytes_total: counter("Bytes on peer links.", { direction: DIRECTIONS, type: ANY }),
+  p2p_messages_total: counter("Messages on peer links.", { direction: DIRECTIONS, type: ANY }),
   p2p_queue_bytes: gauge("Bytes waiting to be sent to peers."),
   p2p_rtt_seconds: histogram("Round-trip time of pings.", ROUND_TRIP),
   p2p_bans: gauge("Active bans of node ids and address ranges."),
   p2p_penalties_total: counter(
     "Penalty points given to peers for load and misbehaviour, by reason.",
-    "reason",
+    { reason: ANY },
   ),
   p2p_bans_total: counter(
     "Automatic bans: protocol (a proven violation), score (of a node id), range (of addresses).",
-    "reason",
+    { reason: ["protocol", "score", "range"] },
   ),
-  p2p_dropped_total: counter("Messages or links dropped, by reason.", "reason"),
+  p2p_dropped_total: counter("Messages or links dropped, by reason.", { reason: DROP_REASONS }),
   p2p_work_seconds_total: counter(
     "Time spent on peers' messages, by lane: validators or untrusted peers.",
-    "lane",
+    { lane: ["validators", "strangers"] },
   ),
-  p2p_dials_total: counter("Dials, by result.", "result"),
+  p2p_dials_total: counter("Dials, by result.", { result: ["linked", ...codesOf("PEER_")] }),
   // mempool
   mempool_txs: gauge("Pending transactions."),
   mempool_bytes: gauge("Bytes of pending transactions."),
+  mempool_limit_txs: gauge("Maximum pending transactions."),
+  mempool_limit_bytes: gauge("Maximum bytes of pending transactions."),
   mempool_window_bytes: gauge(
     "Admission window: bytes of pending transactions that this node accepts from its clients.",
   ),
-  mempool_admitted_total: counter("Transactions admitted, by source: RPC or a peer.", "source"),
-  mempool_rejected_total: counter("Transactions rejected, by error code.", "reason"),
+  mempool_admitted_total: counter("Transactions admitted, by source: RPC or a peer.", {
+    source: ["rpc", "peer"],
+  }),
+  mempool_rejected_total: counter("Transactions rejected, by error code.", {
+    reason: [...codesOf("TX_"), "MEMPOOL_FULL"] as readonly ErrorCode[],
+  }),
   mempool_duplicate_total: counter("Transactions that were already known."),
-  mempool_evicted_total: counter("Transactions dropped before their commit.", "reason"),
+  mempool_evicted_total: counter("Transactions dropped before their commit.", {
+    reason: ["fee", "conflict", "age", "invalid"],
+  }),
   // sync
   clock_offset_seconds: gauge(
     "Median offset of the other validators' clocks from this node's, beyond what link delay explains.",
@@ -134,6 +191,8 @@ export const METRICS = {
   sync_state: gauge("0 starting, 1 catching up, 2 caught up."),
   sync_target_height: gauge("Target height of block sync."),
   sync_blocks_total: counter("Blocks applied from sync."),
+  sync_old_blocks_total: counter("Blocks committed long after their time, while catching up."),
+  sync_old_blocks_seconds_total: counter("Time taken to fetch and commit those blocks."),
   state_sync_progress_ratio: gauge(
     "Fraction of snapshot chunks received while joining by snapshot.",
   ),
@@ -141,18 +200,23 @@ export const METRICS = {
   // experiments
   faults: gauge("Active injected faults, by kind.", "kind"),
   // store and log
+  disk_free_bytes: gauge("Space that the node can still use on its data directory's file system."),
+  disk_size_bytes: gauge("Size of that file system."),
   db_seconds: histogram("Time of a store operation.", WORK, "op"),
   store_lost_blocks: gauge("Blocks lost from disk and being requested from peers."),
   store_base_height: gauge("Lowest height whose block is kept."),
   store_restored_blocks_total: counter("Lost blocks that were restored, with their indexes."),
   wal_fsync_seconds: histogram("Time to fsync the write-ahead log.", WORK),
   // RPC
-  rpc_requests_total: counter("JSON-RPC calls, by method and result.", "method", "result"),
+  rpc_requests_total: counter("JSON-RPC calls, by method and result.", {
+    method: ANY,
+    result: ANY,
+  }),
   rpc_seconds: histogram("Time of a JSON-RPC call.", WORK, "method"),
   rpc_payments_waiting: gauge("Requests whose payments wait for the admission window."),
   rpc_payments_refused_total: counter(
     "Payments refused with RPC_BUSY, by reason: timeout, full, disconnected, stopping or buffer.",
-    "reason",
+    { reason: ["timeout", "full", "disconnected", "stopping", "buffer"] },
   ),
 };
 
@@ -166,9 +230,11 @@ export type GaugeName = NameOf<"gauge">;
 export type HistogramName = NameOf<"histogram">;
 
 /** A value for each label of the metric. */
-export type LabelsOf<N extends MetricName> = Readonly<
-  Record<(typeof METRICS)[N]["labels"][number], string>
->;
+export type LabelsOf<N extends MetricName> = (typeof METRICS)[N] extends {
+  readonly values: infer V extends LabelValues;
+}
+  ? { readonly [Label in keyof V]: V[Label][number] }
+  : Readonly<Record<(typeof METRICS)[N]["labels"][number], string>>;
 
 /** A row as the registry and the reference read it. */
 export interface MetricRow {
@@ -176,6 +242,8 @@ export interface MetricRow {
   readonly type: "counter" | "gauge" | "histogram";
   readonly help: string;
   readonly labels: readonly string[];
+  /** Of counters only. */
+  readonly values?: LabelValues;
   /** Of histograms only. */
   readonly buckets?: readonly number[];
 }
