@@ -601,6 +601,81 @@ spec:
                       description: Allowed number of payments that were accepted but never became final
                       type: integer
                       minimum: 0
+                alerts:
+                  description: Prometheus alerts that the faults must and must not cause; the run is Failed otherwise
+                  type: object
+                  properties:
+                    prometheus:
+                      type: string
+                      maxLength: 512
+                      pattern: ^https?:\/\/[^\s/\\@?#]+(\/[^\s?#]*)?$
+                      description: Base URL of the Prometheus that evaluates the rules, without credentials
+                    firing:
+                      default: []
+                      description: Names of the alerts that must start to fire after the first fault
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    silent:
+                      default: []
+                      description: Names of the alerts that must not fire after the first fault
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    fireWithin:
+                      default: 2m
+                      description: Time after the last step in which an alert may still start to fire, at most 30m. Silent
+                        alerts are watched for all of it
+                      type: string
+                      maxLength: 24
+                      pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                        ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                        ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                    clearWithin:
+                      description: If set, the alerts in firing must stop this soon after the last step, or after their
+                        start if that is later. At most 30m
+                      type: string
+                      maxLength: 24
+                      pattern: ^(0[hms] ?)*([1-9][0-9]{0,9}
+                        ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                        ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$
+                    matchers:
+                      default: []
+                      description: Only alerts whose labels satisfy all of these count
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 128
+                            pattern: ^[a-zA-Z_][a-zA-Z0-9_]*$
+                            description: Name of the label
+                          matchType:
+                            default: =
+                            description: "As in PromQL: equal, not equal, matches the regular expression, or does not"
+                            type: string
+                            enum:
+                              - =
+                              - "!="
+                              - =~
+                              - "!~"
+                          value:
+                            type: string
+                            maxLength: 253
+                            description: The value or regular expression. A missing label has the empty value
+                        required:
+                          - name
+                          - value
+                  required:
+                    - prometheus
               required:
                 - steps
               x-kubernetes-validations:
@@ -644,6 +719,10 @@ spec:
                 - rule: has(self.slo) == has(oldSelf.slo) && (!has(self.slo) || self.slo == oldSelf.slo)
                   message: "only abort can be changed: delete the experiment and apply it again"
                   fieldPath: .slo
+                - rule: has(self.alerts) == has(oldSelf.alerts) && (!has(self.alerts) || self.alerts ==
+                    oldSelf.alerts)
+                  message: "only abort can be changed: delete the experiment and apply it again"
+                  fieldPath: .alerts
             status:
               type: object
               properties:
@@ -857,6 +936,10 @@ spec:
                         type: string
                         maxLength: 1024
                         description: Allowed value
+                      note:
+                        type: string
+                        maxLength: 1024
+                        description: What the observed value leaves out, or what else explains it
                     required:
                       - name
                       - result

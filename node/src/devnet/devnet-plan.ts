@@ -75,6 +75,8 @@ export const DATA_FOLDER = "data";
 export const devnetPaths = (directory: string) => ({
   plan: join(directory, "devnet.json"),
   genesis: join(directory, "genesis.json"),
+  /** Only while an experiment with alerts runs. */
+  targets: join(directory, "prometheus-targets.json"),
   accountKey: (name: string) => join(directory, "accounts", `${name}.json`),
   nodeDirectory: (name: string) => join(directory, name),
   config: (name: string) => join(directory, name, "config.yaml"),

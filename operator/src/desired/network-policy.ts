@@ -23,7 +23,7 @@ const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-opera
 export const tcp = (port: number): JsonObject[] => [{ protocol: "TCP", port }];
 const udpAndTcp = (port: number): JsonObject[] => [{ protocol: "UDP", port }, ...tcp(port)];
 
-const DNS_RULES = [
+export const DNS_RULES = [
   // To any address, because a node-local DNS cache is not a pod that a selector could match.
   { ports: udpAndTcp(53) },
   // A policy applies to the target port, not the Service's port.

@@ -4,9 +4,11 @@
 
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { formatDuration } from "@timecoin/runtime/pure/duration";
+import { type AlertSource, AlertWatch, requireRules } from "./alert-watch.ts";
 import { allOf } from "./all-of.ts";
 import { runChange } from "./change-run.ts";
 import type { ChaosNetwork, RunClock, RunningLoad } from "./chaos-network.ts";
+import { alertWaitMsOf } from "./plan/alerts.ts";
 import { checkedHits, checkPlan } from "./plan/check-plan.ts";
 import {
   absenceOf,
@@ -19,6 +21,7 @@ import type { Member } from "./plan/member.ts";
 import { downBy, type Hit, type Prediction, predict, targetsOf } from "./plan/prediction.ts";
 import { RoundWatch } from "./round-watch.ts";
 import type {
+  AlertFacts,
   ChangeFacts,
   Injection,
   LoadFacts,
@@ -61,17 +64,26 @@ export interface RunOptions {
   readonly stop: AbortSignal;
   readonly say: (line: string) => void;
   readonly listener?: StepListener;
+  /** Without it, the checks of an experiment's alerts are NotMeasured. */
+  readonly alertSource?: AlertSource | undefined;
 }
 
-/** @throws CodedError CHAOS_TARGET or CHAOS_QUORUM before the first fault. */
+function alertOptionsOf({ spec: { alerts }, alertSource: source, clock, stop }: RunOptions) {
+  return alerts === undefined || source === undefined ? undefined : { alerts, source, clock, stop };
+}
+
+/** @throws CodedError CHAOS_TARGET, CHAOS_QUORUM or CHAOS_ALERTS before the first fault. */
 export async function runExperiment(options: RunOptions): Promise<Observations> {
   orThrow(checkPlan(options.spec, options.network.members));
+  const alertOptions = alertOptionsOf(options);
+  if (alertOptions !== undefined) await requireRules(alertOptions);
   return await new ExperimentRun(options).run();
 }
 
 class ExperimentRun {
   readonly #options: RunOptions;
   readonly #watcher: Watcher;
+  readonly #alerts: AlertWatch | undefined;
   readonly #steps: StepFacts[] = [];
   #cutShort: string | undefined;
   #byzantineMembers: readonly Member[] = [];
@@ -81,20 +93,24 @@ class ExperimentRun {
   constructor(options: RunOptions) {
     this.#options = options;
     this.#watcher = new Watcher(options.network, options.clock);
+    const alertOptions = alertOptionsOf(options);
+    this.#alerts = alertOptions && new AlertWatch(alertOptions, () => this.#watcher.nowMs());
   }
 
   async run(): Promise<Observations> {
     const { spec, network, stop, say } = this.#options;
     const watcher = this.#watcher;
     let load: LoadFacts | undefined;
+    let alerts: AlertFacts | undefined;
     try {
       const running = await this.#startLoad();
       say(`baseline: ${formatDuration(spec.baseline)} without faults`);
       await this.#sleep(spec.baseline);
       await this.#allSteps();
+      alerts = await this.#settleAlerts();
       load = await running?.stop(stop.aborted ? 0 : spec.recovery.within);
     } finally {
-      await watcher.stop();
+      await Promise.all([watcher.stop(), this.#alerts?.stop()]);
     }
     const endedAtMs = watcher.nowMs();
     say("reading the blocks of all members");
@@ -107,6 +123,7 @@ class ExperimentRun {
       crashes: network.crashes(),
       chain: await network.chain((watcher.head[0]?.height ?? 1) - 1),
       load,
+      alerts,
       endedAtMs,
       cutShort: stop.aborted ? whyStopped(stop) : this.#cutShort,
       isStopped: stop.aborted,
@@ -120,6 +137,14 @@ class ExperimentRun {
     if (load === undefined || stop.aborted) return undefined;
     say(`making coins for ${load.ratePerSecond} payments a second`);
     return await network.startLoad({ load, nowMs: () => this.#watcher.nowMs() });
+  }
+
+  /** The load goes on meanwhile, because its end could raise or clear an alert. */
+  async #settleAlerts(): Promise<AlertFacts | undefined> {
+    const { spec, say } = this.#options;
+    if (this.#alerts === undefined) return undefined;
+    say(`watching the alerts for up to ${formatDuration(alertWaitMsOf(spec.alerts))}`);
+    return await this.#alerts.settle(this.#steps);
   }
 
   async #allSteps(): Promise<void> {
@@ -165,6 +190,7 @@ class ExperimentRun {
     const prediction = predict(hits, members);
     if (step.faults.some(harmsData)) await this.#requireAllCopies();
     const before = await this.#measureBefore(hits);
+    await this.#alerts?.arm();
     const names = targetsOf(hits).map(({ name }) => name);
     const turn = step.repeat === 1 ? "" : ` ${repetition} of ${step.repeat}`;
     const what =

@@ -1,14 +1,16 @@
 // Runs an experiment on a temporary devnet. The devnet's files are in the report directory, so that the logs are at
 // hand after a failure.
 
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { requireRules } from "@timecoin/chaos/alert-watch";
 import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
 import { runExperiment } from "@timecoin/chaos/experiment-run";
 import { ChainReader } from "@timecoin/chaos/live/chain-reader";
 import { LiveNetwork } from "@timecoin/chaos/live/live-network";
 import type { UrlOf } from "@timecoin/chaos/live/member-host";
 import { NodeFaults } from "@timecoin/chaos/live/node-faults";
+import { PrometheusAlerts } from "@timecoin/chaos/live/prometheus-alerts";
 import { timesOf } from "@timecoin/chaos/plan/changes";
 import { checkPlan } from "@timecoin/chaos/plan/check-plan";
 import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";
@@ -117,22 +119,50 @@ const membersOf = ({ validators }: Genesis): readonly Member[] =>
     power: 1,
   }));
 
+/** For file_sd_configs, because a devnet's ports vary. The labels are those of a member in a cluster. */
+function writeTargets(file: string, { nodes }: DevnetPlan): void {
+  const targets = nodes.map(({ name, host, opsPort }) => ({
+    targets: [`${host}:${opsPort}`],
+    labels: {
+      namespace: "devnet",
+      timecoin_dev_network: "devnet",
+      timecoin_dev_member: name,
+      timecoin_dev_role: "Validator",
+    },
+  }));
+  writeFileSync(file, `${JSON.stringify(targets, null, 2)}\n`);
+}
+
 async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Observations> {
   const { directory, spec, say, signals } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
   const processes = new DevnetMembers(nodeStarter(directory, options));
+  const { targets } = devnetPaths(directory);
   try {
     say(`starting ${plan.nodes.length} validators`);
     for (const { name } of plan.nodes) processes.start(name);
     await awaitFirstBlock(plan.nodes, FIRST_BLOCK_MS, signals.stop);
+    if (spec.alerts !== undefined) {
+      writeTargets(targets, plan);
+      say(`scrape targets for Prometheus: ${targets}`);
+    }
     const [members, urlOf] = [inRegions(spec, membersOf(genesis)), urlsOf(plan)];
     const faults = new NodeFaults(() => members, urlOf, devnetPaths(directory).adminToken);
     const reader = new ChainReader(genesis, members);
     const live = new LiveNetwork({ members, reader, urlOf, host: processes, keys, faults });
     const network = options.mutate?.(live) ?? live;
-    return await runExperiment({ spec, network, clock: SYSTEM_CLOCK, stop: signals.stop, say });
+    const alertSource = spec.alerts && new PrometheusAlerts(spec.alerts);
+    return await runExperiment({
+      spec,
+      network,
+      alertSource,
+      clock: SYSTEM_CLOCK,
+      stop: signals.stop,
+      say,
+    });
   } finally {
+    rmSync(targets, { force: true });
     const out = (text: string): void => say(text.trimEnd().replace(/^==> /, ""));
     await processes.stop({ stopTimeoutMs: STOP_TIMEOUT_MS, stopNow: signals.now, out });
   }
@@ -150,8 +180,8 @@ function removeSecrets(directory: string, { nodes, accounts }: DevnetPlan): void
 
 /**
  * Creates the network, runs the experiment, and stops every process.
- * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, DEVNET_NO_BLOCK or PORT_IN_USE; CLI_FILE or
- * CLI_FILE_EXISTS for the directory.
+ * @throws CodedError CHAOS_EXPERIMENT, CHAOS_TARGET, CHAOS_QUORUM, CHAOS_ALERTS, DEVNET_NO_BLOCK or PORT_IN_USE;
+ * CLI_FILE or CLI_FILE_EXISTS for the directory.
  */
 export async function runOnDevnet(options: DevnetRunOptions): Promise<Observations> {
   const { spec, validators, directory, say } = options;
@@ -173,6 +203,11 @@ export async function runOnDevnet(options: DevnetRunOptions): Promise<Observatio
     // Targets are chosen by name, so the plan can be checked before the keys exist.
     const members = nodes.map(({ name }) => ({ name, publicKey: name, nodeId: name, power: 1 }));
     orThrow(checkPlan(spec, inRegions(spec, members)));
+    const { alerts } = spec;
+    if (alerts !== undefined) {
+      const source = new PrometheusAlerts(alerts);
+      await requireRules({ alerts, source, clock: SYSTEM_CLOCK, stop: options.signals.stop });
+    }
     const plan = writePlan(options, nodes);
     return await runOn(options, plan)
       .catch((error: unknown) => {

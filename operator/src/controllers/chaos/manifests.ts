@@ -20,7 +20,7 @@ import {
 } from "../../desired/labels.ts";
 import { pinnedImageOf } from "../../desired/member-image.ts";
 import { chaosSecretName, genesisName } from "../../desired/names.ts";
-import { needsEgressRules, operatorPodsOf, tcp } from "../../desired/network-policy.ts";
+import { DNS_RULES, needsEgressRules, operatorPodsOf, tcp } from "../../desired/network-policy.ts";
 import { CONFIG_FOLDER } from "../../desired/paths.ts";
 import { CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
 import { adminPortOf, portsOf } from "../../desired/ports.ts";
@@ -53,7 +53,18 @@ function runnerMetadata(chaos: TimeCoinChaos): ManifestMeta {
   return { ...metadata, labels: { ...metadata.labels, ...NOT_BACKED_UP } };
 }
 
-/** The runner gets the addresses of the members from the operator, so it needs no DNS. */
+/** The port of a Prometheus pod. A policy applies to it, not to the port of the Service in front. */
+const PROMETHEUS_PORT = 9090;
+
+/** By port only, because a policy cannot name a host. */
+function prometheusRules({ spec }: TimeCoinChaos): readonly JsonObject[] {
+  if (spec?.alerts === undefined) return [];
+  const { port, protocol } = new URL(spec.alerts.prometheus);
+  const named = Number(port) || (protocol === "https:" ? 443 : 80);
+  return [...DNS_RULES, { ports: [...new Set([named, PROMETHEUS_PORT])].flatMap(tcp) }];
+}
+
+/** The runner gets the addresses of the members from the operator, so it needs DNS only for a Prometheus. */
 export function runnerPolicy(context: BuildContext, chaos: TimeCoinChaos): Manifest {
   const { network, operator } = context;
   const { profile } = network.spec.chain;
@@ -72,7 +83,7 @@ export function runnerPolicy(context: BuildContext, chaos: TimeCoinChaos): Manif
       podSelector: { matchLabels: { [RUNNER_LABEL]: chaos.uid } },
       policyTypes: hasEgress ? ["Ingress", "Egress"] : ["Ingress"],
       ingress: [{ from: [operatorPodsOf(operator)], ports: tcp(RUNNER_PORT) }],
-      ...(hasEgress ? { egress: [toMembers] } : {}),
+      ...(hasEgress ? { egress: [toMembers, ...prometheusRules(chaos)] } : {}),
     },
   };
 }
@@ -85,7 +96,7 @@ export function runnerJob(
   const { name, namespace, writtenSpec: spec } = chaos;
   const metadata = runnerMetadata(chaos);
   const { labels, annotations: given } = podMetadataOf(context, chaos);
-  const assignment: Assignment = { name, namespace, spec, members };
+  const assignment: Assignment = { name, namespace, network: context.network.name, spec, members };
   const annotations = { ...given, [ASSIGNMENT_ANNOTATION]: JSON.stringify(assignment) };
   return {
     apiVersion: "batch/v1",

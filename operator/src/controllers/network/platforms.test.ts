@@ -4,6 +4,7 @@ import { ExperimentBench } from "../../../test/experiment-bench.ts";
 import { NAMESPACE } from "../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
+import { DNS_RULES } from "../../desired/network-policy.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import type { JsonObject, KubeObject } from "../../kube/types.ts";
 
@@ -22,10 +23,10 @@ async function apply(spec: Partial<NetworkSpecInput> = {}): Promise<void> {
 }
 
 /** Starts an experiment, and returns the name of its runner's Job and policy. */
-async function startRunner(): Promise<string> {
+async function startRunner(more: object = {}): Promise<string> {
   const experiments = new ExperimentBench(bench);
   const faults = [{ target: { count: 1 }, partition: {} }];
-  await experiments.start("cut", { steps: [{ name: "cut", for: "5s", faults }] });
+  await experiments.start("cut", { steps: [{ name: "cut", for: "5s", faults }], ...more });
   return experiments.statusOf("cut").job ?? "";
 }
 
@@ -66,6 +67,24 @@ describe("egress rules", () => {
     expect(policyOf()?.["policyTypes"]).toEqual(["Ingress"]);
     expect(policyOf()).not.toHaveProperty("egress");
     expect(bench.cluster.evicted).toEqual([]);
+  });
+
+  it.each([
+    ["http://prometheus-operated.monitoring:9090", [9090]],
+    ["http://prometheus-server.monitoring", [80, 9090]],
+    ["https://metrics.example/prometheus", [443, 9090]],
+  ])("let the runner look up and reach the Prometheus at %s", async (prometheus, ports) => {
+    await apply({ platform: { egress: "Always" } });
+    const name = await startRunner({ alerts: { prometheus, firing: ["Down"] } });
+    expect(policyOf(name)?.["egress"]).toEqual([
+      { to: members, ports: tcp(24101, 24103, 24104) },
+      ...DNS_RULES,
+      { ports: tcp(...ports) },
+    ]);
+    const assignment = templateOf("Job", name).metadata.annotations?.["timecoin.dev/assignment"];
+    expect(JSON.parse(assignment ?? "")).toMatchObject({ network: "demo" });
+    // The deadline, three recoveries, the wait for the alert, and the runner's overhead.
+    expect(bench.object("Job", name)?.spec?.["activeDeadlineSeconds"]).toBe(900 + 180 + 120 + 300);
   });
 
   it("are not added for a policy on ingress, neither for members nor for the runner", async () => {

@@ -2,6 +2,7 @@
  * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
  * grants it.
  */
+import { alertWaitMsOf } from "@timecoin/chaos/plan/alerts";
 import { timesOf } from "@timecoin/chaos/plan/changes";
 import {
   type ExperimentSpec,
@@ -30,9 +31,9 @@ const OVERHEAD_MS = 300_000;
 /** The liveness probe restarts a member that does not respond for a minute. */
 const MAX_PAUSE_MS = 45_000;
 
-/** After the last step the members come back, their links are measured, and the load drains. */
-export const permitMsOf = ({ deadline, recovery }: ExperimentSpec): number =>
-  deadline + 3 * recovery.within + OVERHEAD_MS;
+/** After the last step the members come back, their links are measured, alerts are awaited, and the load drains. */
+export const permitMsOf = ({ deadline, recovery, alerts }: ExperimentSpec): number =>
+  deadline + 3 * recovery.within + alertWaitMsOf(alerts) + OVERHEAD_MS;
 
 const refused = (reason: ConditionState["reason"], message: string): ConditionState => ({
   status: "False",
@@ -79,15 +80,18 @@ export function experimentRefusal(
       "InvalidExperiment",
       `full nodes can be hit in a network of at most ${MAX_MEMBERS} members`,
     );
+  const tooLong = whyPauseTooLong({ steps });
+  return tooLong === undefined ? undefined : refused("InvalidExperiment", tooLong);
+}
+
+/** Why no network in a cluster can run these pauses; undefined if one can. */
+export function whyPauseTooLong({ steps }: Pick<ExperimentSpec, "steps">): string | undefined {
   const long = steps.find(
     (step) =>
       step.for > MAX_PAUSE_MS && step.faults.some(({ process }) => process?.action === "Pause"),
   );
   if (long === undefined) return undefined;
-  return refused(
-    "InvalidExperiment",
-    `step ${long.name} pauses a pod for more than ${MAX_PAUSE_MS / 1_000} s, and its liveness probe would end it. Shorten the step`,
-  );
+  return `step ${long.name} pauses a pod for more than ${MAX_PAUSE_MS / 1_000} s, and its liveness probe would end it. Shorten the step`;
 }
 
 export interface ExperimentDecision {

@@ -12,6 +12,7 @@ import { ChainReader } from "../live/chain-reader.ts";
 import { LiveNetwork } from "../live/live-network.ts";
 import type { UrlOf } from "../live/member-host.ts";
 import { NodeFaults } from "../live/node-faults.ts";
+import { PrometheusAlerts } from "../live/prometheus-alerts.ts";
 import { checkPlan } from "../plan/check-plan.ts";
 import type { Member } from "../plan/member.ts";
 import { experimentOf } from "../plan/parse-experiment.ts";
@@ -37,7 +38,12 @@ const REACH_MS = 30_000;
 /** A halted chain cannot return the load's coins, and must not delay the result. */
 const RETURN_MS = 10_000;
 const REACH_RETRY_MS = 500;
-const REFUSALS: ReadonlySet<string> = new Set(["CHAOS_EXPERIMENT", "CHAOS_TARGET", "CHAOS_QUORUM"]);
+const REFUSALS: ReadonlySet<string> = new Set([
+  "CHAOS_EXPERIMENT",
+  "CHAOS_TARGET",
+  "CHAOS_QUORUM",
+  "CHAOS_ALERTS",
+]);
 
 function errorOf(error: unknown): NonNullable<RunnerAnswer["error"]> {
   if (!(error instanceof CodedError)) return { isRefusal: false, message: reasonOf(error) };
@@ -123,7 +129,7 @@ export class ClusterRunner {
   }
 
   async #run(): Promise<RunResult> {
-    const { name, namespace } = this.#assignment;
+    const { name, namespace, network: networkName = "" } = this.#assignment;
     const { spec } = orThrow(experimentOf(this.#assignment.spec, name));
     const members = inRegions(spec, this.#members);
     orThrow(checkPlan(spec, members));
@@ -143,8 +149,10 @@ export class ClusterRunner {
     const replay = `kubectl -n ${namespace} get tcx ${name} -o yaml | kubectl replace --force -f -`;
     const run = { name, seed: spec.seed, startedAt: new Date().toISOString(), replay };
     const hooks = { stop: this.#stop.signal, say: this.#say, listener: this.#tracker };
+    const alertSource =
+      spec.alerts && new PrometheusAlerts(spec.alerts, { namespace, name: networkName });
     try {
-      const seen = await runExperiment({ spec, network, clock, ...hooks });
+      const seen = await runExperiment({ spec, network, clock, alertSource, ...hooks });
       return resultOf(reportFilesOf(run, spec, seen));
     } finally {
       await network.returnLoadCoins(AbortSignal.timeout(RETURN_MS)).catch((error: unknown) => {

@@ -10,6 +10,7 @@ import {
   type RunProgress,
   type RunResult,
 } from "../plan/runner-protocol.ts";
+import type { Check } from "../verdict/check.ts";
 import type { StepFacts } from "../verdict/observations.ts";
 import type { ReportFiles } from "../verdict/report-files.ts";
 
@@ -64,14 +65,22 @@ const bounded = ([name, text]: readonly [string, string]) =>
     ? [name, text]
     : [`${name}.omitted`, "It is too large for a ConfigMap. Shorten the run.\n"];
 
+/** A status has only so many rows. Passed checks give way first, and the report has them all. */
+function shownChecks(checks: readonly Check[]): readonly Check[] {
+  const isPassed = ({ result }: Check): number => Number(result === "Pass");
+  const kept = new Set(checks.toSorted((a, b) => isPassed(a) - isPassed(b)).slice(0, MAX_ROWS));
+  return checks.filter((check) => kept.has(check));
+}
+
 export const resultOf = ({ report, files }: ReportFiles): RunResult => ({
   verdict: report.outcome,
   reasons: [...report.reasons],
-  checks: report.checks.map(({ name, result, observed, limit }) => ({
+  checks: shownChecks(report.checks).map(({ name, result, observed, limit, note }) => ({
     name,
     result,
     observed: observed.slice(0, MAX_TEXT),
     limit,
+    ...(note === undefined ? {} : { note: note.slice(0, MAX_TEXT) }),
   })),
   injected: injectedOf(report.steps),
   files: Object.fromEntries(Object.entries(files).map(bounded)),

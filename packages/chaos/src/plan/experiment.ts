@@ -4,6 +4,7 @@
 
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
+import { Alerts } from "./alerts.ts";
 import { Change, MAX_JOINS, timesOf } from "./changes.ts";
 import { duration } from "./duration.ts";
 import { exactlyOne } from "./exactly-one.ts";
@@ -222,7 +223,7 @@ const ServiceLevels = z.strictObject({
 export type ServiceLevels = z.output<typeof ServiceLevels>;
 
 /** The minimum length of a run, excluding funding, recovery and checks. */
-const plannedMs = (spec: { baseline: number; steps: readonly Step[] }): number =>
+export const plannedMs = (spec: { baseline: number; steps: readonly Step[] }): number =>
   spec.baseline + spec.steps.reduce((sum, step) => sum + step.for * step.repeat, 0);
 
 export const ExperimentSpec = z
@@ -262,6 +263,9 @@ export const ExperimentSpec = z
       .describe("Recovery required after each step"),
     slo: ServiceLevels.prefault({}).describe(
       "Service level objectives; the run is Failed if one is missed",
+    ),
+    alerts: Alerts.optional().describe(
+      "Prometheus alerts that the faults must and must not cause; the run is Failed otherwise",
     ),
   })
   .superRefine((spec, context) => {

@@ -24,6 +24,8 @@ export const MAX_TEXT = 1_024;
 export const Assignment = z.object({
   name: z.string(),
   namespace: z.string(),
+  /** Name of the TimeCoinNetwork. An operator that omits it also knows no alerts. */
+  network: z.string().optional(),
   /** The spec of the TimeCoinChaos object, as it is stored. */
   spec: z.unknown(),
   members: z.array(
@@ -141,6 +143,7 @@ export const RunVerdict = z.object({
     result: z.enum(["Pass", "Fail", "NotMeasured"]).describe("Result of the check"),
     observed: text("Observed value"),
     limit: text("Allowed value"),
+    note: text("What the observed value leaves out, or what else explains it").optional(),
   }),
 });
 

@@ -9,6 +9,8 @@ export interface Check {
   readonly limit: string;
   /** Number of observations checked. */
   readonly samples: number;
+  /** What `observed` leaves out, or what else explains it. */
+  readonly note?: string;
 }
 
 /** A check that passes if there are no violations. */
@@ -19,6 +21,13 @@ export const noneOf = (name: string, faults: readonly string[], samples: number)
   limit: "0",
   samples,
 });
+
+/** The observed value with its note. */
+export const figureOf = ({
+  observed,
+  note,
+}: Pick<Check, "observed"> & { readonly note?: string | undefined }): string =>
+  note === undefined ? observed : `${observed} (${note})`;
 
 /** Why a NotMeasured check is inconclusive. */
 export const whyUnmeasured = ({ samples, observed }: Check): string =>

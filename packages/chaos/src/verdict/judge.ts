@@ -2,7 +2,8 @@
 // cleared, every check had samples, and all members responded at the end. Anything else is Inconclusive. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
-import { type Check, noneOf, whyUnmeasured } from "./check.ts";
+import { alertChecks } from "./alerts.ts";
+import { type Check, figureOf, noneOf, whyUnmeasured } from "./check.ts";
 import { invariantsOf } from "./invariants.ts";
 import type { Observations } from "./observations.ts";
 import { lostPayments, paymentSafety, refusedPayments } from "./payments.ts";
@@ -105,6 +106,7 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
     healed(seen),
     ...changeFinished(seen),
     allMembersAnswer(seen),
+    ...alertChecks(seen, spec),
   ];
   const noCrash = noneOf("NoCrash", seen.crashes, seen.members.length);
   const hasLeftovers = seen.steps.some(({ injections }) =>
@@ -120,7 +122,7 @@ export function judge(spec: ExperimentSpec, seen: Observations): Verdict {
   const failed = checks.filter(({ result }) => result === "Fail");
   const unmeasured = checks.filter(({ result }) => result === "NotMeasured");
   const reasons = [
-    ...failed.map(({ name, observed, limit }) => `${name}: ${observed}, allowed ${limit}`),
+    ...failed.map((check) => `${check.name}: ${figureOf(check)}, allowed ${check.limit}`),
     ...doubtsOf(seen, spec),
     ...tooLittleLoad(seen),
     ...unmeasured.map((check) => `${check.name}: ${whyUnmeasured(check)}`),

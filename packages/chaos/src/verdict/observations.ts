@@ -135,6 +135,46 @@ export interface LoadFacts {
   readonly acceptedInDrain?: number;
 }
 
+/** A time in which the alerts of one name were in one state. Firing outranks Pending. */
+export interface AlertSpan {
+  readonly name: string;
+  readonly state: "Pending" | "Firing";
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** False if it was still in this state at the last response. */
+  readonly hasEnded: boolean;
+  /** From the label timecoin_dev_member. */
+  readonly members: readonly string[];
+}
+
+/** A time in which Prometheus did not respond. */
+export interface AlertGap {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly reason: string;
+}
+
+/** An alerting rule at the end of the run. */
+export interface RuleFacts {
+  readonly name: string;
+  /** How long its alert is pending before it fires. */
+  readonly forMs: number;
+  readonly intervalMs: number;
+  /** 0 if it was not evaluated during the run. */
+  readonly evaluatedAtMs: number;
+  /** Why its last evaluation failed, or "". */
+  readonly error: string;
+}
+
+export interface AlertFacts {
+  /** The time of the last response before the first fault; undefined if no fault started. */
+  readonly armedAtMs: number | undefined;
+  readonly endedAtMs: number;
+  readonly spans: readonly AlertSpan[];
+  readonly gaps: readonly AlertGap[];
+  readonly rules: readonly RuleFacts[];
+}
+
 export interface Observations {
   /** At the end of the run. */
   readonly members: readonly Member[];
@@ -149,6 +189,8 @@ export interface Observations {
   readonly crashes: readonly string[];
   readonly chain: ChainFacts;
   readonly load: LoadFacts | undefined;
+  /** Only if the experiment names alerts. */
+  readonly alerts?: AlertFacts | undefined;
   readonly endedAtMs: number;
   /** Why the run ended early, if it did. */
   readonly cutShort: string | undefined;

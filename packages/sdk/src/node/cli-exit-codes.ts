@@ -37,6 +37,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   CHAOS_EXPERIMENT: "usage",
   CHAOS_TARGET: "usage",
   CHAOS_QUORUM: "usage",
+  CHAOS_ALERTS: "usage",
   ADMIN_TOKEN_FILE: "file",
   ADMIN_IDENTITY: "unreachable",
   ADMIN_UNREACHABLE: "unreachable",

@@ -19,6 +19,10 @@ export const CHAOS_ERRORS = {
     "A member failed to start or stop a fault.",
     "The message gives the reason, and the member's log has details. A fault that was started expires soon after its step.",
   ),
+  CHAOS_ALERTS: entry(
+    "The experiment's Prometheus cannot be reached, rejects its matchers, or has no working rule for an alert that it names. No fault was started.",
+    "Check alerts.prometheus and the names against the Alerts page of that Prometheus. In a cluster, its NetworkPolicy must admit the runner.",
+  ),
   LOAD_MAINNET: entry(
     "Load on Mainnet pays its fees with real coins. Nothing was paid.",
     "Use a testnet or a devnet, or accept the stated cost with --allow-mainnet.",
