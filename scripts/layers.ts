@@ -96,7 +96,8 @@ const OPERATOR: Layers = {
   "controllers/task": OPERATOR_CORE,
   "controllers/chaos": OPERATOR_CORE,
   "controllers/latency": OPERATOR_CORE,
-  ".": [...OPERATOR_CORE, "status", ...CONTROLLERS],
+  monitoring: ["api", "kube"],
+  ".": [...OPERATOR_CORE, "status", "monitoring", ...CONTROLLERS],
 
   plugin: OPERATOR_CORE,
   client: ["api", "desired", "kube"],

@@ -1,11 +1,26 @@
 /**
- * The operator's Prometheus metrics. Only this file knows the library. A network's gauges are removed with the network.
+ * The operator's Prometheus metrics, as monitoring/metric-table.ts lists them. Only this file knows the library. Only
+ * the leader exports the series of networks, so two replicas never disagree.
  */
 
+import { untypeMisnamedGauges } from "@timecoin/runtime/runtime-metrics";
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { NetworkObserver } from "./controllers/shared/options.ts";
 import type { RequestSample } from "./kube/connection/http-caller.ts";
-import type { ControllerMetrics, ReconcileSample } from "./kube/controller/controller.ts";
+import {
+  type ControllerMetrics,
+  RECONCILE_RESULTS,
+  type ReconcileSample,
+} from "./kube/controller/controller.ts";
+import {
+  DURATION_BUCKETS,
+  OBJECT_METRICS,
+  OPERATOR_PREFIX,
+  type OperatorMetricRow,
+  PLAN_METRICS,
+  PROCESS_METRICS,
+} from "./monitoring/metric-table.ts";
+import type { Series } from "./monitoring/object-series.ts";
 import { quorumFigures } from "./plan/health/health.ts";
 import type { Assessment } from "./status/conditions.ts";
 
@@ -15,64 +30,46 @@ export interface ScrapeSources {
   watchAges(): ReadonlyMap<string, number>;
   isLeader(): boolean;
   eventsDropped(): number;
+  objectSeries(): readonly Series[];
 }
 
-type Named = (
-  name: string,
-  help: string,
-  labelNames?: string[],
-) => { name: string; help: string; labelNames: string[]; registers: Registry[] };
+type Instruments<Rows extends Record<string, OperatorMetricRow>> = {
+  readonly [Name in keyof Rows]: {
+    counter: Counter;
+    gauge: Gauge;
+    histogram: Histogram;
+  }[Rows[Name]["type"]];
+};
 
-const SECONDS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30];
+function register<Rows extends Record<string, OperatorMetricRow>>(
+  registry: Registry,
+  rows: Rows,
+): Instruments<Rows> {
+  const entries = Object.entries(rows).map(([name, { type, help, labels: labelNames }]) => {
+    const shape = { name: OPERATOR_PREFIX + name, help, labelNames, registers: [registry] };
+    if (type === "histogram") return [name, new Histogram({ ...shape, buckets: DURATION_BUCKETS })];
+    return [name, type === "counter" ? new Counter(shape) : new Gauge(shape)];
+  });
+  return Object.fromEntries(entries) as Instruments<Rows>;
+}
+
+function labelsOf(key: string): Record<string, string> {
+  const [namespace = "", name = ""] = key.split("/");
+  return { network: key, namespace, timecoin_dev_network: name };
+}
 
 export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
   readonly #registry = new Registry();
-  readonly #reconciles: Counter;
-  readonly #durations: Histogram;
-  readonly #depth: Gauge;
-  readonly #overdue: Gauge;
-  readonly #requests: Histogram;
-  readonly #margin: Gauge;
-  readonly #blockedSeconds: Gauge;
+  readonly #process = register(this.#registry, PROCESS_METRICS);
+  readonly #plan = register(this.#registry, PLAN_METRICS);
+  readonly #objects = register(this.#registry, OBJECT_METRICS);
   readonly #blockedSince = new Map<string, number>();
+  readonly #sources: ScrapeSources;
 
   constructor(sources: ScrapeSources) {
-    const registers = [this.#registry];
-    const named: Named = (name, help, labelNames = []) => ({
-      name: `timecoin_operator_${name}`,
-      help,
-      labelNames,
-      registers,
-    });
-    this.#reconciles = new Counter(
-      named("reconcile_total", "Reconciles by result", ["controller", "result"]),
-    );
-    this.#durations = new Histogram({
-      ...named("reconcile_duration_seconds", "Duration of a reconcile", ["controller"]),
-      buckets: SECONDS,
-    });
-    this.#depth = new Gauge(named("queue_depth", "Keys that wait for a worker", ["controller"]));
-    this.#overdue = new Gauge(
-      named("reconcile_overdue", "Reconciles that exceed their deadline", ["controller"]),
-    );
-    this.#requests = new Histogram({
-      ...named("api_request_duration_seconds", "Calls to the API server", [
-        "verb",
-        "resource",
-        "code",
-      ]),
-      buckets: SECONDS,
-    });
-    this.#margin = new Gauge(
-      named("network_quorum_margin", "Signing validators beyond the quorum", ["network"]),
-    );
-    this.#blockedSeconds = new Gauge(
-      named("network_disruption_blocked_seconds", "How long a change has been blocked", [
-        "network",
-      ]),
-    );
-    this.#scraped(named, sources);
+    this.#sources = sources;
     collectDefaultMetrics({ register: this.#registry });
+    untypeMisnamedGauges(this.#registry);
   }
 
   get contentType(): string {
@@ -80,58 +77,55 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
   }
 
   text(): Promise<string> {
+    const [sources, own] = [this.#sources, this.#process];
+    for (const [kind, seconds] of sources.watchAges()) own.watch_age_seconds.set({ kind }, seconds);
+    own.leader.set(Number(sources.isLeader()));
+    own.events_dropped.set(sources.eventsDropped());
+    for (const gauge of Object.values(this.#objects)) gauge.reset();
+    for (const [name, labels, value] of sources.isLeader() ? sources.objectSeries() : [])
+      this.#objects[name].set(labels, value);
     return this.#registry.metrics();
   }
 
+  /** Starts the controller's series at 0. */
+  created(controller: string): void {
+    for (const result of RECONCILE_RESULTS)
+      this.#process.reconcile_total.inc({ controller, result }, 0);
+    this.#process.reconcile_duration_seconds.zero({ controller });
+    this.queueDepth(controller, 0);
+    this.overdue(controller, 0);
+  }
+
   reconciled({ controller, result, durationMs }: ReconcileSample): void {
-    this.#reconciles.inc({ controller, result });
-    this.#durations.observe({ controller }, durationMs / 1000);
+    this.#process.reconcile_total.inc({ controller, result });
+    this.#process.reconcile_duration_seconds.observe({ controller }, durationMs / 1000);
   }
 
   queueDepth(controller: string, depth: number): void {
-    this.#depth.set({ controller }, depth);
+    this.#process.queue_depth.set({ controller }, depth);
   }
 
   overdue(controller: string, count: number): void {
-    this.#overdue.set({ controller }, count);
+    this.#process.reconcile_overdue.set({ controller }, count);
   }
 
   requested({ verb, resource, code, durationMs }: RequestSample): void {
     if (verb === "watch") return; // it lasts minutes by design
-    this.#requests.observe({ verb, resource, code }, durationMs / 1000);
+    this.#process.api_request_duration_seconds.observe({ verb, resource, code }, durationMs / 1000);
   }
 
   planned(network: string, { health, conditions }: Assessment): void {
-    this.#margin.set({ network }, quorumFigures(health, conditions.Quorate).margin);
+    const labels = labelsOf(network);
+    this.#plan.network_quorum_margin.set(labels, quorumFigures(health, conditions.Quorate).margin);
     const nowMs = performance.now();
     if (conditions.DisruptionBlocked.status !== "True") this.#blockedSince.delete(network);
     else if (!this.#blockedSince.has(network)) this.#blockedSince.set(network, nowMs);
     const sinceMs = this.#blockedSince.get(network) ?? nowMs;
-    this.#blockedSeconds.set({ network }, (nowMs - sinceMs) / 1000);
+    this.#plan.network_disruption_blocked_seconds.set(labels, (nowMs - sinceMs) / 1000);
   }
 
   forgotten(network: string): void {
     this.#blockedSince.delete(network);
-    this.#margin.remove({ network });
-    this.#blockedSeconds.remove({ network });
-  }
-
-  #scraped(named: Named, sources: ScrapeSources): void {
-    this.#onScrape(
-      named("watch_age_seconds", "Time since a watch last received an event", ["kind"]),
-      (gauge) => {
-        for (const [kind, seconds] of sources.watchAges()) gauge.set({ kind }, seconds);
-      },
-    );
-    this.#onScrape(named("leader", "1 while this process is the leader"), (gauge) =>
-      gauge.set(sources.isLeader() ? 1 : 0),
-    );
-    this.#onScrape(named("events_dropped", "Events that were not sent"), (gauge) =>
-      gauge.set(sources.eventsDropped()),
-    );
-  }
-
-  #onScrape(description: ReturnType<Named>, read: (gauge: Gauge) => void): void {
-    const gauge: Gauge = new Gauge({ ...description, collect: () => read(gauge) });
+    for (const gauge of Object.values(this.#plan)) gauge.remove(labelsOf(network));
   }
 }

@@ -153,7 +153,14 @@ describe("the whole operator", () => {
     await bringUp();
     expect(operator.isReady()).toBe(true);
     const metrics = await operator.metrics.text();
-    expect(metrics).toContain('timecoin_operator_network_quorum_margin{network="chain/demo"}');
+    const pair = 'namespace="chain",timecoin_dev_network="demo"';
+    expect(metrics).toContain(
+      `timecoin_operator_network_quorum_margin{network="chain/demo",${pair}}`,
+    );
+    expect(metrics).toContain(
+      `network_condition{${pair},type="Accepted",status="True",reason="Valid"} 1`,
+    );
+    expect(metrics).toContain('reconcile_total{controller="task",result="terminal"} 0');
     expect(metrics).toContain("timecoin_operator_leader 1");
     expect(metrics).toContain('timecoin_operator_watch_age_seconds{kind="Pod"}');
     stop.abort();

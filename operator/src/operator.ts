@@ -24,6 +24,7 @@ import { KubeHttp } from "./kube/http.ts";
 import { LeaderElector } from "./kube/lease.ts";
 import { leaseRights, missingRights } from "./kube/rights.ts";
 import { OperatorMetrics } from "./metrics.ts";
+import { objectSeries, type StoredObjects } from "./monitoring/object-series.ts";
 import { httpProbe, NodeCollector, type NodeProbe } from "./observe/collector.ts";
 import { makeReflectors, neededCaches, type Reflectors, sourcesOf } from "./observe/stores.ts";
 
@@ -57,6 +58,7 @@ export function buildOperator(options: OperatorOptions): Operator {
     watchAges: () => watchAges(reflectors, clock),
     isLeader: () => !config.leaderElection || elector.isLeader(),
     eventsDropped: () => events.dropped,
+    objectSeries: () => objectSeries(storedObjects(reflectors), config.operatorClass),
   });
   const http = new KubeHttp({ ...base, onRequest: (sample) => metrics.requested(sample) });
   const identity = { controller: "timecoin.dev/operator", instance: config.instance };
@@ -245,6 +247,13 @@ async function run(options: Running, signal: AbortSignal): Promise<void> {
   background.abort();
   await Promise.all([preflight, standby, ...caches, ...others]);
 }
+
+const storedObjects = (reflectors: Reflectors): StoredObjects => ({
+  networks: reflectors.TimeCoinNetwork.store.all(),
+  members: reflectors.TimeCoinNode.store.all(),
+  experiments: reflectors.TimeCoinChaos.store.all(),
+  tasks: reflectors.TimeCoinTask.store.all(),
+});
 
 function watchAges(reflectors: Reflectors, clock: Clock): ReadonlyMap<string, number> {
   const ages = new Map<string, number>();

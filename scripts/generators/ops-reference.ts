@@ -2,6 +2,14 @@
 
 import { MAX_SERIES, METRIC_PREFIX, METRIC_ROWS } from "@timecoin/protocol/types/metrics";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import {
+  DURATION_BUCKETS,
+  OBJECT_METRICS,
+  OPERATOR_PREFIX,
+  type OperatorMetricRow,
+  PLAN_METRICS,
+  PROCESS_METRICS,
+} from "../../operator/src/monitoring/metric-table.ts";
 import { schemaTable } from "./json-schema.ts";
 import { code, pageHead, table } from "./markdown.ts";
 
@@ -33,18 +41,48 @@ export function statusReference(): string {
   ].join("\n");
 }
 
-export function metricsReference(): string {
-  const rows = METRIC_ROWS.map(({ name, type, labels, help, buckets }) => [
-    code(METRIC_PREFIX + name),
-    type,
-    labels.map(code).join(", "),
-    buckets === undefined ? help : `${help} Buckets: ${buckets.join(", ")}.`,
-  ]);
+const METRIC_COLUMNS = ["metric", "type", "labels", "meaning"];
+
+const rowOf = (name: string, row: OperatorMetricRow, buckets?: readonly number[]): string[] => [
+  code(name),
+  row.type,
+  row.labels.map(code).join(", "),
+  buckets === undefined ? row.help : `${row.help} Buckets: ${buckets.join(", ")}.`,
+];
+
+function nodeMetrics(): string {
+  const rows = METRIC_ROWS.map((row) => rowOf(METRIC_PREFIX + row.name, row, row.buckets));
   const intro =
-    "`GET /metrics` on the operations port (24003, testnets 24103) returns these metrics, those of " +
-    "the runtime (`process_*`, `nodejs_*`) and `event_loop_utilization`. A metric has at most " +
+    "`GET /metrics` on the operations port (24003, testnets 24103) returns these metrics and " +
+    "`event_loop_utilization`. A metric has at most " +
     `${MAX_SERIES} combinations of label values; further ones are counted under "other". ` +
-    "Seven `nodejs_eventloop_lag_*` metrics are [deprecated](../compatibility.md#deprecated-names).\n";
-  const head = pageHead("Metrics", "packages/protocol/src/types/metrics.ts", intro);
-  return `${head}\n${table(["metric", "type", "labels", "meaning"], rows)}\n`;
+    "Seven `nodejs_eventloop_lag_*` metrics are [deprecated](../compatibility.md#deprecated-names).\n\n" +
+    "Counters start at 0, with two exceptions: a reason of `timecoin_p2p_penalties_total`, and an error code of " +
+    "`timecoin_rpc_requests_total`, appears with its first event.";
+  return `## Node\n\n${intro}\n\n${table(METRIC_COLUMNS, rows)}\n`;
+}
+
+function operatorMetrics(): string {
+  const all: Record<string, OperatorMetricRow> = {
+    ...OBJECT_METRICS,
+    ...PLAN_METRICS,
+    ...PROCESS_METRICS,
+  };
+  const rows = Object.entries(all).map(([name, row]) =>
+    rowOf(OPERATOR_PREFIX + name, row, row.type === "histogram" ? DURATION_BUCKETS : undefined),
+  );
+  const intro =
+    "`GET /metrics` on port 8080. Only the leader exports the series of networks, members, experiments and tasks, and " +
+    "each ends with its object. [Conditions](conditions.md) lists the types and reasons. Scrape with `honor_labels`, " +
+    "so that `namespace` stays that of the network. The label `network` is `NAMESPACE/NAME`.";
+  return `## Operator\n\n${intro}\n\n${table(METRIC_COLUMNS, rows)}\n`;
+}
+
+export function metricsReference(): string {
+  const intro =
+    "Both programs also export the metrics of their runtime (`process_*`, `nodejs_*`). " +
+    "[Monitoring](../operations/monitoring.md) says how to scrape them.\n";
+  const sources =
+    "packages/protocol/src/types/metrics.ts and operator/src/monitoring/metric-table.ts";
+  return [pageHead("Metrics", sources, intro), nodeMetrics(), operatorMetrics()].join("\n");
 }

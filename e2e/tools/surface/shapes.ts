@@ -121,7 +121,8 @@ const LINUX_METRIC = /^process_(virtual_memory_bytes|heap_bytes|open_fds|max_fds
 export function* metricEntries(program: string, exposition: string): Generator<NamedEntry> {
   for (const [, metric = "", type] of exposition.matchAll(/^# TYPE (\S+) (\w+)$/gm)) {
     if (LINUX_METRIC.test(metric)) continue;
-    yield [`metrics ${program} ${metric}`, { type }];
+    // Prometheus stores an untyped metric as it stores a gauge.
+    yield [`metrics ${program} ${metric}`, { type: type === "untyped" ? "gauge" : type }];
     if (RUNTIME_METRIC.test(metric)) continue;
     const [, labels = ""] =
       new RegExp(`^${metric}(?:_count)?\\{(.*)\\}`, "m").exec(exposition) ?? [];

@@ -93,7 +93,8 @@ export function* takeReference(): Generator<NamedEntry> {
   }
   for (const { metric, type, labels } of sectionsOf("metrics").flatMap(({ rows }) => rows)) {
     if (type === undefined) continue;
-    for (const label of wordsOf(labels)) yield [`metrics timed ${metric} label ${label}`, {}];
+    const program = metric?.startsWith("timecoin_operator_") ? "timecoin-operator" : "timed";
+    for (const label of wordsOf(labels)) yield [`metrics ${program} ${metric} label ${label}`, {}];
   }
   for (const row of sectionsOf("config").flatMap(({ rows }) => rows)) {
     for (const word of wordsOf(row["variable and flag"]))

@@ -40,13 +40,22 @@ export interface ReconcileResult {
 
 export type Reconcile = (key: string, context: ReconcileContext) => Promise<ReconcileResult>;
 
+export const RECONCILE_RESULTS = [
+  "success",
+  "requeue_after",
+  "conflict",
+  "error",
+  "terminal",
+] as const;
+
 export interface ReconcileSample {
   readonly controller: string;
-  readonly result: "success" | "requeue_after" | "conflict" | "error" | "terminal";
+  readonly result: (typeof RECONCILE_RESULTS)[number];
   readonly durationMs: number;
 }
 
 export interface ControllerMetrics {
+  created?(controller: string): void;
   reconciled(sample: ReconcileSample): void;
   queueDepth(controller: string, depth: number): void;
   /** Reconciles that timed out and have not returned. If this stays above 0, the process is unhealthy. */
@@ -85,6 +94,7 @@ export class Controller {
   constructor(options: ControllerOptions) {
     const { name, metrics, clock, maxKeys } = options;
     this.#options = options;
+    metrics?.created?.(name);
     this.#queue = new WorkQueue({
       clock,
       onDepth: (depth) => this.#measure(() => metrics?.queueDepth(name, depth)),
