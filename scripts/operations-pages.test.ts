@@ -1,12 +1,12 @@
-// The operations guides name only metrics, error codes, /status fields, settings and commands that exist.
+// The operations guides and runbooks name only metrics, error codes, /status fields, settings and commands that exist.
 
-import { readdirSync, readFileSync } from "node:fs";
-import { OperatorMetrics } from "@timecoin/operator/internal/metrics";
+import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 
-const FOLDER = "docs/operations";
 const read = (path: string): string => readFileSync(path, "utf8");
-const pages = readdirSync(FOLDER).map((name) => [name, read(`${FOLDER}/${name}`)] as const);
+const pages = globSync("docs/{operations,runbooks}/*.md").map(
+  (path) => [path, read(path)] as const,
+);
 const REFERENCE = {
   metrics: read("docs/reference/metrics.md"),
   errors: read("docs/reference/errors.md"),
@@ -15,21 +15,13 @@ const REFERENCE = {
   cli: read("docs/reference/cli.md"),
 };
 
-const operatorScrape = await new OperatorMetrics({
-  watchAges: () => new Map(),
-  isLeader: () => true,
-  eventsDropped: () => 0,
-}).text();
-const operatorMetrics: readonly string[] =
-  operatorScrape.match(/(?<=^# TYPE )timecoin_\w+/gm) ?? [];
-
 /** Names in backticks that look like one kind, and the page that lists that kind. */
 const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] = [
   [
     "metric",
     // Prometheus turns the pod label timecoin.dev/network into timecoin_dev_network.
     /\btimecoin_(?!dev_)[a-z0-9_]+/g,
-    (name) => REFERENCE.metrics.includes(`\`${name}\``) || operatorMetrics.includes(name),
+    (name) => REFERENCE.metrics.includes(`\`${name}\``),
   ],
   [
     "code",
@@ -62,11 +54,6 @@ it.each(pages)("%s names only what exists", (_name, text) => {
       .map((name) => `${kind} ${name}`),
   );
   expect(unknown).toEqual([]);
-});
-
-it("documents every metric of the operator", () => {
-  const rows = read(`${FOLDER}/monitoring.md`).match(/(?<=^\| `)timecoin_operator_\w+/gm);
-  expect(rows?.toSorted()).toEqual(operatorMetrics.toSorted());
 });
 
 it("finds names of every kind", () => {

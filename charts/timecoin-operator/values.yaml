@@ -68,3 +68,30 @@ podMonitor:
   # The labels by which your Prometheus selects monitors, e.g. {release: kube-prometheus-stack}.
   labels: {}
   interval: 30s
+
+# A PrometheusRule with the alerts for the watched namespaces, if the cluster has that kind.
+# docs/runbooks/README.md lists them with their defaults.
+alerts:
+  # If unset, it follows podMonitor.enabled.
+  # enabled: true
+  # Labels of the PrometheusRule, in addition to podMonitor.labels.
+  labels: {}
+  # Labels added to every alert, e.g. {team: chain}.
+  alertLabels: {}
+  # Where your copy of docs/runbooks is served. If set, every alert gets the annotation runbook_url.
+  runbookUrl: ""
+  # How long alerts stay muted after a suspension or an experiment.
+  settle: 3m
+  # Changes to single alerts: enabled, severity, for, window, threshold.
+  # For example {TimeCoinClockOff: {enabled: false}, TimeCoinFinalitySlow: {threshold: 5, for: 5m}}.
+  rules: {}
+
+# Three Grafana dashboards as ConfigMaps. Enable them in one release only: Grafana refuses duplicates.
+dashboards:
+  enabled: true
+  # The labels by which Grafana's sidecar finds dashboards.
+  labels: {grafana_dashboard: "1"}
+  # For example {grafana_folder: TimeCoin}.
+  annotations: {}
+  # Empty means the release's namespace.
+  namespace: ""

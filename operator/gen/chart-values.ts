@@ -5,6 +5,7 @@
 import { DURATION_PATTERN } from "@timecoin/runtime/pure/duration";
 import { z } from "zod";
 import { MAX_NETWORK_NAME, NetworkSpecSchema } from "../src/api/network-spec.ts";
+import { ALERT_LIST, type Alert } from "./monitoring/alerts.ts";
 import type { Schema } from "./structural-schema.ts";
 
 /** Helm passes a parent chart's global values to every subchart. */
@@ -14,6 +15,43 @@ const global = z.looseObject({}).optional().describe("Not used");
 const asInKubernetes = z.looseObject({});
 
 const labels = z.record(z.string(), z.string());
+
+const prometheusDuration = z.string().regex(/^([0-9]+(ms|s|m|h|d|w))+$/);
+
+/** Has only the settings that the alert uses, so that Helm refuses a setting without effect. */
+const alertValues = ({ window, threshold }: Alert) =>
+  z
+    .object({
+      enabled: z.boolean(),
+      severity: z.string().min(1),
+      for: prometheusDuration,
+      ...(window === undefined ? {} : { window: prometheusDuration }),
+      ...(threshold === undefined ? {} : { threshold: z.number().describe(threshold.meaning) }),
+    })
+    .partial()
+    .optional();
+
+const AlertValues = z.object({
+  enabled: z
+    .boolean()
+    .describe("Create a PrometheusRule, if the cluster has that kind. Default: podMonitor.enabled"),
+  labels: labels.describe("Labels of the PrometheusRule, in addition to podMonitor.labels"),
+  alertLabels: labels.describe("Labels added to every alert"),
+  runbookUrl: z.string().describe("Where a copy of docs/runbooks is served"),
+  settle: prometheusDuration.describe(
+    "How long alerts stay muted after a suspension or an experiment",
+  ),
+  rules: z
+    .object(Object.fromEntries(ALERT_LIST.map(([name, alert]) => [name, alertValues(alert)])))
+    .describe("Changes to single alerts"),
+});
+
+const DashboardValues = z.object({
+  enabled: z.boolean().describe("Create a ConfigMap for each Grafana dashboard"),
+  labels: labels.describe("Labels by which Grafana's sidecar finds dashboards"),
+  annotations: labels.describe("Annotations of the ConfigMaps"),
+  namespace: z.string().describe("Namespace of the ConfigMaps. Empty means the release's"),
+});
 
 const NetworkValues = z.object({
   global,
@@ -90,6 +128,8 @@ const OperatorValues = z.object({
     // Prometheus also accepts 0s, meaning its default.
     interval: z.string().regex(new RegExp(`^[0-9]+(ms|s|m)$|${DURATION_PATTERN.source}`)),
   }),
+  alerts: AlertValues.partial().optional(),
+  dashboards: DashboardValues.partial().optional(),
 });
 
 /** The JSON Schema that Helm checks the merged values against. It rejects unknown values. */

@@ -16,7 +16,8 @@ spec:
   selector:
     matchLabels: {{- include "timecoin-operator.selector" . | nindent 6 }}
   podMetricsEndpoints:
-    - {port: http, path: /metrics, interval: {{ $interval }}}
+    # The label namespace of a network's series must stay that of the network.
+    - {port: http, path: /metrics, honorLabels: true, interval: {{ $interval }}}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
