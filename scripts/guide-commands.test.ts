@@ -26,7 +26,7 @@ const tests = globSync([
 ]).map(read);
 
 const pages = globSync([
-  "docs/{operations,concepts,chaos}/*.md",
+  "docs/{operations,concepts,chaos,runbooks}/*.md",
   "docs/{README,quickstart,ci,glossary,limitations}.md",
 ]);
 
@@ -50,7 +50,9 @@ it("knows the language of every block, so that no commands are overlooked", () =
 
 it("has a test or a reason for every block of commands", () => {
   const namesPage = (text: string, page: string) =>
-    text.includes(`"${page}"`) || text.includes(`/${page}.md`);
+    text.includes(`"${page}"`) ||
+    text.includes(`/${page}.md`) ||
+    (page.startsWith("runbooks/") && text.includes("runbookPageOf("));
   const unrun = sections
     .filter(
       ({ page, heading }) =>

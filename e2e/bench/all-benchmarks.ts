@@ -22,6 +22,7 @@ import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
 import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
+import { MONITORING_BENCHMARKS } from "./monitoring/monitoring-benchmarks.ts";
 import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
 import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
 import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
@@ -72,6 +73,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_RACES_BENCHMARKS,
   ...OPERATOR_CALM_BENCHMARKS,
   ...OPERATOR_UPGRADE_BENCHMARKS,
+  ...MONITORING_BENCHMARKS,
   ...STRESS_BENCHMARKS,
   ...CHAOS_CLUSTER_BENCHMARKS,
   CHAOS_MESH_BENCHMARK,

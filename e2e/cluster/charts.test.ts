@@ -1,8 +1,11 @@
 // The charts as their users meet them: they lint, the network chart renders what the API server takes,
 // and the operator that they install lacks the rights that would be dangerous.
 
+import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parse, parseAllDocuments } from "yaml";
+import { chartRules, plainRules, rulesOf } from "../tools/monitoring/shipped.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { run } from "../tools/run-command.ts";
@@ -108,7 +111,61 @@ describe("the charts", () => {
     const monitors = await template("timecoin-operator", "--api-versions", kind, interval);
     expect(monitors.match(/kind: PodMonitor/g)).toHaveLength(2);
     expect(monitors.match(/interval: 61500ms/g)).toHaveLength(2);
-    expect(await template("timecoin-operator")).not.toContain("PodMonitor");
+    expect(monitors.match(/honorLabels: true/g)).toHaveLength(1);
+    expect(await template("timecoin-operator")).not.toMatch(/kind: (PodMonitor|PrometheusRule)/);
+  });
+
+  describe("the alerts of timecoin-operator", () => {
+    const rules = async (values: object) =>
+      rulesOf(await chartRules(fixture().kube.cluster.helmPath, values));
+
+    it("are those of the plain rules file, limited to the watched namespace", async () => {
+      const all = JSON.stringify(await rules({ watchNamespace: "*" }));
+      const ownNamespace = `{namespace=\\"${OPERATOR_NAMESPACE}\\"}`;
+      expect(JSON.parse(all.replaceAll(ownNamespace, ""))).toEqual(plainRules());
+      for (const { expr } of await rules({ watchNamespace: "chain" }))
+        expect(expr).not.toMatch(/\w\{(?!namespace="(chain|timecoin-system)")/);
+    });
+
+    it("take the changes that the guide shows", async () => {
+      const guide = readFileSync(fromRoot("docs/operations/monitoring.md"), "utf8");
+      const changed = await rules(parse(/```yaml\n(.*?)```/s.exec(guide)?.[1] ?? ""));
+      const byName = Object.fromEntries(changed.map((rule) => [rule.alert, rule]));
+      expect(changed).toHaveLength(plainRules().length - 1);
+      expect(byName).not.toHaveProperty("TimeCoinFailureDomainTooLarge");
+      expect(byName).toMatchObject({
+        TimeCoinFinalitySlow: { for: "5m", expr: expect.stringMatching(/\[2m\]\)+ > 5\n/) },
+        TimeCoinValidatorNotSigning: {
+          labels: { severity: "warning", team: "chain" },
+          annotations: {
+            runbook_url: "https://git.example/timecoin/runbooks/validator-not-signing.md",
+          },
+        },
+      });
+    });
+
+    it.each([
+      { TimeCoinChainHalt: {} },
+      { TimeCoinClockOff: { window: "1m" } },
+      { TimeCoinClockOff: { for: 5 } },
+    ])("refuse %j", async (wrong) => {
+      await expect(rules({ alerts: { rules: wrong } })).rejects.toThrow();
+    });
+
+    it("are installed by an upgrade whose values have no such section", async () => {
+      expect(await rules({ alerts: null, dashboards: null })).toHaveLength(plainRules().length);
+    });
+  });
+
+  it("timecoin-operator installs its dashboards as labelled ConfigMaps", async () => {
+    const release = new KubeAccess(fixture().kube.cluster, OPERATOR_NAMESPACE);
+    const maps = await release.list("configmaps", "grafana_dashboard=1");
+    const files = maps.flatMap(({ data = {} }) => Object.entries(data));
+    expect(files).toHaveLength(3);
+    for (const [name, text] of files) {
+      const shipped = readFileSync(fromRoot("charts/timecoin-operator/dashboards", name), "utf8");
+      expect(JSON.parse(text)).toEqual(JSON.parse(shipped));
+    }
   });
 
   it.each(["timecoin-operator", "timecoin-network"])(

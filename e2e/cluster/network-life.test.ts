@@ -6,7 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ObjectReader, waitForNetwork } from "@timecoin/operator/internal/client/client";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { followGuide } from "../tools/network/guides.ts";
+import { plainRules, runbookPageOf } from "../tools/monitoring/shipped.ts";
+import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import type { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle, OPS_PORT, RPC_PORT } from "../tools/network/network-handle.ts";
 import { killPodProcesses } from "../tools/network/pod-processes.ts";
@@ -74,6 +75,24 @@ describe("the network of a pipeline", () => {
     expect(stdout.split("\n")[0]?.split(/\s{2,}/)).toEqual(expect.arrayContaining(columns));
     expect(await follow("troubleshooting", "Ready is False")).toMatch(/^Accepted=True Valid: /m);
     expect(await follow("troubleshooting", "The chain is halted")).toContain("val-3");
+  });
+
+  // The benchmark ops.alerts runs each runbook's commands while its alert fires.
+  it("responds to the commands of all runbooks", async () => {
+    const blocks = plainRules().flatMap((rule) => blocksOf(runbookPageOf(rule), "Diagnosis"));
+    const commands = new Set(blocks.flatMap((block) => block.split(/(?<=\n)(?! |done)/)));
+    const options = { member: "val-0", timeoutMs: WAIT_MS };
+    const output = await runCommands(fixture().kube, [...commands].join(""), options);
+    for (const text of [
+      "Accepted=True",
+      "/var/lib/timecoin/wal",
+      "deployment.apps/timecoin-operator",
+    ])
+      expect(output).toContain(text);
+    const task = (await follow("runbooks/member-halted.md", "Mitigation")).trim();
+    const planned = ["wait", task, "--for=jsonpath={.status.planHash}", "--timeout=120s"];
+    await fixture().kube.run(planned, { timeoutMs: WAIT_MS });
+    await fixture().kube.run(["delete", task]);
   });
 
   it("passes an experiment, and gives a diagnosis", async () => {

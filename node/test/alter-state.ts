@@ -1,13 +1,21 @@
-// Alters the state in the chain database of a stopped node, with a checksum that fits: what a restored copy, bad
+// Damages the chain database of a stopped node. An altered state has a checksum that fits: what a restored copy, bad
 // memory or another version of the rules would leave.
 
 import { ClassicLevel } from "classic-level";
 import { HeadRecord, KEYS, seal, unseal } from "../src/adapters/level-store/records.ts";
 
+const ENCODINGS = { keyEncoding: "view", valueEncoding: "view" } as const;
+
+/** Overwrites a block's record, as a bad sector would. */
+export async function destroyBlock(directory: string, height: number): Promise<void> {
+  const database = new ClassicLevel<Uint8Array, Uint8Array>(directory, ENCODINGS);
+  await database.put(KEYS.block(height), new Uint8Array(64), { sync: true });
+  await database.close();
+}
+
 /** One satoshi more in the fee pot than the blocks have put there. */
 export async function alterState(directory: string): Promise<void> {
-  const encodings = { keyEncoding: "view", valueEncoding: "view" } as const;
-  const database = new ClassicLevel<Uint8Array, Uint8Array>(directory, encodings);
+  const database = new ClassicLevel<Uint8Array, Uint8Array>(directory, ENCODINGS);
   const stored = await database.get(KEYS.head);
   if (stored === undefined) throw new Error("the store has a head");
   const head = HeadRecord.deserialize(unseal(KEYS.head, stored));

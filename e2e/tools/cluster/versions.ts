@@ -34,6 +34,8 @@ export const versions = {
   supported: ["1.30.3", "1.31.4", "1.32.3", "1.33.4", "1.34.3"],
   /** The etcd of conda-forge, for an API server that runs without a cluster. */
   condaEtcd: "3.4.16",
+  /** The Prometheus of conda-forge. Debian's build cannot discover pods. */
+  condaPrometheus: "2.34.0",
   /** What a kind cluster of the oldest supported version needs in place of the entries above. */
   oldest: {
     etcdImageTag: "3.5.12-0",

@@ -16,28 +16,44 @@ export interface Sample {
   readonly value: number;
 }
 
+type Point = readonly [seconds: number, value: string];
+
 interface QueryResponse {
   readonly error?: string;
   readonly data?: {
-    readonly result: readonly { metric: Record<string, string>; value: [number, string] }[];
+    readonly result: readonly { metric: Record<string, string>; value?: Point; values?: Point[] }[];
   };
 }
 
-/** The result of an instant query, now or at the given time. Throws if Prometheus refuses it. */
+/** A moment, or a range with a sample every `stepMs`. */
+export type QueryTime =
+  | number
+  | { readonly fromMs: number; readonly toMs: number; readonly stepMs: number };
+
+/** All samples of a query's result, now or at the given time. Throws if Prometheus refuses it. */
 export async function queryPrometheus(
   url: string,
   query: string,
-  atMs?: number,
+  time: QueryTime = Date.now(),
 ): Promise<Sample[]> {
-  const time = atMs === undefined ? {} : { time: `${atMs / 1000}` };
-  const response = await fetch(`${url}/api/v1/query`, {
+  const [path, times] =
+    typeof time === "number"
+      ? ["query", { time }]
+      : ["query_range", { start: time.fromMs, end: time.toMs, step: time.stepMs }];
+  const seconds = Object.entries(times).map(([name, ms]): [string, string] => [
+    name,
+    `${ms / 1_000}`,
+  ]);
+  const response = await fetch(`${url}/api/v1/${path}`, {
     method: "POST",
-    body: new URLSearchParams({ query, ...time }),
+    body: new URLSearchParams([["query", query], ...seconds]),
     signal: AbortSignal.timeout(30_000),
   });
   const { error, data } = (await response.json()) as QueryResponse;
   if (data === undefined) throw new Error(`Prometheus refused ${query}: ${error}`);
-  return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
+  return data.result.flatMap(({ metric: labels, value, values = value ? [value] : [] }) =>
+    values.map(([, text]) => ({ labels, value: Number(text.replace("Inf", "Infinity")) })),
+  );
 }
 
 export interface Prometheus extends AsyncDisposable {

@@ -56,18 +56,22 @@ export interface GuideRun {
 
 /** Runs all commands of a section for a member of the network `demo`, with kubectl set to the cluster and its namespace. */
 export async function followGuide(
-  { cluster, namespace }: KubeAccess,
+  kube: KubeAccess,
   heading: string,
-  {
-    page = "recovery",
-    member,
-    tag = "",
-    task = "",
-    height = 0,
-    atHand,
-    variables,
-    timeoutMs,
-  }: GuideRun,
+  options: GuideRun,
+): Promise<string> {
+  return await runCommands(
+    kube,
+    blocksBelow(options.page ?? "recovery", heading).join(""),
+    options,
+  );
+}
+
+/** Runs commands as `followGuide` does, and returns their output. */
+export async function runCommands(
+  { cluster, namespace }: KubeAccess,
+  block: string,
+  { member, tag = "", task = "", height = 0, atHand, variables, timeoutMs }: GuideRun,
 ): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
   try {
@@ -86,7 +90,7 @@ export async function followGuide(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${blocksBelow(page, heading).join("")}`;
+    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
     const env = { ...variables, PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {

@@ -1,0 +1,125 @@
+// The alerts whose cause an experiment can inject. Each experiment names them, so its verdict is a second judge.
+
+import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
+import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
+import { type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
+
+/** The network whose dashboards are checked. */
+export const LOADED_NAMESPACE = "alerts-crashes";
+
+const FOR_EXPERIMENTS = {
+  chain: { id: "demo", profile: "Devnet", genesis: { create: { faultInjection: true } } },
+  chaos: { policy: "AllowQuorumLoss" },
+};
+/** Other networks share the cores, and these experiments are about alerts. */
+const PATIENT = {
+  baseline: "2s",
+  recovery: { within: "2m" },
+  slo: { noProgress: "60s", catchUp: "2m" },
+};
+
+type Fault = ExperimentInput["steps"][number]["faults"][number];
+const on = (...members: string[]) => ({ target: { members } });
+const kill = (...members: string[]): Fault => ({ ...on(...members), process: { action: "Kill" } });
+const step = (seconds: number, ...faults: Fault[]) => ({
+  steps: [{ name: "fault", for: `${seconds}s`, faults }],
+});
+
+async function begin({ kube }: WatchedNetwork, name: string, spec: ExperimentInput): Promise<void> {
+  const head = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinChaos", metadata: { name } };
+  await kube.apply({ ...head, spec: { ...PATIENT, ...spec } });
+}
+
+async function expectVerdict(
+  { kube }: WatchedNetwork,
+  name: string,
+  wanted: string,
+): Promise<void> {
+  const wait = ["wait", `tcx/${name}`, "--for=condition=Complete", `--timeout=${WAIT_MS}ms`];
+  await kube.run(wait, { timeoutMs: 2 * WAIT_MS });
+  const path = '{.status.verdict}: {.status.conditions[?(@.type=="Passed")].message}';
+  const { stdout } = await kube.run(["get", `tcx/${name}`, "-o", `jsonpath=${path}`]);
+  if (!stdout.startsWith(wanted)) throw new Error(`experiment ${name} is ${stdout}`);
+}
+
+function proveBy(
+  network: WatchedNetwork,
+  spec: ExperimentInput,
+  { firing, silent = [] }: { firing: readonly string[]; silent?: readonly string[] },
+): Promise<void> {
+  const name = String(firing[0]).toLowerCase();
+  const named = (names: readonly string[]) => names.map((alert) => `TimeCoin${alert}`);
+  const alerts = {
+    prometheus: network.stage.prometheus.serviceUrl,
+    firing: named(firing),
+    silent: named(silent),
+    fireWithin: firing.includes("FinalitySlow") ? "60s" : "10s",
+    clearWithin: "2m",
+    matchers: [{ name: "times", value: "short" }],
+  };
+  return network.prove({
+    alerts: firing,
+    member: "val-1",
+    cause: () => begin(network, name, { ...spec, alerts }),
+    fix: () => expectVerdict(network, name, "Passed"),
+  });
+}
+
+export async function crashes(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, LOADED_NAMESPACE);
+  await network.start(FOR_EXPERIMENTS);
+  await proveBy(network, step(100, kill("val-1")), {
+    firing: ["NoMargin", "ValidatorNotSigning", "MemberDown", "RoundsFail"],
+    silent: ["ChainHalted", "SignatureRefused"],
+  });
+  const halt = { ...step(90, kill("val-1", "val-2")), allowQuorumLoss: true };
+  await proveBy(
+    network,
+    { ...halt, load: { ratePerSecond: 30 } },
+    { firing: ["ChainHalted", "PaymentsRefused", "FinalitySlow"], silent: ["ValidatorEjected"] },
+  );
+  await mutedHalt(network, halt);
+}
+
+/** The same halt, in an experiment that names no alert, and fails because no member is back within a millisecond. */
+async function mutedHalt(network: WatchedNetwork, halt: ExperimentInput): Promise<void> {
+  const fromMs = Date.now();
+  await network.prove({
+    alerts: ["ExperimentFailed"],
+    cause: () => begin(network, "muted", { ...halt, slo: { catchUp: "1ms" } }),
+    fix: () => expectVerdict(network, "muted", "Failed"),
+  });
+  const query = `ALERTS{namespace="${network.kube.namespace}", area="liveness", times="short", alertstate="firing"}`;
+  const range = { fromMs: fromMs + 15_000, toMs: Date.now(), stepMs: 3_000 };
+  const [unmuted] = await queryPrometheus(network.stage.prometheus.url, query, range);
+  if (unmuted !== undefined)
+    network.stage.failures.push(`an experiment did not mute ${unmuted.labels["alertname"]}`);
+}
+
+export async function badMachines(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, "alerts-machines");
+  await network.start({ ...FOR_EXPERIMENTS, validators: { replicas: 5 } });
+  const slowDisk: Fault = { ...on("val-1"), disk: { action: "Slow", delay: "400ms" } };
+  await proveBy(network, step(85, slowDisk), {
+    firing: ["DiskSlow", "MemberSaturated"],
+  });
+  const lateVotes = { delay: "950ms", jitter: "600ms", direction: "Egress" } as const;
+  await proveBy(network, step(80, { ...on("val-1"), network: lateVotes }), {
+    firing: ["ValidatorMissesBlocks"],
+    silent: ["ValidatorNotSigning"],
+  });
+  await proveBy(network, step(65, { ...on("val-1"), clock: { skew: "-2s" } }), {
+    firing: ["ClockOff"],
+  });
+  await proveBy(network, step(90, { ...on("val-1"), partition: {} }), {
+    firing: ["MemberBehind"],
+    silent: ["ChainHalted", "MemberDown"],
+  });
+  // This experiment does not name the alert, which fires because nothing mutes an alert of safety.
+  const doubleVote: Fault = { ...on("val-1"), byzantine: { behaviour: "DoubleVote" } };
+  await network.prove({
+    alerts: ["ValidatorEjected"],
+    cause: () => begin(network, "double-vote", step(15, doubleVote)),
+    fix: () => expectVerdict(network, "double-vote", "Passed"),
+  });
+}

@@ -1,0 +1,162 @@
+// The alerts whose cause is a mistake or an accident that no experiment injects. Where a runbook links to a guide, the
+// fix is that guide's commands.
+
+import { setTimeout as pause } from "node:timers/promises";
+import { alterState, destroyBlock } from "@timecoin/node/test/alter-state";
+import { scaleOperator } from "../operator/workers.ts";
+import { WAIT_MS, type WatchedNetwork } from "./watched-network.ts";
+
+const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
+
+export function deletedKey(network: WatchedNetwork): Promise<void> {
+  const secret = "secret/demo-val-2-keys";
+  return network.prove({
+    alerts: ["KeyOrStateAtRisk"],
+    cause: async () => {
+      await network.kube.run(["annotate", secret, "timecoin.dev/confirm-deletion=true"]);
+      await network.kube.run(["delete", secret]);
+    },
+    fix: () => network.follow("recovery", "A key", { member: "val-2" }),
+  });
+}
+
+export function missingImage(network: WatchedNetwork): Promise<void> {
+  return network.prove({
+    alerts: ["ChangeBlocked"],
+    cause: () => network.patch({ image: { tag: "missing", pullPolicy: "Never" } }),
+    fix: () => network.patch({ image: { tag: network.stage.product.tag, pullPolicy: null } }),
+  });
+}
+
+/** The task that repairs the member waits for its approval, which is the cause of a second alert. */
+export async function divergedState(network: WatchedNetwork): Promise<void> {
+  const member = "val-3";
+  let task = "";
+  const repair = {
+    alerts: ["TaskNeedsAttention"],
+    cause: async () => {
+      task = (await network.follow("runbooks/member-halted.md", "Mitigation", { member })).trim();
+    },
+    fix: () => network.follow("tasks", "Approve a plan", { task }),
+  };
+  await network.prove({
+    alerts: ["MemberHalted"],
+    member,
+    cause: () => network.whileFenced(member, () => network.editChain(member, alterState)),
+    fix: () => network.prove(repair),
+  });
+  await network.waitForSigning(`demo-${member}-0`, WAIT_MS);
+}
+
+/** Somebody restores a snapshot of a validator's volume. */
+export async function restoredVolume(network: WatchedNetwork): Promise<void> {
+  const [member, pod] = ["val-2", "demo-val-2-0"];
+  const volume = await network.volumeOf(member);
+  const copy = `${volume}.copy`;
+  await network.whileFenced(member, () => network.onWorker("cp", "-a", volume, copy));
+  await network.waitForSigning(pod, WAIT_MS);
+  const restore = async (): Promise<void> => {
+    await network.onWorker("find", volume, "-mindepth", "1", "-delete");
+    await network.onWorker("cp", "-a", `${copy}/.`, volume);
+  };
+  await network.prove({
+    alerts: ["SignatureRefused"],
+    member,
+    cause: () => network.whileFenced(member, restore),
+    fix: () => network.waitForSigning(pod, WAIT_MS),
+  });
+}
+
+/** Every disk loses the same block, so no peer can replace it until one member gets a saved chain back. */
+export async function lostBlock(network: WatchedNetwork): Promise<void> {
+  const chain = `${await network.volumeOf("val-0")}/chain`;
+  const putBack = async (): Promise<void> => {
+    await network.onWorker("rm", "-r", chain);
+    await network.onWorker("mv", `${chain}.saved`, chain);
+  };
+  await network.prove({
+    alerts: ["BlocksLost"],
+    member: "val-1",
+    cause: async () => {
+      await network.follow("lifecycle", "Suspend");
+      await network.onWorker("cp", "-a", chain, `${chain}.saved`);
+      for (const member of MEMBERS)
+        await network.editChain(member, (directory) => destroyBlock(directory, 3));
+      await network.follow("lifecycle", "Start again");
+    },
+    fix: () => network.whileFenced("val-0", putBack),
+  });
+}
+
+/** An admission policy refuses every write of this network's status. */
+export function refusedStatus(network: WatchedNetwork): Promise<void> {
+  const apiVersion = "admissionregistration.k8s.io/v1";
+  const metadata = { name: "no-status" };
+  const rule = {
+    apiGroups: ["timecoin.dev"],
+    apiVersions: ["*"],
+    operations: ["UPDATE"],
+    resources: ["timecoinnetworks/status"],
+  };
+  const items = [
+    {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicy",
+      metadata,
+      spec: {
+        matchConstraints: { resourceRules: [rule] },
+        validations: [{ expression: `request.namespace != '${network.kube.namespace}'` }],
+      },
+    },
+    {
+      apiVersion,
+      kind: "ValidatingAdmissionPolicyBinding",
+      metadata,
+      spec: { policyName: metadata.name, validationActions: ["Deny"] },
+    },
+  ];
+  return network.prove({
+    alerts: ["StatusStale"],
+    cause: () => network.kube.apply({ apiVersion: "v1", kind: "List", items }),
+    fix: () => network.kube.run(["delete", ...items.map(({ kind }) => `${kind}/${metadata.name}`)]),
+  });
+}
+
+export function stoppedOperator(network: WatchedNetwork): Promise<void> {
+  return network.prove({
+    alerts: ["OperatorDown"],
+    cause: () => scaleOperator(network.kube, 0),
+    fix: () => scaleOperator(network.kube, 1),
+  });
+}
+
+export const VOLUMES = "/var/local-path-provisioner";
+export const VOLUMES_MIB = 1_024;
+
+/** A file takes 80 % of the file system that holds all volumes, and then grows by at most 100 MiB more. */
+export function fillingDisk(network: WatchedNetwork): Promise<void> {
+  const file = `${VOLUMES}/filler`;
+  const fillTo = (mib: number) =>
+    network.onWorker("fallocate", "-l", `${Math.round(mib)}MiB`, file);
+  let isFixed = false;
+  let growing: Promise<void> | undefined;
+  const grow = async (): Promise<void> => {
+    for (let more = 0; more < 100; more++) {
+      if (isFixed) return;
+      await fillTo(0.8 * VOLUMES_MIB + more);
+      await pause(2_000);
+    }
+  };
+  return network.prove({
+    alerts: ["DiskAlmostFull", "DiskFilling"],
+    cause: async () => {
+      await fillTo(0.8 * VOLUMES_MIB);
+      growing = grow();
+    },
+    fix: async () => {
+      isFixed = true;
+      await growing;
+      await network.onWorker("rm", file);
+    },
+  });
+}

@@ -1,0 +1,156 @@
+// A network `demo` in a namespace of its own, with the steps that prove an alert on it: the alert is silent, fires under
+// its cause, its runbook's commands work meanwhile, and it clears after the fix.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { docker } from "../../tools/cluster/docker.ts";
+import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
+import { plainRules, runbookPageOf } from "../../tools/monitoring/shipped.ts";
+import { followGuide, type GuideRun } from "../../tools/network/guides.ts";
+import { KubeAccess } from "../../tools/network/kube-access.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import type { Say } from "../benchmark.ts";
+import type { ClusterPrometheus } from "./cluster-prometheus.ts";
+
+export const WAIT_MS = 360_000;
+const POLL_MS = 2_000;
+
+export interface Stage {
+  readonly kube: KubeAccess;
+  readonly product: InstalledProduct;
+  readonly prometheus: ClusterPrometheus;
+  readonly say: Say;
+  /** The alerts that have fired and cleared. */
+  readonly proven: Set<string>;
+  /** What went wrong. */
+  readonly failures: string[];
+}
+
+export interface Proof {
+  /** Without the prefix TimeCoin. */
+  readonly alerts: readonly string[];
+  /** The member that the cause hits. An alert about a member must name this one. */
+  readonly member?: string;
+  /** Starts the cause, and returns without waiting for its end. */
+  readonly cause: () => Promise<unknown>;
+  readonly fix: () => Promise<unknown>;
+}
+
+export class WatchedNetwork extends NetworkHandle {
+  readonly stage: Stage;
+
+  constructor(stage: Stage, namespace: string) {
+    super(new KubeAccess(stage.kube.cluster, namespace), "demo");
+    this.stage = stage;
+  }
+
+  async start(changes: object = {}): Promise<void> {
+    await this.kube.ensureNamespace();
+    await this.kube.apply(smallNetwork(this.name, this.stage.product, changes));
+    await this.untilReady();
+  }
+
+  async untilReady(): Promise<void> {
+    await this.waitForRest(WAIT_MS);
+    await this.waitForCondition("Ready", "True", WAIT_MS);
+  }
+
+  follow(page: string, heading: string, run: Partial<GuideRun> = {}): Promise<string> {
+    return followGuide(this.kube, heading, { page, member: "val-0", timeoutMs: WAIT_MS, ...run });
+  }
+
+  /** A failure is recorded, and the fix still runs, so that the next proof starts from a healthy network. */
+  async prove({ alerts, member = "val-0", cause, fix }: Proof): Promise<void> {
+    const { say, proven, failures } = this.stage;
+    const names = alerts.map((name) => `TimeCoin${name}`);
+    const fired = new Set<string>();
+    const fail = (error: unknown): void => {
+      failures.push(`${this.kube.namespace}, ${alerts.join()}: ${String(error)}`);
+      say(`FAILED ${failures.at(-1)}`);
+    };
+    await Promise.all(names.map((name) => this.untilAlert(name, member, false))).catch(fail);
+    await cause();
+    const watch = async (name: string): Promise<void> => {
+      await this.untilAlert(name, member, true);
+      const rule = plainRules().find(({ alert }) => alert === name);
+      await this.follow(rule === undefined ? name : runbookPageOf(rule), "Diagnosis", { member });
+      fired.add(name);
+    };
+    await Promise.all(names.map((name) => watch(name).catch(fail)));
+    await fix().catch(fail);
+    const clear = async (name: string): Promise<void> => {
+      await this.untilAlert(name, member, false);
+      proven.add(name);
+      say(`${name} fired and cleared`);
+    };
+    await Promise.all([...fired].map((name) => clear(name).catch(fail)));
+  }
+
+  /** The labels select the alerts of this network and member, and those about the operator. */
+  selectorOf(name: string, member: string): string {
+    const namespace = `namespace=~"${this.kube.namespace}|${OPERATOR_NAMESPACE}"`;
+    const labels = `times="short", alertstate="firing", timecoin_dev_member=~"${member}|"`;
+    return `ALERTS{alertname="${name}", ${namespace}, ${labels}}`;
+  }
+
+  async untilAlert(name: string, member: string, isFiring: boolean): Promise<void> {
+    const probe = async () => {
+      const found = await queryPrometheus(this.stage.prometheus.url, this.selectorOf(name, member));
+      return found.length > 0 === isFiring ? { done: true } : { waiting: "it does not" };
+    };
+    await waitFor(`${name} ${isFiring ? "fires" : "is silent"}`, WAIT_MS, probe, POLL_MS);
+  }
+
+  /** Runs a command on the worker that has the volumes. */
+  async onWorker(...command: string[]): Promise<void> {
+    await docker(["exec", this.stage.prometheus.node, ...command], { timeoutMs: 120_000 });
+  }
+
+  /** The path of a member's volume on its worker. */
+  async volumeOf(member: string): Promise<string> {
+    const claim = await this.kube.find("pvc", `${this.name}-${member}-data`);
+    const volume = await this.kube.find("pv", String(claim?.spec?.["volumeName"]));
+    const { hostPath, local = hostPath } = volume?.spec ?? {};
+    return (local as { path: string }).path;
+  }
+
+  /** Changes the chain database of a stopped member. */
+  async editChain(member: string, edit: (directory: string) => Promise<void>): Promise<void> {
+    const volume = await this.volumeOf(member);
+    const there = `${this.stage.prometheus.node}:${volume}/chain`;
+    const folder = mkdtempSync(join(tmpdir(), "timecoin-chain-"));
+    const here = join(folder, "chain");
+    try {
+      await docker(["cp", there, here], { timeoutMs: 60_000 });
+      await edit(here);
+      await this.onWorker("rm", "-r", `${volume}/chain`);
+      await docker(["cp", here, there], { timeoutMs: 60_000 });
+      await this.onWorker("chown", "-R", `--reference=${volume}/sign-state`, `${volume}/chain`);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  /** Fences a validator, calls `change`, and lifts the fence. */
+  async whileFenced(member: string, change: () => Promise<void>): Promise<void> {
+    await this.follow("lifecycle", "Fence a validator", { member });
+    const gone = ["wait", "--for=delete", `pod/${this.name}-${member}-0`, `--timeout=${WAIT_MS}ms`];
+    await this.kube.run(gone, { timeoutMs: 2 * WAIT_MS });
+    await change();
+    await this.patch({ validators: { members: [] } });
+  }
+
+  async patch(spec: object): Promise<void> {
+    await this.kube.run([
+      "patch",
+      `tcn/${this.name}`,
+      "--type=merge",
+      "-p",
+      JSON.stringify({ spec }),
+    ]);
+  }
+}
