@@ -9,6 +9,8 @@ import type { LoadedConfig } from "./load.ts";
 const SECRET_SHAPE = /[0-9a-fA-F]{64,}|eyJ[\w-]{10,}\.[\w-]+\.[\w-]+/g;
 /** user:password@ of a URL or address. */
 const CREDENTIALS = /\/\/[^/\s:@]+:[^/\s@]+@/g;
+/** Its block hash is public, but has the shape of a key. The schema allows only HEIGHT:HASH. */
+const UNMASKED = "sync.trust";
 const COMMENT_COLUMN = 48;
 
 /** `text` with everything that has the shape of a secret replaced by ******. */
@@ -17,7 +19,7 @@ const maskSecrets = (text: string): string =>
 
 /** YAML that loads as the same configuration, apart from masked secrets. */
 export function describeConfig({ config, sources, warnings }: LoadedConfig): string {
-  const lines = warnings.map((warning) => `# ${warning}`);
+  const lines = warnings.map((warning) => maskSecrets(`# ${warning}`));
   let section = "";
   for (const leaf of CONFIG_LEAVES.filter(({ aliasOf }) => aliasOf === undefined)) {
     const [head = "", tail] = leaf.path.split(".");
@@ -28,9 +30,10 @@ export function describeConfig({ config, sources, warnings }: LoadedConfig): str
     section = tail === undefined ? "" : head;
     const text = value === undefined ? `# ${name}: (not set)` : `${name}: ${flow(value)}`;
     const source = sources.get(leaf.path) ?? "default";
-    lines.push(`${`${indent}${text}`.padEnd(COMMENT_COLUMN)}  # ${source}`);
+    const line = `${`${indent}${text}`.padEnd(COMMENT_COLUMN)}  # ${source}`;
+    lines.push(leaf.path === UNMASKED ? line : maskSecrets(line));
   }
-  return `${maskSecrets(lines.join("\n"))}\n`;
+  return `${lines.join("\n")}\n`;
 }
 
 /** A scalar or list on one line. */

@@ -302,6 +302,11 @@ describe("describeConfig", () => {
     expect(printed).toContain("  level: warn");
   });
 
+  it("prints the hash of the trusted block, which is no secret", () => {
+    const first = effective(load(`${MINIMAL}sync: {trust: "7:${"ab".repeat(32)}"}\n`));
+    expect(effective(load(describeConfig(first))).config).toEqual(first.config);
+  });
+
   it("masks what looks like a secret", () => {
     const { config, sources } = effective(load(MINIMAL));
     const rpc = { ...config.rpc, host: SECRET };
