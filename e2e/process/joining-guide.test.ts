@@ -1,4 +1,5 @@
 // Runs the commands of joining-a-network.md and troubleshooting.md in docs/operations, against a local network.
+// The node's configuration is docs/examples/node.yaml.
 
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -11,8 +12,7 @@ import { Reader } from "../tools/processes/reader.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
-const page = readFileSync(fromRoot("docs/operations/joining-a-network.md"), "utf8");
-const [, yaml = ""] = /```yaml\n(.*?)```/s.exec(page) ?? [];
+const yaml = readFileSync(fromRoot("docs/examples/node.yaml"), "utf8");
 const [makeKey = "", start = "", startTrusting = ""] = blocksOf("joining-a-network", "The node", 3);
 
 let network: LocalNetwork;
@@ -62,6 +62,14 @@ it("leads to a node that has the network's blocks, and reports it", async () => 
 it("starts it again with a trusted block, which does no harm", async () => {
   await reader.start(filled(startTrusting));
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
+});
+
+it("accepts the settings that the example has in comments", async () => {
+  const all = filled(yaml.replace(/^( *)# (?= *[a-z]+:)/gm, "$1"));
+  writeFileSync(join(reader.directory, "all.yaml"), all);
+  const printed = await reader.type("timed config --config all.yaml");
+  expect(printed).toContain("advertise: node.example.:24100");
+  expect(printed).toContain(`trust: ${trust}`);
 });
 
 it("proves a payment without a node of one's own", async () => {

@@ -39,7 +39,7 @@ allocations:
 
 const BY_HAND = `## Running a validator by hand
 
-[Joining a network](../operations/joining-a-network.md#the-node) shows a \`node.yaml\`.
+Start from the example [node.yaml](../examples/node.yaml), and add \`keys.validatorKeyFile\`.
 
 \`\`\`sh
 timed init --config node.yaml   # once, when key and data directory are new

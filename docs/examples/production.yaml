@@ -1,0 +1,69 @@
+# A production network: seven validators on seven workers, and two full nodes that serve RPC behind an Ingress.
+# Two validators may fail, or one while another is upgraded. Every field is in docs/reference/crd.md.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinNetwork
+metadata:
+  name: production
+spec:
+  # Change: your node image. Add `digest` to pin it.
+  image:
+    repository: registry.example/timecoin/timed
+    tag: 0.1.0
+  # Nothing in `chain` can change once the genesis exists.
+  chain:
+    # Change: the name of your chain.
+    id: production-1
+    profile: Mainnet
+    genesis:
+      create:
+        # A new node can then trust a block for 22 hours. The default of 50ms is faster, but gives 67 minutes.
+        blockInterval: 1s
+        allocations:
+          # Change: a TIME1 address whose key you hold, and the initial supply.
+          - address: WALLET_ADDRESS
+            amount: "1000000"
+            # A fee is a share of the coins spent, so small payments need small coins.
+            coins: 20
+  validators:
+    replicas: 7
+    # Keys and, below, data survive the deletion of the network.
+    keys:
+      deletionPolicy: Retain
+  fullNodes:
+    - name: rpc
+      replicas: 2
+  upgrade:
+    # Three validators get a new image first, so every quorum includes one. If one fails or finality degrades, they
+    # return to the old image.
+    canary: 3
+    observe: 2m
+    onDegraded: Rollback
+  template:
+    scheduling:
+      topologySpread:
+        - topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: DoNotSchedule
+        # The chain survives the loss of a zone that has at most two validators, which takes four zones.
+        - topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+    resources:
+      # No CPU limit: a throttled validator votes late.
+      requests: { cpu: 1, memory: 1Gi }
+      limits: { memory: 1Gi }
+    storage:
+      # Change: a StorageClass with fast fsync and allowVolumeExpansion. The class is permanent; the size can grow.
+      className: fast
+      size: 100Gi
+      deletionPolicy: Retain
+  expose:
+    rpc:
+      servedBy: FullNodes
+      # Change: your host, IngressClass and certificate. RPC has no authentication, so limit its rate at the Ingress.
+      ingress:
+        host: rpc.example.org
+        className: nginx
+        tlsSecretName: rpc-example-org
+      # Change: the namespace of your Ingress controller.
+      from:
+        - namespaceSelector:
+            matchLabels: { kubernetes.io/metadata.name: ingress-nginx }

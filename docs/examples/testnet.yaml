@@ -1,0 +1,32 @@
+# A test network: four validators, of which one may fail. They also serve RPC, to the pods of their namespace.
+# Every field is in docs/reference/crd.md.
+apiVersion: timecoin.dev/v1alpha1
+kind: TimeCoinNetwork
+metadata:
+  name: testnet
+spec:
+  # Change: your node image.
+  image:
+    repository: registry.example/timecoin/timed
+    tag: 0.1.0
+  # Nothing in `chain` can change once the genesis exists.
+  chain:
+    id: testnet-1
+    profile: Testnet
+    genesis:
+      create:
+        allocations:
+          # Change: a TIME0 address whose key you hold. It gets the initial coins.
+          - address: WALLET_ADDRESS
+            amount: "1000000"
+            # A fee is a share of the coins spent, so small payments need small coins.
+            coins: 20
+  validators:
+    replicas: 4
+    # Deleting the network deletes its keys and, below, its data. Retain keeps them.
+    keys:
+      deletionPolicy: Delete
+  template:
+    storage:
+      size: 10Gi
+      deletionPolicy: Delete
