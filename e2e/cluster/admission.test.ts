@@ -7,6 +7,7 @@ import { parse } from "yaml";
 import { customResourcesOf, releases } from "../compatibility/fixtures.ts";
 import { kubectl } from "../tools/cluster/kubectl.ts";
 import { versions } from "../tools/cluster/versions.ts";
+import { followGuide } from "../tools/network/guides.ts";
 import { type KubeJson } from "../tools/network/kube-access.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { smallNetwork } from "../tools/network/small-network.ts";
@@ -157,6 +158,41 @@ describe("the operator", () => {
     await kube.run(["delete", "tcx", "again"]);
     await kube.run(["create", "-f", "-"], { input: JSON.stringify(backup) });
     await expect.poll(() => read(reason)).toBe("Restored");
+  });
+
+  describe.each([
+    ["testnet", "A testnet"],
+    ["production", "A production network"],
+  ])("with the example %s.yaml", (name, heading) => {
+    const example = readFileSync(fromRoot("docs/examples", `${name}.yaml`), "utf8");
+
+    it("never sees it without an address of the reader's", async () => {
+      const { exitCode, stderr } = await kube.run(DRY_RUN, { input: example, allowFailure: true });
+      expect(exitCode).not.toBe(0);
+      expect(stderr).toContain("allocations[0].address");
+    });
+
+    it("accepts it after a dry run without warnings", async () => {
+      const { className = "standard" } = parse(example).spec.template.storage;
+      const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+      await kube.apply({
+        apiVersion: "storage.k8s.io/v1",
+        kind: "StorageClass",
+        metadata: { name: className, annotations },
+        provisioner: "example.org/none",
+      });
+      await kube.run(["create", "namespace", name]);
+      const printed = await followGuide({ cluster: server, namespace: name }, heading, {
+        page: "examples/README.md",
+        member: "",
+        atHand: fromRoot("docs/examples"),
+        timeoutMs: 120_000,
+      });
+      expect(printed).toContain(`${name} serverside-applied (server dry run)`);
+      const accepted = ["wait", `tcn/${name}`, "--for=condition=Accepted", "--timeout=100s"];
+      await kube.run(["-n", name, ...accepted]);
+      await kube.run(["-n", name, "delete", "tcn", name]);
+    });
   });
 });
 

@@ -3,9 +3,9 @@
 import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { KubectlTarget } from "../cluster/kubectl.ts";
 import { programPath } from "../program-path.ts";
 import { run } from "../run-command.ts";
-import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
 /**
@@ -54,9 +54,14 @@ export interface GuideRun {
   readonly timeoutMs: number;
 }
 
+interface GuideTarget {
+  readonly cluster: KubectlTarget;
+  readonly namespace: string;
+}
+
 /** Runs all commands of a section for a member of the network `demo`, with kubectl set to the cluster and its namespace. */
 export async function followGuide(
-  kube: KubeAccess,
+  kube: GuideTarget,
   heading: string,
   options: GuideRun,
 ): Promise<string> {
@@ -69,7 +74,7 @@ export async function followGuide(
 
 /** Runs commands as `followGuide` does, and returns their output. */
 export async function runCommands(
-  { cluster, namespace }: KubeAccess,
+  { cluster, namespace }: GuideTarget,
   block: string,
   { member, tag = "", task = "", height = 0, atHand, variables, timeoutMs }: GuideRun,
 ): Promise<string> {
