@@ -1,0 +1,130 @@
+// Checks docs/examples/timed.service with systemd-analyze, and runs its commands with a real node. No systemd runs here,
+// so the sandbox is checked but not applied.
+
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { fromRoot } from "../tools/network/product-images.ts";
+import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { Reader } from "../tools/processes/reader.ts";
+import { systemdAnalyze } from "../tools/processes/systemd-analyze.ts";
+
+const WAIT_MS = 60_000;
+const unit = readFileSync(fromRoot("docs/examples/timed.service"), "utf8");
+
+function setting(name: string): string {
+  const [, value] = new RegExp(`^${name}=(.*)$`, "m").exec(unit) ?? [];
+  if (value === undefined) throw new Error(`the unit has no ${name}`);
+  return value;
+}
+
+const programOf = (name: string): string => setting(name).split(" ")[0] ?? "";
+const noRestart = setting("RestartPreventExitStatus").split(" ").map(Number);
+
+let reader: Reader;
+const own = (...parts: readonly string[]): string => join(reader.directory, ...parts);
+
+beforeAll(async () => {
+  reader = await Reader.create();
+});
+afterAll(() => reader.remove());
+
+describe("systemd-analyze", () => {
+  /** Analyzes the unit in a root directory that has only what it refers to. */
+  async function analyze(text: string, ...args: readonly string[]) {
+    const files = {
+      "/etc/systemd/system/timed.service": text,
+      "/etc/systemd/system/sysinit.target": "[Unit]\nDefaultDependencies=no\n",
+      [programOf("ExecStart")]: "",
+      [programOf("ExecReload")]: "",
+    };
+    for (const [path, content] of Object.entries(files)) {
+      mkdirSync(dirname(own("root", path)), { recursive: true });
+      writeFileSync(own("root", path), content, { mode: path.includes("/bin/") ? 0o755 : 0o644 });
+    }
+    return await systemdAnalyze([...args, `--root=${own("root")}`, "timed.service"]);
+  }
+
+  it("verifies the unit without a remark", async () => {
+    expect(await analyze(unit, "verify")).toEqual({ exitCode: 0, stdout: "", stderr: "" });
+  });
+
+  it("would report a mistyped setting", async () => {
+    const { stderr } = await analyze(unit.replace("ProtectHome", "ProtectHouse"), "verify");
+    expect(stderr).toContain("ProtectHouse");
+  });
+
+  it("rates its exposure at 2 of 10, or lower", async () => {
+    const { exitCode, stdout } = await analyze(unit, "security", "--offline=yes", "--threshold=20");
+    expect(stdout).toContain("Overall exposure level for timed.service");
+    expect(exitCode, stdout).toBe(0);
+  });
+});
+
+describe("the unit's node", () => {
+  let network: LocalNetwork;
+
+  /** ExecStart in the unit's environment, with the reader's directory in place of the machine's. */
+  const execStart = (): string =>
+    `export ${setting("Environment")}\n${setting("ExecStart")
+      .replace(programOf("ExecStart"), "timed")
+      .replace("/etc/timecoin", reader.directory)
+      .replace(`/var/lib/${setting("StateDirectory")}`, own("state"))}`;
+
+  const exitCodeWith = async (flags: string): Promise<number> => {
+    const ports = "--p2p-host 127.0.0.1 --p2p-port 0 --rpc-port 0 --ops-port 0";
+    return Number(await reader.type(`${execStart()} ${ports} ${flags} >&2 || echo $?`));
+  };
+
+  beforeAll(async () => {
+    network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 200 });
+    const peer = network.node(0);
+    peer.start();
+    await peer.waitForHeight(1, WAIT_MS);
+    const { nodeId } = await peer.rpc<{ nodeId: string }>("getnetworkinfo");
+    const config = readFileSync(fromRoot("docs/examples/node.yaml"), "utf8")
+      .replace("profile: Testnet", "profile: Devnet")
+      .replace(/\w{40}@\S+/, `${nodeId}@${peer.plan.host}:${peer.plan.p2pPort}`);
+    writeFileSync(own("node.yaml"), config);
+    cpSync(network.paths.genesis, own("genesis.json"));
+    await reader.type("time-cli keys generate node-key.json");
+  });
+  afterAll(() => network.remove());
+
+  it("syncs with ExecStart, reloads with ExecReload, and exits with 0 at KillSignal", async () => {
+    await reader.start(`echo $$ > pid\n${execStart()}`);
+    await reader.type(`export MAINPID=$(cat pid)\n${setting("ExecReload")}`);
+    await expect.poll(() => reader.log()).toContain("reloaded");
+    const exit = await reader.end(setting("KillSignal") as NodeJS.Signals);
+    expect(exit).toEqual({ code: DAEMON_EXITS.stopped.number, signal: null });
+  });
+
+  it("has more time to stop than it gives itself", async () => {
+    const printed = await reader.type("timed config --config node.yaml");
+    const [, shutdownTimeoutMs] = /^shutdownTimeoutMs\D+(\d+)/m.exec(printed) ?? [];
+    expect(Number(setting("TimeoutStopSec")) * 1000).toBeGreaterThan(Number(shutdownTimeoutMs));
+  });
+
+  it("is restarted after every failure that a restart can help", () => {
+    const restarted = Object.entries(DAEMON_EXITS)
+      .filter(([, { number }]) => number !== 0 && !noRestart.includes(number))
+      .map(([name]) => name);
+    expect(setting("Restart")).toBe("on-failure");
+    expect(restarted).toEqual(["refused", "fatal", "interrupted"]);
+  });
+
+  it("is not restarted after a wrong flag, with a halt marker, or with too old a genesis", async () => {
+    const usage = await exitCodeWith("--no-such-flag");
+    // A damaged marker halts the node too.
+    writeFileSync(own("state", "halted.json"), "{}");
+    const halted = await exitCodeWith("");
+    rmSync(own("state"), { recursive: true });
+    // A Devnet skips the check.
+    const genesis = JSON.parse(readFileSync(own("genesis.json"), "utf8")) as object;
+    const old = { ...genesis, profile: "Testnet", timeMs: Date.UTC(2020, 0) };
+    writeFileSync(own("old.json"), JSON.stringify(old));
+    const untrusting = await exitCodeWith("--profile Testnet --genesis-file old.json");
+    expect([usage, halted, untrusting]).toEqual(noRestart);
+  });
+});
