@@ -13,6 +13,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
   "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
+  "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
   "chaos/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,
   "chaos/faults.md: Faults": "it needs Chaos Mesh; e2e/bench/chaos/mesh.ts cleans up the same way",
@@ -20,13 +21,13 @@ const EXEMPT: Readonly<Record<string, string>> = {
 
 const read = (path: string): string => readFileSync(path, "utf8");
 const tests = globSync([
-  "e2e/{cluster,process}/*.test.ts",
+  "e2e/{cluster,image,process}/*.test.ts",
   "operator/src/plugin/*.test.ts",
   "e2e/bench/clusters/*.ts",
 ]).map(read);
 
 const pages = globSync([
-  "docs/{operations,concepts,chaos,runbooks}/*.md",
+  "docs/{operations,concepts,chaos,examples,runbooks}/*.md",
   "docs/{README,quickstart,ci,glossary,limitations}.md",
 ]);
 

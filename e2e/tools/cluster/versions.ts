@@ -36,6 +36,8 @@ export const versions = {
   condaEtcd: "3.4.16",
   /** The Prometheus of conda-forge. Debian's build cannot discover pods. */
   condaPrometheus: "2.34.0",
+  /** The Docker Compose of conda-forge, for a machine that has none. */
+  condaCompose: "5.5.1",
   /** What a kind cluster of the oldest supported version needs in place of the entries above. */
   oldest: {
     etcdImageTag: "3.5.12-0",
