@@ -185,6 +185,7 @@ describe("experiments on a network of four validators", () => {
     );
     expect(saved("junit.xml")).toContain('failures="0" errors="0"');
     expect(saved("chart.svg")).toContain("</svg>");
+    expect(saved("report.html")).toContain(": Passed</title>");
     expect(JSON.parse(saved("report.json"))).toMatchObject({ outcome: "Passed" });
   });
 

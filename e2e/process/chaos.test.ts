@@ -6,7 +6,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { parse, stringify } from "yaml";
+import { startPrometheus } from "../tools/monitoring/prometheus.ts";
 import { blocksOf } from "../tools/network/guides.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
 import { TIME_CLI } from "../tools/processes/local-network.ts";
 
 const EXPERIMENT = `
@@ -24,6 +27,25 @@ steps:
   faults: [{target: {count: 1}, process: {action: Pause}}]
 `;
 
+/** As a regular expression or as PromQL, it would select other alerts or none. */
+const ODD_NAME = 'Down "for" good\\ (.*|é)';
+
+/** A Prometheus that scrapes the devnet of the run that reports to `out`, configured as the guide shows. */
+function prometheusFor(out: string) {
+  const guide = readFileSync(fromRoot("docs/chaos/alerts.md"), "utf8");
+  const [, config = ""] = /^```yaml\n(# prometheus\.yml\n.*?)^```$/ms.exec(guide) ?? [];
+  const down = "up == 0";
+  const rules = [
+    // One late scrape on a busy machine must not fire it before the first fault.
+    { alert: "MemberDown", expr: down, for: "1s", labels: { team: 'a"b' } },
+    { alert: ODD_NAME, expr: down, for: "10m", labels: { team: 'a"b' } },
+    { alert: "OfAnotherTeam", expr: down, labels: { team: "other" } },
+  ];
+  return startPrometheus(parse(config.replace("/PATH/TO/OUT", join(directory, out))) as object, {
+    "rules.yml": stringify({ groups: [{ name: "test", rules }] }),
+  });
+}
+
 interface Report {
   readonly outcome: string;
   readonly reasons: readonly string[];
@@ -38,15 +60,16 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Runs a command line that writes its report to `out`. */
-function run(command: string, out: string) {
-  const line = `${command} --out '${join(directory, out)}'`;
-  return new Promise<{ status: number; stderr: string }>((resolve) => {
-    execFile("bash", ["-euc", line], (error, _stdout, stderr) => {
-      resolve({ status: Number(error?.code ?? 0), stderr });
+function shell(line: string) {
+  return new Promise<{ status: number; stdout: string; stderr: string }>((resolve) => {
+    execFile("bash", ["-euc", line], (error, stdout, stderr) => {
+      resolve({ status: Number(error?.code ?? 0), stdout, stderr });
     });
   });
 }
+
+/** Runs a command line that writes its report to `out`. */
+const run = (command: string, out: string) => shell(`${command} --out '${join(directory, out)}'`);
 
 const CLI = `'${process.execPath}' '${TIME_CLI}'`;
 
@@ -61,7 +84,10 @@ const reportIn = (out: string): Report =>
 
 it.concurrent("passes the tutorial's experiment, which kills the leader three times", async () => {
   const [block = ""] = blocksOf("chaos/tutorial.md", "Run an experiment on a devnet");
-  const { status, stderr } = await run(block.trim().replace("npm run -s time-cli --", CLI), "good");
+  const { status, stdout, stderr } = await run(
+    block.trim().replace("npm run -s time-cli --", CLI),
+    "good",
+  );
   const read = (name: string): string => readFileSync(join(directory, "good", name), "utf8");
   const report = reportIn("good");
   expect([report.outcome, report.reasons, status], stderr).toEqual(["Passed", [], 0]);
@@ -70,6 +96,14 @@ it.concurrent("passes the tutorial's experiment, which kills the leader three ti
   expect(report.load.final).toBeGreaterThan(100);
   expect(read("junit.xml")).toContain('failures="0" errors="0"');
   expect(read("chart.svg")).toContain("</svg>");
+  expect(read("report.html")).toContain("<title>leader-crash: Passed</title>");
+  expect(stdout).toMatch(/^step crash 3: process Kill at node-\d: proved$/m);
+  const [offered = 0, ...parts] =
+    /^load: .*superseded.*invalid$/m.exec(stdout)?.[0].match(/\d+/g) ?? [];
+  expect([parts.length, parts.reduce((sum, part) => sum + Number(part), 0)]).toEqual([
+    3,
+    Number(offered),
+  ]);
   expect(existsSync(join(directory, "good", "devnet"))).toBe(false);
   // A later run without a verdict must not leave this one behind.
   await chaos("no experiment", "good");
@@ -100,8 +134,19 @@ steps:
   ]);
 });
 
-it.concurrent("delays, cuts off and freezes members, and fails only the target that cannot be met", async () => {
-  const { status, stderr } = await chaos(`${EXPERIMENT}slo: {finalityP99: 1ms}`, "bad");
+it.concurrent("delays, cuts off and freezes members, proves their alerts, and fails only the target that cannot be met", async () => {
+  await using prometheus = await prometheusFor("bad");
+  const alerts = {
+    prometheus: prometheus.url,
+    firing: ["MemberDown"],
+    silent: [ODD_NAME, "OfAnotherTeam"],
+    matchers: [{ name: "team", value: 'a"b' }],
+    fireWithin: "5s",
+    clearWithin: "30s",
+  };
+  const withAlerts = (change: object) =>
+    `${EXPERIMENT}alerts: ${JSON.stringify({ ...alerts, ...change })}\n`;
+  const { status, stderr } = await chaos(`${withAlerts({})}slo: {finalityP99: 1ms}`, "bad");
   const report = reportIn("bad");
   expect([report.outcome, status], stderr).toEqual(["Failed", 1]);
   expect(report.checks.filter(({ result }) => result !== "Pass")).toMatchObject([
@@ -115,6 +160,28 @@ it.concurrent("delays, cuts off and freezes members, and fails only the target t
   expect(existsSync(join(directory, "bad", "devnet", "node-1", "node.log"))).toBe(true);
   const kept = readdirSync(join(directory, "bad"), { recursive: true, encoding: "utf8" });
   expect(kept.filter((path) => /-key|token|accounts\//.test(path))).toEqual([]);
+  expect(report.checks.filter(({ name }) => name.startsWith("Alert"))).toMatchObject([
+    { name: "AlertFires MemberDown", observed: expect.stringContaining(" for node-") as string },
+    { name: "AlertClears MemberDown" },
+    { name: `AlertSilent ${ODD_NAME}`, note: expect.stringContaining("needs 10m") as string },
+    { name: "AlertSilent OfAnotherTeam" },
+  ]);
+  expect(readFileSync(join(directory, "bad", "report.html"), "utf8")).toContain(
+    '<path class="tl-firing"',
+  );
+  const unknown = await chaos(withAlerts({ firing: ["MemberDwon"] }), "unknown");
+  expect([unknown.status, unknown.stderr]).toEqual([
+    2,
+    expect.stringContaining("no alerting rule named MemberDwon"),
+  ]);
+  expect(existsSync(join(directory, "unknown"))).toBe(false);
+});
+
+it.concurrent("prints the plan of the tutorial's experiment", async () => {
+  const [block = ""] = blocksOf("chaos/tutorial.md", "Check a file without running it");
+  const { status, stdout, stderr } = await shell(block.replace("npm run -s time-cli --", CLI));
+  expect(status, stderr).toBe(0);
+  expect(readFileSync(fromRoot("docs/chaos/tutorial.md"), "utf8")).toContain(`\n${stdout}\`\`\``);
 });
 
 it.concurrent("starts nothing for an experiment that it refuses", async () => {

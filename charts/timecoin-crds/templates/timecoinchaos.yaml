@@ -952,7 +952,7 @@ spec:
                     configMap:
                       type: string
                       maxLength: 253
-                      description: ConfigMap with junit.xml, report.json.gz and chart.svg
+                      description: ConfigMap with junit.xml, report.json.gz, chart.svg and report.html.gz
                   required:
                     - configMap
                   description: The report. It is deleted with this object

@@ -291,5 +291,9 @@ export async function takeExperiment(folder: string): Promise<NamedEntry[]> {
   // Which fields a step has, and whether a check has samples, depends on what the run observed.
   const checks = result.checks.map((check) => ({ ...check, samples: undefined }));
   const stable: unknown = JSON.parse(JSON.stringify({ ...result, checks, members: [], steps: [] }));
-  return [...valueEntries("json time-cli chaos run", stable)];
+  const plan = await start(folder, "time-cli --json chaos validate rest.yaml".split(" "));
+  return [
+    ...valueEntries("json time-cli chaos run", stable),
+    ...valueEntries("json time-cli chaos validate", JSON.parse(plan.stdout)),
+  ];
 }

@@ -38,7 +38,9 @@ export const ChaosStatusSchema = z
     changes: Changes,
     ...RunVerdict.shape,
     reportRef: z
-      .object({ configMap: name("ConfigMap with junit.xml, report.json.gz and chart.svg") })
+      .object({
+        configMap: name("ConfigMap with junit.xml, report.json.gz, chart.svg and report.html.gz"),
+      })
       .describe("The report. It is deleted with this object"),
     conditions: ConditionsSchema.describe(conditionsHelp(CHAOS_CONDITIONS)),
   })

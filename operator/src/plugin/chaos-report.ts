@@ -1,15 +1,16 @@
 /** The result of `chaos run`: the same report files, output and exit codes as `time-cli chaos run`. */
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { REPORT_FILES, reportDirectory } from "@timecoin/chaos/experiment-file";
+import { checkLines, Summary, summaryLines } from "@timecoin/chaos/verdict/summary";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { parseJson } from "@timecoin/sdk/http";
 import { EXIT_CODES, exitCodeOf, VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";
 import type { Kubectl } from "./kubectl.ts";
-import { columns } from "./output.ts";
 import { conditionIn } from "./view.ts";
 
 function onDisk(work: () => void): void {
@@ -49,19 +50,28 @@ export async function saveReport(
   return resolve(out);
 }
 
+/** Undefined if the run has no such file: it was too large, or the runner is older. */
+function savedFile(directory: string | null, name: string): string | undefined {
+  return directory !== null && existsSync(join(directory, name))
+    ? join(directory, name)
+    : undefined;
+}
+
 export function showVerdict({ name, spec, status }: TimeCoinChaos, directory: string | null) {
   const { verdict: outcome = "Inconclusive", checks = [] } = status;
   const reasons = outcome === "Passed" ? [] : [conditionIn(status, "Passed")?.message];
-  const rows = checks.map((check) => [check.name, check.result, check.observed, check.limit]);
-  const table = columns([["check", "result", "observed", "allowed"], ...rows]);
+  const [json, page] = [savedFile(directory, "report.json"), savedFile(directory, "report.html")];
+  const summary = Summary.safeParse(json && parseJson(readFileSync(json, "utf8"))).data;
   return {
     exitCode: VERDICT_CODES[outcome],
     value: { name, seed: spec?.seed, outcome, reasons, checks, directory },
     lines: [
       `${name}: ${outcome}`,
       ...reasons.map((reason) => `  ${reason}`),
-      ...(rows.length === 0 ? [] : ["", ...table, ""]),
+      ...(checks.length === 0 ? [] : ["", ...checkLines(checks)]),
+      ...(summary === undefined ? [] : summaryLines(summary)),
       `report: ${directory ?? "none"}`,
+      ...(page === undefined ? [] : [`open:   ${page}`]),
     ],
   };
 }

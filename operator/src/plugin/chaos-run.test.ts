@@ -44,17 +44,19 @@ const stored = () => fake.table.all(kind)[0] as KubeObject;
 const change = (fields: object) =>
   fake.table.put({ kind, object: { ...stored(), ...fields }, ownership: new Map() });
 
-const ending = (verdict: RunResult["verdict"]) => async (chaos: TimeCoinChaos) => {
-  const result: RunResult = {
-    verdict,
-    reasons: ["the reason"],
-    checks: [{ name: "NoFork", result: "Pass", observed: "0", limit: "0" }],
-    injected: "AllBit",
-    files: { "junit.xml": "<a/>", "report.json": verdict, ".profile": "not a report" },
+const ending =
+  (verdict: RunResult["verdict"], files: RunResult["files"] = {}) =>
+  async (chaos: TimeCoinChaos) => {
+    const result: RunResult = {
+      verdict,
+      reasons: ["the reason"],
+      checks: [{ name: "NoFork", result: "Pass", observed: "0", limit: "0" }],
+      injected: "AllBit",
+      files: { "junit.xml": "<a/>", "report.json": verdict, ".profile": "not a report", ...files },
+    };
+    const configMap = await storeReport(clientOf(fake), chaos, result);
+    return finished("Finished", result, { reportRef: { configMap } });
   };
-  const configMap = await storeReport(clientOf(fake), chaos, result);
-  return finished("Finished", result, { reportRef: { configMap } });
-};
 
 async function kubectl(args: readonly string[], input = ""): Promise<unknown> {
   const [verb, what = "", name = "", , patch = ""] = args;
@@ -81,7 +83,9 @@ async function kubectl(args: readonly string[], input = ""): Promise<unknown> {
   return await http.get({ kind, namespace, name });
 }
 
-async function chaosRun(...words: readonly string[]) {
+const chaosRun = (...words: readonly string[]) => chaos("run", "--out", folder, ...words);
+
+async function chaos(...words: readonly string[]) {
   const [out, err]: [string[], string[]] = [[], []];
   const refuse = () => Promise.reject(new Error("no pod responds"));
   const run = async (args: readonly string[], options?: { input?: string }) =>
@@ -92,7 +96,7 @@ async function chaosRun(...words: readonly string[]) {
       out: (text) => out.push(text),
       err: (text) => err.push(text),
     },
-    ["chaos", "run", "--out", folder, ...words],
+    ["chaos", ...words],
   );
   return { code, out: out.join(""), err: err.join("") };
 }
@@ -113,6 +117,49 @@ it.each([
   expect([code, JSON.parse(out)]).toMatchObject([exitCode, { outcome, directory: folder }]);
   expect(readdirSync(folder)).toEqual(["junit.xml", "report.json"]);
   expect(readFileSync(join(folder, "report.json"), "utf8")).toBe(outcome);
+});
+
+it("saves a page that fits the ConfigMap only packed, and shows an older runner's load and proofs", async () => {
+  const readings = { metric: "members that answer", before: "1", during: "0", after: "1" };
+  const injections = [
+    { kind: "process", members: ["val-1"], ...readings, hasBitten: true, isCleared: true },
+  ];
+  const finalityMs = { p50: 200, p99: 900, max: 1_000 };
+  const load = { offered: 10, final: 8, pending: 0, refused: 0, withheld: 0, finalityMs };
+  const report = JSON.stringify({ load, steps: [{ name: "crash", repetition: 1, injections }] });
+  const page = "<p>a row</p>".repeat(100_000);
+  operator = ending("Passed", { "report.json": report, "report.html": page });
+  const { out } = await chaosRun(FILE);
+  expect(readFileSync(join(folder, "report.html"), "utf8")).toBe(page);
+  expect(out).toContain(`
+step crash: process at val-1: proved
+  members that answer: 1 before, 0 during, 1 after
+
+load: 10 offered = 8 final + 2 invalid or superseded
+finality of final payments, halts included: p50 200ms, p99 900ms, max 1s
+
+report: ${folder}
+open:   ${join(folder, "report.html")}
+`);
+});
+
+it("validates a file for a cluster's members, and creates nothing", async () => {
+  const { code, out } = await chaos(
+    "validate",
+    "e2e/scenarios/rolling-crash.yaml",
+    "--validators",
+    "7",
+  );
+  expect([code, out]).toEqual([0, expect.stringMatching(/process Kill +val-\d, val-\d\n/)]);
+  expect(fake.table.all(kind)).toEqual([]);
+  expect(await chaos("validate", FILE, "--validators", "3")).toEqual(failure(2, "CHAOS_QUORUM"));
+  expect(await chaos("validate", "missing.yaml")).toEqual(failure(3, "CLI_FILE"));
+  const file = join(folder, "long.yaml");
+  writeFileSync(
+    file,
+    "steps: [{name: a, for: 50s, faults: [{target: {count: 1}, process: {action: Pause}}]}]",
+  );
+  expect(await chaos("validate", file)).toEqual(failure(2, "pauses a pod for more than 45 s"));
 });
 
 it("takes a module and a seed", async () => {

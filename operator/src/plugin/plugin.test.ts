@@ -220,7 +220,7 @@ it("reads a Secret for an export only, and overwrites no file", async () => {
 it("completes commands, options, networks and members", async () => {
   const lines = {
     res: "resume\nrestart",
-    "chaos ": "run",
+    "chaos ": "run\nvalidate",
     "chaos run --r": "--replace",
     "fence --l": "--lift",
     "-n x top ": "demo",

@@ -1,6 +1,7 @@
 /** The commands of `kubectl timecoin`, one row each. docs/reference/kubectl-timecoin.md is generated from them. */
 import { inspect } from "node:util";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { Command, CommanderError, Option } from "commander";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
@@ -8,6 +9,7 @@ import { podName } from "../desired/names.ts";
 import { fence, hold, promote, restart, resume } from "./changes.ts";
 import { exitCodeWithoutVerdict } from "./chaos-report.ts";
 import { runChaos } from "./chaos-run.ts";
+import { type ChaosValidation, validateChaos } from "./chaos-validate.ts";
 import { completionsOf } from "./completion.ts";
 import { diagnose } from "./diagnose.ts";
 import { PluginError } from "./errors.ts";
@@ -168,10 +170,8 @@ function errorText(error: unknown, given: CommandOptions): string {
 }
 
 /** Not in COMMANDS, because it takes a file instead of a network and has its own exit codes. */
-function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }): void {
-  const command = program
-    .command("chaos")
-    .description("run fault injection experiments")
+function addChaosRun(chaos: Command, io: PluginIo, end: { exitCode: number }): void {
+  const command = chaos
     .command("run <file>")
     .description(
       "run an experiment; Ctrl-C aborts it; the exit code is 0 for Passed, 1 for Failed, 2 for Inconclusive",
@@ -189,6 +189,29 @@ function addChaosRun(program: Command, io: PluginIo, end: { exitCode: number }):
       const verdict = await runChaos(file, { ...given, kubectl: io.connect(given), progress });
       io.out(outputText(verdict, given));
       end.exitCode = verdict.exitCode;
+    } catch (error) {
+      io.err(errorText(error, given));
+      end.exitCode = exitCodeWithoutVerdict(error);
+    }
+  });
+}
+
+/** Calls no kubectl. Its errors have the exit codes of `chaos run`. */
+function addChaosValidate(chaos: Command, io: PluginIo, end: { exitCode: number }): void {
+  const command = chaos
+    .command("validate <file>")
+    .description("check an experiment and print its plan; needs no cluster")
+    .option(
+      "--validators <count>",
+      "number of validators to plan for",
+      wholeNumber(1, MAX_VALIDATORS),
+      4,
+    )
+    .option("--seed <number>", "override the experiment's seed", wholeNumber(0, 2 ** 32));
+  command.action(async (file: string) => {
+    const given = command.optsWithGlobals<CommandOptions & ChaosValidation>();
+    try {
+      io.out(outputText(await validateChaos(file, given), given));
     } catch (error) {
       io.err(errorText(error, given));
       end.exitCode = exitCodeWithoutVerdict(error);
@@ -217,7 +240,9 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
       io.out(outputText(output, given));
     });
   }
-  addChaosRun(program, io, end);
+  const chaos = program.command("chaos").description("run fault injection experiments");
+  addChaosRun(chaos, io, end);
+  addChaosValidate(chaos, io, end);
   return program;
 }
 

@@ -15,15 +15,19 @@ export function reportDirectory(name: string, startedAt: string): string {
   return join("chaos-reports", `${name}-${time}`);
 }
 
-/** Reads YAML, or a module that exports `experiment`: an object, or a function from the seed to an object. */
+/** Reads an experiment that is to run now, which a schedule cannot. */
 export async function readExperiment(file: string, seed: number | undefined): Promise<Experiment> {
-  const experiment = await read(file, seed);
+  const experiment = await readExperimentOrSchedule(file, seed);
   if (experiment.spec.schedule === undefined) return experiment;
   const reason = "a schedule has no verdict to wait for. Use kubectl apply, or remove the schedule";
   throw new CodedError("CHAOS_EXPERIMENT", `${file}: ${reason}`);
 }
 
-async function read(file: string, seed: number | undefined): Promise<Experiment> {
+/** Reads YAML, or a module that exports `experiment`: an object, or a function from the seed to an object. */
+export async function readExperimentOrSchedule(
+  file: string,
+  seed: number | undefined,
+): Promise<Experiment> {
   const name = basename(file).replace(/\.\w+$/, "");
   if (!/\.[cm]?[jt]s$/.test(file))
     return orThrow(parseExperiment(readText(file), name), `${file}: `);

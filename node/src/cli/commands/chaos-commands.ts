@@ -1,7 +1,9 @@
-// `time-cli chaos run`: runs an experiment, and exits with its verdict. The implementation is imported lazily.
+// `time-cli chaos`: runs an experiment and exits with its verdict, or only checks it. The implementation is imported
+// lazily.
 
-import { CodedError } from "@timecoin/protocol/types/errors";
-import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { join } from "node:path";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { VERDICT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import type { Command } from "commander";
@@ -18,6 +20,10 @@ interface RunOptions {
   readonly out?: string;
 }
 
+/** A reason may quote Prometheus, which must not be able to control the terminal. */
+const textOf = (lines: readonly string[]): string =>
+  lines.map((line) => `${printable(line)}\n`).join("");
+
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
   const { validators, seed, out } = command.opts<RunOptions>();
@@ -30,33 +36,43 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
     throw new CommandEnd(VERDICT_CODES.Inconclusive);
   });
   const { name, outcome, reasons, checks, replay } = report;
-  const rows = checks.map(({ name: check, result, observed, limit }) => ({
-    check,
-    result,
-    observed,
-    allowed: limit,
-  }));
-  const text = [
-    `${name}: ${outcome}\n`,
-    ...reasons.map((reason) => `  ${reason}\n`),
-    `\n${formatForPeople(rows)}\n`,
-    `report: ${directory}\n`,
-    `again:  ${replay}\n`,
-  ].join("");
+  const { checkLines, summaryLines } = await import("@timecoin/chaos/verdict/summary");
+  const text = textOf([
+    `${name}: ${outcome}`,
+    ...reasons.map((reason) => `  ${reason}`),
+    "",
+    ...checkLines(checks),
+    ...summaryLines(report),
+    `report: ${directory}`,
+    `open:   ${join(directory, "report.html")}`,
+    `again:  ${replay}`,
+  ]);
   const { experiment: _, series: __, ...short } = report;
   show(io, command, { ...short, directory }, text);
   throw new CommandEnd(VERDICT_CODES[outcome]);
 }
+
+async function validate(io: CliIo, file: string, command: Command): Promise<void> {
+  const { readExperimentOrSchedule } = await import("@timecoin/chaos/experiment-file");
+  const { previewLines, previewOf } = await import("@timecoin/chaos/plan/preview");
+  const { validators, seed } = command.opts<RunOptions>();
+  const experiment = await readExperimentOrSchedule(file, seed);
+  const preview = orThrow(
+    previewOf(experiment, { validators, seed, place: "Devnet" }),
+    `${file}: `,
+  );
+  show(io, command, preview, textOf(previewLines(preview)));
+}
+
+const FILE_HELP =
+  "the experiment: YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`";
 
 export function addChaosCommands(program: Command, io: CliIo): void {
   const chaos = program.command("chaos").description("experiments with faults, and a verdict");
   chaos
     .command("run")
     .description("run an experiment; exit code 0 means Passed, 1 Failed, 2 Inconclusive")
-    .argument(
-      "<file>",
-      "the experiment: YAML of a TimeCoinChaos object or of its spec, or a module that exports `experiment`",
-    )
+    .argument("<file>", FILE_HELP)
     .requiredOption("--devnet", "on a new network of processes on this machine")
     .option(
       "-n, --validators <count>",
@@ -67,6 +83,18 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
     .option("--out <directory>", "report directory; defaults to a new one under chaos-reports")
     .action((file: string, _options: RunOptions, command: Command) => run(io, file, command));
+  chaos
+    .command("validate")
+    .description("check an experiment and print its plan; starts nothing, and needs no network")
+    .argument("<file>", FILE_HELP)
+    .option(
+      "-n, --validators <count>",
+      "number of validators to plan for",
+      wholeNumber(1, MAX_DEVNET_VALIDATORS),
+      4,
+    )
+    .option("--seed <number>", "overrides the experiment's seed", wholeNumber(0, MAX_SEED))
+    .action((file: string, _options: RunOptions, command: Command) => validate(io, file, command));
   chaos
     .command("job")
     .description("run a TimeCoinChaos object in a cluster; only the operator uses this")

@@ -19,7 +19,7 @@ function contentOf(files: RunResult["files"]) {
   const binaryData: Record<string, string> = {};
   let freeBytes = MAX_REPORT_BYTES;
   for (const [name, text] of Object.entries(files)) {
-    const isPacked = name.endsWith(".json");
+    const isPacked = name.endsWith(".json") || name.endsWith(".html");
     const stored = isPacked ? gzipSync(text).toString("base64") : text;
     const sizeBytes = Buffer.byteLength(stored);
     if (sizeBytes > freeBytes) {

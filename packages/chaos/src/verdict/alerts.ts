@@ -3,6 +3,7 @@
 
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import type { Alerts } from "../plan/alerts.ts";
+import { someOf } from "../plan/describe.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Check } from "./check.ts";
 import type { AlertFacts, AlertSpan, Observations, StepFacts } from "./observations.ts";
@@ -75,8 +76,7 @@ function firedText(
     fromMs > lastStepMs
       ? `${formatDuration(fromMs - lastStepMs)} after the last step`
       : `${formatDuration(fromMs - armedAtMs)} after the first fault`;
-  const more = members.length > 3 ? ` and ${members.length - 3} more` : "";
-  return `fired ${when}${members.length === 0 ? "" : ` for ${members.slice(0, 3).join(", ")}${more}`}`;
+  return `fired ${when}${members.length === 0 ? "" : ` for ${someOf(members, 3)}`}`;
 }
 
 /** Explains an alert that came close to firing. */

@@ -11,6 +11,8 @@ export interface Check {
   readonly samples: number;
   /** What `observed` leaves out, or what else explains it. */
   readonly note?: string;
+  /** For a time: the observed value divided by the limit. */
+  readonly shareOfLimit?: number;
 }
 
 /** A check that passes if there are no violations. */

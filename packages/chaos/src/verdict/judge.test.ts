@@ -4,12 +4,11 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { ChaosTwin } from "../../test/chaos-twin.ts";
 import { runExperiment } from "../experiment-run.ts";
 import { type ExperimentInput, ExperimentSpec } from "../plan/experiment.ts";
-import { chartOf } from "./chart.ts";
 import { judge } from "./judge.ts";
-import { junitOf } from "./junit.ts";
 import type { BlockFact, LoadFacts, MemberFacts, Observations, Payment } from "./observations.ts";
 import { refusedPayments } from "./payments.ts";
 import { loadSummary, seriesOf } from "./report.ts";
+import { reportFilesOf } from "./report-files.ts";
 
 const INPUT: ExperimentInput = {
   baseline: "5s",
@@ -217,7 +216,9 @@ describe("the verdict", () => {
     const verdict = judge(SPEC, withPayment("tx 9", { txid: "refused", isAccepted: false }));
     expect(verdict.reasons).toEqual([
       "ValidAccepted: 1: refused (no answer), allowed 0",
-      expect.stringMatching(/^FinalityP99: \d+ms, allowed 3s$/),
+      expect.stringMatching(
+        /^FinalityP99: \d+ms \(payments that never became final .*: 1\), allowed 3s$/,
+      ),
     ]);
   });
 
@@ -254,8 +255,12 @@ describe("the report", () => {
 
   it("is a junit.xml and a chart", async () => {
     const broken = withBlock({ hash: "another" });
-    await expect(junitOf(run, judge(SPEC, broken))).toMatchFileSnapshot("golden/junit.xml");
-    await expect(chartOf(run, good)).toMatchFileSnapshot("golden/chart.svg");
+    await expect(reportFilesOf(run, SPEC, broken).files["junit.xml"]).toMatchFileSnapshot(
+      "golden/junit.xml",
+    );
+    await expect(reportFilesOf(run, SPEC, good).files["chart.svg"]).toMatchFileSnapshot(
+      "golden/chart.svg",
+    );
   });
 
   it("counts payments that met a busy network apart from refused ones", () => {

@@ -1,58 +1,60 @@
 // Writes the verdict as junit.xml: one test case per check, and one for the experiment. An inconclusive result is an
 // error, so that no pipeline turns green by mistake. Pure.
 
-import { whyUnmeasured } from "./check.ts";
-import type { Verdict } from "./judge.ts";
-import type { RunName } from "./report.ts";
+import { type Check, figureOf, whyUnmeasured } from "./check.ts";
+import { type Markup, markup } from "./markup.ts";
+import type { Report } from "./report.ts";
+import { faultLines, loadLines } from "./summary.ts";
 
-const ESCAPES: Readonly<Record<string, string>> = {
-  "&": "&amp;",
-  "<": "&lt;",
-  ">": "&gt;",
-  '"': "&quot;",
-};
-
-/** Escapes text for XML, which does not allow control characters. */
-export const xmlText = (text: string): string =>
-  text.replaceAll(/\p{Cc}/gu, " ").replaceAll(/[&<>"]/g, (sign) => ESCAPES[sign] ?? "");
+/** Keeps junit.xml small enough for a ConfigMap. */
+const MAX_FAULT_LINES = 100;
 
 interface Case {
   readonly name: string;
-  readonly problem?: readonly [tag: "failure" | "error", message: string];
+  /** Only the experiment takes time. CI systems add the cases up, and all checks look at that same run. */
+  readonly timeMs: number;
+  readonly output: readonly string[];
+  readonly problem?: { readonly tag: "failure" | "error"; readonly reasons: readonly string[] };
 }
 
-const replayLine = (replay: string): string => xmlText(`run it again: ${replay}`);
+const seconds = (durationMs: number): string => (durationMs / 1_000).toFixed(3);
 
-function caseXml({ name: suite, replay }: RunName, { name, problem }: Case): string {
-  const head = `  <testcase classname="${xmlText(suite)}" name="${xmlText(name)}"`;
-  if (problem === undefined) return `${head}/>`;
-  const [tag, message] = problem;
-  const reason = xmlText(message);
+function caseXml({ name: suite, replay }: Report, { name, timeMs, output, problem }: Case): Markup {
   // GitLab shows only this content: neither the attribute nor the suite's system-out.
-  const content = `${reason}\n${replayLine(replay)}`;
-  return `${head}>\n    <${tag} message="${reason}">${content}</${tag}>\n  </testcase>`;
+  const element =
+    problem &&
+    markup`    <${problem.tag} message="${problem.reasons.join("; ")}">${[...problem.reasons, `run it again: ${replay}`]}</${problem.tag}>\n`;
+  return markup`  <testcase classname="${suite}" name="${name}" time="${seconds(timeMs)}">
+${element}    <system-out>${output}</system-out>
+  </testcase>`;
 }
 
-export function junitOf(run: RunName, { outcome, reasons, checks }: Verdict): string {
-  const { name, replay } = run;
-  const cases = checks.map((check): Case => {
-    if (check.result === "Pass") return { name: check.name };
-    const message = `${check.observed}, allowed ${check.limit}`;
-    return check.result === "Fail"
-      ? { name: check.name, problem: ["failure", message] }
-      : { name: check.name, problem: ["error", whyUnmeasured(check)] };
-  });
-  const whole: Case =
-    outcome === "Inconclusive"
-      ? { name: "experiment", problem: ["error", reasons.join("; ")] }
-      : { name: "experiment" };
-  const all = [whole, ...cases];
-  const count = (tag: string): number => all.filter(({ problem }) => problem?.[0] === tag).length;
-  return [
-    '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuite name="${xmlText(name)}" tests="${all.length}" failures="${count("failure")}" errors="${count("error")}">`,
-    ...all.map((one) => caseXml(run, one)),
-    `  <system-out>${replayLine(replay)}</system-out>`,
-    "</testsuite>\n",
-  ].join("\n");
+function checkCase(check: Check): Case {
+  const { name, result, limit, samples } = check;
+  const figures = `${figureOf(check)}, allowed ${limit}`;
+  const passed = { name, timeMs: 0, output: [`observed ${figures}; samples: ${samples}`] };
+  if (result === "Pass") return passed;
+  return result === "Fail"
+    ? { ...passed, problem: { tag: "failure", reasons: [figures] } }
+    : { ...passed, problem: { tag: "error", reasons: [whyUnmeasured(check)] } };
+}
+
+function experimentCase({ outcome, reasons, steps, load, durationMs }: Report): Case {
+  const output = [outcome, ...loadLines(load), ...faultLines(steps, MAX_FAULT_LINES)];
+  const whole = { name: "experiment", timeMs: durationMs, output };
+  return outcome === "Inconclusive" ? { ...whole, problem: { tag: "error", reasons } } : whole;
+}
+
+export function junitOf(report: Report): string {
+  const { name, replay, startedAt, durationMs, checks } = report;
+  const all = [experimentCase(report), ...checks.map(checkCase)];
+  const count = (tag: string): number => all.filter(({ problem }) => problem?.tag === tag).length;
+  // The schema of JUnit has neither fractions nor a zone in a timestamp.
+  const timestamp = startedAt.slice(0, "2026-01-01T00:00:00".length);
+  return markup`<?xml version="1.0" encoding="UTF-8"?>
+<testsuite name="${name}" tests="${all.length}" failures="${count("failure")}" errors="${count("error")}" time="${seconds(durationMs)}" timestamp="${timestamp}">
+${all.map((one) => caseXml(report, one))}
+  <system-out>run it again: ${replay}</system-out>
+</testsuite>
+`.source;
 }

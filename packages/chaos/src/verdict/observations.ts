@@ -59,6 +59,8 @@ export interface ChainFacts {
 /** Whether a fault took effect: one metric, measured before, during and after it. */
 export interface Injection {
   readonly kind: string;
+  /** The kind with its settings, in a few words. */
+  readonly fault?: string | undefined;
   readonly members: readonly string[];
   /** Voting power of these members. */
   readonly power: number;

@@ -22,6 +22,10 @@ export interface PaymentFate {
   readonly refused: readonly Payment[];
   /** Like `refused`, but no member rejected them: the only reason was a busy network. */
   readonly busy: readonly Payment[];
+  /** Conflicting payments whose rival is final, or was the only one of the two that a member accepted. */
+  readonly superseded: readonly Payment[];
+  /** Invalid payments that are in no block. */
+  readonly invalid: readonly Payment[];
 }
 
 /** When blocks were seen, and what they hold. */
@@ -50,7 +54,13 @@ export function fateOf(seen: BlocksSeen, load: LoadFacts): PaymentFate {
   const taken = new Set(lost.flatMap(({ txid, rival }) => [txid, rival]));
   const untaken = waiting.filter(({ txid }) => !taken.has(txid));
   const refused = untaken.filter((payment) => !isOnlyBusy(payment));
-  return { final, waiting, lost, busy: untaken.filter(isOnlyBusy), refused };
+  const open = new Set([...lost, ...untaken]);
+  const rest = load.payments.filter((one) => !finalAtMs.has(one.txid) && !open.has(one));
+  const [superseded, invalid] = [
+    rest.filter(isKind("Conflicting")),
+    rest.filter(isKind("Invalid")),
+  ];
+  return { final, waiting, lost, busy: untaken.filter(isOnlyBusy), refused, superseded, invalid };
 }
 
 const isOnlyBusy = ({ isBusy, refusal }: Payment): boolean =>

@@ -1,6 +1,7 @@
 // Proves that a fault took effect by measuring one metric before, during and after it, independently of the injector.
 // Pure.
 
+import { faultText } from "../plan/describe.ts";
 import { absenceOf, harmsData, kindOf, signsTwice } from "../plan/experiment.ts";
 import type { DiskState } from "../plan/fault-spec.ts";
 import { powerOf } from "../plan/member.ts";
@@ -110,6 +111,7 @@ export function injectionOf(
   const { metric, format, hasBitten, isCleared, isHealed } = proofOf(hit, prediction);
   return {
     kind: kindOf(hit.fault),
+    fault: faultText(hit.fault),
     members: hit.members.map(({ name }) => name),
     power: powerOf(hit.members),
     metric,

@@ -1,13 +1,14 @@
 // The verdict and its report files, for both a directory and a ConfigMap. Pure.
 
 import type { ExperimentSpec } from "../plan/experiment.ts";
-import { chartOf } from "./chart.ts";
+import { chartOf } from "./drawing/chart.ts";
 import { judge } from "./judge.ts";
 import { junitOf } from "./junit.ts";
 import type { Observations } from "./observations.ts";
+import { pageOf } from "./page/page.ts";
 import { type Report, type RunName, reportOf } from "./report.ts";
 
-export const REPORT_FILES = ["junit.xml", "report.json", "chart.svg"] as const;
+export const REPORT_FILES = ["junit.xml", "report.json", "chart.svg", "report.html"] as const;
 
 export interface ReportFiles {
   readonly report: Report;
@@ -18,9 +19,10 @@ export function reportFilesOf(run: RunName, spec: ExperimentSpec, seen: Observat
   const verdict = judge(spec, seen);
   const report = reportOf(run, spec, seen, verdict);
   const files = {
-    "junit.xml": junitOf(run, verdict),
+    "junit.xml": junitOf(report),
     "report.json": `${JSON.stringify(report, null, 2)}\n`,
-    "chart.svg": chartOf(run, seen),
+    "chart.svg": chartOf(report),
+    "report.html": pageOf(report),
   };
   return { report, files };
 }

@@ -3,9 +3,9 @@
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Verdict } from "./judge.ts";
-import type { LoadFacts, Observations } from "./observations.ts";
+import type { HeightSeen, LoadFacts, Observations } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
-import { blockTimes } from "./timeline.ts";
+import { blockTimes, haltsOf } from "./timeline.ts";
 
 /** Identifies a run, and how to repeat it. */
 export interface RunName {
@@ -22,9 +22,12 @@ export interface Point {
 }
 
 export interface Series {
+  /** The block that the run started at. */
+  readonly start: HeightSeen;
+  /** One point for each later block. */
   readonly blockInterval: readonly Point[];
-  /** The median for each second; empty without a load. */
-  readonly finality: readonly Point[];
+  /** The median and the maximum of the payments that became final in each second; empty without a load. */
+  readonly finality: readonly (Point & { readonly maxMs: number })[];
 }
 
 const round = (value: number): number => Math.round(value);
@@ -39,9 +42,15 @@ export function seriesOf(seen: Observations): Series {
   const bySecond = Map.groupBy(final, ({ finalAtMs }) => Math.floor(finalAtMs / 1_000));
   const finality = [...bySecond].map(([second, payments]) => {
     const waits = payments.map(({ dueAtMs, finalAtMs }) => finalAtMs - dueAtMs);
-    return { atMs: second * 1_000, ms: round(quantile(waits, 0.5)) };
+    return {
+      atMs: second * 1_000,
+      ms: round(quantile(waits, 0.5)),
+      maxMs: round(quantile(waits, 1)),
+    };
   });
-  return { blockInterval, finality: finality.toSorted((a, b) => a.atMs - b.atMs) };
+  const { atMs = 0, height = 0 } = seen.head[0] ?? {};
+  const start = { atMs: round(atMs), height };
+  return { start, blockInterval, finality: finality.toSorted((a, b) => a.atMs - b.atMs) };
 }
 
 /** Upper bounds of the histogram buckets. */
@@ -58,10 +67,10 @@ const BOUNDS_MS = [
   Number.POSITIVE_INFINITY,
 ];
 
-/** How the payments fared. */
+/** How the payments fared. `offered` is the sum of withheld, final, superseded, invalid, pending, refused and busy. */
 export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
   const { payments, withheld, busyResponses = 0 } = load;
-  const { final, lost, refused, busy } = fateOf(seen, load);
+  const { final, lost, refused, busy, superseded, invalid } = fateOf(seen, load);
   const waits = final.map(({ dueAtMs, finalAtMs }) => finalAtMs - dueAtMs);
   const at = (share: number): number | null =>
     waits.length === 0 ? null : round(quantile(waits, share));
@@ -70,6 +79,8 @@ export function loadSummary(seen: BlocksSeen, load: LoadFacts) {
     withheld,
     accepted: payments.filter(({ isAccepted }) => isAccepted).length,
     final: final.length,
+    superseded: superseded.length,
+    invalid: invalid.length,
     // They may still be in mempools. Only an experiment has a deadline after which they count as lost.
     pending: lost.length,
     refused: refused.length,
@@ -88,6 +99,7 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
   return {
     ...run,
     ...verdict,
+    durationMs: round(seen.endedAtMs),
     members: seen.members,
     steps: seen.steps.map((step) => ({
       ...step,
@@ -95,6 +107,8 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
       endedAtMs: round(step.endedAtMs),
     })),
     load: seen.load === undefined ? null : loadSummary(seen, seen.load),
+    halts: haltsOf(seen, spec),
+    alerts: seen.alerts ?? null,
     series: seriesOf(seen),
     experiment: spec,
   };

@@ -12,20 +12,53 @@ import { allowedHalts, blockTimes, lengthOutside, resumedAtMs, type Span } from 
 /** Compares a time with its limit. */
 function within(name: string, observedMs: number, limitMs: number, samples: number): Check {
   const isMeasured = samples > 0;
+  const hasFigure = isMeasured && Number.isFinite(observedMs);
   return {
     name,
     result: isMeasured ? (observedMs <= limitMs ? "Pass" : "Fail") : "NotMeasured",
-    observed: isMeasured ? formatDuration(observedMs) : "nothing",
+    observed: hasFigure ? formatDuration(observedMs) : isMeasured ? "never" : "nothing",
     limit: formatDuration(limitMs),
     samples,
+    ...(hasFigure ? { shareOfLimit: observedMs / limitMs } : {}),
   };
 }
 
-/** The intervals between these times, minus the allowed halts. */
-const waitsOf = (times: readonly number[], halts: readonly Span[]): readonly number[] =>
-  times
-    .slice(1)
-    .map((toMs, position) => lengthOutside({ fromMs: times[position] ?? toMs, toMs }, halts));
+/** The intervals between these times. */
+const waitsOf = (times: readonly number[]): readonly Span[] =>
+  times.slice(1).map((toMs, position) => ({ fromMs: times[position] ?? toMs, toMs }));
+
+interface Level {
+  readonly name: string;
+  /** The quantile that is checked. */
+  readonly share: number;
+  /** Undefined if the experiment does not ask for this check. */
+  readonly limitMs: number | undefined;
+  /** What else sets its figure apart from a similar one in the report. */
+  readonly remark?: string | undefined;
+}
+
+/** Checks a quantile of the waits minus the allowed halts. If those make a difference, the note has the whole figure. */
+function levelOf(
+  { name, share, limitMs, remark }: Level,
+  waits: readonly Span[],
+  halts: readonly Span[],
+): readonly Check[] {
+  if (limitMs === undefined) return [];
+  const without = (spans: readonly Span[]): number =>
+    quantile(
+      waits.map((wait) => lengthOutside(wait, spans)),
+      share,
+    );
+  const check = within(name, without(halts), limitMs, waits.length);
+  const whole = formatDuration(without([]));
+  const notes = [
+    ...(waits.length === 0 || whole === check.observed
+      ? []
+      : [`without allowed halts; ${whole} with them`]),
+    ...(remark === undefined ? [] : [remark]),
+  ];
+  return [notes.length === 0 ? check : { ...check, note: notes.join("; ") }];
+}
 
 /** A block seen this soon after a fault starts may have been decided before it. */
 const SEEN_LATE_MS = 250;
@@ -75,8 +108,11 @@ function catchUp({ steps, isStopped }: Observations, limitMs: number): Check {
   const longestMs = Math.max(0, ...waits.map(([, waitMs]) => waitMs ?? 0));
   const check = within("CatchUp", longestMs, limitMs, waits.length);
   if (away.length === 0) return check;
+  const { name, limit, samples } = check;
   return {
-    ...check,
+    name,
+    limit,
+    samples,
     result: "Fail",
     observed: isStopped ? "not waited for" : `${[...new Set(away)].join(", ")} did not come back`,
   };
@@ -115,11 +151,13 @@ function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSp
   const { final, waiting } = fateOf(seen, load);
   // Include pending payments, or a network that rejects most payments would look fast.
   const all = [...final, ...waiting.map((one) => ({ ...one, finalAtMs: seen.endedAtMs }))];
-  const waits = all.map(({ dueAtMs, finalAtMs }) =>
-    lengthOutside({ fromMs: dueAtMs, toMs: finalAtMs }, halts),
-  );
+  const waits = all.map(({ dueAtMs, finalAtMs }) => ({ fromMs: dueAtMs, toMs: finalAtMs }));
+  const remark =
+    waiting.length === 0
+      ? undefined
+      : `payments that never became final count until the end: ${waiting.length}`;
   const check = (name: string, share: number, limitMs: number | undefined): readonly Check[] =>
-    limitMs === undefined ? [] : [within(name, quantile(waits, share), limitMs, waits.length)];
+    levelOf({ name, share, limitMs, remark }, waits, halts);
   return [
     ...check("FinalityP50", 0.5, spec.slo.finalityP50),
     ...check("FinalityP99", 0.99, spec.slo.finalityP99),
@@ -129,16 +167,16 @@ function finality(seen: Observations, halts: readonly Span[], spec: ExperimentSp
 export function serviceChecks(seen: Observations, spec: ExperimentSpec): readonly Check[] {
   const { slo, recovery } = spec;
   const halts = allowedHalts(seen, recovery.within);
-  const gaps = waitsOf([...seen.head.map(({ atMs }) => atMs), seen.endedAtMs], halts);
-  const longest = within("NoProgress", Math.max(...gaps), slo.noProgress, gaps.length);
-  const waits = waitsOf([...blockTimes(seen).values(), seen.endedAtMs], halts);
-  const { blockIntervalP99 } = slo;
+  const gaps = waitsOf([...seen.head.map(({ atMs }) => atMs), seen.endedAtMs]);
+  const waits = waitsOf([...blockTimes(seen).values(), seen.endedAtMs]);
   return [
     ...progressChecks(seen, slo.noProgress),
-    longest,
-    ...(blockIntervalP99 === undefined
-      ? []
-      : [within("BlockIntervalP99", quantile(waits, 0.99), blockIntervalP99, waits.length)]),
+    ...levelOf({ name: "NoProgress", share: 1, limitMs: slo.noProgress }, gaps, halts),
+    ...levelOf(
+      { name: "BlockIntervalP99", share: 0.99, limitMs: slo.blockIntervalP99 },
+      waits,
+      halts,
+    ),
     ...resumed(seen, recovery.within),
     // The run never waits longer than `recovery.within`.
     catchUp(seen, Math.min(slo.catchUp, recovery.within)),

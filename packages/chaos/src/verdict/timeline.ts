@@ -1,5 +1,7 @@
 // When the chain made progress, as observed from outside. Pure.
 
+import { quantile } from "@timecoin/runtime/pure/quantile";
+import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { HeightSeen, Observations, StepFacts } from "./observations.ts";
 
 /** A span of time, in ms of the run. */
@@ -38,6 +40,46 @@ export function allowedHalts(seen: Observations, recoveryMs: number): readonly S
       const latestMs = step.endedAtMs + recoveryMs;
       const toMs = Math.min(resumedAtMs(seen, step) ?? latestMs, latestMs);
       return { fromMs: step.injectedFromMs ?? step.startedAtMs, toMs };
+    });
+}
+
+/** A time without a new block that stands out from the run. */
+export interface Halt extends Span {
+  /** The last block before it. */
+  readonly height: number;
+  /** A step had removed the quorum, and the rest of the halt is within `slo.noProgress`. */
+  readonly isAllowed: boolean;
+}
+
+/** A wait for a block is a halt if it is this long, and this many times the median wait. */
+const MIN_HALT_MS = 3_000;
+const HALT_FACTOR = 5;
+
+/** So is any wait beyond `slo.noProgress`, and one that lasts through the second half of a step without a quorum. */
+export function haltsOf(seen: Observations, { slo, recovery }: ExperimentSpec): readonly Halt[] {
+  const { head, steps, endedAtMs } = seen;
+  const waits = head.map(({ atMs, height }, position) => ({
+    fromMs: atMs,
+    toMs: head[position + 1]?.atMs ?? endedAtMs,
+    height,
+  }));
+  const lengthOf = ({ fromMs, toMs }: Span): number => toMs - fromMs;
+  const usualMs = quantile(waits.map(lengthOf), 0.5);
+  const longMs = Math.min(slo.noProgress, Math.max(MIN_HALT_MS, HALT_FACTOR * usualMs));
+  const halting = steps.filter(({ prediction }) => prediction === "SafeMayHalt");
+  const lacksQuorum = ({ fromMs, toMs }: Span): boolean =>
+    halting.some(
+      (step) => fromMs <= (step.startedAtMs + step.endedAtMs) / 2 && toMs >= step.endedAtMs,
+    );
+  const allowed = allowedHalts(seen, recovery.within);
+  return waits
+    .filter((wait) => lengthOf(wait) > longMs || lacksQuorum(wait))
+    .map((wait) => {
+      const restMs = lengthOutside(wait, allowed);
+      const isAllowed = restMs < lengthOf(wait) && restMs <= slo.noProgress;
+      // Its length is rounded as a whole, so that it equals the figure of NoProgress.
+      const toMs = Math.round(wait.toMs);
+      return { fromMs: toMs - Math.round(lengthOf(wait)), toMs, height: wait.height, isAllowed };
     });
 }
 

@@ -1,30 +1,72 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="a &lt;run&gt;" tests="20" failures="2" errors="0">
-  <testcase classname="a &lt;run&gt;" name="experiment"/>
-  <testcase classname="a &lt;run&gt;" name="NoFork">
+<testsuite name="a &lt;run&gt;" tests="20" failures="2" errors="0" time="29.100" timestamp="2026-01-01T00:00:00">
+  <testcase classname="a &lt;run&gt;" name="experiment" time="29.100">
+    <system-out>Failed
+load: 13 offered = 11 final + 1 superseded + 1 invalid
+finality of final payments, halts included: p50 1s, p99 1s, max 1s
+step crash: process Kill at node-2: proved
+  members that answer: 1 of 1 before, 0 of 1 during, 1 of 1 after</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="NoFork" time="0.000">
     <failure message="3: node-1 and node-2 have different blocks 7; node-1 and node-3 have different blocks 7; node-1 and node-4 have different blocks 7, allowed 0">3: node-1 and node-2 have different blocks 7; node-1 and node-3 have different blocks 7; node-1 and node-4 have different blocks 7, allowed 0
 run it again: again</failure>
+    <system-out>observed 3: node-1 and node-2 have different blocks 7; node-1 and node-3 have different blocks 7; node-1 and node-4 have different blocks 7, allowed 0; samples: 120</system-out>
   </testcase>
-  <testcase classname="a &lt;run&gt;" name="NoDoubleSign">
+  <testcase classname="a &lt;run&gt;" name="NoDoubleSign" time="0.000">
     <failure message="4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0">4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0
 run it again: again</failure>
+    <system-out>observed 4: key of node-1 at height 7; key of node-2 at height 7; key of node-3 at height 7, allowed 0; samples: 120</system-out>
   </testcase>
-  <testcase classname="a &lt;run&gt;" name="MonotonicHeight"/>
-  <testcase classname="a &lt;run&gt;" name="EqualStateRoot"/>
-  <testcase classname="a &lt;run&gt;" name="CoinsConserved"/>
-  <testcase classname="a &lt;run&gt;" name="OneWinner"/>
-  <testcase classname="a &lt;run&gt;" name="InvalidRefused"/>
-  <testcase classname="a &lt;run&gt;" name="LostTransactions"/>
-  <testcase classname="a &lt;run&gt;" name="ValidAccepted"/>
-  <testcase classname="a &lt;run&gt;" name="Progress during crash"/>
-  <testcase classname="a &lt;run&gt;" name="NoProgress"/>
-  <testcase classname="a &lt;run&gt;" name="BlockIntervalP99"/>
-  <testcase classname="a &lt;run&gt;" name="CatchUp"/>
-  <testcase classname="a &lt;run&gt;" name="ViewChange"/>
-  <testcase classname="a &lt;run&gt;" name="FinalityP50"/>
-  <testcase classname="a &lt;run&gt;" name="FinalityP99"/>
-  <testcase classname="a &lt;run&gt;" name="Healed"/>
-  <testcase classname="a &lt;run&gt;" name="AllMembersAnswer"/>
-  <testcase classname="a &lt;run&gt;" name="NoCrash"/>
+  <testcase classname="a &lt;run&gt;" name="MonotonicHeight" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 100</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="EqualStateRoot" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 4</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="CoinsConserved" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 4</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="OneWinner" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 2</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="InvalidRefused" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 1</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="LostTransactions" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 12</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="ValidAccepted" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 12</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="Progress during crash" time="0.000">
+    <system-out>observed 20 blocks, allowed 1 block; samples: 1</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="NoProgress" time="0.000">
+    <system-out>observed 1s, allowed 15s; samples: 30</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="BlockIntervalP99" time="0.000">
+    <system-out>observed 1s, allowed 2s; samples: 30</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="CatchUp" time="0.000">
+    <system-out>observed 4050ms, allowed 1m; samples: 4</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="ViewChange" time="0.000">
+    <system-out>observed 300ms (3 one-way delays are 750ms), allowed 1s; samples: 1</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="FinalityP50" time="0.000">
+    <system-out>observed 1s, allowed 2s; samples: 11</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="FinalityP99" time="0.000">
+    <system-out>observed 1s, allowed 3s; samples: 11</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="Healed" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 1</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="AllMembersAnswer" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 4</system-out>
+  </testcase>
+  <testcase classname="a &lt;run&gt;" name="NoCrash" time="0.000">
+    <system-out>observed 0, allowed 0; samples: 4</system-out>
+  </testcase>
   <system-out>run it again: again</system-out>
 </testsuite>

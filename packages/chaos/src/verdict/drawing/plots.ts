@@ -1,0 +1,183 @@
+// The panels of the timeline that plot a value: block height, block interval and finality. Lines are steps and never
+// ramps, so a halt is flat. Each plot has a few points per pixel at most, however long the run. Pure.
+
+import { formatDuration } from "@timecoin/runtime/pure/duration";
+import { type Content, markup } from "../markup.ts";
+import type { Report } from "../report.ts";
+import type { Halt } from "../timeline.ts";
+import {
+  type Axis,
+  bars,
+  boxKey,
+  extentOf,
+  extentsOf,
+  type Key,
+  LEFT,
+  LETTER_WIDTH,
+  linearAxis,
+  lineKey,
+  logAxis,
+  type Panel,
+  RIGHT,
+  roughText,
+  type Scale,
+  tenths,
+} from "./axes.ts";
+
+const HEIGHT = 104;
+const ROUNDING_MS = 1;
+/** The distance between two marks of finality, so that they do not overlap. */
+const MARK_WIDTH = 5;
+
+const gridOf = ({ y, ticks }: Axis): Content =>
+  ticks.map(
+    ({ value, label }) =>
+      markup`<path class="tl-grid" d="M${LEFT} ${y(value)}H${RIGHT}"/><text class="tl-tick" x="${LEFT - 10}" y="${tenths(y(value) + 4)}">${label}</text>`,
+  );
+
+const haltBands = ({ halts }: Report, x: Scale): Content =>
+  bars("tl-halt", extentsOf(halts, x), 0, HEIGHT);
+
+/** The series estimate times between two polls. Nothing happened during a halt, so such a time belongs to its end. */
+const outsideHalts = (atMs: number, halts: readonly Halt[]): number =>
+  halts.find(({ fromMs, toMs }) => atMs > fromMs + ROUNDING_MS && atMs < toMs)?.toMs ?? atMs;
+
+/** When each block came, beginning with the one that the run started at. */
+const blockTimesOf = ({ series, halts }: Report): readonly number[] => [
+  series.start.atMs,
+  ...series.blockInterval.map(({ atMs }) => outsideHalts(atMs, halts)),
+];
+
+/** Labels the longest halts first, as far as there is space. */
+function haltLabels({ halts }: Report, x: Scale, y: Scale): Content {
+  const taken: (readonly [number, number])[] = [];
+  return halts
+    .toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs))
+    .map((halt) => {
+      const text = `${halt.isAllowed ? "allowed halt" : "halt"}: ${roughText(halt.toMs - halt.fromMs)}`;
+      const { left, width } = extentOf(halt, x);
+      const half = (text.length * LETTER_WIDTH) / 2 + 12;
+      const middle = tenths(Math.min(RIGHT - half, Math.max(LEFT + half, left + width / 2)));
+      if (taken.some(([from, to]) => middle - half < to && middle + half > from)) return false;
+      taken.push([middle - half, middle + half]);
+      const top = tenths(y(halt.height) + (y(halt.height) < 30 ? 8 : -26));
+      return markup`<rect class="tl-plate" x="${tenths(middle - half)}" y="${top}" width="${tenths(2 * half)}" height="18" rx="3"/><text class="tl-halt-text" x="${middle}" y="${tenths(top + 13)}">${text}</text>`;
+    });
+}
+
+export function heightPanel(report: Report, x: Scale): Panel {
+  const { height: first } = report.series.start;
+  const times = blockTimesOf(report);
+  const axis = linearAxis(first, first + times.length - 1, HEIGHT);
+  // A later block of the same pixel replaces the earlier one.
+  const byPixel = new Map(times.map((atMs, index) => [Math.round(x(atMs)), first + index]));
+  const steps = [...byPixel].map(([left, height]) => `H${left}V${axis.y(height)}`).join("");
+  return {
+    title: "Block height",
+    keys: [
+      lineKey("tl-line", "highest block of any member"),
+      ...(report.halts.length === 0 ? [] : [boxKey("tl-halt", "halt: no new block")]),
+    ],
+    height: HEIGHT,
+    body: [
+      haltBands(report, x),
+      gridOf(axis),
+      markup`<path class="tl-line" d="M${LEFT} ${axis.y(first)}${steps}H${RIGHT}"/>`,
+      haltLabels(report, x, axis.y),
+    ],
+  };
+}
+
+const limitLine = (y: number): Content =>
+  markup`<path class="tl-limit" d="M${LEFT} ${y}H${RIGHT}"/>`;
+
+const limitKey = (name: string, limitMs: number, { halts }: Report): Key => {
+  const except = halts.some(({ isAllowed }) => isAllowed) ? ", without allowed halts" : "";
+  return lineKey("tl-limit", `${name} limit: ${formatDuration(limitMs)}${except}`);
+};
+
+/** For each column of pixels, the longest interval that touches it. */
+function levelsOf(times: readonly number[], x: Scale): ReadonlyMap<number, number> {
+  const levels = new Map<number, number>();
+  for (const [index, toMs] of times.slice(1).entries()) {
+    const fromMs = times[index] ?? toMs;
+    const first = Math.round(x(fromMs));
+    const last = Math.max(first, Math.round(x(toMs)) - 1);
+    for (let column = first; column <= last; column++)
+      levels.set(column, Math.max(toMs - fromMs, levels.get(column) ?? 0));
+  }
+  return levels;
+}
+
+/** Each interval is a level that lasts as long as the interval did. */
+export function intervalPanel(report: Report, x: Scale): Panel {
+  const { halts, durationMs, experiment } = report;
+  const times = blockTimesOf(report);
+  const levels = levelsOf(halts.at(-1)?.toMs === durationMs ? [...times, durationMs] : times, x);
+  const limitMs = experiment.slo.noProgress;
+  const axis = logAxis([...levels.values(), limitMs], HEIGHT);
+  const steps = [...levels]
+    .filter(([column, ms]) => levels.get(column + 1) !== ms)
+    .map(([column, ms]) => `V${axis.y(ms)}H${column + 1}`)
+    .join("");
+  const start = `M${x(times[0] ?? 0)} ${axis.y([...levels.values()][0] ?? limitMs)}`;
+  return {
+    title: "Block interval",
+    keys: [
+      lineKey("tl-line", "longest time between two blocks (log scale)"),
+      limitKey("NoProgress", limitMs, report),
+    ],
+    height: HEIGHT,
+    body: [
+      haltBands(report, x),
+      gridOf(axis),
+      limitLine(axis.y(limitMs)),
+      markup`<path class="tl-line" d="${start}${steps}"/>`,
+    ],
+  };
+}
+
+/** Undefined if no payment became final. */
+export function finalityPanel(report: Report, x: Scale): Panel | undefined {
+  const { series, halts, experiment } = report;
+  if (series.finality.length === 0) return undefined;
+  // A point stands for the second that begins at its time.
+  const leftOf = (atMs: number): number => x(outsideHalts(atMs, halts));
+  const isDense = x(1_000) - x(0) < MARK_WIDTH;
+  const columns = Map.groupBy(series.finality, ({ atMs }) =>
+    isDense ? LEFT + Math.floor((leftOf(atMs) - LEFT) / MARK_WIDTH) * MARK_WIDTH : leftOf(atMs),
+  );
+  const marks = [...columns].map(([left, points]) => ({
+    left,
+    medianMs: Math.max(...points.map(({ ms }) => ms)),
+    longestMs: Math.max(...points.map(({ maxMs }) => maxMs)),
+  }));
+  const limitMs = experiment.slo.finalityP99;
+  const valuesMs = marks.flatMap(({ medianMs, longestMs }) => [medianMs, longestMs]);
+  const axis = logAxis([...valuesMs, ...(limitMs === undefined ? [] : [limitMs])], HEIGHT);
+  const dots = marks.map(({ left, medianMs }) => `M${left} ${axis.y(medianMs)}h0`);
+  const whiskers = marks.map(
+    ({ left, medianMs, longestMs }) => `M${left} ${axis.y(medianMs)}V${axis.y(longestMs)}m-2 0h4`,
+  );
+  return {
+    title: "Finality",
+    keys: [
+      {
+        sample: markup`<path class="tl-dot" d="M14 5h0"/>`,
+        text: isDense ? "highest median of a second" : "median of each second's final payments",
+      },
+      {
+        sample: markup`<path class="tl-whisker" d="M14 11V0m-3 0h6"/>`,
+        text: "longest (log scale)",
+      },
+      ...(limitMs === undefined ? [] : [limitKey("FinalityP99", limitMs, report)]),
+    ],
+    height: HEIGHT,
+    body: [
+      haltBands(report, x),
+      gridOf(axis),
+      limitMs !== undefined && limitLine(axis.y(limitMs)),
+      markup`<path class="tl-whisker" d="${whiskers.join("")}"/><path class="tl-dot" d="${dots.join("")}"/>`,
+    ],
+  };
+}
