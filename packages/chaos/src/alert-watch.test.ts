@@ -83,7 +83,7 @@ it.each<[string, Expected, Script]>([
   ["did not fire (pending for up to 21s; its rule needs 1m)", FIRES, { pending: [12, 33] }],
   ["AlertFires Down: did not fire", FIRES, { firing: [70, 99] }],
   ["AlertClears Down: still firing after", CLEARS, { firing: [15, 99] }],
-  ["after the first fault for node-2, allowed no firing", SILENT, { firing: [15, 16] }],
+  ["fired 5s into step crash for node-2, allowed no firing", SILENT, { firing: [15, 16] }],
   ["AlertSilent Down: fired 25s after the last step", SILENT, { firing: [55, 99] }],
 ])("fails with: %s", async (reason, expected, script) => {
   const reasons = [expect.stringContaining(reason)];

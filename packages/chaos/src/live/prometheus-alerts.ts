@@ -74,7 +74,7 @@ export class PrometheusAlerts implements AlertSource {
           name,
           forMs: duration * 1_000,
           intervalMs: interval * 1_000,
-          ageMs: nowSeconds * 1_000 - Date.parse(lastEvaluation),
+          ageMs: nowSeconds * 1_000 - (Date.parse(lastEvaluation) || 0),
           error: lastError.slice(0, MAX_ERROR_LENGTH),
         })),
     );

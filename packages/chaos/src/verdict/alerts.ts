@@ -7,10 +7,12 @@ import { someOf } from "../plan/describe.ts";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Check } from "./check.ts";
 import type { AlertFacts, AlertSpan, Observations, StepFacts } from "./observations.ts";
+import { stepLabel } from "./summary.ts";
 
 interface AlertContext extends AlertFacts {
   readonly alerts: Alerts;
   readonly armedAtMs: number;
+  readonly steps: readonly StepFacts[];
   /** When the faults of the last step ended. */
   readonly lastStepMs: number;
 }
@@ -25,7 +27,7 @@ function contextOf(
 ): AlertContext | undefined {
   const lastStepMs = steps.at(-1)?.endedAtMs;
   if (facts?.armedAtMs === undefined || lastStepMs === undefined) return undefined;
-  return { ...facts, armedAtMs: facts.armedAtMs, alerts, lastStepMs };
+  return { ...facts, armedAtMs: facts.armedAtMs, alerts, steps, lastStepMs };
 }
 
 const firingOf = (name: string, { spans }: AlertContext): readonly AlertSpan[] =>
@@ -68,15 +70,19 @@ function doubtOf(name: string, context: AlertContext, untilMs?: number): Finding
   return unmeasured(`not evaluated since the last step (its interval is ${interval})`);
 }
 
-function firedText(
-  { fromMs, members }: AlertSpan,
-  { armedAtMs, lastStepMs }: AlertContext,
-): string {
+/** Relates the time to the step that began last before it. */
+function firedText({ fromMs, members }: AlertSpan, { steps, lastStepMs }: AlertContext): string {
+  const startOf = (step: StepFacts): number => step.injectedFromMs ?? step.startedAtMs;
+  const step = steps.findLast((one) => startOf(one) <= fromMs);
+  const whom = members.length === 0 ? "" : ` for ${someOf(members, 3)}`;
+  if (step === undefined) return `fired at the first fault${whom}`;
+  if (fromMs > lastStepMs)
+    return `fired ${formatDuration(fromMs - lastStepMs)} after the last step${whom}`;
   const when =
-    fromMs > lastStepMs
-      ? `${formatDuration(fromMs - lastStepMs)} after the last step`
-      : `${formatDuration(fromMs - armedAtMs)} after the first fault`;
-  return `fired ${when}${members.length === 0 ? "" : ` for ${someOf(members, 3)}`}`;
+    fromMs > step.endedAtMs
+      ? `${formatDuration(fromMs - step.endedAtMs)} after`
+      : `${formatDuration(fromMs - startOf(step))} into`;
+  return `fired ${when} step ${stepLabel(step, steps)}${whom}`;
 }
 
 /** Explains an alert that came close to firing. */
@@ -124,7 +130,7 @@ function clearingOf(name: string, context: AlertContext) {
 
 function clears(name: string, context: AlertContext, limitMs: number): Finding {
   const clearing = clearingOf(name, context);
-  if (clearing === undefined) return unmeasured("the faults did not make it fire");
+  if (clearing === undefined) return unmeasured("no new firing");
   const { sinceMs, last } = clearing;
   const tookMs = Math.max(0, last.toMs - sinceMs);
   const observed = `${last.hasEnded ? "cleared" : "still firing"} after ${formatDuration(tookMs)}`;

@@ -13,7 +13,7 @@ import type { Observations, Payment } from "./observations.ts";
 import { pageOf } from "./page/page.ts";
 import { loadSummary, type Report } from "./report.ts";
 import { reportFilesOf } from "./report-files.ts";
-import { loadLines, outcomesOf, summaryLines } from "./summary.ts";
+import { checkLines, loadLines, outcomesOf, summaryLines } from "./summary.ts";
 
 const RUN = { name: "trial", seed: 1, startedAt: "2026-01-01T00:00:00.000Z", replay: "again" };
 const kill = (target: object) => [{ target, process: { action: "Kill" } }];
@@ -62,6 +62,7 @@ it("gives a halt and the 99th percentile one value each, and says what a check l
   const whole = (ms?: number | null) => `without allowed halts; ${(ms ?? 0) / 1_000}s with them`;
   expect(noteOf("NoProgress")).toBe(whole(haltMs));
   expect(noteOf("FinalityP99")).toBe(whole(report.load?.finalityMs.p99));
+  expect(checkLines(report.checks)).toContain(`* NoProgress: ${whole(haltMs)}`);
   for (const file of ["junit.xml", "report.html"] as const)
     expect(files[file]).toContain(noteOf("FinalityP99"));
   for (const file of ["chart.svg", "report.html"] as const)
@@ -71,10 +72,10 @@ it("gives a halt and the 99th percentile one value each, and says what a check l
 it("draws blocks with level and upright lines only, so that a halt is never a ramp", () => {
   const { files } = reportFilesOf(RUN, SPEC, halted);
   const lines = Array.from(
-    files["chart.svg"].matchAll(/class="tl-line" d="(M168[^"]*)"/g),
+    files["chart.svg"].matchAll(/class="tl-line" d="(M196[^"]*)"/g),
     ([, path]) => path,
   );
-  expect(lines).toEqual(Array(2).fill(expect.stringMatching(/^M168 [\d.]+([HV][\d.]+)+$/)));
+  expect(lines).toEqual(Array(2).fill(expect.stringMatching(/^M196 [\d.]+([HV][\d.]+)+$/)));
 });
 
 it("shows a halt that no step allows, also if it lasts to the end", async () => {

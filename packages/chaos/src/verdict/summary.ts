@@ -157,16 +157,17 @@ interface CheckRow {
   readonly note?: string | undefined;
 }
 
-/** The table of checks, followed by an empty line. It has a column for notes only if a check has one. */
+/** The table of checks, then their notes, each followed by an empty line. */
 export function checkLines(checks: readonly CheckRow[]): readonly string[] {
   if (checks.length === 0) return [];
-  const hasNotes = checks.some(({ note }) => note !== undefined);
-  const rows = checks.map(({ name: check, result, observed, limit: allowed, note = "" }) => ({
+  const rows = checks.map(({ name: check, result, observed, limit: allowed, note }) => ({
     check,
     result,
-    observed,
+    observed: note === undefined ? observed : `${observed} *`,
     allowed,
-    ...(hasNotes ? { note } : {}),
   }));
-  return formatForPeople(rows).split("\n");
+  const notes = checks.flatMap(({ name, note }) =>
+    note === undefined ? [] : `* ${name}: ${note}`,
+  );
+  return [...formatForPeople(rows).split("\n"), ...(notes.length === 0 ? [] : [...notes, ""])];
 }

@@ -5,7 +5,7 @@ import { type Content, type Markup, markup } from "../markup.ts";
 import type { Span } from "../timeline.ts";
 
 export const WIDTH = 1040;
-export const LEFT = 168;
+export const LEFT = 196;
 export const RIGHT = WIDTH - 20;
 /** An upper estimate for the timeline's font. */
 export const LETTER_WIDTH = 6.8;

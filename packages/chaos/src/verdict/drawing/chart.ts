@@ -63,7 +63,7 @@ function legendOf({ keys }: Panel): Content {
   let left = LEFT;
   return keys.map(({ sample, text }) => {
     const at = left;
-    left += tenths(text.length * LETTER_WIDTH * 0.9) + 48;
+    left += tenths(text.length * LETTER_WIDTH * 0.93) + 52;
     return markup`<g transform="translate(${tenths(at)} -22)">${sample}<text x="26" y="9">${text}</text></g>`;
   });
 }

@@ -145,10 +145,10 @@ export function finalityPanel(report: Report, x: Scale): Panel | undefined {
   const leftOf = (atMs: number): number => x(outsideHalts(atMs, halts));
   const isDense = x(1_000) - x(0) < MARK_WIDTH;
   const columns = Map.groupBy(series.finality, ({ atMs }) =>
-    isDense ? LEFT + Math.floor((leftOf(atMs) - LEFT) / MARK_WIDTH) * MARK_WIDTH : leftOf(atMs),
+    isDense ? Math.floor(leftOf(atMs) / MARK_WIDTH) : leftOf(atMs),
   );
-  const marks = [...columns].map(([left, points]) => ({
-    left,
+  const marks = [...columns.values()].map((points) => ({
+    left: leftOf(points[0]?.atMs ?? 0),
     medianMs: Math.max(...points.map(({ ms }) => ms)),
     longestMs: Math.max(...points.map(({ maxMs }) => maxMs)),
   }));

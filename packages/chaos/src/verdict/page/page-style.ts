@@ -28,24 +28,25 @@ dd b{font-size:21px;font-weight:600}
 .scroll{margin-top:12px;overflow-x:auto}
 .scroll .tl{display:block;min-width:860px}
 table{width:100%;border-collapse:collapse}
-th,td{padding:7px 10px;text-align:left;vertical-align:top;border-top:1px solid var(--rule)}
+th,td{padding:7px 8px;text-align:left;vertical-align:top;border-top:1px solid var(--rule)}
 thead th{border-top:0;font-size:12.5px;font-weight:500;white-space:nowrap}
 tbody th{color:var(--ink);font-weight:600}
-tbody th.text{min-width:165px}
 tbody th[rowspan]{min-width:120px}
 tbody th small{font-weight:400}
 tfoot th,tfoot td{color:var(--ink);font-weight:600;border-top:2px solid var(--soft)}
 tr.bad,tr.open{background:var(--tint)}
 .wide{min-width:760px}
 .text{overflow-wrap:anywhere;min-width:110px}
-.meaning{color:var(--soft);font-size:12.5px;line-height:21px;min-width:225px}
-.limit{min-width:76px}
-.fault{width:24%}
+.check{width:41%}
+.name{display:inline-block;min-width:160px;padding-right:6px}
+.meaning{display:inline-block;color:var(--soft);font-size:12.5px;font-weight:400}
+.limit{width:11%}
+.fault{min-width:170px}
 .more td{border-top:0;padding-top:0}
 .number{text-align:right;white-space:nowrap}
 .whole{white-space:nowrap}
 .zero,.zero th{color:var(--soft);font-weight:400}
-.meter{width:72px;height:8px;margin-right:8px}
+.meter{width:60px;height:8px;margin-right:8px}
 .meter rect{fill:var(--rule)}
 .meter .used{fill:var(--bar)}
 .bad .meter .used{fill:var(--bad)}

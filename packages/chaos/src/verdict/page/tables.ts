@@ -80,7 +80,7 @@ const RESULTS = {
 function checkRow({ name, result, observed, limit, samples, note, shareOfLimit }: Check): Markup {
   const { tone, word } = RESULTS[result];
   return markup`<tr class="${tone}"><td>${resultOf(tone, word)}</td>
-<th scope="row" class="text">${name}</th><td class="meaning">${MEANINGS[name.split(" ")[0] ?? ""]}</td>
+<th scope="row" class="text"><span class="name">${name}</span> <span class="meaning">${MEANINGS[name.split(" ")[0] ?? ""]}</span></th>
 <td class="text">${observed}${note !== undefined && markup`<small>${note}</small>`}</td><td class="limit">${limit}</td>
 <td class="whole">${shareOfLimit !== undefined && markup`${meter(shareOfLimit)}${percent(shareOfLimit)}`}</td>
 <td class="number soft">${counted(samples)}</td></tr>`;
@@ -91,7 +91,7 @@ export function checkTable({ checks }: Report): Markup {
   const rank = ({ result, observed }: Check): number =>
     2 * RESULTS[result].rank + Number(observed === "0");
   return markup`<div class="scroll"><table class="wide">
-<thead><tr><th>Result</th><th colspan="2">Check</th><th>Observed</th><th>Limit</th><th>Share of the limit</th><th class="number">Samples</th></tr></thead>
+<thead><tr><th>Result</th><th class="check">Check</th><th>Observed</th><th>Limit</th><th>Limit used</th><th class="number">Samples</th></tr></thead>
 <tbody>${checks.toSorted((a, b) => rank(a) - rank(b)).map(checkRow)}</tbody>
 </table></div>`;
 }
