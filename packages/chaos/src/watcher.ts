@@ -106,6 +106,8 @@ export class Watcher {
   #record({ name, publicKey }: Member, status: MemberStatus): void {
     const atMs = this.nowMs();
     const { height } = status;
+    const before = this.#last.get(name);
+    const after = before?.height === this.headHeight ? { afterMs: before.atMs } : {};
     this.#last.set(name, { ...status, atMs });
     const oldest = height - RECENT_BLOCKS + 1;
     for (const key of status.signers.filter((one) => one !== publicKey))
@@ -113,6 +115,7 @@ export class Watcher {
     if (status.hasAllLinks) this.#hadAllLinks.add(name);
     const seen = this.heights[name] ?? [];
     if (seen.at(-1)?.height !== height) seen.push({ atMs, height });
-    if (this.head.length === 0 || height > this.headHeight) this.head.push({ atMs, height });
+    if (this.head.length === 0 || height > this.headHeight)
+      this.head.push({ atMs, height, ...after });
   }
 }

@@ -56,12 +56,15 @@ function runnerMetadata(chaos: TimeCoinChaos): ManifestMeta {
 /** The port of a Prometheus pod. A policy applies to it, not to the port of the Service in front. */
 const PROMETHEUS_PORT = 9090;
 
-/** By port only, because a policy cannot name a host. */
+/** To pods of any namespace, because a policy cannot name a host. An experiment opens no way out of the cluster. */
 function prometheusRules({ spec }: TimeCoinChaos): readonly JsonObject[] {
   if (spec?.alerts === undefined) return [];
   const { port, protocol } = new URL(spec.alerts.prometheus);
   const named = Number(port) || (protocol === "https:" ? 443 : 80);
-  return [...DNS_RULES, { ports: [...new Set([named, PROMETHEUS_PORT])].flatMap(tcp) }];
+  return [
+    ...DNS_RULES,
+    { to: [{ namespaceSelector: {} }], ports: [...new Set([named, PROMETHEUS_PORT])].flatMap(tcp) },
+  ];
 }
 
 /** The runner gets the addresses of the members from the operator, so it needs DNS only for a Prometheus. */

@@ -79,7 +79,7 @@ describe("egress rules", () => {
     expect(policyOf(name)?.["egress"]).toEqual([
       { to: members, ports: tcp(24101, 24103, 24104) },
       ...DNS_RULES,
-      { ports: tcp(...ports) },
+      { to: [{ namespaceSelector: {} }], ports: tcp(...ports) },
     ]);
     const assignment = templateOf("Job", name).metadata.annotations?.["timecoin.dev/assignment"];
     expect(JSON.parse(assignment ?? "")).toMatchObject({ network: "demo" });

@@ -9,6 +9,8 @@ import type { Prediction } from "../plan/prediction.ts";
 export interface HeightSeen {
   readonly atMs: number;
   readonly height: number;
+  /** When a poll last found the chain at the previous height, if one did. The new blocks came after that. */
+  readonly afterMs?: number;
   /** Marks the wipe of the member's disk, after which its height may restart at 0. */
   readonly isWiped?: true;
 }

@@ -19,9 +19,10 @@ export function blockTimes({ head }: Pick<Observations, "head">): ReadonlyMap<nu
   for (const seen of head) {
     if (last === undefined) times.set(seen.height, seen.atMs);
     else if (seen.height > last.height) {
-      const stepMs = (seen.atMs - last.atMs) / (seen.height - last.height);
+      const fromMs = Math.max(last.atMs, seen.afterMs ?? 0);
+      const stepMs = (seen.atMs - fromMs) / (seen.height - last.height);
       for (let height = last.height + 1; height <= seen.height; height++)
-        times.set(height, last.atMs + (height - last.height) * stepMs);
+        times.set(height, fromMs + (height - last.height) * stepMs);
     } else continue;
     last = seen;
   }
