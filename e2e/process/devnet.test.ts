@@ -2,7 +2,7 @@
 // that leaves no process behind.
 
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -100,6 +100,23 @@ describe("the devnet", () => {
     expect(offered).toBeGreaterThan(0);
     expect(summary).toMatchObject({ accepted: offered, final: offered, pending: 0, refused: 0 });
     expect(Number((summary as { readonly returned?: string }).returned)).toBeGreaterThan(0);
+  });
+
+  it("changes the log level of all nodes and of one, which returns by itself", async () => {
+    const shell = (commands: string): string => {
+      const options = { encoding: "utf8", timeout: 60_000 } as const;
+      const { status, stdout, stderr } = spawnSync("bash", ["-euc", commands], options);
+      expect(status, stderr).toBe(0);
+      return stdout;
+    };
+    const logOf = (name: string) => () => readFileSync(devnetPaths(directory).log(name), "utf8");
+    const output = shell(quickstart("See more in the logs"));
+    expect(output.match(/^node-\d +debug +info +\d+$/gm)).toHaveLength(4);
+    expect(output).toMatch(/^node-2 +warn +info +-$/m);
+    await expect.poll(logOf("node-4"), { timeout: 60_000 }).toContain('"level":"debug"');
+    const printed = lines.find((line) => line.includes(" log-level ")) ?? "false";
+    shell(printed.replace("10m", "1s"));
+    await expect.poll(logOf("node-2"), { timeout: 60_000 }).toContain("log level has ended");
   });
 
   it("stops all nodes on Ctrl-C with code 0", async () => {

@@ -1,4 +1,5 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +8,8 @@ import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
 import { NODE } from "../../test/fake-node-facts.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
+import { writeDevnet } from "../devnet/devnet-files.ts";
+import { devnetPaths } from "../devnet/devnet-plan.ts";
 import { runCli } from "./program.ts";
 
 const TOKEN = "t".repeat(40);
@@ -65,6 +68,7 @@ async function run(line: string, env: Record<string, string | undefined> = {}) {
 it.each([
   ["log-level", "GET /log-level", ""],
   ["log-level debug", "PUT /log-level", '{"level":"debug"}'],
+  ["log-level WARN --for 10m", "PUT /log-level", '{"level":"warn","durationMs":600000}'],
   ["add-peer x@y:1", "POST /peers", '{"address":"x@y:1"}'],
   ["drop-peer abc", "DELETE /peers/abc", ""],
   ["set-ban 10.0.0.0/8 60", "PUT /bans", '{"target":"10.0.0.0/8","durationMs":60000}'],
@@ -139,10 +143,54 @@ it("refuses words that are none", async () => {
   for (const line of [
     "drain maybe",
     "log-level loud",
+    "log-level debug --for soon",
+    "log-level --for 1m",
+    "log-level debug --node node-1",
+    "log-level debug --devnet x --token-file y",
     "set-ban 10.0.0.1 0",
     "set-fault x network 5",
   ]) {
     expect((await run(line)).code).toBe(2);
   }
+  expect(seen).toEqual([]);
+});
+
+/** A devnet of two whose admin APIs are both the listener. */
+function devnet(hasAdmin: boolean): string {
+  const folder = join(directory, "net");
+  mkdirSync(folder);
+  const ports = { host: "127.0.0.1", p2pPort: 1, rpcPort: 2, opsPort: listener.port - 1 };
+  const nodes = ["node-1", "node-2"].map((name) => ({ name, ...ports }));
+  const spec = { nodes, accounts: 1, amount: "1", parameters: {}, nowMs: 1, hasAdmin };
+  writeDevnet({
+    ...spec,
+    directory: folder,
+    logLevel: "info",
+    randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
+  });
+  return folder;
+}
+
+it("changes the other nodes of a devnet if one fails, and names that one", async () => {
+  const folder = devnet(true);
+  rmSync(devnetPaths(folder).adminToken("node-1"));
+  reply = { level: "debug" };
+  const { code, out, err } = await run(`--json log-level debug --devnet ${folder}`);
+  expect(JSON.parse(out)).toEqual([
+    { node: "node-1", error: expect.stringContaining("admin-token") },
+    { node: "node-2", level: "debug" },
+  ]);
+  expect([code, err]).toEqual([3, expect.stringContaining("not changed on node-1")]);
+});
+
+it("says what log-level lacks: a target, a devnet, a node or the tokens", async () => {
+  const bare = await run("log-level debug", { TIME_ADMIN_TOKEN_FILE: undefined });
+  expect(bare).toMatchObject({ code: 2, err: expect.stringContaining("--devnet DIR") });
+  const missing = join(directory, "missing");
+  expect((await run(`log-level --devnet ${missing}`)).err).toContain("holds no devnet");
+  expect(existsSync(missing)).toBe(false);
+  const folder = devnet(false);
+  expect((await run(`log-level --devnet ${folder} --node x`)).err).toContain("node-1, node-2");
+  expect((await run(`log-level --devnet ${folder}`)).err).toContain("have no admin token");
   expect(seen).toEqual([]);
 });

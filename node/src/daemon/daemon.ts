@@ -43,7 +43,7 @@ import { handOver, takeOver } from "./hand-over.ts";
 import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
-import { openControl, openOps, openRpc } from "./listeners.ts";
+import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts";
 import { followValidators, openTransport } from "./open-transport.ts";
@@ -129,6 +129,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     joining: undefined,
     stopping: new AbortController(),
   };
+  const levels = await openLevels(options, steps);
   let assembled = assemble(opened, lifecycle, options);
   const ops = await openOps(opened, {
     status: () => assembled.status(),
@@ -146,6 +147,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   const { admin, reload } = await openControl({
     ...options,
     ...opened,
+    levels,
     driver: node.driver,
     rpc: rpcOptions,
     lifecycle,

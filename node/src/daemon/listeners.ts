@@ -1,8 +1,10 @@
-// The daemon's HTTP listeners: operations, RPC, and the admin API over TLS. Each has its own port
-// and connection slots, so that the clients of one cannot exhaust another.
+// The daemon's HTTP listeners: operations, RPC, the admin API over TLS, and a pod's log level port.
+// Each has its own port and connection slots, so that the clients of one cannot exhaust another.
 
 import type { RequestListener } from "node:http";
 import { type InvariantError, ok, type Result } from "@timecoin/protocol/types/errors";
+import { LevelControl } from "@timecoin/runtime/level-control";
+import { closeLevelPort, openLevelPort } from "@timecoin/runtime/level-port";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
@@ -21,6 +23,7 @@ import { createOpsApp } from "../ops/ops-app.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 import { ConfigReload } from "./reload.ts";
+import type { ShutdownSteps } from "./shutdown-steps.ts";
 
 interface Tools {
   readonly config: NodeConfig;
@@ -50,6 +53,28 @@ export async function openOps(
     log: log.child({ part: "ops" }),
   });
   return await listenHttp(app, { what: "operations", ...config.ops });
+}
+
+interface LevelOptions extends Pick<Tools, "config" | "log"> {
+  readonly env: Readonly<Record<string, string | undefined>>;
+}
+
+/**
+ * The control of the log level, and its port. A pod has the port by default, so the operator need not
+ * configure it: that would restart every member, and an older image would reject the key.
+ */
+export async function openLevels(
+  { config, log, env }: LevelOptions,
+  steps: ShutdownSteps,
+): Promise<LevelControl> {
+  const { level: configured, serveLevel = env["KUBERNETES_SERVICE_HOST"] !== undefined } =
+    config.log;
+  const levels = new LevelControl({ configured, log: log.child({ part: "admin" }) });
+  if (serveLevel) {
+    const server = await openLevelPort({ levels, log });
+    steps.add("log level port", () => closeLevelPort(server));
+  }
+  return levels;
 }
 
 export interface RpcOptions extends Tools {
@@ -102,6 +127,7 @@ interface ControlOptions {
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
+  readonly levels: LevelControl;
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
   readonly driver: Driver;
@@ -137,11 +163,10 @@ export async function openControl(options: ControlOptions): Promise<Control> {
 const OPERATOR = "operator";
 
 function adminFacts(options: ControlOptions, reload: () => Result<Reloaded>): AdminFacts {
-  const { log, transport, driver, lifecycle } = options;
+  const { levels, transport, driver, lifecycle } = options;
   return {
     bans: transport.bans,
-    logLevel: () => log.level(),
-    setLogLevel: (level) => log.setLevel(level),
+    levels,
     peers: () =>
       driver.peers.all().map(({ peer }) => ({
         id: peer.id,

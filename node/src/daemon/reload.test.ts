@@ -3,6 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { LevelControl } from "@timecoin/runtime/level-control";
 import { type NodeConfig, type NodeConfigInput, NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
 import { createLog, type NodeLog } from "../adapters/log.ts";
@@ -38,8 +39,8 @@ beforeEach(() => {
   });
 });
 
-const started = (): ConfigReload =>
-  new ConfigReload({ config: configOf({}), readConfig: () => written, log });
+const started = (levels = new LevelControl({ configured: "info", log })): ConfigReload =>
+  new ConfigReload({ config: configOf({}), readConfig: () => written, log, levels });
 
 it("applies log level and token, to logs that exist already, and names the rest", () => {
   const part = log.child({ part: "rpc" });
@@ -55,6 +56,15 @@ it("applies log level and token, to logs that exist already, and names the rest"
   expect(reload.token?.matchesHeader(`Bearer ${SECOND}`)).toBe(true);
   expect(reload.token?.matchesHeader(`Bearer ${FIRST}`)).toBe(false);
   expect(lines.join()).not.toContain(SECOND);
+});
+
+it("replaces a temporary level with the configured one", () => {
+  const levels = new LevelControl({ configured: "info", log });
+  levels.set({ level: "debug", durationMs: 600_000 }, "set");
+  written = ok(configOf({ log: { level: "warn" } }));
+  expect(started(levels).reload()).toMatchObject({ value: { applied: ["log.level"] } });
+  expect(levels.state()).toEqual({ level: "warn", configured: "warn", remainingMs: null });
+  expect(log.level()).toBe("warn");
 });
 
 it("reports changes that need a restart even if the log level is raised", () => {

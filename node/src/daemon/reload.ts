@@ -5,6 +5,7 @@
 import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import type { LevelControl } from "@timecoin/runtime/level-control";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { valueAt } from "../config/layer.ts";
@@ -26,6 +27,7 @@ export interface ReloadOptions {
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
+  readonly levels: LevelControl;
 }
 
 export class ConfigReload {
@@ -66,7 +68,7 @@ export class ConfigReload {
   }
 
   #apply(): Result<Reloaded> {
-    const { config, log, readConfig } = this.#options;
+    const { config, log, levels, readConfig } = this.#options;
     const next = readConfig();
     if (!next.ok) return next;
     const changed = changedLeaves(config, next.value);
@@ -78,10 +80,8 @@ export class ConfigReload {
       if (!token.value.isSame(this.#token)) applied.push(TOKEN);
       this.#token = token.value;
     }
-    if (next.value.log.level !== log.level()) {
-      log.setLevel(next.value.log.level);
-      applied.push(LEVEL);
-    }
+    if (next.value.log.level !== log.level()) applied.push(LEVEL);
+    levels.configure(next.value.log.level);
     // Another file may hold the same token.
     const isAtOnce = (path: string): boolean =>
       path === LEVEL || (path === TOKEN && this.#token !== undefined && tokenFile !== undefined);

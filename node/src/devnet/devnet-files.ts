@@ -50,6 +50,8 @@ export interface DevnetSpec {
   /** TIME of each account, decimal. */
   readonly amount: string;
   readonly logLevel: "debug" | "info" | "warn" | "error";
+  /** Each node gets an admin API and a token. Fault injection implies it. */
+  readonly hasAdmin?: boolean;
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: number;
@@ -61,6 +63,9 @@ interface Member extends NodePlan {
   readonly entry: GenesisFile["validators"][number];
 }
 
+const hasAdminApi = ({ hasAdmin, parameters }: DevnetSpec): boolean =>
+  hasAdmin === true || parameters.faultInjection === true;
+
 function writeMember(spec: DevnetSpec, chainId: string, node: NodePlan): Member {
   const paths = devnetPaths(spec.directory);
   const validator = generateKeyPair(spec.randomBytes(32));
@@ -68,7 +73,7 @@ function writeMember(spec: DevnetSpec, chainId: string, node: NodePlan): Member 
   mkdirSync(paths.nodeDirectory(node.name), { recursive: true });
   writeNewFile(paths.validatorKey(node.name), formatSeed(validator.seed), SECRET_MODE);
   writeNewFile(paths.nodeKey(node.name), formatSeed(link.seed), SECRET_MODE);
-  if (spec.parameters.faultInjection === true)
+  if (hasAdminApi(spec))
     writeNewFile(paths.adminToken(node.name), toHex(spec.randomBytes(32)), SECRET_MODE);
   const seeds = { validatorSeed: validator.seed, nodeSeed: link.seed };
   const entry = genesisValidatorOf(chainId, node.name, seeds);
@@ -140,7 +145,7 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
     },
     rpc: { host, port: rpcPort },
     ops: { host, port: opsPort },
-    ...(spec.parameters.faultInjection === true
+    ...(hasAdminApi(spec)
       ? { admin: { host, port: adminPortOf(self), tokenFile: "admin-token" } }
       : {}),
     log: { level: spec.logLevel, format: "json" },

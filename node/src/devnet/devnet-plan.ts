@@ -82,7 +82,7 @@ export const devnetPaths = (directory: string) => ({
   config: (name: string) => join(directory, name, "config.yaml"),
   dataDirectory: (name: string) => join(directory, name, DATA_FOLDER),
   validatorKey: (name: string) => join(directory, name, "validator-key.json"),
-  /** Only if the genesis allows faults. */
+  /** Only if the node has an admin API. */
   adminToken: (name: string) => join(directory, name, "admin-token"),
   nodeKey: (name: string) => join(directory, name, "node-key.json"),
   log: (name: string) => join(directory, name, "node.log"),

@@ -38,6 +38,7 @@ function nextSteps({ plan, directory, cli }: ReportOptions): string {
     lines.push(`${command} get-balance ${to.address}`);
     lines.push(`${command} send ${to.address} 12.5 --key ${paths.accountKey(from.name)}`);
   }
+  lines.push(`${cli} log-level debug --for 10m --devnet ${directory}`);
   lines.push(`curl -s ${opsUrlOf(node)}/status`);
   return `${lines.join("\n")}\n`;
 }

@@ -76,7 +76,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   const nowMs = Date.now();
   try {
     const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
-    return { plan: writeDevnet(spec), claim };
+    return { plan: writeDevnet({ ...spec, hasAdmin: true }), claim };
   } catch (error) {
     claim.release();
     throw error;

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import type { Ban, Bans } from "@timecoin/protocol/types/bans";
 import { fail, ok } from "@timecoin/protocol/types/errors";
 import type { LogLevel } from "@timecoin/protocol/types/log-level";
+import { LevelControl } from "@timecoin/runtime/level-control";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createAdminApp } from "./admin-app.ts";
@@ -29,12 +30,8 @@ const fakeBans: Bans = {
   clear: () => bans.splice(0).length,
 };
 
-const facts: AdminFacts = {
+const facts: Omit<AdminFacts, "levels"> = {
   bans: fakeBans,
-  logLevel: () => level,
-  setLogLevel: (next) => {
-    level = next;
-  },
   peers: () => [],
   addPeer: (address) => (address === PEER ? ok(address) : fail("PEER_ADDRESS_INVALID", "no")),
   dropPeer: (id) => id === "ab",
@@ -55,7 +52,9 @@ beforeEach(async () => {
   [level, draining, bans, lines] = ["info", false, [], []];
   const note = (fields: object, message: string) => lines.push(JSON.stringify([fields, message]));
   const log = { debug: note, info: note, warn: note, error: note };
-  const app = createAdminApp({ facts, token: () => tokenOf(TOKEN), log });
+  const setLevel = (next: LogLevel): void => void (level = next);
+  const levels = new LevelControl({ configured: level, log: { ...log, setLevel } });
+  const app = createAdminApp({ facts: { ...facts, levels }, token: () => tokenOf(TOKEN), log });
   listener = await listenHttp(app, { what: "admin", host: "127.0.0.1", port: 0 });
 });
 afterEach(() => listener.close(0));
@@ -111,11 +110,21 @@ describe("the token", () => {
 describe("the admin API", () => {
   it("shows and changes the log level", async () => {
     expect(await ask("PUT", "/log-level", { level: "debug" })).toMatchObject({ status: 200 });
-    expect(await ask("GET", "/log-level")).toEqual({ status: 200, body: { level: "debug" } });
+    expect(await ask("GET", "/log-level")).toEqual({
+      status: 200,
+      body: { level: "debug", configured: "info", remainingMs: null },
+    });
     expect(await ask("PUT", "/log-level", { level: "loud" })).toMatchObject({
       status: 400,
       body: { error: { code: "ADMIN_REQUEST" } },
     });
+  });
+
+  it("sets a level for a time, and refuses a time that no timer holds", async () => {
+    const set = (durationMs: number) => ask("PUT", "/log-level", { level: "debug", durationMs });
+    expect([(await set(0)).status, (await set(2 ** 31)).status, level]).toEqual([400, 400, "info"]);
+    expect((await set(1)).body).toMatchObject({ level: "debug", configured: "info" });
+    await expect.poll(() => level).toBe("info");
   });
 
   it("reports what is wrong with a body", async () => {

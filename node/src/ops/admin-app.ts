@@ -5,6 +5,7 @@
 import type { RequestListener } from "node:http";
 import { CodedError, ERRORS, type ErrorCode, orThrow } from "@timecoin/protocol/types/errors";
 import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
+import { MAX_LEVEL_DURATION_MS } from "@timecoin/runtime/level-control";
 import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import express, { type Express, type Response } from "express";
 import * as z from "zod";
@@ -35,7 +36,10 @@ const STATUS: Readonly<Partial<Record<ErrorCode, number>>> = {
   RPC_INTERNAL: 500,
 };
 
-const LevelBody = z.strictObject({ level: z.enum(LOG_LEVELS) });
+const LevelBody = z.strictObject({
+  level: z.enum(LOG_LEVELS),
+  durationMs: z.int().min(1).max(MAX_LEVEL_DURATION_MS).optional(),
+});
 const PeerBody = z.strictObject({ address: z.string().max(MAX_TEXT) });
 const DrainBody = z.strictObject({ draining: z.boolean() });
 const BanBody = z.strictObject({
@@ -52,7 +56,7 @@ function refuse(response: Response, code: ErrorCode, reason: string, status = ST
 
 function addReads(app: Express, { facts }: AdminAppOptions): void {
   app.get("/log-level", (_request, response) => {
-    response.json({ level: facts.logLevel() });
+    response.json(facts.levels.state());
   });
   app.get("/peers", (_request, response) => {
     response.json(facts.peers());
@@ -67,11 +71,7 @@ function addReads(app: Express, { facts }: AdminAppOptions): void {
 
 function addChanges(app: Express, { facts, log }: AdminAppOptions): void {
   app.put("/log-level", (request, response) => {
-    const { level } = bodyOf(request, LevelBody);
-    // Log first, so that the line appears whatever the new level is.
-    log.warn({ logLevel: level }, "admin: log level");
-    facts.setLogLevel(level);
-    response.json({ level });
+    response.json(facts.levels.set(bodyOf(request, LevelBody), "admin: log level"));
   });
   app.post("/peers", (request, response) => {
     const address = orThrow(facts.addPeer(bodyOf(request, PeerBody).address));

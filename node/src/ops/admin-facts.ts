@@ -2,7 +2,7 @@
 
 import type { Bans } from "@timecoin/protocol/types/bans";
 import type { Result } from "@timecoin/protocol/types/errors";
-import type { LogLevel } from "@timecoin/protocol/types/log-level";
+import type { LevelControl } from "@timecoin/runtime/level-control";
 
 export interface AdminPeer {
   readonly id: string;
@@ -23,8 +23,7 @@ export interface Reloaded {
 
 export interface AdminFacts {
   readonly bans: Bans;
-  logLevel(): LogLevel;
-  setLogLevel(level: LogLevel): void;
+  readonly levels: LevelControl;
   peers(): readonly AdminPeer[];
   /** Dials "nodeId@host:port" as if a peer had advertised it. */
   addPeer(address: string): Result<string>;

@@ -1,11 +1,11 @@
 // The commands that change a running node, through its admin API: log level, peers, bans, drain, reload.
 
-import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addAdminCommand } from "./admin-options.ts";
 import { oneOf } from "./command-tools.ts";
+import { addLogLevelCommand } from "./log-level-command.ts";
 
 const DAY_SECONDS = 86_400;
 const MAX_SECONDS = 3_650 * DAY_SECONDS;
@@ -37,11 +37,7 @@ function addBanCommands(program: Command, io: CliIo): void {
 }
 
 export function addAdminCommands(program: Command, io: CliIo): void {
-  addAdminCommand(program, io, ["log-level", "show or set the log level"], (command) => {
-    const level: unknown = command.processedArgs[0];
-    if (level === undefined) return { method: "GET", path: "/log-level" };
-    return { method: "PUT", path: "/log-level", body: { level } };
-  }).argument("[level]", LOG_LEVELS.join(", "), oneOf(LOG_LEVELS));
+  addLogLevelCommand(program, io);
   addAdminCommand(program, io, ["add-peer", "connect to a peer"], (command) => ({
     method: "POST",
     path: "/peers",

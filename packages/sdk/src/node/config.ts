@@ -324,6 +324,12 @@ const LogSettings = z.strictObject({
     .enum(["json", "pretty"])
     .default("json")
     .describe("json for programs, pretty for people"),
+  serveLevel: z
+    .boolean()
+    .optional()
+    .describe(
+      "Serve the log level on 127.0.0.1:24005 without a token, for `kubectl timecoin log-level`. Default: true in a Kubernetes pod, otherwise false",
+    ),
 });
 
 const RawNodeConfigSchema = z.strictObject({
