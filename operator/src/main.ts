@@ -4,10 +4,11 @@
  */
 
 import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
+import { openLevelPort } from "@timecoin/runtime/level-port";
 import { parseConfig } from "./config.ts";
 import { startHttpServer } from "./http-server.ts";
 import { type Endpoint, kubeEndpoint, podEndpoint } from "./kube/connection/endpoint.ts";
-import { operatorLogger } from "./logger.ts";
+import { levelControlOf, operatorLogger } from "./logger.ts";
 import { ownIdentity, restartInPlace } from "./restart.ts";
 
 obeySigtermAsFirstProcess();
@@ -35,6 +36,9 @@ async function main(): Promise<void> {
   const identity = ownIdentity(config.instance);
   const operator = buildOperator({ config, endpoint, logger, onLost, identity });
   const { metrics } = operator;
+  // The kubelet sets this variable in every container. Outside a pod, loopback is shared with other users.
+  if (process.env["KUBERNETES_SERVICE_HOST"] !== undefined)
+    await openLevelPort({ levels: levelControlOf(logger, config.logLevel), log: logger });
   const server = await startHttpServer({
     port: config.httpPort,
     isReady: () => operator.isReady(),

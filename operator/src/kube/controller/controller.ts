@@ -189,6 +189,7 @@ export class Controller {
     const signal = AbortSignal.any([deadline.signal, this.#stopping.signal]);
     try {
       const { requeueAfterMs } = await reconcile(key, { signal, logger });
+      logger.debug({ requeueAfterMs }, "reconciled");
       this.#queue.forget(key);
       if (requeueAfterMs === undefined) return "success";
       this.#queue.addAfter(key, jitteredMs(requeueAfterMs, 0.1, random));
