@@ -3961,7 +3961,8 @@ spec:
                         - WithinBudget
                         - AllowQuorumLoss
                 logLevel:
-                  description: Log level of the members. Defaults to info. A change restarts them
+                  description: Log level of the members. Defaults to info. A change restarts them; `kubectl timecoin
+                    log-level` does not
                   type: string
                   enum:
                     - debug

@@ -3,6 +3,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { followGuide } from "../tools/network/guides.ts";
 import { loadVariant } from "../tools/network/image-variants.ts";
+import { isDebug, memberLogs, runLogLevel, sinceReturn } from "../tools/network/log-levels.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -50,6 +51,19 @@ describe("a network of four validators", () => {
     expect(same.output).toContain("no member is started or stopped");
     expect((await follow("plugin", "For a bug report")).output).toContain("wrote diagnosis.json");
     expect((await follow("keys", "Save a key")).output).toContain("wrote node.json");
+  });
+
+  it("changes log levels without a restart, and the members return by themselves", async () => {
+    const { kube } = fixture();
+    const logs = async () => [...(await memberLogs(kube, "demo")).values()];
+    const patience = { timeout: WAIT_MS, interval: 500 };
+    const { output, touched } = await follow("plugin", "Change the log level");
+    expect(touched).toEqual([]);
+    expect(output).toMatch(/^val-2 +warn +info +at its next start\nval-3 +debug +info +in /m);
+    expect(output).toMatch(/^timecoin-operator-\S+ +debug +info +in /m);
+    await expect.poll(async () => (await logs()).at(-1)?.some(isDebug), patience).toBe(true);
+    await runLogLevel(kube, ["demo", "debug", "--for=1s"]);
+    await expect.poll(async () => (await logs()).filter(sinceReturn), patience).toHaveLength(4);
   });
 
   it("loses no member to a tag that does not exist", async () => {

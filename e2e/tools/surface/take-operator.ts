@@ -6,6 +6,8 @@ import { join } from "node:path";
 import { runPlugin } from "@timecoin/operator/internal/plugin/program";
 import { KINDS } from "@timecoin/operator/kube/kinds";
 import { OperatorBench } from "@timecoin/operator/test/operator-bench";
+import { LevelControl } from "@timecoin/runtime/level-control";
+import { closeLevelPort, openLevelPort } from "@timecoin/runtime/level-port";
 import { freePort } from "../processes/free-port.ts";
 import { waitFor } from "../wait-for.ts";
 import { LONGEST_RUN_MS, start } from "./programs.ts";
@@ -74,8 +76,8 @@ function* memberEntries(bench: OperatorBench): Generator<NamedEntry> {
     yield [`pods member port ${name}`, { default: containerPort }];
 }
 
-/** kubectl that reads from the fake API server and changes nothing. Each pod's port leads to `opsUrl`. */
-function kubectlOn(bench: OperatorBench, opsUrl: string) {
+/** kubectl that reads from the fake API server and changes nothing. Each pod's port leads to `url`. */
+function kubectlOn(bench: OperatorBench, url: string) {
   return {
     run([verb, plurals = "", name]: readonly string[]): Promise<string> {
       const items = Object.values(KINDS)
@@ -86,8 +88,43 @@ function kubectlOn(bench: OperatorBench, opsUrl: string) {
     },
     show: (): Promise<void> => Promise.resolve(),
     forward: <T>(_pod: string, _port: number, work: (url: string) => Promise<T>): Promise<T> =>
-      work(new URL(opsUrl).origin),
+      work(new URL(url).origin),
+    proxy: <T>(work: (socketPath: undefined) => Promise<T>): Promise<T> => work(undefined),
   };
+}
+
+/** One member with a real log level port. */
+async function takeLogLevel(bench: OperatorBench): Promise<NamedEntry[]> {
+  const log = { setLevel: (): void => undefined, warn: (): void => undefined };
+  const port = await freePort();
+  const levels = new LevelControl({ configured: "info", log });
+  const server = await openLevelPort({ levels, log, port });
+  const containerStatuses = [{ name: "timed", state: { running: {} } }];
+  bench.change("Pod", "demo-val-0-0", (pod) => ({
+    ...pod,
+    status: { ...pod.status, containerStatuses },
+  }));
+  try {
+    const args = ["log-level", "demo", "debug", "--member=val-0", "--for=1m"];
+    return await commandEntries(kubectlOn(bench, `http://127.0.0.1:${port}`), "log-level", args);
+  } finally {
+    closeLevelPort(server);
+  }
+}
+
+async function commandEntries(
+  kubectl: ReturnType<typeof kubectlOn>,
+  name: string,
+  args: readonly string[],
+): Promise<NamedEntry[]> {
+  let text = "";
+  const out = (more: string): void => void (text += more);
+  const exitCode = await runPlugin({ connect: () => kubectl, out, err: out }, ["--json", ...args]);
+  const isJson = text.startsWith("{") || text.startsWith("[");
+  return [
+    [`exits kubectl-timecoin ${name}`, { type: String(exitCode) }],
+    ...(isJson ? valueEntries(`json kubectl-timecoin ${name}`, JSON.parse(text)) : []),
+  ];
 }
 
 /** `folder` has the key files of small-chain.ts. */
@@ -95,13 +132,7 @@ export async function takePlugin(folder: string, opsUrl: string): Promise<NamedE
   const bench = await OperatorBench.start();
   const entries: NamedEntry[] = [];
   const take = async (name: string, ...args: readonly string[]): Promise<void> => {
-    let text = "";
-    const out = (more: string): void => void (text += more);
-    const io = { connect: () => kubectlOn(bench, opsUrl), out, err: out };
-    const exitCode = await runPlugin(io, ["--json", ...args]);
-    entries.push([`exits kubectl-timecoin ${name}`, { type: String(exitCode) }]);
-    if (text.startsWith("{") || text.startsWith("["))
-      entries.push(...valueEntries(`json kubectl-timecoin ${name}`, JSON.parse(text)));
+    entries.push(...(await commandEntries(kubectlOn(bench, opsUrl), name, args)));
   };
   try {
     bench.applyNetwork();
@@ -109,6 +140,7 @@ export async function takePlugin(folder: string, opsUrl: string): Promise<NamedE
     entries.push(...memberEntries(bench));
     for (const name of ["status", "hold", "resume", "restart", "keys", "top"])
       await take(name, name, "demo");
+    entries.push(...(await takeLogLevel(bench)));
     await take("fence", "fence", "demo", "val-0");
     await take("keys --export", "keys", "demo", "val-0", "--export", join(folder, "exported.json"));
     await take("diagnose", "diagnose", "demo", "--out", join(folder, "diagnosis.json"));

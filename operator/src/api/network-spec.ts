@@ -244,7 +244,9 @@ export const NetworkSpecSchema = z
     logLevel: z
       .enum(["debug", "info", "warn", "error"])
       .optional()
-      .describe("Log level of the members. Defaults to info. A change restarts them"),
+      .describe(
+        "Log level of the members. Defaults to info. A change restarts them; `kubectl timecoin log-level` does not",
+      ),
     restartedAt: z
       .string()
       .max(40)

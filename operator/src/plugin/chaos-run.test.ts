@@ -92,7 +92,7 @@ async function chaos(...words: readonly string[]) {
     JSON.stringify(await kubectl(args, options?.input));
   const code = await runPlugin(
     {
-      connect: () => ({ run, show: refuse, forward: refuse }),
+      connect: () => ({ run, show: refuse, forward: refuse, proxy: refuse }),
       out: (text) => out.push(text),
       err: (text) => err.push(text),
     },

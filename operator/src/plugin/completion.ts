@@ -1,7 +1,10 @@
-/** Shell completion for kubectl plugins: commands, options, networks and members. */
+/** Shell completion for kubectl plugins: commands, options, networks, members and log levels. */
+import { LOG_LEVELS } from "@timecoin/protocol/types/log-level";
 import type { Command } from "commander";
 import type { Kubectl, Target } from "./kubectl.ts";
 import { listBy, NETWORKS, viewOf } from "./view.ts";
+
+const DURATIONS = ["1m", "10m", "1h"];
 
 /** The last of `words` is being typed. Returns undefined if it is a file name. */
 export async function completionsOf(
@@ -23,8 +26,17 @@ export async function completionsOf(
   }
   if (command === undefined) return matching(commands.map((each) => each.name()));
   if (command.registeredArguments[0]?.name() === "file") return undefined;
-  const given = command.parseOptions([...rest, ...unknown]).operands;
-  if (given.length >= command.registeredArguments.length) return [];
+  const before = [...rest, ...unknown];
+  // The option whose value is being typed.
+  const open = command.options.find(({ long, required }) => required && long === before.at(-1));
+  if (open?.long === "--for") return matching(DURATIONS);
+  const isMember = open?.long === "--member";
+  const given = command.parseOptions(isMember ? before.slice(0, -1) : before).operands;
+  // --operator takes the place of the network.
+  const position = given.length + (command.opts()["operator"] === true ? 1 : 0);
+  const wanted = isMember ? "member" : command.registeredArguments[position]?.name();
+  if (wanted === undefined || (isMember && given.length === 0)) return [];
+  if (wanted === "level") return matching(LOG_LEVELS);
   const kubectl = connect(program.opts());
   const [network] = given;
   const found =

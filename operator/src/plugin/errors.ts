@@ -30,6 +30,14 @@ export const PLUGIN_ERRORS = {
     "The experiment was created, but the plugin could not follow it to its end. It may still be running.",
     "`kubectl get tcx` shows whether it still exists. Deleting it ends it. Check that the operator is running.",
   ),
+  PLUGIN_INCOMPLETE: entry(
+    "The log level of some pods could not be read or changed. The output has the reason for each; the others were done.",
+    "Run the command again once these pods run. It needs the permission to forward their ports.",
+  ),
+  PLUGIN_NO_OPERATOR: entry(
+    "The namespace has no pod of the operator. Nothing was changed.",
+    "Pass the operator's namespace with -n. `kubectl get pods -A -l app.kubernetes.io/name=timecoin-operator` shows it.",
+  ),
 } as const;
 
 /** Matches kubectl's output if a CRD rule or an admission policy rejected a change. */

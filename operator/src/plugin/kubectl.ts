@@ -1,5 +1,8 @@
 /** The plugin's access to the cluster: it runs kubectl. Errors: PLUGIN_KUBECTL. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import { text } from "node:stream/consumers";
@@ -18,6 +21,11 @@ export interface Kubectl {
   show(args: readonly string[]): Promise<void>;
   /** Calls `work` with a local URL for a pod's port. NetworkPolicies do not apply to a forwarded port. */
   forward<T>(pod: string, port: number, work: (url: string) => Promise<T>): Promise<T>;
+  /**
+   * Calls `work` with a Unix socket that leads to the port forwards of the API server, or with undefined if kubectl
+   * opens none. Requests on it have the user's credentials, so it is in a directory that only the user can enter.
+   */
+  proxy<T>(work: (socketPath: string | undefined) => Promise<T>): Promise<T>;
 }
 
 export interface Target {
@@ -27,6 +35,37 @@ export interface Target {
 }
 
 const FORWARD_MS = 20_000;
+const PROXY_MS = 120_000;
+const FORWARD_PATHS = "^/api/v1/namespaces/[^/]+/pods/[^/]+/portforward$";
+
+type Start = (
+  args: readonly string[],
+  call: Call,
+) => { readonly child: ChildProcessByStdio<Writable | null, Readable, Readable> };
+
+async function withProxy<T>(
+  start: Start,
+  work: (socketPath: string | undefined) => Promise<T>,
+): Promise<T> {
+  let folder: string;
+  try {
+    folder = mkdtempSync(join(tmpdir(), "timecoin-"));
+  } catch {
+    return await work(undefined);
+  }
+  const socketPath = join(folder, "proxy");
+  const args = ["proxy", `--unix-socket=${socketPath}`, `--accept-paths=${FORWARD_PATHS}`];
+  const { child } = start(args, { timeoutMs: PROXY_MS });
+  try {
+    for await (const line of createInterface({ input: child.stdout })) {
+      if (line.includes(socketPath)) return await work(socketPath);
+    }
+    return await work(undefined);
+  } finally {
+    child.kill();
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
 
 export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
   const flags = Object.entries({ kubeconfig, context, namespace }).flatMap(([name, value]) =>
@@ -75,5 +114,6 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
       await ended();
       throw new PluginError("PLUGIN_KUBECTL", `kubectl port-forward: no port of ${pod}`);
     },
+    proxy: (work) => withProxy(start, work),
   };
 }

@@ -51,7 +51,7 @@ async function plugin(...args: readonly string[]) {
     text += more;
   };
   const refuse = () => Promise.reject(new Error("no pod responds"));
-  const connect = () => ({ run, show: refuse, forward: refuse });
+  const connect = () => ({ run, show: refuse, forward: refuse, proxy: refuse });
   const code = await runPlugin({ connect, out, err: out }, args);
   return { code, text };
 }

@@ -16,6 +16,7 @@ import { PluginError } from "./errors.ts";
 import { importKeys } from "./import-keys.ts";
 import { exportKey, showKeys } from "./keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
+import { addLogLevel } from "./log-level-command.ts";
 import type { Output } from "./output.ts";
 import { type Proposal, showPlan } from "./preview.ts";
 import { showStatus } from "./status.ts";
@@ -240,6 +241,8 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
       io.out(outputText(output, given));
     });
   }
+  const print = (output: Output) => io.out(outputText(output, program.opts()));
+  addLogLevel(program, { connect: io.connect, print });
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);
