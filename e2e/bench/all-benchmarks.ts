@@ -42,6 +42,7 @@ import { OPERATOR_CRASH_BENCHMARKS } from "./operator/crash-benchmarks.ts";
 import { OPERATOR_DRAIN_BENCHMARKS } from "./operator/drain-benchmarks.ts";
 import { OPERATOR_DRIFT_BENCHMARKS } from "./operator/drift-benchmarks.ts";
 import { OPERATOR_FAILOVER_BENCHMARKS } from "./operator/failover-benchmarks.ts";
+import { LOG_LEVEL_BENCHMARK } from "./operator/log-level-benchmark.ts";
 import { OPERATOR_PLANNER_BENCHMARKS } from "./operator/planner-benchmarks.ts";
 import { OPERATOR_RACES_BENCHMARKS } from "./operator/races-benchmarks.ts";
 import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
@@ -73,6 +74,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...OPERATOR_RACES_BENCHMARKS,
   ...OPERATOR_CALM_BENCHMARKS,
   ...OPERATOR_UPGRADE_BENCHMARKS,
+  LOG_LEVEL_BENCHMARK,
   ...MONITORING_BENCHMARKS,
   ...STRESS_BENCHMARKS,
   ...CHAOS_CLUSTER_BENCHMARKS,

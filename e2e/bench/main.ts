@@ -22,7 +22,7 @@ npm run benchmarks -- list                              name them all
 
   --scale N         a quick try with a part of the work, above 0 and at most 1; it never passes
   --json            the result as one line of JSON on standard output
-  --validators N,M  perf.throughput, perf.overload, perf.finality, perf.cpu: only these sizes
+  --validators N,M  perf.throughput, perf.overload, perf.finality, perf.cpu, ops.log-level: only these sizes
   --repeats N       the same and sync.thousand: so many runs instead of 3
   --part K/N        safety: the Kth of N equal parts of the seeds
 
