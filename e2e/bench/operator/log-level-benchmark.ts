@@ -1,6 +1,10 @@
 // ops.log-level: `kubectl timecoin log-level` on a network of 16 validators, from the start of the plugin's process to
-// its exit. The pods' own logs prove each change, and at the end the return to the configured level.
+// its exit. The plugin is bundled, as in a release. The pods' own logs prove each change, and the return after --for.
 
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import {
   isDebug,
   type LogLine,
@@ -9,6 +13,7 @@ import {
   sinceReturn,
 } from "../../tools/network/log-levels.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import {
@@ -42,16 +47,20 @@ async function waitForLogs(
 }
 
 /** Sets debug on pods that log at info, and lets them return. Returns how long the change took. */
-async function changeOnce(network: NetworkHandle, pods: readonly string[]): Promise<number> {
+async function changeOnce(
+  network: NetworkHandle,
+  pods: readonly string[],
+  plugin: string,
+): Promise<number> {
   const { kube, name } = network;
   const startedMs = performance.now();
-  await runLogLevel(kube, [name, "debug", "--for=10m"]);
+  await runLogLevel(kube, [name, "debug", "--for=10m"], plugin);
   const tookMs = performance.now() - startedMs;
   await waitForLogs(network, pods, "each pod writes a new debug line", (lines) => {
     const changed = lines.findLastIndex(({ message }) => message === "log level port: log level");
     return sinceReturn(lines) === undefined && changed !== -1 && lines.slice(changed).some(isDebug);
   });
-  await runLogLevel(kube, [name, "debug", "--for=1s"]);
+  await runLogLevel(kube, [name, "debug", "--for=1s"], plugin);
   await waitForLogs(
     network,
     pods,
@@ -69,42 +78,63 @@ async function changeOnce(network: NetworkHandle, pods: readonly string[]): Prom
   return tookMs;
 }
 
+interface Plan {
+  readonly replicas: number;
+  readonly repeats: number;
+  /** The path of the plugin's bundle. */
+  readonly plugin: string;
+  readonly say: Say;
+}
+
+async function measureOn(
+  kube: KubeAccess,
+  product: InstalledProduct,
+  { replicas, repeats, plugin, say }: Plan,
+): Promise<Measurement> {
+  const network = new NetworkHandle(kube, "levels");
+  say(`applying a network of ${replicas} validators`);
+  await kube.apply(smallNetwork(network.name, product, { validators: { replicas } }));
+  await network.waitForCondition("Ready", "True", START_MS);
+  await network.waitForMembers(replicas, START_MS);
+  await network.waitForRest(START_MS);
+  const before = await network.lives();
+  const pods = Object.keys(before);
+  const isAtInfo: Check = (lines) => lines.length > 0 && !lines.some(isDebug);
+  await waitForLogs(network, pods, "each pod logs at info", isAtInfo);
+  const times: number[] = [];
+  while (times.length < repeats) {
+    const tookMs = await changeOnce(network, pods, plugin);
+    say(`changed on ${pods.length} pods in ${seconds(tookMs)}; their logs show it, and the return`);
+    times.push(tookMs);
+  }
+  const after = await network.lives();
+  const restarts = pods.filter((pod) => after[pod] !== before[pod]).length;
+  const worstMs = Math.max(...times);
+  return {
+    figure: `${pods.length} pods in ${seconds(worstMs)}, ${restarts} restarts`,
+    pass: pods.length === PODS && repeats >= REPEATS && worstMs < TARGET_MS && restarts === 0,
+    detail: `the slowest of ${times.map(seconds).join(", ")}, with the start of the bundled plugin; each pod's log shows debug lines, and none after --for`,
+  };
+}
+
 async function measure(say: Say, scale: number, selection: Selection = {}): Promise<Measurement> {
-  const replicas = selection.validators?.[0] ?? Math.max(4, Math.ceil(PODS * scale));
-  const repeats = selection.repeats ?? Math.ceil(REPEATS * scale);
-  return await onCluster("log-level", async (kube, product) => {
-    const network = new NetworkHandle(kube, "levels");
-    say(`applying a network of ${replicas} validators`);
-    await kube.apply(smallNetwork(network.name, product, { validators: { replicas } }));
-    await network.waitForCondition("Ready", "True", START_MS);
-    await network.waitForMembers(replicas, START_MS);
-    await network.waitForRest(START_MS);
-    const before = await network.lives();
-    const pods = Object.keys(before);
-    await waitForLogs(
-      network,
-      pods,
-      "each pod logs at info",
-      (lines) => lines.length > 0 && !lines.some(isDebug),
-    );
-    const times: number[] = [];
-    while (times.length < repeats) {
-      const tookMs = await changeOnce(network, pods);
-      say(
-        `changed on ${pods.length} pods in ${seconds(tookMs)}; their logs show it, and the return`,
-      );
-      times.push(tookMs);
-    }
-    const after = await network.lives();
-    const restarts = pods.filter((pod) => after[pod] !== before[pod]).length;
-    const worstMs = Math.max(...times);
-    const isWhole = scale === 1 && pods.length === PODS && repeats >= REPEATS;
-    return {
-      figure: `${pods.length} pods in ${seconds(worstMs)}, ${restarts} restarts`,
-      pass: isWhole && worstMs < TARGET_MS && restarts === 0,
-      detail: `the slowest of ${times.map(seconds).join(", ")}, with the start of the plugin from its sources; each pod's log shows debug lines, and none after --for`,
-    };
-  });
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-plugin-"));
+  const plan = {
+    replicas: selection.validators?.[0] ?? Math.max(4, Math.ceil(PODS * scale)),
+    repeats: selection.repeats ?? Math.ceil(REPEATS * scale),
+    plugin: join(folder, "kubectl-timecoin.mjs"),
+    say,
+  };
+  try {
+    // Loaded lazily: most benchmarks need no bundler.
+    const { bundlePlugin } = await import("../../../scripts/packaging/bundle-programs.ts");
+    await bundlePlugin(plan.plugin);
+    const cluster = { name: process.env["TIMECOIN_CLUSTER_NAME"] };
+    const found = await onCluster("log-level", (...on) => measureOn(...on, plan), cluster);
+    return { ...found, pass: found.pass && scale === 1 };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 }
 
 export const LOG_LEVEL_BENCHMARK: Benchmark = {

@@ -13,6 +13,7 @@ export interface LogLine {
 export async function runLogLevel(
   { cluster, namespace }: KubeAccess,
   args: readonly string[],
+  plugin: string = fromRoot("operator/src/plugin/main.ts"),
 ): Promise<string> {
   const { kubeconfigPath, context, kubectlPath } = cluster;
   const target = [
@@ -20,9 +21,8 @@ export async function runLogLevel(
     `--context=${context}`,
     `--namespace=${namespace}`,
   ];
-  const plugin = fromRoot("operator/bin/kubectl-timecoin");
   const options = { env: { KUBECTL: kubectlPath }, timeoutMs: 120_000 };
-  return (await run(plugin, ["log-level", ...args, ...target], options)).stdout;
+  return (await run(process.execPath, [plugin, "log-level", ...args, ...target], options)).stdout;
 }
 
 /** The log of each member of a network, by the name of its pod. */
