@@ -59,9 +59,10 @@ describe("a network of four validators", () => {
     const patience = { timeout: WAIT_MS, interval: 500 };
     const { output, touched } = await follow("plugin", "Change the log level");
     expect(touched).toEqual([]);
-    expect(output).toMatch(/^val-2 +warn +info +at its next start\nval-3 +debug +info +in /m);
+    expect(output).toMatch(/^val-2 +debug +info +in .*\nval-3 +info +info +-$/m);
     expect(output).toMatch(/^timecoin-operator-\S+ +debug +info +in /m);
-    await expect.poll(async () => (await logs()).at(-1)?.some(isDebug), patience).toBe(true);
+    const verbose = async () => (await logs()).filter((lines) => lines.some(isDebug));
+    await expect.poll(verbose, patience).toHaveLength(1);
     await runLogLevel(kube, ["demo", "debug", "--for=1s"]);
     await expect.poll(async () => (await logs()).filter(sinceReturn), patience).toHaveLength(4);
   });
