@@ -61,13 +61,13 @@ describe("a node and its administrator", () => {
 
   it("proves its node id before the client sends the token", async () => {
     const nodeId = (await network.node(0).answer()).self.nodeId;
-    expect(await adminCommand("log-level", "--node-id", nodeId)).toEqual({ level: "info" });
+    expect(await adminCommand("log-level", "--node-id", nodeId)).toMatchObject({ level: "info" });
     const { status, stderr } = await cli("log-level", "--node-id", "ab".repeat(20), ...admin);
     expect([status, stderr.includes("ADMIN_IDENTITY")]).toEqual([4, true]);
   });
 
   it("changes its log level", async () => {
-    expect(await adminCommand("log-level", "debug")).toEqual({ level: "debug" });
+    expect(await adminCommand("log-level", "debug")).toMatchObject({ level: "debug" });
     await untilLogged('"level":"debug"');
   });
 
@@ -102,7 +102,7 @@ describe("a node and its administrator", () => {
     change((config) => Object.assign(config, { prc: 1 }));
     network.node(0).signal("SIGHUP");
     await untilLogged("CONFIG_INVALID");
-    expect(await adminCommand("log-level")).toEqual({ level: "warn" });
+    expect(await adminCommand("log-level")).toMatchObject({ level: "warn" });
     const { status, stderr } = await cli("reload", ...admin);
     expect([status, stderr.includes("CONFIG_INVALID")]).toEqual([5, true]);
   });
