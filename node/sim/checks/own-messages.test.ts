@@ -112,6 +112,22 @@ it("puts the evidence that it had when its round began into its block", () => {
   expect(decided(4, [], blockOf(CULPRIT, 5, [CULPRIT]))).toEqual([]);
 });
 
+it("may replace a piece in the older half of its lifetime by one that fits no block yet", () => {
+  const culprit = toHex(keyOf(chain, CULPRIT).publicKey);
+  const height = 100 + chain.genesis.parameters.maxEvidenceAgeBlocks;
+  const late = { options: { index: 0 }, height: height - 1 };
+  const decided = (firstHeight: number) =>
+    judge((words) => {
+      words.accuses(late, culprit, firstHeight);
+      words.enters(late, { height, round: 0 });
+      words.accuses(late, culprit, height);
+      words.signs(late, request(height, 0, 1), A);
+      words.decided(blockOf(0, height, []), A);
+    });
+  expect(decided(101)).toEqual([]);
+  expect(decided(height - 1)).toHaveLength(1);
+});
+
 it("may keep a piece that others have shown it first", () => {
   const culprit = toHex(keyOf(chain, CULPRIT).publicKey);
   const reported = judge((words) => {

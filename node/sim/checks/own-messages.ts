@@ -46,7 +46,7 @@ interface Learning {
 interface Accused {
   readonly publicKey: string;
   /** The height of the evidence; Infinity if it is not known. */
-  readonly height: Height;
+  height: Height;
 }
 
 export class OwnMessages {
@@ -122,11 +122,17 @@ export class OwnMessages {
     this.#keeps(machine, { publicKey, height: Infinity });
   }
 
-  /** A node keeps only the first evidence against each validator. */
+  /**
+   * A node keeps one piece against each validator: the first, until half of its lifetime has passed. A later piece may
+   * then replace it, and may not fit the next block yet.
+   */
   #keeps(machine: Judged, piece: Accused): void {
     const accused = this.#accused.get(machine) ?? [];
-    if (accused.some(({ publicKey }) => publicKey === piece.publicKey)) return;
-    this.#accused.set(machine, [...accused, piece]);
+    const held = accused.find(({ publicKey }) => publicKey === piece.publicKey);
+    if (held === undefined) return void this.#accused.set(machine, [...accused, piece]);
+    const { maxEvidenceAgeBlocks } = this.#options.chain.genesis.parameters;
+    // The node's head may be one above its last durable block.
+    if (2 * (machine.height + 2 - held.height) >= maxEvidenceAgeBlocks) held.height = Infinity;
   }
 
   /** The node enters a round. Its block for that round may carry the evidence that it has by now. */
