@@ -310,7 +310,7 @@ export const CASES: readonly AlertCase[] = [
     "a crowded worker",
     62,
     gauges({ [condition("FaultTolerant", "False", "DomainTooLarge")]: 1 }),
-    { 59: [], 61: ["FailureDomainTooLarge"], 63: [] },
+    { 59: [], 61: ["FailureDomainTooLarge"], 73: [] },
   ),
   fires("an old status", 10, gauges({ [operator("network_observed_timestamp_seconds")]: frozen }), {
     7: [],

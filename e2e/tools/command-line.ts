@@ -5,8 +5,8 @@ import { reasonOf, ToolingError } from "./coded-error.ts";
 export function usageFailure(reason: string, usage: string): ToolingError {
   return new ToolingError({
     code: "CLUSTER_USAGE",
-    thing: "the command line",
-    place: "this command",
+    thing: "an argument",
+    place: "the command line",
     reason,
     action: `Usage: ${usage}`,
   });

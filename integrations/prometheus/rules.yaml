@@ -322,8 +322,8 @@ groups:
       - alert: TimeCoinFailureDomainTooLarge
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="FaultTolerant", reason="DomainTooLarge"})
-            unless on (namespace, timecoin_dev_network) timecoin_operator_network_info{timecoin_dev_network!="", profile="Devnet"}
+            max by (namespace, timecoin_dev_network) (max_over_time(timecoin_operator_network_condition{timecoin_dev_network!="", type="FaultTolerant", reason="DomainTooLarge"}[10m]))
+            unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_info{timecoin_dev_network!="", profile="Devnet"}[10m])
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
         for: 1h

@@ -61,8 +61,7 @@ export function buildOperator(options: OperatorOptions): Operator {
     objectSeries: () => objectSeries(storedObjects(reflectors), config.operatorClass),
   });
   const http = new KubeHttp({ ...base, onRequest: (sample) => metrics.requested(sample) });
-  const identity = { controller: "timecoin.dev/operator", instance: config.instance };
-  const events = new EventRecorder({ http, clock, random, logger, ...identity });
+  const events = new EventRecorder({ http, clock, random, logger, ...reporterOf(config) });
   const { watchNamespace: namespace, ownNamespace, clusterDomain, podIps } = config;
   const reflectors = makeReflectors({ http, namespace, clock, random, logger });
   const collector: NodeCollector = new NodeCollector({
@@ -109,6 +108,11 @@ export function buildOperator(options: OperatorOptions): Operator {
     run: (signal) => run(running, signal),
   };
 }
+
+const reporterOf = ({ instance }: OperatorConfig) => ({
+  controller: "timecoin.dev/operator",
+  instance,
+});
 
 type Shared = Omit<ControllerOptions, "name" | "sources" | "reconcile">;
 

@@ -367,8 +367,8 @@ alerts:
       alert: TimeCoinFailureDomainTooLarge
       expr: |-
         (
-          max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="FaultTolerant", reason="DomainTooLarge"})
-          unless on (namespace, timecoin_dev_network) timecoin_operator_network_info{$(scope), profile="Devnet"}
+          max by (namespace, timecoin_dev_network) (max_over_time(timecoin_operator_network_condition{$(scope), type="FaultTolerant", reason="DomainTooLarge"}[$(window)]))
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_info{$(scope), profile="Devnet"}[$(window)])
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
       for: 1h
@@ -379,6 +379,7 @@ alerts:
         summary: The loss of one machine or region halts the chain.
         description: One machine or region runs more validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} than may fail.
         runbook: docs/runbooks/failure-domain-too-large.md
+    window: 10m
   - rule:
       alert: TimeCoinStatusStale
       expr: time() - max by (namespace, timecoin_dev_network) (timecoin_operator_network_observed_timestamp_seconds{$(scope)}) > $(threshold)

@@ -18,7 +18,7 @@ import { waitFor } from "../../tools/wait-for.ts";
 const PROGRAM = "/usr/local/bin/prometheus";
 const PORT = 9090;
 const NODE_PORT = 30_090;
-const INTERVAL = "3s";
+const INTERVAL = "5s";
 const LABELS = { "app.kubernetes.io/name": "prometheus" };
 
 /** Only times are shortened, never the threshold of a symptom. */

@@ -16,7 +16,7 @@ import { waitFor } from "../../tools/wait-for.ts";
 import type { Say } from "../benchmark.ts";
 import type { ClusterPrometheus } from "./cluster-prometheus.ts";
 
-export const WAIT_MS = 360_000;
+export const WAIT_MS = 270_000;
 const POLL_MS = 2_000;
 
 export interface Stage {

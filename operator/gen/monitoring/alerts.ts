@@ -207,7 +207,7 @@ export const ALERTS = {
     window: "5m",
     threshold: { value: 0.1, meaning: "share of the blocks, above the average" },
     expr: [
-      `${perMember(`${over("increase", MISSED)} / (${over("increase", COMMITS)} > 0)`)}`,
+      perMember(`${over("increase", MISSED)} / (${over("increase", COMMITS)} > 0)`),
       `  - ${perMember(`${over("avg_over_time", node("missing_validators"))} / ${node("validators")}`)} > ${THRESHOLD}`,
       `and on (${MEMBER}) ${over("changes", LAST_SIGNED)} > 0`,
       UNLESS_PLANNED,
@@ -323,10 +323,14 @@ export const ALERTS = {
     summary: "The loss of one machine or region halts the chain.",
     description: `One machine or region runs more validators of ${IN_NETWORK} than may fail.`,
     for: "1h",
+    window: "10m",
     expr: [
-      perNetwork(condition("network", "FaultTolerant", 'reason="DomainTooLarge"')),
+      // The condition has another reason whenever a validator restarts.
+      perNetwork(
+        over("max_over_time", condition("network", "FaultTolerant", 'reason="DomainTooLarge"')),
+      ),
       // A devnet on one machine is intended.
-      `unless on (${NETWORK}) ${operator("network_info", 'profile="Devnet"')}`,
+      `unless on (${NETWORK}) ${over("max_over_time", operator("network_info", 'profile="Devnet"'))}`,
     ],
   },
   TimeCoinStatusStale: {

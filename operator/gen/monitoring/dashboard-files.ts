@@ -71,9 +71,10 @@ function queryOf({ kind }: Panel, [legend, expr]: [string, string], index: numbe
   return (kind === "stat" ? query.instant() : query.range()).legendFormat(legend);
 }
 
+const BUILDERS = { stat: statOf, graph: graphOf, timeline: timelineOf, table: tableOf };
+
 function panelOf(panel: Panel, id: number, width: number) {
-  const built = { stat: statOf, graph: graphOf, timeline: timelineOf, table: tableOf }
-    [panel.kind](panel)
+  const built = BUILDERS[panel.kind](panel)
     .id(id)
     .title(panel.title)
     .datasource(DATASOURCE)

@@ -54,15 +54,14 @@ export interface WaitingTransactionsOptions {
   readonly verifyAhead?: DriverPool["verifyAhead"];
 }
 
+type EvictionReason = LabelsOf<"mempool_evicted_total">["reason"];
+
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
   const { mempool, store, params, clock, metrics } = options;
   const requests = new WaitingRequests(options);
   /** When an entry came; it lives as long as the entry does. */
   const arrivedAtMs = new WeakMap<MempoolEntry, number>();
-  const evicted = (
-    reason: LabelsOf<"mempool_evicted_total">["reason"],
-    entries: readonly MempoolEntry[],
-  ): void => {
+  const evicted = (reason: EvictionReason, entries: readonly MempoolEntry[]): void => {
     if (entries.length > 0) metrics.count("mempool_evicted_total", { reason }, entries.length);
   };
   const measure = (): void => {

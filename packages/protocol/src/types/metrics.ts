@@ -15,7 +15,10 @@ type LabelValues = Readonly<Record<string, readonly string[]>>;
  * `values` has the values of each label. Every combination is exported from the start, at 0, because Prometheus sees
  * no increase in a series that first appears at 1.
  */
-const counter = <const V extends LabelValues = Record<never, never>>(help: string, values?: V) => ({
+const counter = <const V extends LabelValues = Record<string, never>>(
+  help: string,
+  values?: V,
+) => ({
   type: "counter" as const,
   help,
   labels: Object.keys(values ?? {}) as (keyof V & string)[],
