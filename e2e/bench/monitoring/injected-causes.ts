@@ -1,5 +1,6 @@
 // The alerts whose cause an experiment can inject. Each experiment names them, so its verdict is a second judge.
 
+import { setTimeout as pause } from "node:timers/promises";
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
 import { type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
@@ -69,7 +70,7 @@ export async function crashes(stage: Stage): Promise<void> {
   const network = new WatchedNetwork(stage, LOADED_NAMESPACE);
   await network.start(FOR_EXPERIMENTS);
   await proveBy(network, step(100, kill("val-1")), {
-    firing: ["NoMargin", "ValidatorNotSigning", "MemberDown", "RoundsFail"],
+    firing: ["NoMargin", "ValidatorNotSigning", "MemberDown"],
     silent: ["ChainHalted", "SignatureRefused"],
   });
   const halt = { ...step(90, kill("val-1", "val-2")), allowQuorumLoss: true };
@@ -79,6 +80,13 @@ export async function crashes(stage: Stage): Promise<void> {
     { firing: ["ChainHalted", "PaymentsRefused", "FinalitySlow"], silent: ["ValidatorEjected"] },
   );
   await mutedHalt(network, halt);
+  const loss: Fault = {
+    target: { all: true },
+    network: { lossPermille: 300, direction: "Egress" },
+  };
+  await proveBy(network, step(90, loss), { firing: ["RoundsFail"] });
+  // For the dashboards, which mark planned stops.
+  await network.whileFenced("val-1", () => pause(15_000));
 }
 
 /** The same halt, in an experiment that names no alert, and fails because no member is back within a millisecond. */
@@ -100,9 +108,7 @@ export async function badMachines(stage: Stage): Promise<void> {
   const network = new WatchedNetwork(stage, "alerts-machines");
   await network.start({ ...FOR_EXPERIMENTS, validators: { replicas: 5 } });
   const slowDisk: Fault = { ...on("val-1"), disk: { action: "Slow", delay: "400ms" } };
-  await proveBy(network, step(85, slowDisk), {
-    firing: ["DiskSlow", "MemberSaturated"],
-  });
+  await proveBy(network, step(65, slowDisk), { firing: ["DiskSlow"] });
   const lateVotes = { delay: "950ms", jitter: "600ms", direction: "Egress" } as const;
   await proveBy(network, step(80, { ...on("val-1"), network: lateVotes }), {
     firing: ["ValidatorMissesBlocks"],
@@ -122,4 +128,18 @@ export async function badMachines(stage: Stage): Promise<void> {
     cause: () => begin(network, "double-vote", step(15, doubleVote)),
     fix: () => expectVerdict(network, "double-vote", "Passed"),
   });
+}
+
+/** Two validators with a tenth of a core each, a load, and a neighbour that takes their CPU time. */
+export async function tooLittleCpu(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, "alerts-cpu");
+  await network.start({
+    ...FOR_EXPERIMENTS,
+    validators: { replicas: 2, allowNoFaultTolerance: true },
+    template: { resources: { requests: { cpu: "10m" }, limits: { cpu: "100m" } } },
+  });
+  const neighbour: Fault = { ...on("val-1"), stress: { cpuPercent: 50 } };
+  const spec = { ...step(90, neighbour), load: { ratePerSecond: 100 } };
+  await proveBy(network, spec, { firing: ["MemberSaturated"] });
+  await network.delete();
 }

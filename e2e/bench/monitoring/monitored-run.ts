@@ -1,5 +1,5 @@
-// One run for ops.alerts and ops.dashboards: four networks side by side on a new kind cluster, under one Prometheus.
-// Three get the causes of all alerts, and one gets only planned changes.
+// One run for ops.alerts and ops.dashboards: five networks side by side on a new kind cluster, under one Prometheus.
+// Four get the causes of all alerts, and one gets only planned changes.
 
 import { setTimeout as pause } from "node:timers/promises";
 import { deleteCluster, ensureCluster } from "../../tools/cluster/cluster.ts";
@@ -9,12 +9,11 @@ import { dashboardQueries, plainRules } from "../../tools/monitoring/shipped.ts"
 import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { installOperator, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
 import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import type { Say } from "../benchmark.ts";
 import { rollOut } from "../operator/workers.ts";
 import { startClusterPrometheus } from "./cluster-prometheus.ts";
-import { badMachines, crashes, LOADED_NAMESPACE } from "./injected-causes.ts";
+import { badMachines, crashes, LOADED_NAMESPACE, tooLittleCpu } from "./injected-causes.ts";
 import * as manual from "./manual-causes.ts";
 import { type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
@@ -40,7 +39,7 @@ async function quiet(
 ): Promise<Pick<MonitoredRun, "falseAlarms" | "quietMs">> {
   const fromMs = Date.now();
   await network.start();
-  await rollOut(network, "60m");
+  await rollOut(network, "15m");
   await network.untilReady();
   await network.patch({ validators: { replicas: 5 } });
   await network.waitForMembers(5, WAIT_MS);
@@ -60,10 +59,9 @@ async function quiet(
 /** A Testnet, so that its four validators on one machine are not taken for intended. */
 async function accidents(network: WatchedNetwork): Promise<void> {
   const spec = { chain: { id: "demo", profile: "Testnet" } };
-  await network.kube.ensureNamespace();
   await network.prove({
     alerts: ["FailureDomainTooLarge"],
-    cause: () => network.kube.apply(smallNetwork("demo", network.stage.product, spec)),
+    cause: () => network.apply(spec),
     fix: async () => {
       const { deletedKey, missingImage, restoredVolume, divergedState, lostBlock } = manual;
       for (const prove of [deletedKey, missingImage, restoredVolume, divergedState, lostBlock]) {
@@ -82,7 +80,7 @@ async function checkDashboards({ prometheus }: Stage, fromMs: number) {
   const queries = dashboardQueries({
     namespace: LOADED_NAMESPACE,
     network: "demo",
-    member: "val-3",
+    member: "val-1",
     __rate_interval: "30s",
     __range: `${Math.round((toMs - fromMs) / 1_000)}s`,
   });
@@ -116,6 +114,8 @@ async function runOn(stage: Stage): Promise<MonitoredRun> {
     quietThenStale(),
     noted(crashes(stage)),
     noted(badMachines(stage)),
+    // After the others have started, which takes both cores.
+    noted(pause(120_000).then(() => tooLittleCpu(stage))),
     noted(accidents(new WatchedNetwork(stage, "alerts-accidents"))),
   ]);
   const dashboards = await checkDashboards(stage, fromMs);
@@ -155,7 +155,7 @@ async function runOnce(say: Say): Promise<MonitoredRun> {
     await docker(["exec", prometheus.node, ...mount, manual.VOLUMES], { timeoutMs: 60_000 });
     return await runOn({ kube, product, prometheus, say, proven: new Set(), failures: [] });
   } finally {
-    if (process.env["KEEP"] === undefined) await deleteCluster(CLUSTER, progress);
+    await deleteCluster(CLUSTER, progress);
   }
 }
 

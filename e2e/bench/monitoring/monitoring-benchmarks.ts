@@ -66,7 +66,7 @@ export const MONITORING_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "ops.alerts",
     target: "each alert fires under its cause and clears; none in 10 quiet minutes",
-    what: "a real Prometheus beside four networks on kind",
+    what: "a real Prometheus beside five networks on kind",
     measure: measureAlerts,
   },
   {

@@ -49,9 +49,15 @@ export class WatchedNetwork extends NetworkHandle {
   }
 
   async start(changes: object = {}): Promise<void> {
-    await this.kube.ensureNamespace();
-    await this.kube.apply(smallNetwork(this.name, this.stage.product, changes));
+    await this.apply(changes);
     await this.untilReady();
+  }
+
+  /** With requests so small that all networks fit on two cores. */
+  async apply(changes: object): Promise<void> {
+    const template = { resources: { requests: { cpu: "10m", memory: "96Mi" } } };
+    await this.kube.ensureNamespace();
+    await this.kube.apply(smallNetwork(this.name, this.stage.product, { template, ...changes }));
   }
 
   async untilReady(): Promise<void> {
@@ -121,14 +127,18 @@ export class WatchedNetwork extends NetworkHandle {
   /** Changes the chain database of a stopped member. */
   async editChain(member: string, edit: (directory: string) => Promise<void>): Promise<void> {
     const volume = await this.volumeOf(member);
-    const there = `${this.stage.prometheus.node}:${volume}/chain`;
+    // `docker cp` does not see into a tmpfs.
+    const staged = `/root/${this.kube.namespace}-chain`;
+    const there = `${this.stage.prometheus.node}:${staged}`;
     const folder = mkdtempSync(join(tmpdir(), "timecoin-chain-"));
     const here = join(folder, "chain");
     try {
+      await this.onWorker("mv", `${volume}/chain`, staged);
       await docker(["cp", there, here], { timeoutMs: 60_000 });
       await edit(here);
-      await this.onWorker("rm", "-r", `${volume}/chain`);
+      await this.onWorker("rm", "-r", staged);
       await docker(["cp", here, there], { timeoutMs: 60_000 });
+      await this.onWorker("mv", staged, `${volume}/chain`);
       await this.onWorker("chown", "-R", `--reference=${volume}/sign-state`, `${volume}/chain`);
     } finally {
       rmSync(folder, { recursive: true, force: true });
@@ -138,8 +148,15 @@ export class WatchedNetwork extends NetworkHandle {
   /** Fences a validator, calls `change`, and lifts the fence. */
   async whileFenced(member: string, change: () => Promise<void>): Promise<void> {
     await this.follow("lifecycle", "Fence a validator", { member });
-    const gone = ["wait", "--for=delete", `pod/${this.name}-${member}-0`, `--timeout=${WAIT_MS}ms`];
-    await this.kube.run(gone, { timeoutMs: 2 * WAIT_MS });
+    await waitFor(
+      `${member} has stopped`,
+      WAIT_MS,
+      async () => {
+        const pod = await this.kube.find("pod", `${this.name}-${member}-0`);
+        return pod?.status?.["phase"] === "Pending" ? { done: true } : { waiting: "it runs" };
+      },
+      POLL_MS,
+    );
     await change();
     await this.patch({ validators: { members: [] } });
   }
