@@ -86,9 +86,10 @@ async function onDevnet(io: CliIo, command: Command, directory: string, call: Ad
   const failed = outcomes.filter(({ failure }) => failure !== undefined);
   const first = failed[0]?.failure;
   if (first === undefined) return;
-  const what = call.method === "PUT" ? "changed" : "read";
-  const message = `the level was not ${what} on ${failed.map(({ node }) => node).join(", ")}`;
-  const action = `Check that the devnet runs: \`timed devnet --dir ${directory}\` starts it. Each node's directory has its log.`;
+  // A node that did not respond may still have received the change.
+  const what = call.method === "PUT" ? "change was not confirmed" : "level was not read";
+  const message = `the ${what} on ${failed.map(({ node }) => node).join(", ")}`;
+  const action = `Read the log in each such node's directory. If the devnet is not running, \`timed devnet --dir ${directory}\` starts it.`;
   throw new RemoteError(first.code, message, action);
 }
 

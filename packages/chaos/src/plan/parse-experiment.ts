@@ -36,6 +36,8 @@ const isObject = (value: unknown): value is object => typeof value === "object" 
 
 /** @param name used if the value is only a spec. */
 export function experimentOf(value: unknown, name: string): Result<Experiment> {
+  if (value === null || value === undefined)
+    return fail("CHAOS_EXPERIMENT", "the experiment is empty");
   const isWhole = isObject(value) && "kind" in value;
   const whole = isWhole ? KubernetesObject.safeParse(value) : undefined;
   if (whole?.success === false) return fail("CHAOS_EXPERIMENT", faultsOf(whole.error));
