@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { chartRules, plainRules, rulesOf } from "../tools/monitoring/shipped.ts";
+import { blocksOf, runCommands } from "../tools/network/guides.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
@@ -145,11 +146,31 @@ describe("the charts", () => {
     });
 
     it.each([
-      { TimeCoinChainHalt: {} },
-      { TimeCoinClockOff: { window: "1m" } },
-      { TimeCoinClockOff: { for: 5 } },
-    ])("refuse %j", async (wrong) => {
-      await expect(rules({ alerts: { rules: wrong } })).rejects.toThrow();
+      { rules: { TimeCoinChainHalt: {} } },
+      { rules: { TimeCoinChainHalted: { severity: "critcal" } } },
+      { rules: { TimeCoinClockOff: { window: "1m" } } },
+      { rules: { TimeCoinClockOff: { for: "30s1m" } } },
+      { rules: { TimeCoinMemberSaturated: { threshold: 90 } } },
+      { settle: "0s" },
+      { alertLabels: { "my-team": "a" } },
+      { alertLabels: { namespace: "a" } },
+    ])("refuse %j", async (alerts) => {
+      await expect(rules({ alerts })).rejects.toThrow(/schema/);
+    });
+
+    it("become a rules file by the guide's command", async () => {
+      const [block = ""] = blocksOf("monitoring", "Alerts");
+      const helmPath = fixture().kube.cluster.helmPath;
+      const commands = `helm() { command '${helmPath}' "$@"; }; echo '{}' > values.yaml
+${block}cat rules.yaml`;
+      const variables = { CHART: fromRoot("charts/timecoin-operator") };
+      const text = await runCommands(fixture().kube, commands, {
+        member: "",
+        variables,
+        timeoutMs: 60_000,
+      });
+      expect(rulesOf(parse(text))).toHaveLength(plainRules().length);
+      expect(text).not.toContain('namespace="default"');
     });
 
     it("are installed by an upgrade whose values have no such section", async () => {

@@ -193,6 +193,16 @@ export const CASES: readonly AlertCase[] = [
     }),
     { 6: [], 8: ["ValidatorNotSigning"], 19: ["ValidatorNotSigning"], 21: [] },
   ),
+  fires(
+    "a dead validator, without an operator",
+    12,
+    merged(
+      NO_OPERATOR,
+      without('"val-0"'),
+      gauges({ [own("up", 'timecoin_dev_role="Validator"')]: 0 }),
+    ),
+    { 4: [], 8: ["ValidatorNotSigning"], 11: ["ValidatorNotSigning", "MemberDown"], 13: [] },
+  ),
   fires("a fenced validator of four", 12, merged(ONE_GONE, stop("Fence")), {
     9: [],
     11: ["NoMargin"],

@@ -43,7 +43,9 @@ groups:
           (
             (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!=""}[2m])) > 0
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
-                and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"})
+                and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"}
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!=""}[2m]) > 0
+                unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!=""})
             unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!=""}[2m]) > 0
             unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
           )

@@ -16,17 +16,31 @@ const asInKubernetes = z.looseObject({});
 
 const labels = z.record(z.string(), z.string());
 
-const prometheusDuration = z.string().regex(/^([0-9]+(ms|s|m|h|d|w))+$/);
+/** One value that Prometheus cannot parse would cost all rules of the file. */
+const prometheusDuration = z
+  .string()
+  .min(2)
+  .regex(/^([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?$/);
+const rangeDuration = prometheusDuration.regex(/[1-9]/);
+
+/** Not the labels that identify or route an alert. */
+const alertLabelName = z
+  .string()
+  .regex(/^[a-zA-Z][a-zA-Z0-9_]*$/)
+  .meta({ not: { pattern: "^(alertname|severity|area|namespace|timecoin_dev_.*)$" } });
+
+const thresholdOf = ({ meaning, below }: NonNullable<Alert["threshold"]>) =>
+  (below === undefined ? z.number().min(0) : z.number().min(0).lt(below)).describe(meaning);
 
 /** Has only the settings that the alert uses, so that Helm refuses a setting without effect. */
 const alertValues = ({ window, threshold }: Alert) =>
   z
     .object({
       enabled: z.boolean(),
-      severity: z.string().min(1),
+      severity: z.enum(["critical", "warning", "info"]),
       for: prometheusDuration,
-      ...(window === undefined ? {} : { window: prometheusDuration }),
-      ...(threshold === undefined ? {} : { threshold: z.number().describe(threshold.meaning) }),
+      ...(window === undefined ? {} : { window: rangeDuration }),
+      ...(threshold === undefined ? {} : { threshold: thresholdOf(threshold) }),
     })
     .partial()
     .optional();
@@ -36,11 +50,9 @@ const AlertValues = z.object({
     .boolean()
     .describe("Create a PrometheusRule, if the cluster has that kind. Default: podMonitor.enabled"),
   labels: labels.describe("Labels of the PrometheusRule, in addition to podMonitor.labels"),
-  alertLabels: labels.describe("Labels added to every alert"),
+  alertLabels: z.record(alertLabelName, z.string()).describe("Labels added to every alert"),
   runbookUrl: z.string().describe("Where a copy of docs/runbooks is served"),
-  settle: prometheusDuration.describe(
-    "How long alerts stay muted after a suspension or an experiment",
-  ),
+  settle: rangeDuration.describe("How long alerts stay muted after a suspension or an experiment"),
   rules: z
     .object(Object.fromEntries(ALERT_LIST.map(([name, alert]) => [name, alertValues(alert)])))
     .describe("Changes to single alerts"),

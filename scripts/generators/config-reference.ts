@@ -34,7 +34,7 @@ Whitespace around a value is ignored, except in paths. An empty variable counts 
 ### Durations
 
 A duration is one or more numbers with the units \`h\`, \`m\`, \`s\` and \`ms\`: \`1h\`, \`1m30s\`, \`1.5s\`, \`500 ms\`. A number may have
-three decimals, except with \`ms\`. The same grammar applies to experiments, custom resources, chart values, the parameters of
+three decimals, except with \`ms\`. The same grammar applies to experiments, custom resources, chart values outside \`alerts\`, the parameters of
 \`genesis create --from\`, and every option that takes a time; there a bare number is in the option's own unit. genesis.json,
 JSON-RPC and the admin API have plain numbers.
 

@@ -46,7 +46,9 @@ alerts:
         (
           (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{$(scope)}[$(window)])) > 0
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
-              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"})
+              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"}
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{$(scope), timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{$(scope)}[$(window)]) > 0
+              unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{$(scope)})
           unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{$(scope)}[$(window)]) > 0
           unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{$(scope)}
         )

@@ -72,6 +72,8 @@ function objectsOf(namespace: string, image: string, data: Record<string, string
     name: "prometheus",
     image,
     command: [PROGRAM, "--config.file=/config/prometheus.yaml", "--storage.tsdb.path=/data"],
+    // Without a request it gets no CPU time while the networks start.
+    resources: { requests: { cpu: "150m" } },
     volumeMounts: [
       { name: "program", mountPath: PROGRAM },
       { name: "config", mountPath: "/config" },

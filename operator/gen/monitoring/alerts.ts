@@ -25,7 +25,12 @@ export interface Alert {
   readonly description: string;
   readonly for: string;
   readonly window?: string;
-  readonly threshold?: { readonly value: number; readonly meaning: string };
+  /** With a threshold from `below` on, the alert could never fire. */
+  readonly threshold?: {
+    readonly value: number;
+    readonly meaning: string;
+    readonly below?: number;
+  };
   readonly expr: readonly string[];
 }
 
@@ -100,7 +105,10 @@ export const ALERTS = {
     expr: [
       `(${perMember(over("increase", MISSED))} > 0`,
       `  or ${perMember(condition("member", "Signing", 'reason=~"NotSigning|Unanswered|StateLost"'))}`,
-      `    and on (${NETWORK}) ${quorate("CommitsFresh")})`,
+      `    and on (${NETWORK}) ${quorate("CommitsFresh")}`,
+      // Without an operator, only the failed scrape shows a dead validator.
+      `  or ${perMember(select("up", 'timecoin_dev_role="Validator"'))} == 0 and on (${NETWORK}) ${over("changes", BLOCK_TIME)} > 0`,
+      `    unless on (${MEMBER}) ${operator("member_condition")})`,
       `unless on (${MEMBER}) ${over("changes", LAST_SIGNED)} > 0`,
       UNLESS_PLANNED,
     ],
@@ -205,7 +213,7 @@ export const ALERTS = {
     description: `${OF_MEMBER} misses {{ $value | humanizePercentage }} more of the blocks than the average validator.`,
     for: "15m",
     window: "5m",
-    threshold: { value: 0.1, meaning: "share of the blocks, above the average" },
+    threshold: { value: 0.1, meaning: "share of the blocks, above the average", below: 1 },
     expr: [
       perMember(`${over("increase", MISSED)} / (${over("increase", COMMITS)} > 0)`),
       `  - ${perMember(`${over("avg_over_time", node("missing_validators"))} / ${node("validators")}`)} > ${THRESHOLD}`,
@@ -234,7 +242,7 @@ export const ALERTS = {
     description: `In ${IN_NETWORK}, the 99th percentile of finality is {{ $value | humanizeDuration }}.`,
     for: "10m",
     window: "5m",
-    threshold: { value: 10, meaning: "seconds, at the 99th percentile; below 30" },
+    threshold: { value: 10, meaning: "seconds, at the 99th percentile", below: 30 },
     expr: [`${quantile(0.99, NETWORK, node("finality_seconds_bucket"), WINDOW)} > ${THRESHOLD}`],
   },
   TimeCoinPaymentsRefused: {
@@ -256,7 +264,7 @@ export const ALERTS = {
     description: `${OF_MEMBER} uses {{ $value | humanizePercentage }} of its event loop or of its mempool.`,
     for: "15m",
     window: "5m",
-    threshold: { value: 0.9, meaning: "share in use" },
+    threshold: { value: 0.9, meaning: "share in use", below: 1 },
     expr: [
       `${perMember(`${over("avg_over_time", select("event_loop_utilization"))} and ${node("sync_state")} == 2`)} > ${THRESHOLD}`,
       `or ${perMember(`${node("mempool_bytes")} / ${node("mempool_limit_bytes")}`)} > ${THRESHOLD}`,
@@ -280,7 +288,7 @@ export const ALERTS = {
     description: `On ${OF_MEMBER}, the 99th percentile of an fsync is {{ $value | humanizeDuration }}.`,
     for: "10m",
     window: "5m",
-    threshold: { value: 0.1, meaning: "seconds, at the 99th percentile; below 2.5" },
+    threshold: { value: 0.1, meaning: "seconds, at the 99th percentile", below: 2.5 },
     expr: [`${quantile(0.99, MEMBER, node("wal_fsync_seconds_bucket"), WINDOW)} > ${THRESHOLD}`],
   },
   TimeCoinBlocksLost: {

@@ -86,7 +86,9 @@ function reference(): string {
       alert.summary,
       alert.for,
       alert.window ?? "",
-      threshold === undefined ? "" : `${threshold.value} (${threshold.meaning})`,
+      threshold === undefined
+        ? ""
+        : `${threshold.value} (${threshold.meaning}${threshold.below === undefined ? "" : `; below ${threshold.below}`})`,
       silencers.flat().join(", "),
     ];
     return `| ${cells.join(" | ")} |`;
