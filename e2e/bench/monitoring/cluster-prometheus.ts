@@ -26,6 +26,8 @@ function shortValues(): object {
   const shorter: Readonly<Record<string, object>> = {
     // One burst of slow payments stays in the window for only 30 s.
     TimeCoinFinalitySlow: { for: "15s" },
+    // Rounds fail at random, and 30 s of a lossy network have too few of them.
+    TimeCoinRoundsFail: { window: "1m" },
     // These thresholds are the time for which the alert fires.
     TimeCoinTaskNeedsAttention: { threshold: 90 },
     TimeCoinExperimentFailed: { threshold: 45 },

@@ -82,9 +82,9 @@ export async function crashes(stage: Stage): Promise<void> {
   await mutedHalt(network, halt);
   const loss: Fault = {
     target: { all: true },
-    network: { lossPermille: 300, direction: "Egress" },
+    network: { lossPermille: 380, direction: "Egress" },
   };
-  await proveBy(network, step(90, loss), { firing: ["RoundsFail"] });
+  await proveBy(network, step(120, loss), { firing: ["RoundsFail"] });
   // For the dashboards, which mark planned stops.
   await network.whileFenced("val-1", () => pause(15_000));
 }

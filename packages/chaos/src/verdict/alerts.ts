@@ -90,8 +90,9 @@ function pendingNote(name: string, { spans, rules, armedAtMs }: AlertContext): P
   const pending = spans.filter(
     (span) => span.name === name && span.state === "Pending" && span.toMs > armedAtMs,
   );
-  const forMs = rules.find((rule) => rule.name === name)?.forMs;
-  if (pending.length === 0 || forMs === undefined) return {};
+  // Several rules may have the name.
+  const forMs = Math.min(...rules.filter((rule) => rule.name === name).map((rule) => rule.forMs));
+  if (pending.length === 0 || forMs === Infinity) return {};
   const longestMs = Math.max(...pending.map(({ fromMs, toMs }) => toMs - fromMs));
   return {
     note: `pending for up to ${formatDuration(longestMs)}; its rule needs ${formatDuration(forMs)}`,
