@@ -1,4 +1,4 @@
-// ops.alerts and ops.dashboards. Naming both in one command runs the cluster once.
+// ops.alerts and ops.dashboards. `npm run benchmarks -- ops.dashboards ops.alerts` runs the cluster once.
 
 import { setTimeout as pause } from "node:timers/promises";
 import { quantile } from "@timecoin/runtime/pure/quantile";
@@ -30,35 +30,48 @@ async function measureAlerts(say: Say): Promise<Measurement> {
   };
 }
 
-/** Scrapes the members of a running network in turn, each twice. */
-async function scrapes(): Promise<{ timesMs: number[]; sizeBytes: number }> {
+interface Scrapes {
+  readonly scrapesMs: readonly number[];
+  /** Of /livez, which does no work: what the machine's load adds to any request. */
+  readonly probesMs: readonly number[];
+  readonly sizeBytes: number;
+}
+
+/** Scrapes the members of a running network in turn, each twice. The pauses spread the requests over a height. */
+async function scrapes(): Promise<Scrapes> {
   const options = { validators: VALIDATORS, emptyBlockIntervalMs: 1_000, entry: compiledDaemon() };
   return await withNetwork(options, async (network) => {
     await network.startAndReach(30, 600_000);
-    const timesMs: number[] = [];
-    let sizeBytes = 0;
-    for (let count = 0; count < SCRAPES; count++) {
+    const found = { scrapesMs: [] as number[], probesMs: [] as number[], sizeBytes: 0 };
+    const time = async (index: number, path: string): Promise<number> => {
       await pause(370);
+      const { host, opsPort } = network.node(index % VALIDATORS).plan;
       const startMs = performance.now();
-      const text = await network.node(count % VALIDATORS).metrics();
-      timesMs.push(performance.now() - startMs);
-      sizeBytes = Math.max(sizeBytes, Buffer.byteLength(text));
+      const body = await (await fetch(`http://${host}:${opsPort}${path}`)).bytes();
+      found.sizeBytes = Math.max(found.sizeBytes, body.length);
+      return performance.now() - startMs;
+    };
+    for (let count = 0; count < SCRAPES; count++) {
+      found.scrapesMs.push(await time(count, "/metrics"));
+      found.probesMs.push(await time(count + VALIDATORS / 2, "/livez"));
     }
-    return { timesMs, sizeBytes };
+    return found;
   });
 }
 
+const inWords = (timesMs: readonly number[]): string =>
+  `${quantile(timesMs, 0.5).toFixed(1)} ms (p99 ${quantile(timesMs, 0.99).toFixed(1)} ms)`;
+
 async function measureDashboards(say: Say): Promise<Measurement> {
+  // First, while the machine is not yet busy with removing a cluster.
+  const { scrapesMs, probesMs, sizeBytes } = await scrapes();
   const { queries, emptyQueries } = await monitoredRun(say);
-  const { timesMs, sizeBytes } = await scrapes();
-  const [medianMs = NaN, p99Ms = NaN] = [0.5, 0.99].map((share) => quantile(timesMs, share));
+  const isLight = quantile(scrapesMs, 0.99) < LONGEST_MS && sizeBytes < LARGEST_BYTES;
+  const method = `${SCRAPES} scrapes of ${VALIDATORS} validators; /livez takes ${inWords(probesMs)}`;
   return {
-    figure: `${queries - emptyQueries.length} of ${queries} queries return data; a scrape takes ${medianMs.toFixed(1)} ms (p99 ${p99Ms.toFixed(1)} ms) and ${Math.round(sizeBytes / 1_000)} kB`,
-    pass: emptyQueries.length === 0 && p99Ms < LONGEST_MS && sizeBytes < LARGEST_BYTES,
-    detail: [
-      `${SCRAPES} scrapes of ${VALIDATORS} validators`,
-      ...listed("no data", emptyQueries),
-    ].join(". "),
+    figure: `${queries - emptyQueries.length} of ${queries} queries return data; a scrape takes ${inWords(scrapesMs)} and ${Math.round(sizeBytes / 1_000)} kB`,
+    pass: emptyQueries.length === 0 && isLight,
+    detail: [method, ...listed("no data", emptyQueries)].join(". "),
   };
 }
 

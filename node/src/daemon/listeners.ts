@@ -35,7 +35,7 @@ interface OpsOptions {
   readonly status: () => NodeStatus;
   readonly isStarted: () => boolean;
   /** Sets the gauges that are read at the time of a scrape. */
-  readonly measure: () => Promise<void>;
+  readonly measure: () => void;
 }
 
 export async function openOps(
@@ -43,9 +43,9 @@ export async function openOps(
   { status, isStarted, measure }: OpsOptions,
 ): Promise<HttpListener> {
   const { contentType } = metrics;
-  const text = async (): Promise<string> => {
-    await measure();
-    return await metrics.text();
+  const text = (): Promise<string> => {
+    measure();
+    return metrics.text();
   };
   const app = createOpsApp({
     facts: { nowMs: () => Date.now(), isStarted, status },

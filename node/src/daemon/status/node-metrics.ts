@@ -1,6 +1,6 @@
 // The metrics that no event updates: settings, and state that is read at the time of a scrape.
 
-import { statfs } from "node:fs/promises";
+import { statfsSync } from "node:fs";
 import { MESSAGE_TYPES } from "@timecoin/protocol/codec/frames";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
@@ -31,11 +31,11 @@ export function measureAtStart({ config, metrics }: Tools, { parameters }: Genes
   }
 }
 
-export async function measureAtScrape(
+export function measureAtScrape(
   { config, log, metrics }: Tools,
   { chain, driver }: ConsensusNode,
   status: NodeStatus,
-): Promise<void> {
+): void {
   measureSync(metrics, status.sync);
   // A node that restarts into a halted chain commits nothing, and must still show its last block.
   const { height, timestampMs } = chain.head;
@@ -45,7 +45,8 @@ export async function measureAtScrape(
   metrics.gauge("validators_power", status.validators.total);
   metrics.gauge("validator_signed_elsewhere_height", driver.signing.elsewhereHeight);
   try {
-    const { bavail, blocks, bsize } = await statfs(config.dataDir);
+    // On a busy machine, the way through the thread pool takes far longer than the call.
+    const { bavail, blocks, bsize } = statfsSync(config.dataDir);
     metrics.gauge("disk_free_bytes", bavail * bsize);
     metrics.gauge("disk_size_bytes", blocks * bsize);
   } catch (cause) {
