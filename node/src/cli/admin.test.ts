@@ -180,7 +180,7 @@ it("changes the other nodes of a devnet if one fails, and names that one", async
     { node: "node-1", error: expect.stringContaining("admin-token") },
     { node: "node-2", level: "debug" },
   ]);
-  expect([code, err]).toEqual([3, expect.stringContaining("not changed on node-1")]);
+  expect([code, err]).toEqual([3, expect.stringContaining("not confirmed on node-1")]);
 });
 
 it("says what log-level lacks: a target, a devnet, a node or the tokens", async () => {
