@@ -102,8 +102,8 @@ describe("the charts", () => {
   ])("timecoin-operator has a valid version label with %s", async (values, image, label) => {
     const rendered = await template("timecoin-operator", "--set-string", values);
     expect(rendered).toContain(`image: "timecoin/operator:${image}"`);
-    const labels = new Set(rendered.match(/(?<=app.kubernetes.io\/version: ).*/g));
-    expect([...labels]).toEqual([`"${label}"`]);
+    const labels = rendered.match(/(?<=app.kubernetes.io\/version: ).*/g) ?? [];
+    expect([...new Set(labels.map((text) => parse(text)))]).toEqual([label]);
   });
 
   it("timecoin-operator has monitors where the cluster knows the kind", async () => {
@@ -155,7 +155,8 @@ describe("the charts", () => {
       { alertLabels: { "my-team": "a" } },
       { alertLabels: { namespace: "a" } },
     ])("refuse %j", async (alerts) => {
-      await expect(rules({ alerts })).rejects.toThrow(/schema/);
+      const logTail = expect.arrayContaining([expect.stringContaining("schema")]);
+      await expect(rules({ alerts })).rejects.toMatchObject({ failure: { logTail } });
     });
 
     it("become a rules file by the guide's command", async () => {
