@@ -827,7 +827,9 @@ describe("validator", () => {
     const member = `genesis member --name v --chain-id c ${keys} --tier Gold`;
     expect((await run(member)).err).toContain("--tier needs --owner");
     const own = addressOf(readKeyFile(path("v.json")).publicKey, "testnet");
-    expect((await run(`${member} --owner ${own}`)).err).toContain("also after a change of the key");
+    expect((await run(`${member} --owner ${own}`)).err).toContain(
+      "the address of this validator key",
+    );
     const { out, err } = await run(`${member} --owner ${OTHER_ADDRESS}`);
     expect(err).toBe("");
     expect(JSON.parse(out)).toMatchObject({ owner: OTHER_ADDRESS, tier: "Gold" });

@@ -12,6 +12,7 @@ import { addAdminCommands } from "./commands/admin-commands.ts";
 import { addChaosCommands } from "./commands/chaos-commands.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
 import { addGenesisCommands } from "./commands/genesis-commands.ts";
+import { addGovernanceCommands } from "./commands/governance-commands.ts";
 import { addKeyCommands } from "./commands/key-commands.ts";
 import { addLoadCommand } from "./commands/load-command.ts";
 import { addQueryCommands } from "./commands/query-commands.ts";
@@ -49,6 +50,7 @@ export function createProgram(
   addTrustCommand(program, io);
   addVerifyCommand(program, io);
   addValidatorCommands(program, io);
+  addGovernanceCommands(program, io);
   addAdminCommands(program, io);
   addFaultCommands(program, io);
   addChaosCommands(program, io);

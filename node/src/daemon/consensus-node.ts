@@ -105,6 +105,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     adaptive: config.consensus.adaptive,
     compactFromBytes: config.consensus.compactFromBytes,
     voteRelay: config.consensus.voteRelay,
+    assumeRuleSupport: config.consensus.assumeRuleSupport,
     pacing: { minBlockMs, emptyBlockIntervalMs },
     sync: { ...config.sync, graceMs: SYNC_GRACE_MS },
     onFatal: options.onFatal,

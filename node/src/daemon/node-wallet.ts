@@ -28,7 +28,13 @@ import {
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
-import type { NodeFacts, NodeWallet, WalletRequest, WalletResult } from "../rpc/node-facts.ts";
+import {
+  currentParams,
+  type NodeFacts,
+  type NodeWallet,
+  type WalletRequest,
+  type WalletResult,
+} from "../rpc/node-facts.ts";
 import { joinedWith } from "./keys/own-keys.ts";
 
 export interface NodeWalletOptions {
@@ -168,13 +174,14 @@ async function send(request: WalletRequest, keys: Keys, facts: NodeFacts): Promi
   return txid;
 }
 
-function askingFor(request: WalletRequest, keys: Keys, { genesis }: NodeFacts): Asking {
+function askingFor(request: WalletRequest, keys: Keys, facts: NodeFacts): Asking {
+  const { genesis } = facts;
   const [validator, node] = [signerOf(keys.validator), signerOf(keys.node)];
   if (request.kind !== "register")
     return (request.kind === "ready" ? askToVote : askToExit)(validator);
   if (isKeyOf(keys.payer.publicKey, validator, node))
     throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
-  const { validatorBond, admissionKey } = genesis.parameters;
+  const { validatorBond, admissionKey } = currentParams(facts);
   if (admissionKey !== undefined && request.admission === undefined)
     throw new CodedError(
       "RPC_INVALID_PARAMS",

@@ -53,6 +53,7 @@ export function rpcFacts({
     }),
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
+    missingRuleSupport: () => driver.missingRuleSupport,
     submit: (transaction) => driver.submit(transaction),
     peers: () => driver.peers.all(),
     consensus: () => consensusFacts(chain, driver),

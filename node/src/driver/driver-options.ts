@@ -52,6 +52,8 @@ export interface DriverOptions {
   readonly compactFromBytes: number;
   /** Whether votes go to all or by way of the leader. */
   readonly voteRelay: VoteRelayMode;
+  /** Whether the first vote on the rules may go ahead without every validator's announcement. */
+  readonly assumeRuleSupport?: boolean | undefined;
   readonly pacing: PacingParams;
   readonly sync: SyncOptions;
   /** The process cannot go on; called once. */

@@ -58,6 +58,11 @@ export class Driver implements DriverCallbacks {
     return this.#parts.flow.admission;
   }
 
+  /** The validators whose announcement the chain's first vote on the rules waits for. */
+  get missingRuleSupport(): number {
+    return this.#parts.support.missingValidators;
+  }
+
   /** The first height that it may sign, why it does not sign the current one, and how far its clock is off. */
   get signing() {
     const { chain, hold, safety, loop } = this.#parts;
@@ -275,12 +280,14 @@ export class Driver implements DriverCallbacks {
     const { hold, flow, pace, loop, sync } = this.#parts;
     const context = this.#nextContext();
     loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(flow.expectsTransactions) });
+    this.#parts.gossip.uncounted.entered();
     if (hold.mayBegin(context.height)) this.#takeFuture();
     sync.catchUp.deliver();
   }
 
   #nextContext(): HeightContext {
-    const { chain, peers, timing, gossip } = this.#parts;
+    const { chain, peers, timing, gossip, support } = this.#parts;
+    support.requireNextRules();
     const context = chain.nextContext();
     const hops = gossip.relay.entered(context);
     const timeouts = timing.timeouts(context.validators, context.self, peers.validators(), hops);

@@ -11,6 +11,7 @@ import type { ConsensusTimers } from "./core/timers.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
+import type { RuleSupport } from "./safety/rule-support.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
 import { Signing } from "./safety/signing.ts";
@@ -29,6 +30,7 @@ export interface EffectsOptions {
   readonly pool: Pick<DriverPool, "drop">;
   readonly flow: Pick<TxFlow, "select" | "isSpread" | "target">;
   readonly hold: SignHold;
+  readonly support: Pick<RuleSupport, "refuse">;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly outbound: Outbound;
@@ -122,9 +124,10 @@ export class Effects {
   }
 
   #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {
-    const { chain, clock, pool, flow, gossip, loop } = this.#options;
+    const { chain, clock, pool, flow, gossip, loop, support } = this.#options;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
-      candidates: flow.select(round),
+      candidates: flow.select(round).filter(({ tx }) => support.refuse(tx) === undefined),
+      latePrecommits: gossip.uncounted.candidates(),
       evidence: gossip.evidence.candidates(),
     });
     if (refused.length > 0) pool.drop(refused);
@@ -144,6 +147,7 @@ export class Effects {
     const vote = this.#signing.vote(effect);
     if (vote === undefined) return;
     this.#options.gossip.relay.vote(vote);
+    this.#options.gossip.uncounted.signed(vote);
     this.#options.timing.voted(vote);
     this.#options.waits.voted();
     this.#options.loop.feed({ type: "vote", vote });

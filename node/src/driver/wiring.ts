@@ -20,6 +20,7 @@ import { Reachability } from "./peers/reachability.ts";
 import { VoterLinks } from "./peers/voter-links.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { haltOnDivergence, haltOnFork } from "./safety/halt.ts";
+import { RuleSupport } from "./safety/rule-support.ts";
 import { type HoldListener, Safety } from "./safety/safety.ts";
 import { Sync } from "./sync/sync.ts";
 import { LiveLeaders } from "./timing/live-leaders.ts";
@@ -108,6 +109,7 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     outbound,
     warnings,
     voters,
+    support: new RuleSupport({ ...options, peers }),
     reach: new Reachability({ clock, chain, peers, outbound }),
     requester: new BlockRequester({ clock, outbound }),
     penalize: penalties({ transport, metrics, warnings, voters }),

@@ -11,6 +11,7 @@
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { type EvidenceFault, verifyEvidence } from "@timecoin/protocol/ledger/evidence";
+import { oldestEvidenceHeight } from "@timecoin/protocol/ledger/horizons";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
@@ -39,8 +40,8 @@ export class EvidencePool {
   admit(evidence: Evidence, head: ChainHead): Result<boolean, EvidenceFault> {
     const key = toHex(evidence.publicKey);
     const current = head.height + 1;
-    const isYoung = ({ height }: Evidence): boolean =>
-      2 * (current - height) < this.#rules.params.maxEvidenceAgeBlocks;
+    const oldest = oldestEvidenceHeight(head.validatorState, current, this.#rules.params);
+    const isYoung = ({ height }: Evidence): boolean => 2 * (current - height) < current - oldest;
     const held = this.#pieces.get(key);
     if (held !== undefined && (isYoung(held) || !isYoung(evidence))) return ok(false);
     if (evidence.height > current) {
@@ -61,7 +62,7 @@ export class EvidencePool {
   /** Drops what no later block may carry: its validator is convicted, or it is too long ago. */
   committed({ height, validatorState }: ChainHead): void {
     if (this.#pieces.size === 0) return;
-    const oldest = height + 1 - this.#rules.params.maxEvidenceAgeBlocks;
+    const oldest = oldestEvidenceHeight(validatorState, height + 1, this.#rules.params);
     for (const [key, evidence] of this.#pieces) {
       const isFree = validatorState.members.some(
         (member) =>

@@ -7,12 +7,12 @@
 // - When the pool is full, a new transaction enters only by evicting others with a lower fee rate.
 //
 // One map defines what is in the pool. Only the two functions that change it also change the indices (see
-// checkInvariants). Nothing is validated again after a commit: no rule of this version depends on the height, and
-// every transaction that conflicts with the block is removed.
+// checkInvariants). A commit removes every transaction that conflicts with the block. The others are validated again
+// only if the rules have changed.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { detached } from "@timecoin/protocol/codec/transaction";
-import { BLOCK_BYTES_FLOOR } from "@timecoin/protocol/ledger/params";
+import { BLOCK_BYTES_FLOOR, type LedgerParams } from "@timecoin/protocol/ledger/params";
 import {
   outPointKey,
   outPointText,
@@ -24,6 +24,7 @@ import {
   checkSpend,
   checkWitnesses,
   type IdentifiedTx,
+  isStillValid,
   type PricedTx,
   type TxErrorCode,
   type TxRules,
@@ -90,7 +91,7 @@ export interface Removal {
 
 export class Mempool {
   readonly limits: MempoolLimits;
-  readonly #rules: TxRules;
+  #rules: TxRules;
   /** By witness id. This map defines what is in the pool. */
   readonly #entries = new Map<HashHex, MempoolEntry>();
   readonly #byTxid = new Map<HashHex, MempoolEntry>();
@@ -232,6 +233,20 @@ export class Mempool {
     }
     this.#rateAgain(relieved);
     return { committed, conflicting, expired };
+  }
+
+  /** Applies the parameters of the next block. Removes and returns what they do not allow, with its descendants. */
+  follow(params: LedgerParams): readonly MempoolEntry[] {
+    if (params === this.#rules.params) return [];
+    this.#rules = { ...this.#rules, params };
+    const invalid = [...this.#entries.values()].filter((one) => !isStillValid(one, this.#rules));
+    return invalid.flatMap(({ id }) => this.remove(id));
+  }
+
+  /** Removes the transaction that spends this output, and its descendants. */
+  removeSpender(outPoint: OutPoint): readonly MempoolEntry[] {
+    const entry = this.#spenders.get(outPointKey(outPoint));
+    return entry === undefined ? [] : this.#deleteWithDescendants(entry);
   }
 
   /** Removes a transaction and its descendants. */

@@ -4,6 +4,7 @@ import type { RpcMethod } from "./method.ts";
 import { CHAIN_METHODS } from "./methods/chain-methods.ts";
 import { NODE_METHODS } from "./methods/node-methods.ts";
 import { REQUEST_METHODS } from "./methods/request-methods.ts";
+import { RULE_METHODS } from "./methods/rule-methods.ts";
 import { STAKE_METHODS } from "./methods/stake-methods.ts";
 import { TRANSACTION_METHODS } from "./methods/transaction-methods.ts";
 import { VALIDATOR_METHODS } from "./methods/validator-methods.ts";
@@ -16,6 +17,7 @@ export const RPC_METHODS: readonly RpcMethod[] = [
   ...NODE_METHODS,
   ...VALIDATOR_METHODS,
   ...STAKE_METHODS,
+  ...RULE_METHODS,
   ...REQUEST_METHODS,
 ];
 

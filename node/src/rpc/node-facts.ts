@@ -2,6 +2,8 @@
 // only committed state, and the mempool holds pending transactions.
 
 import type { Genesis } from "@timecoin/protocol/genesis";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
 import type { Ban } from "@timecoin/protocol/types/bans";
 import type {
   HashHex,
@@ -116,6 +118,8 @@ export interface NodeFacts {
   /** Shared by the RPC port and the admin port, as the window is. */
   readonly paymentQueue: PaymentQueue;
   head(): ChainHead;
+  /** The validators whose announcement the chain's first vote on the rules waits for. */
+  missingRuleSupport(): number;
   isCaughtUp(): boolean;
   /** Validates, admits and passes on a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;
@@ -129,3 +133,7 @@ export interface NodeFacts {
   /** Calls `listener` if a commit makes the transaction final before the returned function is called. */
   onFinal(txid: HashHex, listener: (inclusion: Inclusion) => void): () => void;
 }
+
+/** The parameters of the next block. */
+export const currentParams = (facts: NodeFacts): LedgerParams =>
+  paramsAfter(facts.head().validatorState, ledgerParamsOf(facts.genesis, facts.genesisHash));

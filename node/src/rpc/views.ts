@@ -31,6 +31,9 @@ export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } =
 export const addressText = (facts: NodeFacts, keyHash: Uint8Array): string =>
   encodeAddress(keyHash, addressNetworkOf(facts.genesis.profile));
 
+export const FREE_AFTER =
+  "From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate";
+
 /** An ejected validator, and the height from which it no longer votes. */
 export const ejectedView = ({ validator, height }: Ejected) => ({
   publicKey: toHex(validator.publicKey),

@@ -17,7 +17,9 @@ import {
 } from "./genesis/genesis-file.ts";
 import { possessionContext } from "./genesis/possession.ts";
 import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types.ts";
+import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
+import { NEWEST_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
 import { bondOfTier } from "./types/tiers.ts";
 import { shortened } from "./types/user-text.ts";
@@ -41,18 +43,49 @@ const MAX_GENESIS_CHARACTERS = 4 * 1024 * 1024;
 export const FAST_VALIDATORS = 31;
 
 /**
- * The non-default parameters of a new genesis. A node waits up to 5 s for a proposal, so one that takes that long must
+ * The non-default parameters of a new genesis, which begins with the newest rules. A node waits up to 5 s for a proposal, so one that takes that long must
  * still count as timely. Proposals in a large set may take longer.
  */
-export const parametersFor = (validators: number): { readonly messageDelayMs: number } => ({
+export const parametersFor = (
+  validators: number,
+): { readonly rulesVersion: number; readonly messageDelayMs: number } => ({
+  rulesVersion: NEWEST_RULES,
   messageDelayMs: validators > FAST_VALIDATORS ? 10_000 : 5_000,
 });
 
 const MAX_MESSAGE = 200;
 const MAX_REASONS = 5;
 
-/** `type` names the file's version, and is not hashed. Version 1 is written without it, because older nodes refuse the field. */
-const TypedSchema = z.looseObject({ type: z.string() });
+/**
+ * `type` names the file's format, which implies the first version of the rules. Format 1 is written without it,
+ * because nodes of b1dcf56a refuse the field.
+ */
+const TypedSchema = z.looseObject({ type: z.string(), parameters: z.looseObject({}).optional() });
+const RULES_OF_TYPE: ReadonlyMap<unknown, number> = new Map([
+  [STORED_FORMATS.genesis1, 1],
+  [STORED_FORMATS.genesis, 2],
+]);
+
+/** The fields of a file, with the version of the rules that its type implies. */
+function withoutType(value: unknown): Result<unknown, "GENESIS_INVALID"> {
+  const typed = TypedSchema.safeParse(value);
+  if (!typed.success) return ok(value);
+  const { type, ...fields } = typed.data;
+  const rulesVersion = RULES_OF_TYPE.get(type);
+  if (rulesVersion === undefined) {
+    const otherVersion = whyOtherVersion(STORED_FORMATS.genesis, type);
+    return otherVersion === undefined
+      ? ok(value)
+      : fail("GENESIS_INVALID", `genesis: ${otherVersion}`);
+  }
+  const parameters = { rulesVersion, ...fields.parameters };
+  return parameters.rulesVersion === rulesVersion
+    ? ok({ ...fields, parameters })
+    : fail(
+        "GENESIS_INVALID",
+        `parameters.rulesVersion: must be ${rulesVersion} in a file of type ${type}`,
+      );
+}
 
 /** Which addresses belong to a network of this profile. */
 export const addressNetworkOf = (profile: GenesisProfile): AddressNetwork =>
@@ -77,10 +110,9 @@ export function parseGenesis(
       return fail("GENESIS_INVALID", `genesis: not JSON: ${(cause as SyntaxError).message}`);
     }
   }
-  const { type, ...fields } = TypedSchema.safeParse(value).data ?? {};
-  const otherVersion = whyOtherVersion(STORED_FORMATS.genesis, type);
-  if (otherVersion !== undefined) return fail("GENESIS_INVALID", `genesis: ${otherVersion}`);
-  const parsed = GenesisFileSchema.safeParse(type === STORED_FORMATS.genesis ? fields : value);
+  const fields = withoutType(value);
+  if (!fields.ok) return fields;
+  const parsed = GenesisFileSchema.safeParse(fields.value);
   const faults = parsed.success ? [] : schemaFaults(parsed.error);
   const genesis = parsed.success ? genesisOf(parsed.data, faults) : undefined;
   // Proofs cost the most, so they are verified last, and only if the rest is valid.
@@ -123,13 +155,17 @@ function pathText(path: readonly PropertyKey[]): string {
 
 /** Builds the typed genesis. Problems that the schema cannot express are added to `faults`. */
 function genesisOf(file: ParsedGenesisFile, faults: string[]): Genesis {
-  const { parameters } = file;
+  const { rulesVersion = 1, maxEvidenceAgeMs, ...parameters } = file.parameters;
   const minBlockMs = minBlockMsOf(file, file.validators.length);
   const genesis: Genesis = {
     ...file,
     nonce: fromHex(file.nonce, 32),
     parameters: {
+      ...(rulesVersion === 1 ? {} : { rulesVersion }),
       ...parameters,
+      ...(rulesVersion < 2
+        ? {}
+        : { maxEvidenceAgeMs: maxEvidenceAgeMs ?? DEFAULT_EVIDENCE_AGE_MS }),
       minBlockMs,
       admissionKey: admissionKeyOf(file, faults),
     },
@@ -186,6 +222,9 @@ function checkParameters(file: ParsedPlan, validators: number, faults: string[])
   const { parameters, profile } = file;
   if (parameters.faultInjection && profile === "Mainnet") {
     faults.push("parameters.faultInjection: is not allowed on Mainnet");
+  }
+  if (parameters.maxEvidenceAgeMs !== undefined && (parameters.rulesVersion ?? 1) < 2) {
+    faults.push("parameters.maxEvidenceAgeMs: needs rulesVersion 2");
   }
   if (parameters.validatorBond < parameters.dust) {
     faults.push("parameters.validatorBond: is below dust");
@@ -293,7 +332,8 @@ export function formatGenesis(genesis: Genesis): string {
       amount: formatTime(amount),
     })),
   };
-  return `${JSON.stringify(file, null, 2)}\n`;
+  const type = (parameters.rulesVersion ?? 1) < 2 ? undefined : STORED_FORMATS.genesis;
+  return `${JSON.stringify({ type, ...file }, null, 2)}\n`;
 }
 
 /** SHA-256 of the genesis domain and the SSZ of all fields: the network's identity. 32 bytes. */

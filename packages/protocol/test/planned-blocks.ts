@@ -110,7 +110,13 @@ function plannedPayload(
     const nodeSignature = nodeKeyOf(who).sign(signBytes);
     const admittedBy = fault === "notAdmitted" ? key : ADMISSION_KEY;
     const admission = admittedBy.sign(admissionSignBytes(GENESIS_HASH, keys));
-    return { kind, ...keys, signature: signer.sign(signBytes), nodeSignature, admission };
+    return {
+      kind: "register",
+      ...keys,
+      signature: signer.sign(signBytes),
+      nodeSignature,
+      admission,
+    };
   }
 }
 

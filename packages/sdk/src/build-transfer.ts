@@ -1,6 +1,6 @@
-// Builds the body of a payment from unspent outputs: which coins, what fee, what change. The fee is a
-// share of all outputs, change included, so the coins are chosen to sum up to as little as possible:
-// paying 1 TIME from a coin of a million would cost a thousand. Pure; the caller signs.
+// Builds the body of a payment from unspent outputs: which coins, what fee, what change. Under rules version 1
+// the fee is a share of all outputs, change included, so the coins are chosen to sum up to as little as possible. From
+// version 2 on the share is 0, and a payment with one receiver costs minFee. Pure; the caller signs.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
@@ -122,9 +122,10 @@ function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) 
   const { amount, rules } = request;
   const limit = feeLimit(request);
   if (fee <= limit) return undefined;
+  const excess = `the fee would be ${formatTime(fee)} TIME for a payment of ${formatTime(amount)} TIME, above the limit of ${formatTime(limit)}`;
+  if (rules.feePermille === 0) return fail("FEE_TOO_HIGH", excess);
   const reason =
-    `the fee would be ${formatTime(fee)} TIME for a payment of ${formatTime(amount)} TIME, above the limit of ` +
-    `${formatTime(limit)}. The network asks for ${rules.feePermille / 10} % of all outputs, and the change ` +
+    `${excess}. The network asks for ${rules.feePermille / 10} % of all outputs, and the change ` +
     `is one of them: ${formatTime(change)} TIME, from ${coins.length} coin${coins.length === 1 ? "" : "s"}`;
   return fail("FEE_TOO_HIGH", reason);
 }

@@ -28,6 +28,7 @@ const ChainInfo = z.object({
   profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
   blocks: z.int(),
   bestblockhash: hash,
+  readyblockhash: hash.optional(),
   caughtUp: z.boolean(),
 });
 const MempoolInfo = z.object({
@@ -52,6 +53,7 @@ export interface Asking {
   readonly locked: Satoshi;
   readonly payloadFor: (context: {
     readonly genesisHash: Uint8Array;
+    /** A recent block, for a ready request. */
     readonly headHash: Uint8Array;
     readonly firstInput: OutPoint;
   }) => Uint8Array;
@@ -59,7 +61,7 @@ export interface Asking {
 
 /**
  * The amount that a validator request pays back to its sender, because a transaction needs an output. A registration
- * creates a small coin for later requests: the fee for spending a large coin is a share of all its change.
+ * creates a small coin for later requests: under rules version 1, the fee for spending a large coin is a share of all its change.
  */
 export const backOf = ({ locked }: Asking): Satoshi => (locked > 0n ? 1_000_000n : 10_000n);
 
@@ -150,7 +152,7 @@ export async function prepareTransfer(request: SendRequest): Promise<PreparedTra
     },
   });
   const { fee, change, coins: spent, ...made } = orThrow(built, `from ${from}${unseen}: `);
-  const headHash = fromHex(chain.bestblockhash, 32);
+  const headHash = fromHex(chain.readyblockhash ?? chain.bestblockhash, 32);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
   const payload = asking?.payloadFor({ genesisHash, headHash, firstInput });

@@ -2,6 +2,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import {
+  approvePayload,
   exitPayload,
   type Registration,
   readyPayload,
@@ -9,6 +10,7 @@ import {
 } from "@timecoin/protocol/crypto/member-request";
 import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
+import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
 import type { Asking } from "./send-transfer.ts";
 
@@ -48,4 +50,9 @@ export const askToVote = (validator: Signer): Asking => ({
 export const askToExit = (validator: Signer): Asking => ({
   locked: 0n,
   payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
+});
+
+export const askToApprove = (validator: Signer, change: RuleChange): Asking => ({
+  locked: 0n,
+  payloadFor: (context) => approvePayload(validator, change, context),
 });

@@ -324,7 +324,7 @@ export class LevelStore implements Store {
         const batch = new Batch(this.#db);
         addRecords(batch);
         const staged = this.#outputs.stage(batch, change);
-        batch.add(putHead(state));
+        for (const write of putHead(state)) batch.add(write);
         await batch.write({ sync: true });
         if (this.#writeBuffer.isDueAfter(batch.sizeBytes)) this.#flushWriteBuffer();
         return staged;

@@ -37,6 +37,7 @@ import {
   HeadRecord,
   HeightRecord,
   KEYS,
+  RULES_FORMAT_VERSION,
   seal,
   VersionRecord,
 } from "./records.ts";
@@ -234,10 +235,10 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
     if (anyKey !== undefined) throw corrupt("the format version is missing");
     const value = seal(KEYS.version, VersionRecord.serialize({ version: FORMAT_VERSION }));
     await db.batch([{ type: "put", key: KEYS.version, value }], { sync: true });
-  } else if (record.version !== FORMAT_VERSION) {
+  } else if (record.version !== FORMAT_VERSION && record.version !== RULES_FORMAT_VERSION) {
     throw new CodedError(
       "STORE_VERSION",
-      `chain database ${db.location}: format ${record.version}, this node reads ${FORMAT_VERSION}`,
+      `chain database ${db.location}: format ${record.version}, this node reads ${FORMAT_VERSION} and ${RULES_FORMAT_VERSION}`,
     );
   }
 }

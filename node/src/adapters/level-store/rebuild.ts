@@ -59,7 +59,7 @@ export async function copyReadable(
   await writer.flush();
   await writeBalances(to, writer);
   // Written last: without a head, the copy is not a valid database.
-  await writer.add([putHead(state)]);
+  await writer.add(putHead(state));
   await writer.flush();
 }
 

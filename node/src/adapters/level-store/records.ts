@@ -38,6 +38,8 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
 export const FORMAT_VERSION = 5;
+/** The same records, once the head has a rule state. Releases that know only format 5 cannot decode it. */
+export const RULES_FORMAT_VERSION = 6;
 
 export const VersionRecord = new ContainerType({ version: uint32 });
 export const GenesisRecord = new ContainerType({ genesisHash: bytes32 });

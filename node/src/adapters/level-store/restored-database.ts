@@ -83,7 +83,7 @@ export class RestoredDatabase {
     await this.#do(async () => {
       await this.#writer.flush();
       await writeBalances(this.#db, this.#writer);
-      await this.#writer.add([putBase(base), putHead({ head, utxoCount: this.#utxoCount })]);
+      await this.#writer.add([putBase(base), ...putHead({ head, utxoCount: this.#utxoCount })]);
       await this.#writer.flush();
       await this.#db.close();
     });

@@ -23,9 +23,11 @@ import {
   EncodedHeadRecord,
   HeightRecord,
   KEYS,
+  RULES_FORMAT_VERSION,
   type Schema,
   type StoredHead,
   seal,
+  VersionRecord,
 } from "./records.ts";
 
 export interface Write {
@@ -38,10 +40,18 @@ export function put<T>(key: Uint8Array, schema: Schema<T>, value: T): Write {
   return { type: "put", key, value: seal(key, pooledEncoding(schema, value)) };
 }
 
-export const putHead = ({ head, utxoCount }: StoredHead): Write => {
-  const validatorState = encodeValidatorState(head.validatorState);
-  return put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount });
+const PUT_RULES_FORMAT: Write = {
+  type: "put",
+  key: KEYS.version,
+  value: seal(KEYS.version, VersionRecord.serialize({ version: RULES_FORMAT_VERSION })),
 };
+
+/** The head, and the format version if the head raises it. They must be written together. */
+export function putHead({ head, utxoCount }: StoredHead): Write[] {
+  const validatorState = encodeValidatorState(head.validatorState);
+  const record = put(KEYS.head, EncodedHeadRecord, { ...head, validatorState, utxoCount });
+  return head.validatorState.rules === undefined ? [record] : [PUT_RULES_FORMAT, record];
+}
 
 export const putBase = (height: Height): Write => put(KEYS.base, HeightRecord, { height });
 

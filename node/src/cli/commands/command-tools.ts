@@ -61,4 +61,4 @@ export function warn(io: CliIo, command: Command, message: string): void {
 
 /** For a validator that is about to get the address of its own key as its owner. */
 export const OWNER_IS_VALIDATOR_KEY =
-  "its rewards, and its bond if it has one, will go to the address of this validator key, also after a change of the key. Name an address whose key is not on the node with --owner";
+  "its rewards, and its bond if it has one, will go to the address of this validator key. Name an address whose key is not on the node with --owner";

@@ -93,6 +93,7 @@ export const QUERIES: readonly QueryRow[] = [
   row("get-light-block", "the light block at a height, which `time-cli verify` checks", "<height>"),
   row("get-bonds", "the validators' bonds, and when they are released", "[address]"),
   row("get-evidence", "evidence of double signing", "[publicKey]"),
+  row("get-rules", "the active rules, a scheduled change and the open proposals"),
   row("uptime", "seconds since the node started"),
 ];
 

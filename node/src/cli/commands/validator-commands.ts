@@ -3,34 +3,35 @@
 // process.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-request";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf, genesisHashOf } from "@timecoin/protocol/genesis";
+import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
-import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { type Asking, backOf } from "@timecoin/sdk/send-transfer";
+import type { Asking } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
-import {
-  askToExit,
-  askToRegister,
-  askToVote,
-  isKeyOf,
-  signerOf,
-} from "@timecoin/sdk/validator-requests";
+import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
 import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
-import { addPayOptions, pay, type SendOptions } from "./send-command.ts";
+import { addReportCommand } from "./report-command.ts";
+import {
+  hexOption,
+  networkOf,
+  type RequestOptions,
+  request,
+  signerIn,
+  VALIDATOR_KEY,
+} from "./request-tools.ts";
+import { addPayOptions } from "./send-command.ts";
 
-const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]) });
 const Member = z.object({
   publicKey: z.string(),
   nodeId: z.string(),
@@ -45,6 +46,7 @@ const Member = z.object({
   owner: z.string().optional(),
   rewardsTo: z.string().optional(),
   bondFreeAt: z.int().optional(),
+  bondFreeAfterMs: z.int().min(0).max(8.64e15).optional(),
 });
 const Validators = z.object({
   height: z.int(),
@@ -57,9 +59,6 @@ const Validators = z.object({
   admissionKey: z.string().optional(),
 });
 
-interface RequestOptions extends SendOptions {
-  readonly validatorKey: string;
-}
 interface RegisterOptions extends RequestOptions {
   readonly nodeKey: string;
   readonly owner?: string;
@@ -76,13 +75,7 @@ interface ExitOptions extends RequestOptions {
 interface AdmitOptions {
   readonly admissionKey: string;
   readonly genesis: string;
-}
-
-/** `text` as so many bytes. */
-function hexOption(typed: string, sizeBytes: number, name: string): Uint8Array {
-  const text = plainHex(typed);
-  if (new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`).test(text)) return fromHex(text, sizeBytes);
-  throw new CodedError("CLI_USAGE", `${name}: expected ${2 * sizeBytes} hex digits`);
+  readonly votedKey?: true;
 }
 
 /** The admission signature, if the network requires one. */
@@ -93,23 +86,6 @@ function admissionIn({ admission }: RegisterOptions, admissionKey: string | unde
     "CLI_USAGE",
     `this network admits its validators: --admission is missing. The holder of the key ${printable(admissionKey)} makes it with time-cli validator admit`,
   );
-}
-
-const signerIn = (file: string) => signerOf(readKeyFile(file));
-
-const networkOf = async (client: RpcClient) =>
-  addressNetworkOf((await ask(client, "getblockchaininfo", {}, Chain)).profile);
-
-async function request(
-  io: CliIo,
-  asking: Asking,
-  options: RequestOptions,
-  command: Command,
-): Promise<void> {
-  const { publicKey, seed } = readKeyFile(options.key);
-  seed.fill(0);
-  const to = addressOf(publicKey, await networkOf(clientOf(io, command)));
-  await pay(io, { to, amount: backOf(asking), asking }, options, command);
 }
 
 async function register(io: CliIo, options: RegisterOptions, command: Command): Promise<void> {
@@ -141,7 +117,7 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
 function admit(
   io: CliIo,
   [publicKey, nodeKey]: readonly [string, string],
-  { admissionKey, genesis }: AdmitOptions,
+  { admissionKey, genesis, votedKey }: AdmitOptions,
   command: Command,
 ): void {
   const keys = {
@@ -151,8 +127,11 @@ function admit(
   const network = readGenesisFile(genesis);
   const holder = signerIn(admissionKey);
   const named = network.parameters.admissionKey;
-  if (named === undefined || !equalBytes(named, holder.publicKey))
-    throw new CodedError("CLI_USAGE", `${admissionKey} is not the admission key of ${genesis}`);
+  if (votedKey !== true && (named === undefined || !equalBytes(named, holder.publicKey)))
+    throw new CodedError(
+      "CLI_USAGE",
+      `${admissionKey} is not the admission key of ${genesis}. If the validators have voted for this key, add --voted-key`,
+    );
   show(io, command, toHex(admissionOf(holder, genesisHashOf(network), keys)));
 }
 
@@ -206,6 +185,7 @@ async function exit(io: CliIo, options: ExitOptions, command: Command): Promise<
   await request(io, askToExit(validator), options, command);
 }
 
+const RulesVersion = z.object({ rulesVersion: z.int().default(1) });
 const OwnKeys = z.object({ self: z.string().optional(), nextKey: z.string().optional() });
 
 /** The queried node must be the validator's own and hold the new key, or the validator would miss votes. */
@@ -238,7 +218,14 @@ async function rotate(io: CliIo, options: RotateOptions, command: Command): Prom
     await requireBothKeys(client, toHex(old.publicKey), toHex(next.publicKey));
   // No refusal: a leaked key must be replaced in any case, and its rewards are no safer without the change.
   const address = await ownAddressOfRewards(client, old.publicKey);
-  if (address !== undefined)
+  const { rulesVersion } = await ask(client, "getblockchaininfo", {}, RulesVersion);
+  if (address !== undefined && rulesVersion >= 2)
+    warn(
+      io,
+      command,
+      `this validator's future rewards, and its bond if it has one, will go to the address of the new key. What it has earned stays at ${address}: send it elsewhere before you delete ${options.validatorKey}`,
+    );
+  else if (address !== undefined)
     warn(
       io,
       command,
@@ -259,6 +246,9 @@ function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Mem
     ...(rest.tier === undefined ? [] : [rest.tier]),
     ...(rest.bond.amount === "0" ? [] : [`bond ${rest.bond.amount} TIME`]),
     ...(rest.bondFreeAt === undefined ? [] : [`free in block ${rest.bondFreeAt}`]),
+    ...(rest.bondFreeAfterMs === undefined
+      ? []
+      : [`but not before ${new Date(rest.bondFreeAfterMs).toISOString()}`]),
   ];
   return `${publicKey} ${parts.join(", ")}`;
 }
@@ -279,8 +269,6 @@ async function status(io: CliIo, keyFile: string | undefined, command: Command):
   ];
   show(io, command, found, `${lines.map(printable).join("\n")}\n`);
 }
-
-const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file"] as const;
 
 const tierOption = (): Option =>
   new Option("--tier <tier>", "1, 10 or 100 bonds, and rewards to match; the vote is the same")
@@ -308,6 +296,10 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
     )
     .requiredOption("--admission-key <file>", "key file that the genesis names as admissionKey")
     .requiredOption("--genesis <file>", "genesis.json of the network")
+    .option(
+      "--voted-key",
+      "the validators have voted for this key, so the genesis does not name it",
+    )
     .action((vote: string, node: string, options: AdmitOptions, command: Command) =>
       admit(io, [vote, node], options, command),
     );
@@ -336,6 +328,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
       .requiredOption(...VALIDATOR_KEY)
       .option("--force", "send it even if too few of the remaining validators sign"),
   ).action((options: ExitOptions, command: Command) => exit(io, options, command));
+  addReportCommand(validator, io);
   validator
     .command("status")
     .description("show the validators, pending joins and exits, and their limits")

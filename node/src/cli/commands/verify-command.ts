@@ -93,12 +93,12 @@ function refuseOld(
   { parameters }: Genesis,
   now: { readonly height: Height; readonly timeMs: UnixMs },
 ): void {
-  const most = trustPeriodOf(parameters);
+  const most = trustPeriodOf(parameters, header);
   if (now.height - header.height <= most.blocks && now.timeMs - header.timestampMs <= most.ms)
     return;
   throw new CodedError(
     "TRUST_OLD",
-    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${most.blocks} blocks later it proves nothing against validators that have left since`,
+    `the trusted block is of height ${header.height} and ${new Date(header.timestampMs).toISOString()}; ${Math.round(most.ms / 60_000)} minutes or ${most.blocks} blocks later it proves nothing against validators that have left since`,
   );
 }
 

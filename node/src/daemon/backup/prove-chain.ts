@@ -10,16 +10,17 @@ import { verifySignature as verify } from "@timecoin/protocol/crypto/verify/veri
 import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { BlockMembers } from "@timecoin/protocol/ledger/block-members";
+import { endBlock } from "@timecoin/protocol/ledger/end-block";
 import { convict } from "@timecoin/protocol/ledger/evidence";
 import { judgeLightBlock, type TrustedHeader } from "@timecoin/protocol/ledger/light-client";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
-import type { LedgerParams } from "@timecoin/protocol/ledger/params";
-import { rewardsOf } from "@timecoin/protocol/ledger/rewards";
+import { type LedgerParams, paramsAfter } from "@timecoin/protocol/ledger/params";
 import { stateRootOf } from "@timecoin/protocol/ledger/state-root";
-import { validatorStateAfter, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
+import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { Block, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import { refuseCommit } from "../../driver/chain/block-run.ts";
 import { bodyMatchesHeader } from "../../driver/chain/verify-message.ts";
 import type { Store } from "../../ports.ts";
@@ -69,20 +70,28 @@ function* linked(store: Blocks, head: ChainHead): Generator<CertifiedBlock> {
 }
 
 /** The head after a certified block. Only the validator part of its state is accurate. */
-function withValidatorsAfter(head: ChainHead, block: Block, params: LedgerParams): ChainHead {
-  const { header, lastCommit } = block;
+function withValidatorsAfter(head: ChainHead, block: Block, genesis: LedgerParams): ChainHead {
+  const { header } = block;
   const { height, timestampMs } = header;
   const state = head.validatorState;
+  if (rulesVersionOf(state) > NEWEST_RULES)
+    throw new CodedError(
+      "RULES_UNSUPPORTED",
+      `block ${height} has rules version ${rulesVersionOf(state)}`,
+    );
+  const params = paramsAfter(state, genesis);
   const culprits = orThrow(convict(block.evidence, { height, state, rules: { params, verify } }));
-  // Outputs are needed only to check whether a key was used before, which the validators already
-  // did.
-  const members = new BlockMembers({ head, view: { utxo: () => undefined }, params, culprits });
+  // Outputs are needed only to merge rewards, and to check whether a key was used before, which the
+  // validators already did.
+  const view = { utxo: () => undefined };
+  const members = new BlockMembers({ head, view, params, culprits });
   for (const { body } of block.transactions)
     if (body.payload.length > 0) orThrow(members.take(orThrow(requestIn(body.payload))));
-  const after = members.after();
-  const { signerCounts } = rewardsOf({ ...header, head, lastCommit }, after.members, params);
-  const change = { height, parentHash: head.blockHash, lastCommitRound: lastCommit?.round };
-  const validatorState = validatorStateAfter(state, { ...after, ...change, signerCounts });
+  const { validatorState } = endBlock(
+    { ...block, ...header, head },
+    { view, after: members.after() },
+    params,
+  );
   return { ...head, height, timestampMs, blockHash: blockHashOf(header), validatorState };
 }
 

@@ -6,6 +6,8 @@ import { listDigest, membersDigest } from "@timecoin/protocol/crypto/members-dig
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { ejectedOf } from "@timecoin/protocol/ledger/validator-state";
 import type { Height } from "@timecoin/protocol/types/chain";
+import { isBeforeVotes, NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/types/rules";
+import type { ValidatorState } from "@timecoin/protocol/types/validator-state";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
@@ -25,6 +27,19 @@ function hashesOf(members: readonly Member[]) {
     signsFrom: former?.until,
   }));
   return { membersHash: membersDigest(listed), listHash: listDigest(listed) };
+}
+
+function rulesOf(state: Pick<ValidatorState, "rules">): NodeStatus["rules"] {
+  const { active, scheduled } = state.rules ?? {};
+  return {
+    version: rulesVersionOf(state),
+    since: active?.since ?? 0,
+    newest: NEWEST_RULES,
+    ...(scheduled && {
+      scheduled: { version: scheduled.version, height: scheduled.activationHeight },
+    }),
+    hasVotes: !isBeforeVotes(state),
+  };
 }
 
 export interface StatusOptions {
@@ -67,6 +82,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
     height: head.height,
     blockHash: toHex(head.blockHash),
     emptyBlockIntervalMs: genesis.parameters.emptyBlockIntervalMs,
+    rules: rulesOf(head.validatorState),
     round,
     step,
     ...(context.timeouts === undefined ? {} : { timeouts: context.timeouts }),

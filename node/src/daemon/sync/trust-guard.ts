@@ -7,10 +7,13 @@ import type { Genesis } from "@timecoin/protocol/genesis";
 import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";
 import type { BlockHeader, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { blockVersionOf, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { LastingSigner, Log } from "../../ports.ts";
 import { parseTrust, requireTrusted } from "./trusted-block.ts";
+
+type Anchor = Pick<BlockHeader, "version" | "timestampMs">;
 
 export interface TrustGuardOptions {
   readonly genesis: Genesis;
@@ -33,26 +36,23 @@ export function guardTrust(options: TrustGuardOptions): (header: BlockHeader) =>
   const trust = sync.trust === undefined ? undefined : parseTrust(sync.trust);
   // The coins of such a network are worthless, and its nodes are wiped unattended.
   const isForTests = genesis.profile === "Devnet" || genesis.parameters.faultInjection;
-  const checkAge = (what: string, timeMs: UnixMs, mayContinue: boolean): void => {
-    if (isForTests || nowMs - timeMs <= trustPeriodOf(genesis.parameters).ms) return;
+  const checkAge = (what: string, block: Anchor, mayContinue: boolean): void => {
+    const timeMs = block.timestampMs;
+    if (isForTests || nowMs - timeMs <= trustPeriodOf(genesis.parameters, block).ms) return;
     const reason = `${what} dates from ${new Date(timeMs).toISOString()}. That is too old: this node is unprotected against long-range forks`;
     if (!mayContinue && sync.oldTrust !== true) throw new CodedError("TRUST_OLD", reason);
     log.warn({ code: "TRUST_OLD" }, `${reason}, and continues`);
   };
   if (trust === undefined || trust.height <= head.height) {
     // A whole network may have been halted for a long time, and must restart without intervention.
-    if (head.height > 0) checkAge(`its last block ${head.height}`, head.timestampMs, true);
-    else
-      checkAge(
-        "it has no block and no --trust, and the genesis",
-        genesis.timeMs,
-        mayStartChain(options),
-      );
+    const last = { ...head, version: blockVersionOf(rulesVersionOf(head.validatorState)) };
+    if (head.height > 0) checkAge(`its last block ${head.height}`, last, true);
+    else checkAge("it has no block and no --trust, and the genesis", last, mayStartChain(options));
   }
   return (header) => {
     if (header.height !== trust?.height) return;
     requireTrusted(header, trust);
-    checkAge(`the trusted block ${header.height}`, header.timestampMs, false);
+    checkAge(`the trusted block ${header.height}`, header, false);
   };
 }
 

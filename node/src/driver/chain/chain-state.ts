@@ -8,6 +8,7 @@ import { rememberingMerkleRoot } from "@timecoin/protocol/crypto/merkle";
 import type { VerifyFunction } from "@timecoin/protocol/crypto/verify/verify";
 import { type AppliedBlock, applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type BlockDraft, buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { oldestEvidenceHeight } from "@timecoin/protocol/ledger/horizons";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { ejectedOf, leadersOf, validatorsAt } from "@timecoin/protocol/ledger/validator-state";
@@ -154,9 +155,10 @@ export class ChainState {
     return [self, nextSelf].some((own) => own !== undefined && equalBytes(publicKey, own));
   }
 
-  /** How many blocks after its height evidence is still valid. */
-  get evidenceAgeBlocks(): number {
-    return this.#options.rules.params.maxEvidenceAgeBlocks;
+  /** The lowest height whose evidence the next block may carry, and whose validators the state knows. */
+  get oldestEvidenceHeight(): Height {
+    const { height, validatorState } = this.#head;
+    return oldestEvidenceHeight(validatorState, height + 1, this.#rules.params);
   }
 
   /** For verifying messages of the height after the head. */
@@ -219,7 +221,7 @@ export class ChainState {
   build(
     round: Round,
     nowMs: UnixMs,
-    offered: Pick<BlockDraft, "candidates" | "evidence">,
+    offered: Pick<BlockDraft, "candidates" | "evidence" | "latePrecommits">,
   ): { block: Block; blockHash: Uint8Array; refused: readonly Uint8Array[] } {
     const proposer = this.selfKeyAt(this.#next.height) ?? this.#options.self;
     invariant(proposer !== undefined, "only a validator builds a block");

@@ -90,14 +90,14 @@ export function bodyMatchesHeader(block: Block, txRoot?: typeof merkleRoot): boo
 }
 
 function contentsMatchHeader(
-  { header, lastCommit, evidence }: Omit<Block, "transactions">,
+  { header, lastCommit, evidence, latePrecommits }: Omit<Block, "transactions">,
   witnessIds: readonly Uint8Array[],
   txRoot: typeof merkleRoot = merkleRoot,
 ): boolean {
   const commitHash = lastCommit === undefined ? ZERO_HASH : certificateHashOf(lastCommit);
   return (
     equalBytes(header.lastCommitHash, commitHash) &&
-    equalBytes(header.evidenceRoot, evidenceRootOf(evidence)) &&
+    equalBytes(header.evidenceRoot, evidenceRootOf(evidence, latePrecommits)) &&
     equalBytes(header.txRoot, txRoot(witnessIds))
   );
 }

@@ -4,7 +4,7 @@
 // - The current height: verified by the intake of their type, then fed to the core.
 // - The next few heights: buffered in FutureFrames. So is height 1 until the node may begin it, because a vote that
 //   the core requests too early would be lost.
-// - Past heights: only late votes of the last height, signs of a fork and the delay of a proposal matter. A peer that
+// - Past heights: only late votes, signs of a fork and the delay of a proposal matter. A peer that
 //   sends anything older learns our height from our status.
 
 import type { CertifiedBlock, Round } from "@timecoin/protocol/types/chain";
@@ -29,6 +29,7 @@ import { ProposalFetch, type ProposalFetchOptions } from "./proposal-fetch.ts";
 import { isSmall, proposalFrame } from "./proposal-frame.ts";
 import { ProposalIntake, type ProposalIntakeOptions } from "./proposal-intake.ts";
 import { ResponseQuota, type ResponseQuotaOptions } from "./response-quota.ts";
+import { UncountedPrecommits, type UncountedPrecommitsOptions } from "./uncounted-precommits.ts";
 import { checkUntrusted, isSampled, type UntrustedMessageOptions } from "./untrusted-messages.ts";
 import { VoteIntake, type VoteIntakeOptions } from "./vote-intake.ts";
 import { VoteRelay, type VoteRelayOptions } from "./vote-relay.ts";
@@ -49,6 +50,7 @@ export type GossipOptions = Omit<
     BlockBodiesOptions &
     ResponseQuotaOptions &
     ForwardingOptions &
+    UncountedPrecommitsOptions &
     VoteRelayOptions,
   "known" | "exchange" | "votes" | "quota" | "core"
 > & {
@@ -61,6 +63,7 @@ export class Gossip implements Feature<GossipType> {
   readonly relay: VoteRelay;
   readonly evidence: EvidenceExchange;
   readonly proposalFetch: ProposalFetch;
+  readonly uncounted: UncountedPrecommits;
   readonly #options: GossipOptions;
   readonly #known: KnownMessages;
   readonly #votes: VoteIntake;
@@ -79,6 +82,7 @@ export class Gossip implements Feature<GossipType> {
     this.relay = new VoteRelay(options);
     this.evidence = new EvidenceExchange(options);
     this.proposalFetch = new ProposalFetch({ ...options, quota });
+    this.uncounted = new UncountedPrecommits(options);
     this.#known = known;
     this.#votes = new VoteIntake({ ...options, known, exchange: this.evidence });
     this.#proposals = new ProposalIntake({ ...options, known });
@@ -234,6 +238,7 @@ export class Gossip implements Feature<GossipType> {
       this.#proposals.past(sender, message.proposal, message.witnessIds);
     else if (message.type === "vote" && message.vote.height === chain.head.height)
       this.#votes.late(sender, message.vote);
+    else if (message.type === "vote") this.uncounted.received(sender, message.vote);
   }
 
   /** Any peer may send evidence, but each piece costs two signature checks. */

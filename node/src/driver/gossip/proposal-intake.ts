@@ -19,6 +19,7 @@ import {
 import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused } from "../peers/penalties.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
+import type { RuleSupport } from "../safety/rule-support.ts";
 import type { Pace } from "../timing/pacing.ts";
 import type { Timing } from "../timing/timing.ts";
 import {
@@ -37,6 +38,7 @@ export interface ProposalIntakeOptions extends CompactProposalsOptions {
 
   readonly forks: Pick<ForkWatch, "past">;
 
+  readonly support: Pick<RuleSupport, "refuse">;
   readonly pace: Pick<Pace, "received">;
   readonly loop: Pick<CoreLoop, "feed">;
 }
@@ -104,6 +106,7 @@ export class ProposalIntake implements ProposalSink {
     this.#arrived(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
+    if (this.#isUnsupported(message)) return this.#drop("proposal");
     const fault = chain.judge(message.block, blockHash);
     if (fault !== undefined) {
       const fields = { height, round, proposerIndex, fault };
@@ -117,6 +120,12 @@ export class ProposalIntake implements ProposalSink {
   /** A compact proposal was abandoned. The time so far counts as its delay. */
   gaveUp(proposal: Proposal): void {
     this.#arrived(proposal);
+  }
+
+  /** The block may be valid, so the core must not see it as invalid. It is accepted with a polka, or by catch-up. */
+  #isUnsupported({ block, polc }: ProposalMessage): boolean {
+    const { support } = this.#options;
+    return polc === undefined && block.transactions.some((tx) => support.refuse(tx) !== undefined);
   }
 
   #arrived({ height, round, proposerIndex }: Proposal): void {

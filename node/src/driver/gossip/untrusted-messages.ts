@@ -87,8 +87,8 @@ function refusalOf(context: VerifyContext, message: SampledMessage): Refusal {
 
 /** Undefined if the height is too old, or not reached yet. */
 function contextOf(chain: ChainState, height: Height): VerifyContext | undefined {
-  const { head, evidenceAgeBlocks } = chain;
-  if (height < 1 || height <= head.height - evidenceAgeBlocks) return undefined;
+  const { head, oldestEvidenceHeight } = chain;
+  if (height < 1 || height < oldestEvidenceHeight) return undefined;
   if (height === head.height + 1) return chain.verifyContext;
   return height <= head.height ? chain.contextAt(height) : undefined;
 }

@@ -4,8 +4,7 @@
 //
 // Keys that have left or were replaced can sign another past at no cost, so they must not be able to stop a node. It
 // stops only if more than f of the present set have signed the other block. Otherwise it logs an error, counts it and
-// goes on. Heights that are `evidenceAgeBlocks` or more below the head are ignored: the state has forgotten their
-// validators.
+// goes on. Heights below `oldestEvidenceHeight` are ignored: the state has forgotten their validators.
 //
 // A peer's status may name a block that differs from ours. This is only a claim, and that peer is the claimer. The
 // node asks the claimer, and some other peers, for the block with its certificate. A claimer that does not show the
@@ -196,8 +195,7 @@ export class ForkWatch {
 
   /** Evidence of this height convicts nobody any more: its validators may have nothing left to lose. */
   #isTooOld(height: Height): boolean {
-    const { head, evidenceAgeBlocks } = this.#options.chain;
-    return height <= head.height - evidenceAgeBlocks;
+    return height < this.#options.chain.oldestEvidenceHeight;
   }
 
   /** Avoids reading a block if it can, because this runs for every status. */

@@ -64,7 +64,14 @@ export class TxFlow {
   constructor(options: TxFlowOptions) {
     this.#options = options;
     const { chain, pool } = options;
-    this.target = new BlockTarget({ ...options, params: pool.params }, chain.validators.length);
+    const params = {
+      maxBlockTxs: pool.params.maxBlockTxs,
+      // A vote can change it.
+      get maxBlockBytes() {
+        return pool.params.maxBlockBytes;
+      },
+    };
+    this.target = new BlockTarget({ ...options, params }, chain.validators.length);
     const parts = { ...options, target: this.target, backlog: this.#backlog };
     this.admission = new AdmissionWindow(parts);
     this.#announcements = new TxAnnouncements(options);

@@ -104,6 +104,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const ahead: Transaction[] = [];
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
+    support: { refuse: () => undefined, areRulesSettled: true },
     core: { proposeMs: options.proposeMs ?? 300 },
     clock,
     transport: { queuedBytes: () => 0 },

@@ -11,7 +11,7 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type IdentifiedTx, identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
-import { ok, type Result } from "@timecoin/protocol/types/errors";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../mempool/early-transactions.ts";
@@ -20,6 +20,7 @@ import type { Feature, MessageOf, Work } from "../feature.ts";
 import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
+import type { RuleSupport } from "../safety/rule-support.ts";
 import { LateResponses } from "./late-responses.ts";
 import type { Arrival, TxFlow } from "./tx-flow.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
@@ -48,19 +49,19 @@ const MAX_HOLD_MS = 1_000;
 const FAULTS: ReadonlySet<string> = new Set([
   "TX_VERSION",
   "TX_STRUCTURE",
-  "TX_PAYLOAD",
   "TX_TOO_LARGE",
   "TX_DUPLICATE_INPUT",
-  "TX_DUST",
   "TX_AMOUNT_OVERFLOW",
   "TX_INSUFFICIENT",
-  "TX_FEE_TOO_LOW",
   "TX_WITNESS_COUNT",
   "TX_WITNESS_KEY",
   "TX_SIGNATURE",
 ]);
+/** Errors that a vote on the rules can remove or cause. */
+const FAULTS_BY_RULES: ReadonlySet<string> = new Set(["TX_PAYLOAD", "TX_DUST", "TX_FEE_TOO_LOW"]);
 
 export interface TxRelayOptions {
+  readonly support: Pick<RuleSupport, "refuse" | "areRulesSettled">;
   readonly clock: Clock;
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly outbound: Pick<Outbound, "to">;
@@ -109,7 +110,8 @@ export class TxRelay implements Feature<TxType> {
 
   #take(tx: IdentifiedTx, arrival: Arrival): Result<Uint8Array> {
     const { pool, flow, metrics } = this.#options;
-    const admitted = pool.admit(tx);
+    const refusal = this.#options.support.refuse(tx.tx);
+    const admitted = refusal === undefined ? pool.admit(tx) : fail("TX_MEMBERSHIP", refusal);
     if (!admitted.ok) {
       if (admitted.code === "TX_KNOWN") metrics.count("mempool_duplicate_total");
       else metrics.count("mempool_rejected_total", { reason: admitted.code });
@@ -273,7 +275,7 @@ export class TxRelay implements Feature<TxType> {
     const taken = this.#take(identified, { by: "forwarding", peerId: peer.id });
     if (taken.ok) return true;
     flow.refusedForwarded(peer.id);
-    if (FAULTS.has(taken.code)) {
+    if (this.#isFault(taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
     }
@@ -305,7 +307,7 @@ export class TxRelay implements Feature<TxType> {
     }
     const taken = this.#take(identified, { by: "gossip", peerId: peer.id });
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
-    else if (FAULTS.has(taken.code)) {
+    else if (this.#isFault(taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
@@ -318,6 +320,12 @@ export class TxRelay implements Feature<TxType> {
       this.#early.keep({ ...identified, witnessId, peerId: peer.id }, nowMs);
     }
     return true;
+  }
+
+  /** A node that is behind, or near a change of the rules, cannot know which rules an honest peer has applied. */
+  #isFault(code: string): boolean {
+    if (!FAULTS_BY_RULES.has(code)) return FAULTS.has(code);
+    return this.#options.isHeadRecent() && this.#options.support.areRulesSettled;
   }
 
   #relayedInvalid(peer: Peer, code: string): void {
@@ -351,7 +359,8 @@ export class TxRelay implements Feature<TxType> {
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")
         this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
-      else if (FAULTS.has(taken.code) && peer !== undefined) this.#relayedInvalid(peer, taken.code);
+      else if (this.#isFault(taken.code) && peer !== undefined)
+        this.#relayedInvalid(peer, taken.code);
     }
   }
 }

@@ -24,6 +24,8 @@ export interface WaitingRequestsOptions {
 
 function keysOf(request: MemberRequest): HashHex[] {
   const { publicKey } = request;
+  // A report has a slot of its own, or the culprit could keep it out with requests.
+  if (request.kind === "report") return [`report ${toHex(publicKey)}`];
   if (request.kind === "register") return [publicKey, request.nodeKey].map(toHex);
   return (request.kind === "rotate" ? [publicKey, request.newKey] : [publicKey]).map(toHex);
 }

@@ -4,15 +4,16 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
-import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
+import { type LedgerParams, maxBlockBytesOf, paramsAfter } from "@timecoin/protocol/ledger/params";
 import {
   type CheckedTransaction,
   type IdentifiedTx,
   identify,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { Block, HashHex, OutPoint, Round, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { LabelsOf } from "@timecoin/protocol/types/metrics";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
@@ -32,6 +33,7 @@ export interface TxPool {
 
 /** The pool as the driver uses it besides relaying. */
 export interface DriverPool extends TxPool {
+  /** Those of the next block. */
   readonly params: LedgerParams;
   readonly sizeBytes: number;
   /** Witness ids in the pool, at most `limit`. */
@@ -56,9 +58,34 @@ export interface WaitingTransactionsOptions {
 
 type EvictionReason = LabelsOf<"mempool_evicted_total">["reason"];
 
+/** Removes what the ledger itself makes invalid: by a change of the rules, or by merging a reward into the next. */
+class PoolRules {
+  params: LedgerParams;
+  readonly #options: WaitingTransactionsOptions;
+  #rewards: readonly OutPoint[] = [];
+
+  constructor(options: WaitingTransactionsOptions) {
+    this.#options = options;
+    this.params = options.params;
+    const head = options.store.head();
+    if (head !== undefined) this.follow(head);
+  }
+
+  follow({ validatorState }: ChainHead): readonly MempoolEntry[] {
+    const { mempool, store, params } = this.#options;
+    const before = this.#rewards;
+    this.#rewards = validatorState.rules?.rewardOutputs ?? before;
+    this.params = paramsAfter(validatorState, params);
+    const gone =
+      before === this.#rewards ? [] : before.filter((at) => store.utxo(at) === undefined);
+    return [...gone.flatMap((at) => mempool.removeSpender(at)), ...mempool.follow(this.params)];
+  }
+}
+
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
-  const { mempool, store, params, clock, metrics } = options;
+  const { mempool, store, clock, metrics } = options;
   const requests = new WaitingRequests(options);
+  const rules = new PoolRules(options);
   /** When an entry came; it lives as long as the entry does. */
   const arrivedAtMs = new WeakMap<MempoolEntry, number>();
   const evicted = (reason: EvictionReason, entries: readonly MempoolEntry[]): void => {
@@ -74,7 +101,9 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
   };
   return {
-    params,
+    get params() {
+      return rules.params;
+    },
     get size() {
       return mempool.size;
     },
@@ -100,13 +129,13 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     feeRateOf: (tx: Transaction) =>
       mempool.feeRateOf(identify(tx), store, store.head()?.height ?? 0),
     select: (round: Round, targetBytes?: number) =>
-      mempool.select(maxBlockBytesOf(params, round), params.maxBlockTxs, targetBytes),
+      mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, targetBytes),
     committed({ head }: AppliedBlock, block: Block) {
       const removal = mempool.removeCommitted(block.transactions.map(idsOf), head.height);
       for (const entry of removal.committed) measureFinality(entry);
       evicted("conflict", removal.conflicting);
       evicted("age", removal.expired);
-      evicted("invalid", requests.committed());
+      evicted("invalid", [...rules.follow(head), ...requests.committed()]);
       measure();
     },
     drop(witnessIds: readonly Uint8Array[]) {

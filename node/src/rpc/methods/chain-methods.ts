@@ -3,7 +3,9 @@
 import { encodeBlock } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { readyHashOf } from "@timecoin/protocol/ledger/horizons";
 import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
+import { rulesVersionOf } from "@timecoin/protocol/types/rules";
 import * as z from "zod";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, hashParam, height, noParams } from "../method.ts";
@@ -25,6 +27,8 @@ const getBlockchainInfo = defineMethod({
     blocks: height("Height of the newest block"),
     baseHeight: height("Lowest height whose block this node keeps; 1 if it keeps all"),
     bestblockhash: hash("Hash of the newest block; the genesis hash at height 0"),
+    readyblockhash: hash("The recent block that a ready request should name"),
+    rulesVersion: z.int().describe("Version of the rules of the next block"),
     stateroot: hash("State root after the newest block"),
     timeMs: z.int().describe("Time of the newest block"),
     caughtUp: z.boolean().describe("False while the node is catching up"),
@@ -44,6 +48,8 @@ const getBlockchainInfo = defineMethod({
       blocks: head.height,
       baseHeight: facts.store.base(),
       bestblockhash: toHex(head.blockHash),
+      readyblockhash: toHex(readyHashOf(head)),
+      rulesVersion: rulesVersionOf(head.validatorState),
       stateroot: toHex(head.stateRoot),
       timeMs: head.timestampMs,
       caughtUp: facts.isCaughtUp(),

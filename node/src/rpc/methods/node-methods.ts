@@ -4,6 +4,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import * as z from "zod";
 import { defineMethod, hash, height, noParams } from "../method.ts";
+import { currentParams } from "../node-facts.ts";
 import { ejectedView } from "../views.ts";
 
 const MAX_TXIDS = 10_000;
@@ -36,7 +37,12 @@ const getMempoolInfo = defineMethod({
     maxTxs: z.int(),
     maxBytes: z.int(),
     minFeeSatoshi: z.string().describe("Minimum fee of a transaction"),
-    feePermille: z.int().describe("Minimum fee in thousandths of its outputs"),
+    feePermille: z
+      .int()
+      .describe("Minimum fee in thousandths of its outputs; 0 from rules version 2 on"),
+    rulesVersion: z
+      .int()
+      .describe("From 2 on, many bytes or further outputs cost more than minFeeSatoshi"),
     dustSatoshi: z.string().describe("Minimum value of an output"),
     windowBytes: z.int().describe("The admission window: bytes of payments that may be pending"),
     pendingBytes: z.int().describe("Bytes that count against the window"),
@@ -45,7 +51,7 @@ const getMempoolInfo = defineMethod({
   }),
   handle(facts) {
     const { size, sizeBytes, limits } = facts.mempool;
-    const { minFee, feePermille, dust } = facts.genesis.parameters;
+    const { minFee, feePermille, dust, rulesVersion = 1 } = currentParams(facts);
     return {
       size,
       bytes: sizeBytes,
@@ -53,6 +59,7 @@ const getMempoolInfo = defineMethod({
       maxBytes: limits.maxBytes,
       minFeeSatoshi: minFee.toString(),
       feePermille,
+      rulesVersion,
       dustSatoshi: dust.toString(),
       windowBytes: Math.round(facts.admission.windowBytes),
       pendingBytes: facts.admission.pendingBytes,

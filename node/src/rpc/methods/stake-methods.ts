@@ -2,8 +2,11 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { bondsOf } from "@timecoin/protocol/ledger/block-members";
+import { releaseTimeOf } from "@timecoin/protocol/ledger/horizons";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { Evidence, SignedStatement } from "@timecoin/protocol/types/evidence";
 import { keysOf } from "@timecoin/protocol/types/member-sets";
@@ -12,7 +15,7 @@ import { NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
 import { addressParam, amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
-import { addressText, amounts } from "../views.ts";
+import { addressText, amounts, FREE_AFTER } from "../views.ts";
 
 const getBonds = defineMethod({
   name: "getbonds",
@@ -28,9 +31,10 @@ const getBonds = defineMethod({
         owner: z.string().describe("Address that the bond is returned to"),
         tier: z.enum(TIERS).describe("It has locked 1, 10 or 100 bonds"),
         ...amountFields,
-        freeAt: height("Height of the block that returns it")
+        freeAt: height("Earliest height of the block that returns it")
           .optional()
           .describe("Absent if its validator has not left"),
+        freeAfterMs: z.int().describe(FREE_AFTER).optional(),
       }),
     ),
   }),
@@ -52,6 +56,7 @@ const getBonds = defineMethod({
         tier: tierOfBond(member.bond, validatorBond),
         ...amounts(member.bond),
         ...(member.until === NEVER ? {} : { freeAt: member.until + maxEvidenceAgeBlocks }),
+        freeAfterMs: releaseTimeOf(facts.head(), member.until, facts.genesis.parameters),
       })),
     };
   },
@@ -79,40 +84,50 @@ function proofIn(
   return evidence.find(({ publicKey }) => keys.includes(toHex(publicKey)));
 }
 
+function reportIn(facts: NodeFacts, keys: readonly string[], convictedAt: number) {
+  const found = facts.store.block(convictedAt)?.block.transactions.find(({ body: { payload } }) => {
+    const request = payload.length === 0 ? undefined : orThrow(requestIn(payload));
+    return request?.kind === "report" && keys.includes(toHex(request.publicKey));
+  });
+  return found === undefined ? {} : { report: toHex(txidOf(found.body)) };
+}
+
+const Conviction = z.strictObject({
+  publicKey: hash("Validator key that signed both"),
+  convictedAt: height("Height of the block that carries the proof"),
+  proof: z
+    .strictObject({
+      kind: z.enum(["doublePrevote", "doublePrecommit", "doubleProposal"]),
+      height: height("Height that it signed twice"),
+      round: z.int(),
+      first: Statement,
+      second: Statement,
+    })
+    .optional()
+    .describe("Absent if this node no longer keeps that block, or if a report convicted it"),
+  report: hash("The transaction that reported its false header").optional(),
+});
+
 const getEvidence = defineMethod({
   name: "getevidence",
   summary:
-    "Validators convicted of double signing, with the proof. An entry is removed once the bond is released.",
+    "Validators convicted of double signing or of a false header, with the proof. An entry is removed once the bond is released.",
   params: z.strictObject({
     publicKey: hashParam("Validator key").optional().describe("Only this validator"),
   }),
-  result: z.array(
-    z.strictObject({
-      publicKey: hash("Validator key that signed both"),
-      convictedAt: height("Height of the block that carries the proof"),
-      proof: z
-        .strictObject({
-          kind: z.enum(["doublePrevote", "doublePrecommit", "doubleProposal"]),
-          height: height("Height that it signed twice"),
-          round: z.int(),
-          first: Statement,
-          second: Statement,
-        })
-        .optional()
-        .describe("Absent if this node no longer keeps that block"),
-    }),
-  ),
+  result: z.array(Conviction),
   handle(facts, { publicKey: wanted }) {
     const convicted = facts
       .head()
       .validatorState.members.filter(({ convictedAt }) => convictedAt > 0);
-    return convicted.flatMap((member) => {
+    return convicted.flatMap((member): z.input<typeof Conviction>[] => {
       const { validator, convictedAt } = member;
       const keys = keysOf(member).map(toHex);
       if (wanted !== undefined && !keys.includes(wanted)) return [];
       const found = proofIn(facts, keys, convictedAt);
       const publicKey = toHex(found?.publicKey ?? validator.publicKey);
-      if (found === undefined) return [{ publicKey, convictedAt }];
+      if (found === undefined)
+        return [{ publicKey, convictedAt, ...reportIn(facts, keys, convictedAt) }];
       const { kind, height: at, round } = found;
       const [first, second] = [found.first, found.second].map(statementView) as [
         z.input<typeof Statement>,

@@ -7,6 +7,7 @@ import { encodeLightBlock } from "@timecoin/protocol/codec/light-block";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { mostChanges } from "@timecoin/protocol/ledger/block-members";
 import { EPOCH_BLOCKS } from "@timecoin/protocol/ledger/epochs";
+import { oldestEvidenceHeight, releaseTimeOf } from "@timecoin/protocol/ledger/horizons";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { CertifiedBlock, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
@@ -14,9 +15,9 @@ import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import { currentParams, type NodeFacts } from "../node-facts.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
-import { addressText, amounts } from "../views.ts";
+import { addressText, amounts, FREE_AFTER } from "../views.ts";
 
 const STATES = ["registered", "joining", "active", "leaving", "left"] as const;
 
@@ -43,8 +44,11 @@ const MemberView = z.strictObject({
   owner: z.string().describe("Address that gets the bond back").optional(),
   rewardsTo: z
     .string()
-    .describe("Address that receives its rewards. A key rotation does not change it"),
-  bondFreeAt: height("Height of the block that pays the bond back").optional(),
+    .describe(
+      "Address that receives its rewards. From rules version 2 on, the address of a replaced key gives way to that of the new one",
+    ),
+  bondFreeAt: height("Earliest height of the block that pays the bond back").optional(),
+  bondFreeAfterMs: z.int().describe(FREE_AFTER).optional(),
 });
 
 /** A member's state at the height after the head. */
@@ -59,6 +63,9 @@ function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView
   const { validator, from, until, convictedAt, bond, owner } = member;
   const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
   const isBonded = bond > 0n;
+  const freeAfterMs = isBonded
+    ? releaseTimeOf(facts.head(), until, facts.genesis.parameters)
+    : undefined;
   const signed = facts
     .head()
     .validatorState.signerCounts.find(({ publicKey }) =>
@@ -80,6 +87,7 @@ function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView
     ...(isBonded ? { owner: addressText(facts, owner) } : {}),
     rewardsTo: addressText(facts, owner),
     ...(isBonded && until !== NEVER ? { bondFreeAt: until + maxEvidenceAgeBlocks } : {}),
+    ...(freeAfterMs === undefined ? {} : { bondFreeAfterMs: freeAfterMs }),
   };
 }
 
@@ -104,7 +112,8 @@ const getValidators = defineMethod({
   handle(facts, { publicKey }) {
     const head = facts.head();
     const { members, setChanges } = head.validatorState;
-    const { validatorBond, minValidators, admissionKey } = facts.genesis.parameters;
+    const params = currentParams(facts);
+    const { validatorBond, minValidators, admissionKey } = params;
     const views = members.map((member) => memberView(facts, member));
     const epoch = Math.floor(head.height / EPOCH_BLOCKS);
     return {
@@ -116,7 +125,7 @@ const getValidators = defineMethod({
       minValidators,
       // Counts the next block's epoch, because a request sent now is checked against that one.
       setChanges: head.height % EPOCH_BLOCKS === 0 ? 0 : setChanges,
-      maxSetChanges: mostChanges(head.validatorState, facts.genesis.parameters),
+      maxSetChanges: mostChanges(head.validatorState, params),
       nextEpoch: (epoch + 1) * EPOCH_BLOCKS + 1,
       ...(admissionKey === undefined ? {} : { admissionKey: toHex(admissionKey) }),
     };
@@ -132,7 +141,8 @@ function finalBlock(facts: NodeFacts, at: Height): CertifiedBlock {
 /** The validators of a height, known for as long as evidence could convict them. */
 function setOf(facts: NodeFacts, at: Height): ValidatorSet {
   const head = facts.head();
-  const known = head.height - facts.genesis.parameters.maxEvidenceAgeBlocks;
+  const known =
+    oldestEvidenceHeight(head.validatorState, head.height + 1, facts.genesis.parameters) - 1;
   if (at <= known) throw notFound(`validators are known only for heights above ${known}`);
   return validatorsAt(head, at);
 }

@@ -26,7 +26,7 @@ export interface SignedPayment {
   readonly coin: OwnedCoin;
 }
 
-export type FeeRules = Pick<LedgerParams, "minFee" | "feePermille" | "dust">;
+export type FeeRules = Pick<LedgerParams, "rulesVersion" | "minFee" | "feePermille" | "dust">;
 
 /** The value that remains after the minimum fee. */
 export const afterFee = (value: Satoshi, rules: FeeRules): Satoshi =>

@@ -37,7 +37,12 @@ const Chain = z.object({
   blocks: z.int(),
   caughtUp: z.boolean(),
 });
-const Pool = z.object({ minFeeSatoshi: satoshi, feePermille: z.int(), dustSatoshi: satoshi });
+const Pool = z.object({
+  minFeeSatoshi: satoshi,
+  feePermille: z.int(),
+  dustSatoshi: satoshi,
+  rulesVersion: z.int().default(1),
+});
 const Unspent = listOf(
   z.object({ txid: hash, vout: z.int(), satoshi, spentByPending: z.boolean() }),
 );
@@ -64,7 +69,12 @@ export async function chainRules(url: string): Promise<ChainRules> {
     height: info.blocks,
     isCaughtUp: info.caughtUp,
     profile: info.profile,
-    rules: { minFee: pool.minFeeSatoshi, feePermille: pool.feePermille, dust: pool.dustSatoshi },
+    rules: {
+      rulesVersion: pool.rulesVersion,
+      minFee: pool.minFeeSatoshi,
+      feePermille: pool.feePermille,
+      dust: pool.dustSatoshi,
+    },
   };
 }
 

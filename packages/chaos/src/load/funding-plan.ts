@@ -1,8 +1,8 @@
-// Computes the number and size of a load's coins, and its maximum cost. The fee is a share of the amount, so coins are
+// Computes the number and size of a load's coins, and its maximum cost. Under rules version 1 the fee is a share of the amount, so coins are
 // as small as possible and come from the payer's smallest sufficient coin. Pure.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
-import { minimumFee } from "@timecoin/protocol/ledger/params";
+import { minimumFee, requiredFee } from "@timecoin/protocol/ledger/params";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Load } from "../plan/experiment.ts";
@@ -53,6 +53,9 @@ function coinFor(uses: number, rules: FeeRules): Satoshi {
   return value;
 }
 
+const splitFeeOf = (outputsSum: Satoshi, outputs: number, rules: FeeRules): Satoshi =>
+  requiredFee({ inputs: 1, outputs, outputsSum }, rules);
+
 const sum = (values: readonly Satoshi[]): Satoshi => values.reduce((a, b) => a + b, 0n);
 
 /** @param durationMs undefined if it is not known beforehand. */
@@ -69,16 +72,16 @@ export function planFunding(
   const parts = Array.from({ length: Math.ceil(coins / SPLIT) }, (_, index): Part => {
     const count = Math.min(SPLIT, coins - index * SPLIT);
     const value = coinValue * BigInt(count);
-    return { coins: count, value: value + minimumFee(value, rules) };
+    return { coins: count, value: value + splitFeeOf(value, count, rules) };
   });
   const inParts = sum(parts.map(({ value }) => value));
-  const needed = inParts + minimumFee(inParts, rules);
+  const needed = inParts + splitFeeOf(inParts, parts.length + 1, rules);
   const source = payerCoins
     .filter(({ value }) => value >= needed)
     .reduce<Coin | undefined>((a, b) => (a !== undefined && a.value <= b.value ? a : b), undefined);
   if (source === undefined)
     return fail("FUNDS_INSUFFICIENT", `the load needs one coin of ${formatTime(needed)} TIME`);
-  const left = source.value - inParts - minimumFee(source.value, rules);
+  const left = source.value - inParts - splitFeeOf(source.value, parts.length + 1, rules);
   const change = left >= rules.dust ? left : 0n;
   const parked = coinValue * BigInt(coins);
   // At worst each coin returns in a payment of its own.

@@ -10,10 +10,12 @@ import type {
   BlockHeader,
   Certificate,
   CertifiedBlock,
+  LatePrecommit,
   Transaction,
   TransactionBody,
   ValidatorSet,
 } from "../types/chain.ts";
+import { CodedError } from "../types/errors.ts";
 import { MAX_FRAME_BYTES, MAX_TX_BYTES } from "../types/limits.ts";
 import { certificateFromWire, certificateToWire } from "./certificate.ts";
 import { decodeSsz, safeInteger } from "./decode.ts";
@@ -32,7 +34,9 @@ import {
 /** @public `@timecoin/node/codec/chain` exports it. */
 export { bodyWithin } from "./transaction.ts";
 
-export type BlockWire = ValueOf<typeof BlockSchema>;
+export type BlockWire = ValueOf<typeof BlockSchema> & {
+  latePrecommits?: LatePrecommit[] | undefined;
+};
 
 export function blockToWire(block: Block): BlockWire {
   return {
@@ -40,17 +44,23 @@ export function blockToWire(block: Block): BlockWire {
     lastCommit: block.lastCommit === undefined ? null : certificateToWire(block.lastCommit),
     evidence: block.evidence.map(evidenceToWire),
     transactions: block.transactions as BlockWire["transactions"],
+    latePrecommits: block.latePrecommits && [...block.latePrecommits],
   };
 }
 
 export function blockFromWire(wire: BlockWire): Block {
   safeInteger(wire.header.height, "block height");
   safeInteger(wire.header.timestampMs, "block timestamp");
+  const { latePrecommits } = wire;
+  if (latePrecommits?.length === 0)
+    throw new CodedError("CODEC_MALFORMED", "block: an empty list of late precommits");
+  for (const { height } of latePrecommits ?? []) safeInteger(height, "height of a late precommit");
   return {
     header: wire.header,
     lastCommit: wire.lastCommit === null ? undefined : certificateFromWire(wire.lastCommit),
     evidence: wire.evidence.map(evidenceFromWire),
     transactions: wire.transactions,
+    ...(latePrecommits && { latePrecommits }),
   };
 }
 

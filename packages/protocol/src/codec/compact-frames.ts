@@ -76,7 +76,7 @@ export const PROPOSAL_CODECS: FrameCodecs<ProposalFrames> = {
     (wire) => ({ type: "proposal", proposal: proposalFromWire(wire) }),
   ),
   compactProposal: frameCodec(
-    { byte: 0x14, name: "compact proposal", maxBytes: 256 * 1024 },
+    { byte: 0x14, name: "compact proposal", maxBytes: 320 * 1024 },
     CompactProposalSchema,
     ({ proposal, witnessIds }) => ({
       proposal: proposalToWire(proposal),

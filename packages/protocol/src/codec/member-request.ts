@@ -1,4 +1,4 @@
-// Encodes and decodes a transaction's payload: one kind byte, then fixed-size SSZ, so a request has only one encoding.
+// Encodes and decodes a transaction's payload: one kind byte, then SSZ, so a request has only one encoding.
 // ledger/member-proofs.ts verifies its signatures.
 
 import { ContainerType } from "@chainsafe/ssz";
@@ -7,8 +7,16 @@ import { MAX_TX_PAYLOAD_BYTES } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import { TIERS, type Tier } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
-import { decodeSsz } from "./decode.ts";
-import { bytes20, bytes32, bytes64 } from "./schemas.ts";
+import { decodeSsz, safeInteger } from "./decode.ts";
+import { changeFromWire, changeToWire } from "./rules.ts";
+import {
+  BlockHeaderSchema,
+  bytes20,
+  bytes32,
+  bytes64,
+  RuleSettingsSchema,
+  uint32,
+} from "./schemas.ts";
 
 /** The kind byte also encodes the tier. */
 const REGISTER_KINDS: Readonly<Record<Tier, number>> = { Bronze: 1, Silver: 5, Gold: 6 };
@@ -33,6 +41,22 @@ const RotateSchema = new ContainerType({
   signature: bytes64,
   newSignature: bytes64,
 });
+const ApproveSchema = new ContainerType({
+  publicKey: bytes32,
+  signature: bytes64,
+  change: RuleSettingsSchema,
+});
+const ReportSchema = new ContainerType({
+  publicKey: bytes32,
+  header: BlockHeaderSchema,
+  round: uint32,
+  signature: bytes64,
+});
+
+const APPROVE_KIND = 7;
+
+/** Whether a payload claims to be an approval, valid or not. */
+export const isApproval = (payload: Uint8Array): boolean => payload[0] === APPROVE_KIND;
 
 export function encodeMemberRequest(request: MemberRequest): Uint8Array {
   switch (request.kind) {
@@ -47,6 +71,13 @@ export function encodeMemberRequest(request: MemberRequest): Uint8Array {
       return concatBytes(Uint8Array.of(3), ExitSchema.serialize(request));
     case "rotate":
       return concatBytes(Uint8Array.of(4), RotateSchema.serialize(request));
+    case "approve":
+      return concatBytes(
+        Uint8Array.of(APPROVE_KIND),
+        ApproveSchema.serialize({ ...request, change: changeToWire(request.change) }),
+      );
+    case "report":
+      return concatBytes(Uint8Array.of(8), ReportSchema.serialize(request));
   }
 }
 
@@ -65,6 +96,16 @@ export function decodeMemberRequest(payload: Uint8Array): MemberRequest {
       return { kind: "exit", ...decodeSsz(ExitSchema, body, "exit", MAX_TX_PAYLOAD_BYTES) };
     case 4:
       return { kind: "rotate", ...decodeSsz(RotateSchema, body, "rotate", MAX_TX_PAYLOAD_BYTES) };
+    case APPROVE_KIND: {
+      const wire = decodeSsz(ApproveSchema, body, "approve", MAX_TX_PAYLOAD_BYTES);
+      return { kind: "approve", ...wire, change: changeFromWire(wire.change) };
+    }
+    case 8: {
+      const wire = decodeSsz(ReportSchema, body, "report", MAX_TX_PAYLOAD_BYTES);
+      safeInteger(wire.header.height, "reported height");
+      safeInteger(wire.header.timestampMs, "reported time");
+      return { kind: "report", ...wire };
+    }
     default:
       throw new CodedError("CODEC_MALFORMED", `request: kind ${payload[0]} does not exist`);
   }

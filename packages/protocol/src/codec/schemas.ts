@@ -17,8 +17,10 @@ import {
 } from "@chainsafe/ssz";
 import type { Transaction } from "../types/chain.ts";
 import {
+  HORIZON_CHECKPOINTS,
   MAX_BLOCK_EVIDENCE,
   MAX_BLOCK_TXS,
+  MAX_LATE_PRECOMMITS,
   MAX_MEMBERS,
   MAX_SIGNER_COUNTS,
   MAX_TX_INPUTS,
@@ -27,6 +29,7 @@ import {
   MAX_VALIDATORS,
   RECENT_BLOCKS,
 } from "../types/limits.ts";
+import { ExtendedContainerType } from "./extended-container.ts";
 import { ParsedTransaction } from "./transaction.ts";
 
 export const uint8 = new UintNumberType(1);
@@ -160,12 +163,23 @@ export const EvidenceSchema = new ContainerType({
   second: SignedStatementSchema,
 });
 
-export const BlockSchema = new ContainerType({
-  header: BlockHeaderSchema,
-  lastCommit: new OptionalType(CertificateSchema),
-  evidence: new ListCompositeType(EvidenceSchema, MAX_BLOCK_EVIDENCE),
-  transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
+export const LatePrecommitSchema = new ContainerType({
+  height: uint64,
+  round: uint32,
+  validatorIndex: uint16,
+  signature: bytes64,
 });
+
+export const BlockSchema = new ExtendedContainerType(
+  {
+    header: BlockHeaderSchema,
+    lastCommit: new OptionalType(CertificateSchema),
+    evidence: new ListCompositeType(EvidenceSchema, MAX_BLOCK_EVIDENCE),
+    transactions: new TransactionListType(MAX_BLOCK_TXS, "shared"),
+  },
+  "latePrecommits",
+  new ListCompositeType(LatePrecommitSchema, MAX_LATE_PRECOMMITS),
+);
 
 export const CertifiedBlockSchema = new ContainerType({
   block: BlockSchema,
@@ -240,36 +254,73 @@ export const PayoutSchema = new ContainerType({
 
 export const ValidatorSetSchema = new ListCompositeType(ValidatorSchema, MAX_VALIDATORS);
 
-/** The state of the validators: in the head record, in snapshots, and under the state root. */
-export const ValidatorStateSchema = new ContainerType({
-  members: new ListCompositeType(
-    new ContainerType({
-      validator: ValidatorSchema,
-      from: uint64,
-      until: uint64,
-      leadsFrom: uint64,
-      convictedAt: uint64,
-      bond: uint64Big,
-      owner: bytes20,
-      formerKey: bytes32,
-      formerUntil: uint64,
-    }),
-    MAX_MEMBERS,
+/** `height`: the activation height of a change, or the first block under the active rules. */
+export const RuleSettingsSchema = new ContainerType({
+  version: uint16,
+  height: uint64,
+  parameters: new ListCompositeType(new ContainerType({ number: uint8, value: uint64Big }), 64),
+  admissionKey: new OptionalType(bytes32),
+});
+
+const HorizonSchema = new ContainerType({
+  height: uint64,
+  checkpoints: new ListCompositeType(
+    new ContainerType({ height: uint64, timestampMs: uint64, blockHash: bytes32 }),
+    HORIZON_CHECKPOINTS,
   ),
-  setChanges: uint16,
-  recentBlocks: new ListCompositeType(bytes32, RECENT_BLOCKS),
-  lastLeaders: new ListBasicType(uint16, MAX_VALIDATORS),
-  failedSlots: new ListCompositeType(
-    new ContainerType({ publicKey: bytes32, failures: uint8, skippedThrough: uint64 }),
+});
+
+export const RuleStateSchema = new ContainerType({
+  active: RuleSettingsSchema,
+  scheduled: new OptionalType(RuleSettingsSchema),
+  approvals: new ListCompositeType(
+    new ContainerType({ publicKey: bytes32, expiresAtMs: uint64, change: RuleSettingsSchema }),
     MAX_VALIDATORS,
   ),
-  signerCounts: new ListCompositeType(
-    new ContainerType({ publicKey: bytes32, blocks: uint32, lastHeight: uint64 }),
-    MAX_SIGNER_COUNTS,
+  evidenceHorizon: HorizonSchema,
+  silenceHorizon: HorizonSchema,
+  readyHorizon: HorizonSchema,
+  uncounted: new ListCompositeType(
+    new ContainerType({ height: uint64, missing: new BitListType(MAX_VALIDATORS) }),
+    RECENT_BLOCKS,
   ),
-  epochSeed: bytes32,
-  nextEpochSeed: bytes32,
+  rewardOutputs: new ListCompositeType(OutPointSchema, MAX_MEMBERS),
 });
+
+/** The state of the validators: in the head record, in snapshots, and under the state root. */
+export const ValidatorStateSchema = new ExtendedContainerType(
+  {
+    members: new ListCompositeType(
+      new ContainerType({
+        validator: ValidatorSchema,
+        from: uint64,
+        until: uint64,
+        leadsFrom: uint64,
+        convictedAt: uint64,
+        bond: uint64Big,
+        owner: bytes20,
+        formerKey: bytes32,
+        formerUntil: uint64,
+      }),
+      MAX_MEMBERS,
+    ),
+    setChanges: uint16,
+    recentBlocks: new ListCompositeType(bytes32, RECENT_BLOCKS),
+    lastLeaders: new ListBasicType(uint16, MAX_VALIDATORS),
+    failedSlots: new ListCompositeType(
+      new ContainerType({ publicKey: bytes32, failures: uint8, skippedThrough: uint64 }),
+      MAX_VALIDATORS,
+    ),
+    signerCounts: new ListCompositeType(
+      new ContainerType({ publicKey: bytes32, blocks: uint32, lastHeight: uint64 }),
+      MAX_SIGNER_COUNTS,
+    ),
+    epochSeed: bytes32,
+    nextEpochSeed: bytes32,
+  },
+  "rules",
+  RuleStateSchema,
+);
 
 export const HeightReportBodySchema = new ContainerType({
   height: uint64,

@@ -6,9 +6,11 @@ import { type OutPoint, PRECOMMIT, PREVOTE } from "../types/chain.ts";
 import type { HeightReport, Proposal, Vote } from "../types/consensus.ts";
 import type { Evidence, SignedStatement } from "../types/evidence.ts";
 import type { RegisterRequest, RotateRequest } from "../types/member-request.ts";
+import type { RuleChange } from "../types/rules.ts";
 import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { concatBytes } from "./bytes.ts";
 import { DOMAINS } from "./domains.ts";
+import { encodeRuleChange } from "./rules.ts";
 import {
   HeightReportBodySchema,
   OutPointSchema,
@@ -119,3 +121,16 @@ export const rotateSignBytes = (
   { publicKey, newKey }: Pick<RotateRequest, "publicKey" | "newKey">,
 ): Uint8Array =>
   concatBytes(DOMAINS.rotate, genesisHash, OutPointSchema.serialize(firstInput), publicKey, newKey);
+
+/** Bytes that a validator signs to approve a change of the rules: domain ‖ genesis hash ‖ first input ‖ SSZ{change}. */
+export const approveSignBytes = (
+  genesisHash: Uint8Array,
+  firstInput: OutPoint,
+  change: RuleChange,
+): Uint8Array =>
+  concatBytes(
+    DOMAINS.approve,
+    genesisHash,
+    OutPointSchema.serialize(firstInput),
+    encodeRuleChange(change),
+  );

@@ -1,7 +1,7 @@
 // Encodes and decodes the validator state, identically for the store, snapshots and the state root. The three current
 // sets are not encoded: they are derived from the members.
 
-import { ByteListType, ContainerType, type ValueOf } from "@chainsafe/ssz";
+import { ByteListType, type ValueOf } from "@chainsafe/ssz";
 import type { Height } from "../types/chain.ts";
 import { CodedError } from "../types/errors.ts";
 import { presentSetsOf } from "../types/member-sets.ts";
@@ -9,9 +9,13 @@ import { oncePer } from "../types/once-per.ts";
 import type { Member, ValidatorState } from "../types/validator-state.ts";
 import { isZero, ZERO_HASH } from "./bytes.ts";
 import { safeInteger } from "./decode.ts";
-import { ValidatorStateSchema } from "./schemas.ts";
+import { ExtendedContainerType } from "./extended-container.ts";
+import { type RuleStateWire, ruleStateFromWire, ruleStateToWire } from "./rules.ts";
+import { RuleStateSchema, ValidatorStateSchema } from "./schemas.ts";
 
-type ValidatorStateWire = ValueOf<typeof ValidatorStateSchema>;
+type ValidatorStateWire = ValueOf<typeof ValidatorStateSchema> & {
+  rules?: RuleStateWire | undefined;
+};
 type MemberWire = ValidatorStateWire["members"][number];
 
 /** Zeros, which are not a valid key, mean that the member has no former key. */
@@ -45,24 +49,37 @@ function wireWith<Members>(state: ValidatorState, members: Members) {
     signerCounts: [...signerCounts],
     epochSeed,
     nextEpochSeed,
+    rules: state.rules && ruleStateToWire(state.rules),
   };
 }
 
 /** The state after block `height`. @throws CodedError CODEC_MALFORMED if a height is not a safe integer. */
-export function validatorStateFromWire(wire: ValidatorStateWire, height: Height): ValidatorState {
+export function validatorStateFromWire(
+  { rules, ...wire }: ValidatorStateWire,
+  height: Height,
+): ValidatorState {
   const members = wire.members.map(memberFromWire);
   for (const { skippedThrough } of wire.failedSlots)
     safeInteger(skippedThrough, "height of a skip");
   for (const { lastHeight } of wire.signerCounts) safeInteger(lastHeight, "height of a signature");
-  return { ...wire, members, ...presentSetsOf(members, height) };
+  return {
+    ...wire,
+    members,
+    ...presentSetsOf(members, height),
+    ...(rules && { rules: ruleStateFromWire(rules) }),
+  };
 }
 
 const MembersSchema = ValidatorStateSchema.fields.members;
 /** The same bytes as ValidatorStateSchema, from members that are encoded already. */
-const WithEncodedMembers = new ContainerType({
-  ...ValidatorStateSchema.fields,
-  members: new ByteListType(MembersSchema.maxSize),
-});
+const WithEncodedMembers = new ExtendedContainerType(
+  {
+    ...ValidatorStateSchema.fields,
+    members: new ByteListType(MembersSchema.maxSize),
+  },
+  "rules",
+  RuleStateSchema,
+);
 
 /** The members are the largest part of the state, and rarely change. */
 const encodeMembers = oncePer((members: readonly Member[]) =>

@@ -11,13 +11,15 @@ import { DOMAINS } from "../codec/domains.ts";
 import { encodeEvidence } from "../codec/evidence.ts";
 import { toHex } from "../codec/hex.ts";
 import { outPointKey } from "../codec/out-point.ts";
-import { PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
+import { encodeRuleChange } from "../codec/rules.ts";
+import { LatePrecommitSchema, PayoutSchema, TransactionSchema } from "../codec/schemas.ts";
 import { bodyWithin, ParsedTransaction } from "../codec/transaction.ts";
 import { encodeValidatorState } from "../codec/validator-state.ts";
 import type {
   BlockHeader,
   Certificate,
   CertifiedBlock,
+  LatePrecommit,
   Transaction,
   TransactionBody,
   TransactionIds,
@@ -26,6 +28,7 @@ import type {
 import type { Evidence } from "../types/evidence.ts";
 import type { StoredBlock, Utxo } from "../types/ledger.ts";
 import { oncePer } from "../types/once-per.ts";
+import type { RuleChange } from "../types/rules.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { sha256 } from "./hash.ts";
 import { pooledEncoding } from "./pooled-bytes.ts";
@@ -82,6 +85,15 @@ export const certificateHashOf = (certificate: Certificate): Uint8Array =>
 /** The leaf of header.evidenceRoot. 32 bytes. */
 export const evidenceIdOf = (evidence: Evidence): Uint8Array =>
   sha256(DOMAINS.evidence, encodeEvidence(evidence));
+
+/** A further leaf of header.evidenceRoot. 32 bytes. */
+export const latePrecommitIdOf = (precommit: LatePrecommit): Uint8Array =>
+  sha256(DOMAINS.latePrecommit, LatePrecommitSchema.serialize(precommit));
+
+/** The name of a proposal. 32 bytes. */
+export const changeIdOf = oncePer(
+  (change: RuleChange): Uint8Array => sha256(DOMAINS.ruleChange, encodeRuleChange(change)),
+);
 
 /** What header.validatorsHash holds. 32 bytes. */
 export const validatorsHashOf = oncePer(

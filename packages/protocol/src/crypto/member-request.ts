@@ -1,8 +1,9 @@
-// Builds and signs the payloads of validator requests: register, ready, exit and rotate.
+// Builds and signs the payloads of validator requests: register, ready, exit, rotate and approve.
 
 import { encodeMemberRequest } from "../codec/member-request.ts";
 import {
   admissionSignBytes,
+  approveSignBytes,
   exitSignBytes,
   readySignBytes,
   registerSignBytes,
@@ -10,6 +11,7 @@ import {
 } from "../codec/sign-bytes.ts";
 import type { OutPoint } from "../types/chain.ts";
 import type { RegisterRequest } from "../types/member-request.ts";
+import type { RuleChange } from "../types/rules.ts";
 import type { Tier } from "../types/tiers.ts";
 import type { SigningKey } from "./keys.ts";
 
@@ -89,4 +91,14 @@ export function rotatePayload(
     signature: old.sign(signBytes),
     newSignature: next.sign(signBytes),
   });
+}
+
+/** The payload that approves a change of the rules. */
+export function approvePayload(
+  { publicKey, sign }: Signer,
+  change: RuleChange,
+  { genesisHash, firstInput }: Pick<Registration, "genesisHash" | "firstInput">,
+): Uint8Array {
+  const signature = sign(approveSignBytes(genesisHash, firstInput, change));
+  return encodeMemberRequest({ kind: "approve", publicKey, change, signature });
 }

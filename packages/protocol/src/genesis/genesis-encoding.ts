@@ -13,6 +13,7 @@ import {
   uint64,
   uint64Big,
 } from "../codec/schemas.ts";
+import { evidenceAgeMsOf } from "../ledger/horizons.ts";
 import { MAX_ALLOCATIONS, MAX_CHAIN_ID_BYTES, MAX_VALIDATORS } from "../types/limits.ts";
 import { BONDS_OF_TIER } from "../types/tiers.ts";
 import { MAX_NAME_BYTES } from "./genesis-file.ts";
@@ -21,6 +22,8 @@ import type { Genesis, GenesisProfile } from "./types.ts";
 const GENESIS_VERSION = 4;
 /** Used only if a validator is above Bronze, so that every other genesis keeps its hash. */
 const TIERED_VERSION = 5;
+/** For chains that begin with rules version 2 or later. */
+const VERSIONED_VERSION = 6;
 
 const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
   Mainnet: 1,
@@ -77,6 +80,12 @@ const TieredSchema = new ContainerType({
   bonds: new ByteListType(MAX_VALIDATORS),
 });
 
+const VersionedSchema = new ContainerType({
+  ...TieredSchema.fields,
+  rulesVersion: uint16,
+  maxEvidenceAgeMs: uint64,
+});
+
 export function encodeGenesis(genesis: Genesis): Uint8Array {
   const text = new TextEncoder();
   const fields = {
@@ -99,6 +108,11 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
     allocations: [...genesis.allocations],
   };
   const bonds = Uint8Array.from(genesis.validators, ({ tier = "Bronze" }) => BONDS_OF_TIER[tier]);
+  const { rulesVersion = 1 } = genesis.parameters;
+  if (rulesVersion >= 2) {
+    const added = { bonds, rulesVersion, maxEvidenceAgeMs: evidenceAgeMsOf(genesis.parameters) };
+    return VersionedSchema.serialize({ version: VERSIONED_VERSION, ...fields, ...added });
+  }
   return bonds.some((count) => count > 1)
     ? TieredSchema.serialize({ version: TIERED_VERSION, ...fields, bonds })
     : GenesisSchema.serialize({ version: GENESIS_VERSION, ...fields });

@@ -12,7 +12,9 @@ import {
   MAX_TX_BYTES,
   MAX_VALIDATORS,
   MIN_EVIDENCE_AGE_BLOCKS,
+  MIN_SILENT_BLOCKS,
 } from "../types/limits.ts";
+import { NEWEST_RULES } from "../types/rules.ts";
 import { TIERS } from "../types/tiers.ts";
 
 export const MAX_NAME_BYTES = 63;
@@ -39,12 +41,12 @@ const satoshi = z
   .transform((value) => BigInt(value))
   .refine((value) => value <= MAX_SATOSHI, "is above 64 bits");
 
-/** Long enough that a restart or a short repair does not remove a validator. */
-const MIN_SILENT_BLOCKS = 100;
+const YEAR_MS = 365 * 86_400_000;
 
 const milliseconds = z.int().min(1).max(MAX_GENESIS_DURATION_MS);
 
 const ParametersSchema = z.strictObject({
+  rulesVersion: z.int().min(0).max(NEWEST_RULES).optional(),
   minBlockMs: milliseconds.optional(),
   emptyBlockIntervalMs: milliseconds.default(1_000),
   maxBlockBytes: z.int().min(MAX_TX_BYTES).max(MAX_BLOCK_BYTES).default(MAX_BLOCK_BYTES),
@@ -53,6 +55,7 @@ const ParametersSchema = z.strictObject({
   feePermille: z.int().min(0).max(1_000).default(1),
   dust: satoshi.default(546n),
   maxEvidenceAgeBlocks: z.int().min(MIN_EVIDENCE_AGE_BLOCKS).max(100_000_000).default(120_960),
+  maxEvidenceAgeMs: z.int().min(1).max(YEAR_MS).optional(),
   validatorBond: satoshi.default(1_000n * SATOSHI_PER_TIME),
   minValidators: z.int().min(1).max(MAX_VALIDATORS).default(4),
   setChangesPerEpoch: z.int().min(1).max(MAX_VALIDATORS).default(1),

@@ -6,6 +6,7 @@ import type { LedgerParams } from "../ledger/params.ts";
 import { stateRootOf, utxoElement } from "../ledger/state-root.ts";
 import { genesisValidatorState } from "../ledger/validator-state.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
+import { firstRuleState } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import type { Member } from "../types/validator-state.ts";
 import type { Genesis } from "./types.ts";
@@ -46,7 +47,12 @@ export function genesisState(genesis: Genesis, genesisHash: Uint8Array): Genesis
   for (const utxo of utxos) accumulator.add(utxoElement(utxo));
   const supply = utxos.reduce((sum, { value }) => sum + value, 0n);
   const founders = genesisValidatorState(validatorSetOf(genesis), genesisHash);
-  const validatorState = { ...founders, members: withBonds(founders.members, genesis) };
+  const { rulesVersion = 1 } = genesis.parameters;
+  const validatorState = {
+    ...founders,
+    members: withBonds(founders.members, genesis),
+    ...(rulesVersion === 1 ? {} : { rules: firstRuleState(rulesVersion) }),
+  };
   const coins = { feePot: 0n, supply };
   const head: ChainHead = {
     height: 0,

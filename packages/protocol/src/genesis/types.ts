@@ -6,12 +6,10 @@ import type { Tier } from "../types/tiers.ts";
 
 export type GenesisProfile = "Mainnet" | "Testnet" | "Devnet";
 
-/** The same on every node, for the life of the network. */
+/** The same on every node. A vote can replace some of them: see paramsAfter(). */
 export interface GenesisParameters extends Omit<LedgerParams, "genesisHash" | "genesisTimeMs"> {
   /** Minimum time between blocks while transactions are pending. */
   readonly minBlockMs: number;
-  /** Time between blocks while no transaction is pending. */
-  readonly emptyBlockIntervalMs: number;
   readonly precisionMs: number;
   readonly messageDelayMs: number;
   readonly faultInjection: boolean;

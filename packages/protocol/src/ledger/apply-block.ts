@@ -11,19 +11,21 @@ import type { BlockCommit, ChainHead } from "../types/ledger.ts";
 import { BlockMembers } from "./block-members.ts";
 import { type BlockEffects, BlockState } from "./block-state.ts";
 import { type BlockErrorCode, checkHeader } from "./check-header.ts";
+import { endBlock } from "./end-block.ts";
 import { convict, evidenceRootOf } from "./evidence.ts";
+import { refuseLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
-import { type RewardedBlock, rewardsOf } from "./rewards.ts";
+import type { RewardedBlock } from "./rewards.ts";
 import type { UtxoView } from "./utxo-view.ts";
 import {
   checkSpend,
   type IdentifiedTx,
   identify,
   type PricedTx,
+  rulesAfter,
   type TxRules,
   verifyWitnesses,
 } from "./validate-transaction.ts";
-import { validatorStateAfter } from "./validator-state.ts";
 
 /** A commit without its certificate, plus witness ids and fees. */
 export interface AppliedBlock extends Omit<BlockCommit, "certified"> {
@@ -44,9 +46,10 @@ export interface BlockOnHead {
 /** Validates `block` as the successor of `head`, and returns its changes. */
 export function applyBlock(
   { view, head, block }: BlockOnHead,
-  rules: TxRules,
+  genesisRules: TxRules,
 ): Result<AppliedBlock, BlockErrorCode> {
-  const { header, transactions } = block;
+  const rules = rulesAfter(head, genesisRules);
+  const { header, transactions, lastCommit, latePrecommits } = block;
   const headerCheck = checkHeader(block, head);
   if (!headerCheck.ok) return headerCheck;
   const maxTxs = rules.params.maxBlockTxs;
@@ -73,7 +76,7 @@ export function applyBlock(
   const applied = applyTransactions(identified, { state, members }, rules);
   if (!applied.ok) return applied;
   const { timestampMs, proposer } = header;
-  const onHead = { head, lastCommit: block.lastCommit, timestampMs, proposer };
+  const onHead = { head, lastCommit, latePrecommits, timestampMs, proposer };
   const effects = effectsOf(onHead, { state, members }, params);
   return equalBytes(header.stateRoot, effects.stateRoot)
     ? ok(appliedBlock(header, identified, effects))
@@ -84,13 +87,16 @@ export function applyBlock(
 }
 
 function checkEvidence(
-  { header, evidence }: Block,
-  { validatorState }: ChainHead,
+  { header, evidence, latePrecommits = [] }: Block,
+  head: ChainHead,
   rules: TxRules,
 ): Result<readonly Validator[], BlockErrorCode> {
-  return equalBytes(header.evidenceRoot, evidenceRootOf(evidence))
-    ? convict(evidence, { height: header.height, state: validatorState, rules })
-    : fail("BLOCK_EVIDENCE", "its evidence is not that of its root");
+  if (!equalBytes(header.evidenceRoot, evidenceRootOf(evidence, latePrecommits)))
+    return fail("BLOCK_EVIDENCE", "its evidence is not that of its root");
+  const refusal = refuseLatePrecommits(head, latePrecommits, rules);
+  return refusal === undefined
+    ? convict(evidence, { height: header.height, state: head.validatorState, rules })
+    : fail("BLOCK_LAST_COMMIT", refusal);
 }
 
 /** The block's effects, once its transactions are applied. */
@@ -99,17 +105,8 @@ export function effectsOf(
   { state, members }: { readonly state: BlockState; readonly members: BlockMembers },
   params: LedgerParams,
 ): BlockEffects {
-  const { head, lastCommit } = block;
-  const after = members.after();
-  const rewards = rewardsOf(block, after.members, params);
-  const validatorState = validatorStateAfter(head.validatorState, {
-    ...after,
-    height: head.height + 1,
-    parentHash: head.blockHash,
-    lastCommitRound: lastCommit?.round,
-    signerCounts: rewards.signerCounts,
-  });
-  return state.effects(head, validatorState, { ...after, ...rewards });
+  const { validatorState, paid } = endBlock(block, { view: state, after: members.after() }, params);
+  return state.effects(block.head, validatorState, paid);
 }
 
 /**

@@ -1,29 +1,36 @@
 // How one block changes the members (docs/adr/0032 and 0037, docs/reference/protocol.md#membership). Evidence is
 // applied first, then the removal of a silent validator. Each request is checked against the result: a join does not
 // free capacity for an exit, nor an exit for a join, and a key has at most one request per block. So transaction order
-// does not matter. Last, members that evidence can no longer convict leave the registry. applyBlock and buildBlock
+// does not matter, except that a report convicts at once. Last, members that evidence can no longer convict leave the registry. applyBlock and buildBlock
 // share this class, so they cannot disagree.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { DOMAINS } from "../codec/domains.ts";
 import { toHex } from "../codec/hex.ts";
 import { sha256 } from "../crypto/hash.ts";
+import { keyHashOf } from "../crypto/pure-keys.ts";
 import type { HashHex, Height, OutPoint, Satoshi, TxOutput, Validator } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_MEMBERS, MAX_VALIDATORS } from "../types/limits.ts";
 import type {
+  ApproveRequest,
   ExitRequest,
   MemberRequest,
   ReadyRequest,
   RegisterRequest,
+  ReportRequest,
   RotateRequest,
 } from "../types/member-request.ts";
 import { isMemberAt, keysOf, membersAt } from "../types/member-sets.ts";
+import { rulesVersionOf } from "../types/rules.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { beginsEpoch, leadsFrom } from "./epochs.ts";
-import type { LedgerParams } from "./params.ts";
+import { whyNotFalse } from "./false-header.ts";
+import { oldestEvidenceHeight } from "./horizons.ts";
+import { type LedgerParams, paramsAfter } from "./params.ts";
+import { refuseApproval } from "./rule-changes.ts";
 import type { UtxoView } from "./utxo-view.ts";
 
 /** A conviction burns the bond divided by this. */
@@ -55,26 +62,35 @@ export interface MembersAfter {
   /** Bonds returned to their owners. */
   readonly released: readonly TxOutput[];
   readonly burned: Satoshi;
+  /** The block's votes on the rules. */
+  readonly approved: readonly ApproveRequest[];
 }
 
 export class BlockMembers {
   readonly #options: BlockMembersOptions;
   readonly #height: Height;
+  readonly #version: number;
   /** The size of the set two heights ahead, after evidence is applied. */
   readonly #staying: number;
   readonly #asked = new Set<HashHex>();
+  readonly #approved: ApproveRequest[] = [];
   #members: readonly Member[];
   #burned: Satoshi = 0n;
   #joins = 0;
   #exits = 0;
+  /** Validators that reports have removed from the set. */
+  #reported = 0;
 
   constructor(options: BlockMembersOptions) {
     const { head, culprits } = options;
     const { members, nextValidators } = head.validatorState;
-    this.#options = options;
+    this.#options = { ...options, params: paramsAfter(head.validatorState, options.params) };
+    this.#version = rulesVersionOf(head.validatorState);
     this.#height = head.height + 1;
     this.#members = members;
-    for (const culprit of culprits) this.#convict(culprit);
+    if (head.validatorState.rules?.active.since === this.#height)
+      for (const member of members) this.#moveOwner(member);
+    for (const { publicKey } of culprits) this.#convict(this.#memberOf(publicKey));
     this.#removeSilent();
     this.#staying =
       this.#members === members
@@ -85,6 +101,10 @@ export class BlockMembers {
   /** Applies a request, or returns why this block cannot. Its signatures are verified elsewhere. */
   take(request: MemberRequest): Verdict {
     const { publicKey } = request;
+    if (this.#version === 0 && request.kind !== "approve")
+      return refused("rules version 0 has a fixed set of validators: vote for version 2 first");
+    // Not the key's own request, so the key cannot keep it out with one.
+    if (request.kind === "report") return this.#report(request);
     if (this.#asked.has(toHex(publicKey)))
       return refused("the block holds another request of this key");
     const verdict = this.#judge(request);
@@ -95,8 +115,10 @@ export class BlockMembers {
   }
 
   after(): MembersAfter {
-    const isPast = (until: Height): boolean =>
-      until + this.#options.params.maxEvidenceAgeBlocks <= this.#height;
+    const { head, params } = this.#options;
+    const oldest = oldestEvidenceHeight(head.validatorState, this.#height, params);
+    // Version 0 remembers every ejected validator.
+    const isPast = (until: Height): boolean => this.#version > 0 && until <= oldest;
     const gone = this.#members.filter(({ until }) => isPast(until));
     const isChanged = ({ until, former }: Member): boolean =>
       !isPast(until) && former !== undefined && isPast(former.until);
@@ -123,10 +145,11 @@ export class BlockMembers {
         .filter(({ bond }) => bond > 0n)
         .map(({ bond, owner }) => ({ value: bond, address: owner })),
       burned: this.#burned,
+      approved: this.#approved,
     };
   }
 
-  #judge(request: MemberRequest): Verdict {
+  #judge(request: Exclude<MemberRequest, ReportRequest>): Verdict {
     switch (request.kind) {
       case "register":
         return this.#register(request);
@@ -136,6 +159,8 @@ export class BlockMembers {
         return this.#exit(request);
       case "rotate":
         return this.#rotate(request);
+      case "approve":
+        return this.#approve(request);
     }
   }
 
@@ -163,8 +188,14 @@ export class BlockMembers {
     if (member === undefined) return refused("its key is not registered");
     if (member.from !== NEVER || member.until !== NEVER)
       return refused("its key was ready before, or has left");
-    if (![parentHash, ...validatorState.recentBlocks].some((one) => equalBytes(one, blockHash)))
-      return refused("it names none of the last 20 blocks");
+    const checkpoints = validatorState.rules?.readyHorizon.checkpoints ?? [];
+    const recent = [parentHash, ...validatorState.recentBlocks];
+    if (
+      ![...recent, ...checkpoints.map((one) => one.blockHash)].some((one) =>
+        equalBytes(one, blockHash),
+      )
+    )
+      return refused("it names none of the last 20 blocks, and no recent checkpoint");
     if (this.#staying + this.#joins >= MAX_VALIDATORS)
       return refused(`there are ${MAX_VALIDATORS} validators, the most that there may be`);
     if (this.#setChanges >= this.#mostChanges) return this.#tooMany();
@@ -179,7 +210,7 @@ export class BlockMembers {
     if (member.until !== NEVER) return refused("its validator leaves already, or has left");
     if (member.from !== NEVER) {
       const { minValidators } = this.#options.params;
-      const left = this.#staying - this.#exits - 1;
+      const left = this.#staying - this.#exits - this.#reported - 1;
       if (left < minValidators)
         return refused(`${left} validators would be left, fewer than ${minValidators}`);
       if (this.#setChanges >= this.#mostChanges) return this.#tooMany();
@@ -203,7 +234,46 @@ export class BlockMembers {
       former: { publicKey, until: this.#height + 2 },
       leadsFrom: leadsFrom(this.#height),
     });
+    this.#moveOwner(this.#memberOf(newKey));
     this.#members = this.#members.toSorted(byKey);
+    return ok(undefined);
+  }
+
+  /**
+   * From version 2 on, rewards and bond never go to a replaced key: an owner that is its address follows the key. A
+   * founder without a bond has never named an owner, so it follows even if the state has forgotten that key.
+   */
+  #moveOwner(member: Member | undefined): void {
+    if (member === undefined || this.#version < 2) return;
+    const { from, bond, former, owner, validator } = member;
+    const isUnnamed = from === 0 && bond === 0n && this.#options.params.validatorBond > 0n;
+    if (isUnnamed || (former !== undefined && equalBytes(owner, keyHashOf(former.publicKey))))
+      this.#replace(member, { owner: keyHashOf(validator.publicKey) });
+  }
+
+  #approve(request: ApproveRequest): Verdict {
+    const refusal = refuseApproval(request, this.#options.head, this.#options.params);
+    if (refusal !== undefined) return refused(refusal);
+    this.#approved.push(request);
+    return ok(undefined);
+  }
+
+  #report({ publicKey, header }: ReportRequest): Verdict {
+    if (this.#version < 2) return refused("a report needs rules version 2");
+    const member = this.#members.find((one) =>
+      keysOf(one).some((key) => equalBytes(key, publicKey)),
+    );
+    if (member === undefined) return refused("its key is no validator's, or its bond is released");
+    if (member.convictedAt > 0) return refused("its validator is convicted already");
+    const doubt = whyNotFalse(header, this.#options.head, this.#options.params);
+    if (doubt !== undefined) return refused(doubt);
+    // One that this block has made ready is not counted in #staying.
+    if (isMemberAt(member, this.#height + 2) && member.from < this.#height + 2) {
+      if (this.#staying - this.#exits - this.#reported <= 1)
+        return refused("it would leave no validator");
+      this.#reported++;
+    }
+    this.#convict(member);
     return ok(undefined);
   }
 
@@ -221,8 +291,7 @@ export class BlockMembers {
     return refused(`the set has changed ${this.#mostChanges} times in this epoch, the most it may`);
   }
 
-  #convict({ publicKey }: Validator): void {
-    const member = this.#memberOf(publicKey);
+  #convict(member: Member | undefined): void {
     if (member === undefined) return;
     const burned = member.bond / BURNED_PART;
     this.#burned += burned;
@@ -239,7 +308,8 @@ export class BlockMembers {
     if (params.maxSilentBlocks === 0 || !beginsEpoch(this.#height)) return;
     const voting = this.#members.filter((member) => isMemberAt(member, this.#height + 2));
     if (voting.length <= params.minValidators) return;
-    const { signerCounts } = head.validatorState;
+    const { signerCounts, rules } = head.validatorState;
+    const horizon = this.#version < 2 ? Infinity : (rules?.silenceHorizon.height ?? 0);
     const lastSeen = (member: Member): Height => {
       const isOf = (signer: Uint8Array) => keysOf(member).some((key) => equalBytes(key, signer));
       const own = signerCounts.filter(({ publicKey }) => isOf(publicKey));
@@ -247,7 +317,7 @@ export class BlockMembers {
     };
     const silent = voting
       .map((member) => ({ member, since: lastSeen(member) }))
-      .filter(({ since }) => this.#height - since > params.maxSilentBlocks)
+      .filter(({ since }) => this.#height - since > params.maxSilentBlocks && since < horizon)
       // The sort is stable, so ties stay ordered by key.
       .sort((a, b) => a.since - b.since);
     if (silent[0] !== undefined) this.#replace(silent[0].member, { until: this.#height + 2 });

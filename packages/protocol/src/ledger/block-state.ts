@@ -8,7 +8,7 @@ import { invariant } from "../types/errors.ts";
 import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
 import { bondsOf, type MembersAfter } from "./block-members.ts";
-import { payoutsAt, type Rewards } from "./rewards.ts";
+import { type MergedRewards, payoutsAt, type Rewards } from "./rewards.ts";
 import { accumulate, stateRootOf } from "./state-root.ts";
 import { outPointKey, outputsOf, type UtxoView } from "./utxo-view.ts";
 import type { PricedTx } from "./validate-transaction.ts";
@@ -22,7 +22,8 @@ export interface BlockEffects
 
 /** What a block pays out besides its transactions, and where it comes from. */
 export type PaidOut = Pick<MembersAfter, "marks" | "released" | "burned"> &
-  Pick<Rewards, "payouts" | "minted" | "fromPot">;
+  Pick<Rewards, "payouts" | "minted" | "fromPot"> &
+  Pick<MergedRewards, "merged">;
 
 export class BlockState implements UtxoView {
   readonly #view: UtxoView;
@@ -70,7 +71,7 @@ export class BlockState implements UtxoView {
     const own = [...marks, ...payoutsAt(this.#height, [...released, ...payouts])];
     for (const utxo of own) this.#created.set(outPointKey(utxo.outPoint), utxo);
     const created = [...this.#created.values()];
-    const spent = [...this.#spent.values()];
+    const spent = [...this.#spent.values(), ...paid.merged];
     const accumulator = LtHash.fromBytes(parent.utxoAccumulator);
     accumulate(accumulator, { created, spent });
     const feePot = parent.feePot - fromPot + this.#fees;

@@ -4,18 +4,31 @@
 import { ZERO_HASH } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";
 import { certificateHashOf, validatorsHashOf } from "../crypto/ids.ts";
-import type { Block, BlockHeader, Certificate, Round, UnixMs } from "../types/chain.ts";
+import type {
+  Block,
+  BlockHeader,
+  Certificate,
+  LatePrecommit,
+  Round,
+  UnixMs,
+} from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { Evidence } from "../types/evidence.ts";
 import type { ChainHead } from "../types/ledger.ts";
+import { blockVersionOf, rulesVersionOf } from "../types/rules.ts";
 import { type AppliedBlock, appliedBlock, effectsOf, txRootOf } from "./apply-block.ts";
 import { BlockMembers } from "./block-members.ts";
 import { BlockState } from "./block-state.ts";
-import { BLOCK_VERSION } from "./check-header.ts";
 import { convict, evidenceRootOf, selectEvidence } from "./evidence.ts";
+import { selectLatePrecommits } from "./late-precommits.ts";
 import { type LedgerParams, maxBlockBytesOf } from "./params.ts";
 import type { UtxoView } from "./utxo-view.ts";
-import { type CheckedTransaction, findSpent, type TxRules } from "./validate-transaction.ts";
+import {
+  type CheckedTransaction,
+  findSpent,
+  rulesAfter,
+  type TxRules,
+} from "./validate-transaction.ts";
 
 export interface BlockDraft {
   /** The unspent outputs as of `head`. */
@@ -28,10 +41,12 @@ export interface BlockDraft {
   readonly proposer: Uint8Array;
   /** After the parent's. */
   readonly timestampMs: UnixMs;
-  /** As the mempool selected them, parents first. */
+  /** As the mempool selected them, parents first. They are valid under the parameters of this block. */
   readonly candidates: readonly CheckedTransaction[];
   /** Candidates. Only those that the block may carry are included. */
   readonly evidence: readonly Evidence[];
+  /** Candidates too. They need not be verified. */
+  readonly latePrecommits?: readonly LatePrecommit[] | undefined;
 }
 
 export interface BuiltBlock {
@@ -44,8 +59,9 @@ export interface BuiltBlock {
   readonly refused: readonly Uint8Array[];
 }
 
-export function buildBlock(draft: BlockDraft, rules: TxRules): BuiltBlock {
+export function buildBlock(draft: BlockDraft, genesisRules: TxRules): BuiltBlock {
   const { view, head, lastCommit, timestampMs } = draft;
+  const rules = rulesAfter(head, genesisRules);
   const { validatorState } = head;
   invariant(timestampMs > head.timestampMs, "a block is later than its parent");
   invariant(
@@ -61,9 +77,10 @@ export function buildBlock(draft: BlockDraft, rules: TxRules): BuiltBlock {
   const { params } = rules;
   const members = new BlockMembers({ head, view, params, culprits: culprits.value });
   const { included, refused } = include(draft, { state, members }, params);
-  const effects = effectsOf(draft, { state, members }, params);
+  const latePrecommits = selectLatePrecommits(head, draft.latePrecommits ?? [], rules);
+  const effects = effectsOf({ ...draft, latePrecommits }, { state, members }, params);
   const header: BlockHeader = {
-    version: BLOCK_VERSION,
+    version: blockVersionOf(rulesVersionOf(validatorState)),
     height,
     round: draft.round,
     parentHash: head.blockHash,
@@ -71,13 +88,19 @@ export function buildBlock(draft: BlockDraft, rules: TxRules): BuiltBlock {
     validatorsHash: validatorsHashOf(validatorState.validators),
     nextValidatorsHash: validatorsHashOf(validatorState.nextValidators),
     txRoot: txRootOf(included, rules),
-    evidenceRoot: evidenceRootOf(evidence),
+    evidenceRoot: evidenceRootOf(evidence, latePrecommits),
     stateRoot: effects.stateRoot,
     proposer: draft.proposer,
     timestampMs,
   };
   const transactions = included.map(({ tx }) => tx);
-  const block = { header, lastCommit, evidence, transactions };
+  const block = {
+    header,
+    lastCommit,
+    evidence,
+    transactions,
+    ...(latePrecommits.length > 0 && { latePrecommits }),
+  };
   return { block, applied: appliedBlock(header, included, effects), refused };
 }
 

@@ -6,8 +6,7 @@ import { certificateHashOf, validatorsHashOf } from "../crypto/ids.ts";
 import { type Block, PRECOMMIT } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { ChainHead } from "../types/ledger.ts";
-
-export const BLOCK_VERSION = 2;
+import { blockVersionOf, NEWEST_RULES, rulesVersionOf } from "../types/rules.ts";
 
 export type BlockErrorCode =
   | "BLOCK_VERSION"
@@ -26,8 +25,12 @@ export type BlockErrorCode =
 export function checkHeader(block: Block, head: ChainHead): Result<undefined, BlockErrorCode> {
   const { header } = block;
   const { validators, nextValidators } = head.validatorState;
-  if (header.version !== BLOCK_VERSION) {
-    return fail("BLOCK_VERSION", `version ${header.version}, not ${BLOCK_VERSION}`);
+  const rulesVersion = rulesVersionOf(head.validatorState);
+  if (rulesVersion > NEWEST_RULES) {
+    return fail("BLOCK_VERSION", `this release lacks rules version ${rulesVersion}`);
+  }
+  if (header.version !== blockVersionOf(rulesVersion)) {
+    return fail("BLOCK_VERSION", `version ${header.version}, not ${blockVersionOf(rulesVersion)}`);
   }
   if (header.height !== head.height + 1) {
     return fail("BLOCK_HEIGHT", `height ${header.height}, not ${head.height + 1}`);

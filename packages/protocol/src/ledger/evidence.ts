@@ -4,14 +4,15 @@
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { EVIDENCE_BYTES } from "../codec/evidence.ts";
 import { statementSignBytes } from "../codec/sign-bytes.ts";
-import { evidenceIdOf } from "../crypto/ids.ts";
+import { evidenceIdOf, latePrecommitIdOf } from "../crypto/ids.ts";
 import { merkleRoot } from "../crypto/merkle.ts";
-import type { Height, Validator } from "../types/chain.ts";
+import type { Height, LatePrecommit, Validator } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
 import type { Evidence } from "../types/evidence.ts";
 import { MAX_BLOCK_EVIDENCE } from "../types/limits.ts";
 import { isMemberAt, keyAt, keysOf } from "../types/member-sets.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
+import { oldestEvidenceHeight } from "./horizons.ts";
 import type { LedgerParams } from "./params.ts";
 import type { TxRules } from "./validate-transaction.ts";
 
@@ -34,9 +35,14 @@ export const maxEvidenceOf = ({ maxBlockBytes }: Pick<LedgerParams, "maxBlockByt
 
 const EMPTY_ROOT = merkleRoot([]);
 
-/** What header.evidenceRoot holds: the RFC 6962 root over the evidence ids in block order. */
-export const evidenceRootOf = (evidence: readonly Evidence[]): Uint8Array =>
-  evidence.length === 0 ? EMPTY_ROOT : merkleRoot(evidence.map(evidenceIdOf));
+/** What header.evidenceRoot holds: the RFC 6962 root over the ids of the evidence, then of the late precommits. */
+export const evidenceRootOf = (
+  evidence: readonly Evidence[],
+  latePrecommits: readonly LatePrecommit[] = [],
+): Uint8Array =>
+  evidence.length + latePrecommits.length === 0
+    ? EMPTY_ROOT
+    : merkleRoot([...evidence.map(evidenceIdOf), ...latePrecommits.map(latePrecommitIdOf)]);
 
 /**
  * Returns the validator that the evidence convicts in block `height`. The evidence's height must be committed and not
@@ -53,7 +59,7 @@ export function verifyEvidence(
   if (evidence.height >= height) {
     return fail("EVIDENCE_UNFIT", `height ${evidence.height} is not committed before ${height}`);
   }
-  if (height - evidence.height > params.maxEvidenceAgeBlocks) {
+  if (evidence.height < oldestEvidenceHeight(state, height, params)) {
     return fail("EVIDENCE_UNFIT", `height ${evidence.height} is too long ago`);
   }
   const culprit = state.members.find(

@@ -16,10 +16,14 @@ import {
   type ValidatorSet,
 } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
+import { blockVersionOf } from "../types/rules.ts";
+import { evidenceAgeMsOf } from "./horizons.ts";
+import type { LedgerParams } from "./params.ts";
 
 /** What is trusted already: a block, or the genesis. */
 export interface TrustedHeader {
-  readonly header: Pick<BlockHeader, "height" | "timestampMs" | "nextValidatorsHash">;
+  readonly header: Pick<BlockHeader, "height" | "timestampMs" | "nextValidatorsHash"> &
+    Partial<Pick<BlockHeader, "version">>;
   /** The set of its height. */
   readonly validators: ValidatorSet;
 }
@@ -43,18 +47,24 @@ export const latestHeaderTime = (
 ): UnixMs => nowMs + precisionMs + CLOCK_DRIFT_MS;
 
 /**
- * How long a block may be trusted. For that long, more than two thirds of its validators' keys must stay honest or be
- * destroyed, including those that have left or were replaced. Nothing enforces that: evidence convicts only two
- * signatures at a height at which the key could vote, and a forged header needs neither. The period is two thirds of
- * the evidence age, which is counted in blocks. It assumes the fastest pace, minBlockMs, because a client that is
- * behind cannot know how busy the chain was.
+ * How long a block may be trusted: two thirds of the time for which its validators' bonds are held at least. For that
+ * long, more than two thirds of their keys must stay honest or be destroyed, including those that have left or were
+ * replaced. Up to rules version 1 a bond is held for a number of blocks, and the period assumes the fastest pace,
+ * because a client that is behind cannot know how busy the chain was.
+ * @param header that of the trusted block. Without it, the period is that of the genesis.
  */
-export function trustPeriodOf(parameters: {
-  readonly maxEvidenceAgeBlocks: number;
-  readonly minBlockMs: number;
-}): { readonly blocks: number; readonly ms: number } {
-  const blocks = Math.floor((2 * parameters.maxEvidenceAgeBlocks) / 3);
-  return { blocks, ms: blocks * parameters.minBlockMs };
+export function trustPeriodOf(
+  parameters: Pick<LedgerParams, "rulesVersion" | "maxEvidenceAgeBlocks" | "maxEvidenceAgeMs"> & {
+    readonly minBlockMs: number;
+  },
+  header: Partial<Pick<BlockHeader, "version">> = {},
+): { readonly blocks: number; readonly ms: number } {
+  const { maxEvidenceAgeBlocks, minBlockMs, rulesVersion = 1 } = parameters;
+  const { version = blockVersionOf(rulesVersion) } = header;
+  const floorMs =
+    version < blockVersionOf(2) ? 0 : Math.floor((2 * evidenceAgeMsOf(parameters)) / 3);
+  const ms = Math.max(floorMs, Math.floor((2 * maxEvidenceAgeBlocks) / 3) * minBlockMs);
+  return { blocks: Math.floor(ms / minBlockMs), ms };
 }
 
 /** "apart": too few of the trusted validators signed. A block between the two may bridge the gap. */

@@ -1,17 +1,21 @@
 // Decodes a validator request and verifies its signatures (docs/reference/protocol.md#membership). A registration
 // proves possession of both keys. Both must be in the main subgroup, so that one key cannot appear under two encodings.
 
+import { isZero } from "../codec/bytes.ts";
 import { decodeMemberRequest } from "../codec/member-request.ts";
 import {
   admissionSignBytes,
+  approveSignBytes,
   exitSignBytes,
   readySignBytes,
   registerSignBytes,
   rotateSignBytes,
+  voteSignBytes,
 } from "../codec/sign-bytes.ts";
+import { blockHashOf } from "../crypto/ids.ts";
 import { isTorsionFreeNative } from "../crypto/keys.ts";
 import type { VerifyFunction } from "../crypto/verify/verify.ts";
-import type { OutPoint } from "../types/chain.ts";
+import { type OutPoint, PRECOMMIT } from "../types/chain.ts";
 import { CodedError, fail, ok, type Result } from "../types/errors.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import type { LedgerParams } from "./params.ts";
@@ -65,5 +69,18 @@ export function isProved(
     }
     case "exit":
       return verify(signature, exitSignBytes(genesisHash, firstInput), publicKey);
+    case "approve": {
+      const { change } = request;
+      const key = change.admissionKey;
+      // A key that cannot sign would close the network to new validators.
+      const isKeyUsable = key === undefined || isZero(key) || isTorsionFreeNative(key);
+      const signBytes = approveSignBytes(genesisHash, firstInput, change);
+      return isKeyUsable && verify(signature, signBytes, publicKey);
+    }
+    case "report": {
+      const { header, round } = request;
+      const vote = { height: header.height, round, blockHash: blockHashOf(header) };
+      return verify(signature, voteSignBytes(genesisHash, { type: PRECOMMIT, ...vote }), publicKey);
+    }
   }
 }

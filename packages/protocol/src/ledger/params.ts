@@ -1,23 +1,34 @@
-// The ledger's parameters, and the two rules that wallets also compute: the minimum fee and a round's block size limit.
+// The ledger's parameters at a height, and the two rules that wallets also compute: the minimum fee and a round's block size limit.
 
+import { isZero } from "../codec/bytes.ts";
 import type { Round, Satoshi, UnixMs } from "../types/chain.ts";
+import { oncePer } from "../types/once-per.ts";
+import type { ActiveRules } from "../types/rules.ts";
+import type { ValidatorState } from "../types/validator-state.ts";
 
 /** Defined here so that wallets can import it without a native module. */
 export const TX_VERSION = 1;
 
+/** Those of the genesis, or of a later height: see paramsAfter(). */
 export interface LedgerParams {
+  /** 1 if absent. */
+  readonly rulesVersion?: number | undefined;
   /** 32 bytes: covered by every transaction signature. */
   readonly genesisHash: Uint8Array;
   /** The limit on the encoded transactions of a round-0 block. */
   readonly maxBlockBytes: number;
   readonly maxBlockTxs: number;
   readonly minFee: Satoshi;
-  /** Fee per 1,000 satoshi of outputs. */
+  /** Fee per 1,000 satoshi of outputs, up to rules version 1. */
   readonly feePermille: number;
   /** The minimum value of an output. */
   readonly dust: Satoshi;
   /** Older evidence convicts nobody. */
   readonly maxEvidenceAgeBlocks: number;
+  /** From rules version 2 on, evidence must be older than this too. DEFAULT_EVIDENCE_AGE_MS if absent. */
+  readonly maxEvidenceAgeMs?: number | undefined;
+  /** Time between blocks while no transaction is pending. */
+  readonly emptyBlockIntervalMs: number;
   /** What a new Bronze validator locks. */
   readonly validatorBond: Satoshi;
   /** No exit may leave fewer validators. */
@@ -35,10 +46,65 @@ export interface LedgerParams {
   readonly genesisTimeMs: UnixMs;
 }
 
+export const DEFAULT_EVIDENCE_AGE_MS = 7 * 86_400_000;
+
+/** The parameters of the block that follows `state`. `params` are those of the genesis, or of any earlier block. */
+export const paramsAfter = (
+  { rules }: Pick<ValidatorState, "rules">,
+  params: LedgerParams,
+): LedgerParams => (rules === undefined ? params : changed(rules.active)(params));
+
+const changed = oncePer(({ version, parameters: values, admissionKey }: ActiveRules) =>
+  oncePer(
+    (params: LedgerParams): LedgerParams => ({
+      ...params,
+      rulesVersion: version,
+      feePermille: version < 2 ? params.feePermille : 0,
+      minFee: values.minFee ?? params.minFee,
+      dust: values.dust ?? params.dust,
+      slotReward: values.slotReward ?? params.slotReward,
+      minValidators: Number(values.minValidators ?? params.minValidators),
+      setChangesPerEpoch: Number(values.setChangesPerEpoch ?? params.setChangesPerEpoch),
+      maxSilentBlocks: Number(values.maxSilentBlocks ?? params.maxSilentBlocks),
+      maxBlockBytes: Number(values.maxBlockBytes ?? params.maxBlockBytes),
+      ...(admissionKey && { admissionKey: isZero(admissionKey) ? undefined : admissionKey }),
+    }),
+  ),
+);
+
 /** The largest transaction still fits, so every round can include any transaction. */
 export const BLOCK_BYTES_FLOOR = 64 * 1024;
 
-/** max(minFee, outputs × feePermille / 1,000 rounded up). */
+export type FeeRules = Pick<LedgerParams, "rulesVersion" | "minFee" | "feePermille">;
+
+/** What the fee of a transaction depends on. */
+export interface TxShape {
+  readonly inputs: number;
+  readonly outputs: number;
+  readonly outputsSum: Satoshi;
+  readonly payloadBytes?: number;
+}
+
+/** minFee pays for this many bytes, and a new output costs as much as they do. */
+const FEE_UNIT_BYTES = 1_000;
+
+/**
+ * The lowest valid fee. From rules version 2 on it pays for bytes and for the growth of the state: each output counts
+ * as 1,000 bytes, except one for each input and one for the change. So a payment to one address costs minFee, however
+ * many coins it spends.
+ */
+export function requiredFee(shape: TxShape, rules: FeeRules): Satoshi {
+  if ((rules.rulesVersion ?? 1) < 2) return minimumFee(shape.outputsSum, rules);
+  const { inputs, outputs, payloadBytes = 0 } = shape;
+  // The encoded size: offsets and version, inputs with their witnesses, outputs.
+  const sizeBytes = 22 + 132 * inputs + 28 * outputs + payloadBytes;
+  const weight = sizeBytes + FEE_UNIT_BYTES * (outputs - inputs - 1);
+  if (weight <= FEE_UNIT_BYTES) return rules.minFee;
+  const unit = BigInt(FEE_UNIT_BYTES);
+  return (rules.minFee * BigInt(weight) + unit - 1n) / unit;
+}
+
+/** The fee up to rules version 1: max(minFee, outputs × feePermille / 1,000 rounded up). */
 export function minimumFee(
   outputsSum: Satoshi,
   { minFee, feePermille }: Pick<LedgerParams, "minFee" | "feePermille">,

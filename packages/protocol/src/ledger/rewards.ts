@@ -1,7 +1,7 @@
 // Validator rewards (docs/reference/protocol.md#rewards, docs/adr/0037). Time is divided into slots from the genesis
 // on. The first block of a slot pays out the new coins and fees of the last slot that had blocks. A validator earns 1,
 // 10 or 100 shares, by tier, for each certificate in those blocks that has its signature. All of this follows from
-// committed state and the header, so a block states no amounts: its state root covers the payouts.
+// committed state and the block, so a block states no amounts: its state root covers the payouts.
 
 import { MAX_SATOSHI } from "../codec/amount.ts";
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
@@ -11,23 +11,29 @@ import type {
   BlockHeader,
   Certificate,
   Height,
+  LatePrecommit,
+  OutPoint,
   Satoshi,
   TxOutput,
   UnixMs,
-  ValidatorSet,
 } from "../types/chain.ts";
 import { invariant } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { keysOf } from "../types/member-sets.ts";
+import { oncePer } from "../types/once-per.ts";
+import { rulesVersionOf } from "../types/rules.ts";
 import { BONDS_OF_TIER, tierOfBond } from "../types/tiers.ts";
 import type { Member, SignerCount, ValidatorState } from "../types/validator-state.ts";
+import { signerOf } from "./late-precommits.ts";
 import type { LedgerParams } from "./params.ts";
+import type { UtxoView } from "./utxo-view.ts";
 
 /** The parts of a block, and its parent head, that rewards depend on. */
 export interface RewardedBlock extends Pick<BlockHeader, "timestampMs" | "proposer"> {
   readonly head: ChainHead;
   /** The commit certificate of the head. */
   readonly lastCommit: Certificate | undefined;
+  readonly latePrecommits?: readonly LatePrecommit[] | undefined;
 }
 
 /** What a block pays out, and the updated signature counts. */
@@ -52,16 +58,16 @@ export function rewardsOf(
   members: readonly Member[],
   params: RewardParams,
 ): Rewards {
-  const { head, lastCommit, timestampMs } = block;
-  const { signerCounts, lastValidators } = head.validatorState;
+  const { head, timestampMs } = block;
+  const { signerCounts: before } = head.validatorState;
+  const version = rulesVersionOf(head.validatorState);
+  if (version === 0) return { ...NOTHING, signerCounts: before };
   const isNewSlot = slotOf(timestampMs, params) > slotOf(head.timestampMs, params);
+  const counts = withSigners(isNewSlot ? resetCounts(before, members) : before, block);
   return {
     ...(isNewSlot ? paidFor(block, members, params) : NOTHING),
-    signerCounts: withSigners(
-      isNewSlot ? resetCounts(signerCounts, members) : signerCounts,
-      lastValidators,
-      lastCommit,
-    ),
+    // The counts of other keys earn nothing. Without them the state has a small bound.
+    signerCounts: version < 2 ? counts : ofMembers(counts, members),
   };
 }
 
@@ -120,27 +126,66 @@ function resetCounts(
   counts: readonly SignerCount[],
   members: readonly Member[],
 ): readonly SignerCount[] {
-  const keys = new Set(members.flatMap(keysOf).map(toHex));
-  return counts
-    .filter(({ publicKey }) => keys.has(toHex(publicKey)))
-    .map((count) => ({ ...count, blocks: 0 }));
+  return ofMembers(counts, members).map((count) => ({ ...count, blocks: 0 }));
 }
 
-/** Adds the signers of the certificate that a block carries. */
+const memberKeys = oncePer(
+  (members: readonly Member[]) => new Set(members.flatMap(keysOf).map(toHex)),
+);
+
+const ofMembers = (counts: readonly SignerCount[], members: readonly Member[]): SignerCount[] =>
+  counts.filter(({ publicKey }) => memberKeys(members).has(toHex(publicKey)));
+
+/** Adds the late precommits and the signers of the certificate that a block carries. */
 function withSigners(
   counts: readonly SignerCount[],
-  validators: ValidatorSet,
-  lastCommit: Certificate | undefined,
+  { head, lastCommit, latePrecommits = [] }: RewardedBlock,
 ): readonly SignerCount[] {
   if (lastCommit === undefined) return counts;
-  const signed = validators.filter((_, index) => lastCommit.signers[index] === true);
   const all = new Map(counts.map((count) => [toHex(count.publicKey), count]));
-  for (const { publicKey } of signed) {
+  const add = (publicKey: Uint8Array | undefined, height: Height): void => {
+    invariant(publicKey !== undefined, "a counted precommit is a validator's");
     const key = toHex(publicKey);
-    const blocks = (all.get(key)?.blocks ?? 0) + 1;
-    all.set(key, { publicKey, blocks, lastHeight: lastCommit.height });
-  }
+    const { blocks = 0, lastHeight = 0 } = all.get(key) ?? {};
+    all.set(key, { publicKey, blocks: blocks + 1, lastHeight: Math.max(lastHeight, height) });
+  };
+  for (const precommit of latePrecommits) add(signerOf(head, precommit), precommit.height);
+  for (const [index, { publicKey }] of head.validatorState.lastValidators.entries())
+    if (lastCommit.signers[index] === true) add(publicKey, lastCommit.height);
   return [...all.values()].sort((a, b) => compareBytes(a.publicKey, b.publicKey));
+}
+
+/** Rewards that include their owners' previous ones. */
+export interface MergedRewards {
+  readonly payouts: readonly TxOutput[];
+  /** The previous rewards, which cease to exist. */
+  readonly merged: readonly Utxo[];
+  /** The previous rewards of members' owners that get nothing this time. */
+  readonly kept: readonly Utxo[];
+}
+
+/**
+ * From rules version 2 on, a reward replaces its owner's previous one if that is unspent, so that rewards do not pile
+ * up as outputs. `view` is the state after the block's transactions.
+ */
+export function mergeRewards(
+  payouts: readonly TxOutput[],
+  previous: readonly OutPoint[],
+  { view, members }: { readonly view: UtxoView; readonly members: readonly Member[] },
+): MergedRewards {
+  const unspent = previous.flatMap((outPoint) => view.utxo(outPoint) ?? []);
+  const ofOwner = new Map(unspent.map((utxo) => [toHex(utxo.address), utxo]));
+  const paid = new Set(payouts.map(({ address }) => toHex(address)));
+  const owners = new Set(members.map(({ owner }) => toHex(owner)));
+  const isPaid = ({ address }: Utxo): boolean => paid.has(toHex(address));
+  return {
+    payouts: payouts.map(({ address, value }) => ({
+      address,
+      value: value + (ofOwner.get(toHex(address))?.value ?? 0n),
+    })),
+    merged: unspent.filter(isPaid),
+    kept: unspent.filter((utxo) => !isPaid(utxo) && owners.has(toHex(utxo.address))),
+  };
 }
 
 /** The rewards and released bonds of block `height`, as unspent outputs. */

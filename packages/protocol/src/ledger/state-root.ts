@@ -10,6 +10,7 @@ import type { LtHash } from "../crypto/lthash.ts";
 import { pooledBytes } from "../crypto/pooled-bytes.ts";
 import type { BlockCommit, ChainHead, Utxo } from "../types/ledger.ts";
 import type { ValidatorState } from "../types/validator-state.ts";
+import { hashUnderRules0 } from "./rules-0.ts";
 
 const ELEMENT_BYTES = 88;
 
@@ -57,7 +58,7 @@ export function stateRootOf(
   { feePot, supply }: Pick<ChainHead, "feePot" | "supply">,
   validators: ValidatorState,
 ): Uint8Array {
-  const validatorState = validatorStateHashOf(validators);
+  const validatorState = hashUnderRules0(validators) ?? validatorStateHashOf(validators);
   const state = StateSchema.serialize({
     utxoDigest: utxos.digest(),
     feePot,

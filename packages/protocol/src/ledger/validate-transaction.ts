@@ -1,5 +1,5 @@
 // Validates one transaction, cheapest rule first: structure, amounts, inputs, then signatures. The result depends only
-// on the transaction, the view and the genesis.
+// on the transaction, the view and the parameters of the block (paramsAfter).
 //
 // Each step has its own type: IdentifiedTx, PricedTx, CheckedTransaction. Only checkWitnesses creates the last, so code
 // that requires it cannot be given an unchecked transaction.
@@ -13,12 +13,12 @@ import { KEY_HASH_BYTES } from "../crypto/pure-keys.ts";
 import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import type { HashHex, Satoshi, Transaction, TransactionIds } from "../types/chain.ts";
 import { fail, ok, type Result } from "../types/errors.ts";
-import type { Utxo } from "../types/ledger.ts";
+import type { ChainHead, Utxo } from "../types/ledger.ts";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "../types/limits.ts";
 import type { MemberRequest } from "../types/member-request.ts";
 import { bondOfTier } from "../types/tiers.ts";
 import { isProved, requestIn } from "./member-proofs.ts";
-import { type LedgerParams, minimumFee, TX_VERSION } from "./params.ts";
+import { type LedgerParams, paramsAfter, requiredFee, TX_VERSION } from "./params.ts";
 import { outPointText, type UtxoView } from "./utxo-view.ts";
 
 export type TxErrorCode =
@@ -56,8 +56,9 @@ declare const CHECKED: unique symbol;
 
 /**
  * A transaction that satisfies every rule. An outpoint commits to the transaction that created it, so the inputs'
- * amounts and owners, and with them the fee and signatures, are valid in every view. Only two things can change:
- * whether the inputs are unspent, and whether a block may apply its request (block-members.ts).
+ * amounts and owners, and with them the fee and signatures, are valid in every view. Only three things can change:
+ * whether the inputs are unspent, whether a block may apply its request (block-members.ts), and the parameters
+ * (isStillValid).
  */
 export interface CheckedTransaction extends Omit<PricedTx, "spent"> {
   readonly [CHECKED]: true;
@@ -69,12 +70,19 @@ export interface TxRules {
   /** A hint that `verify` will soon be called for these transactions. It does not affect any result. */
   readonly verifyAhead?: ((transactions: readonly IdentifiedTx[]) => void) | undefined;
   /**
-   * Whether all signatures of the transaction with this witness id were verified under the same params. The id covers
-   * the signatures, their keys and all that they sign, so they are not verified again. Every other rule is checked.
+   * Whether the witnesses of the transaction with this witness id were verified for the same genesis. The id covers
+   * the signatures, their keys and all that they sign, so they are not verified again. Every other rule is checked,
+   * and so is a request, because the admission key can change.
    */
   readonly isVerified?: ((witnessId: HashHex) => boolean) | undefined;
   /** Stands in for merkleRoot over a block's witness ids, with the same results. */
   readonly txRoot?: ((witnessIds: readonly Uint8Array[]) => Uint8Array) | undefined;
+}
+
+/** The same rules with the parameters of the block after `head`. */
+export function rulesAfter(head: Pick<ChainHead, "validatorState">, rules: TxRules): TxRules {
+  const params = paramsAfter(head.validatorState, rules.params);
+  return params === rules.params ? rules : { ...rules, params };
 }
 
 export function identify(tx: Transaction): IdentifiedTx {
@@ -103,11 +111,31 @@ export function checkSpend(
     const locks = bond === 0n ? "" : ` and the bond ${formatTime(bond)}`;
     return fail("TX_INSUFFICIENT", `the inputs hold ${has} TIME, the outputs ${needs}${locks}`);
   }
-  const leastFee = minimumFee(outputsSum, params);
+  const leastFee = requiredFeeOf(identified.tx, outputsSum, params);
   if (fee < leastFee)
     return fail("TX_FEE_TOO_LOW", `pays ${fee} satoshi, at least ${leastFee} are due`);
   const { tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes } = identified;
   return ok({ tx, txid, witnessId, id, txidHex, inputKeys, sizeBytes, fee, request, spent });
+}
+
+const requiredFeeOf = (
+  { body: { inputs, outputs, payload } }: Transaction,
+  outputsSum: Satoshi,
+  params: LedgerParams,
+): Satoshi =>
+  requiredFee(
+    { inputs: inputs.length, outputs: outputs.length, outputsSum, payloadBytes: payload.length },
+    params,
+  );
+
+/** Whether a transaction that was checked under other parameters satisfies these too. */
+export function isStillValid(checked: CheckedTransaction, { params, verify }: TxRules): boolean {
+  const shape = checkShape(checked, params);
+  return (
+    shape.ok &&
+    checked.fee >= requiredFeeOf(checked.tx, shape.value.outputsSum, params) &&
+    isRequestProved(checked, { params, verify })
+  );
 }
 
 /** The outputs that a transaction spends, in the order of its inputs. */
@@ -196,12 +224,18 @@ export function verifyWitnesses(
       return fail("TX_SIGNATURE", `the signature of witness ${i} does not verify`);
     }
   }
+  return request === undefined || isRequestProved({ tx, request }, { params, verify })
+    ? ok(undefined)
+    : fail("TX_PAYLOAD", "its request is not signed by every key that must sign it");
+}
+
+function isRequestProved(
+  { tx, request }: Pick<PricedTx, "tx" | "request">,
+  { params, verify }: TxRules,
+): boolean {
   const [firstInput] = tx.body.inputs;
-  if (signBytes !== undefined && request !== undefined && firstInput !== undefined) {
-    if (!isProved(request, firstInput, { ...params, verify }))
-      return fail("TX_PAYLOAD", "its request is not signed by every key that must sign it");
-  }
-  return ok(undefined);
+  if (request === undefined || firstInput === undefined) return true;
+  return isProved(request, firstInput, { ...params, verify });
 }
 
 function isKeyOf(address: Uint8Array, publicKey: Uint8Array): boolean {

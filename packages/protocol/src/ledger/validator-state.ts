@@ -14,6 +14,7 @@ import type { ChainHead } from "../types/ledger.ts";
 import { RECENT_BLOCKS } from "../types/limits.ts";
 import { keyAt, membersAt, presentSetsOf } from "../types/member-sets.ts";
 import { oncePer } from "../types/once-per.ts";
+import { rulesVersionOf } from "../types/rules.ts";
 import { type Ejected, type Member, NEVER, type ValidatorState } from "../types/validator-state.ts";
 import { beginsEpoch } from "./epochs.ts";
 import { failedSlotsAfter, skippedLeaders } from "./failed-slots.ts";
@@ -51,7 +52,7 @@ export function genesisValidatorState(
 
 /** What a block does to the validators. */
 export interface ValidatorChange
-  extends Pick<ValidatorState, "members" | "setChanges" | "signerCounts"> {
+  extends Pick<ValidatorState, "members" | "setChanges" | "signerCounts" | "rules"> {
   readonly height: Height;
   readonly parentHash: Uint8Array;
   /** The round of the certificate it carries; undefined in block 1. */
@@ -63,7 +64,7 @@ export function validatorStateAfter(
   state: ValidatorState,
   { height, parentHash, lastCommitRound, ...change }: ValidatorChange,
 ): ValidatorState {
-  const { members, setChanges, signerCounts } = change;
+  const { members, setChanges, signerCounts, rules } = change;
   const nextValidators =
     members === state.members ? state.nextValidators : membersAt(members, height + 2);
   const failedSlots =
@@ -79,10 +80,14 @@ export function validatorStateAfter(
     validators: state.nextValidators,
     nextValidators,
     setChanges,
-    recentBlocks: [parentHash, ...state.recentBlocks].slice(0, RECENT_BLOCKS),
+    recentBlocks:
+      rulesVersionOf(state) === 0
+        ? []
+        : [parentHash, ...state.recentBlocks].slice(0, RECENT_BLOCKS),
     lastLeaders: leadersOf(state, height),
     failedSlots,
     signerCounts,
+    ...(rules && { rules }),
     // The last block of an epoch seeds the epoch after the next, so its proposer cannot know who will be eligible to
     // lead then.
     ...(beginsEpoch(height)

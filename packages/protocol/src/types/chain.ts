@@ -76,7 +76,7 @@ export interface BlockHeader {
   /** The set of the next height. */
   readonly nextValidatorsHash: Uint8Array;
   readonly txRoot: Uint8Array;
-  /** Merkle root of the evidence ids. */
+  /** Merkle root of the ids of the evidence, then of the late precommits. */
   readonly evidenceRoot: Uint8Array;
   /** The state after this block. */
   readonly stateRoot: Uint8Array;
@@ -92,6 +92,18 @@ export interface Block {
   /** Ascending by the culprits' keys, each key once. */
   readonly evidence: readonly Evidence[];
   readonly transactions: readonly Transaction[];
+  /** From rules version 2 on. Ascending by height, then by validator. Absent if there are none, and never empty. */
+  readonly latePrecommits?: readonly LatePrecommit[] | undefined;
+}
+
+/** A precommit for one of the chain's last blocks that the certificate in the block after it lacks. */
+export interface LatePrecommit {
+  readonly height: Height;
+  readonly round: Round;
+  /** In the set of that height. */
+  readonly validatorIndex: number;
+  /** 64 bytes over voteSignBytes. */
+  readonly signature: Uint8Array;
 }
 
 /** 1 prevote, 2 precommit: the numbers on the wire and in signed bytes. */

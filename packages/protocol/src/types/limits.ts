@@ -6,6 +6,8 @@ export const MAX_VALIDATORS = 256;
 export const MAX_MEMBERS = 1_024;
 /** Validator sets are known at least this far back. A starting node needs them to find its own signatures. */
 export const MIN_EVIDENCE_AGE_BLOCKS = 100;
+/** Long enough that a restart or a short repair does not remove a validator. */
+export const MIN_SILENT_BLOCKS = 100;
 /** Applies to every duration in a genesis, including the reward slot. */
 export const MAX_GENESIS_DURATION_MS = 3_600_000;
 /**
@@ -28,6 +30,9 @@ export const MAX_TX_PAYLOAD_BYTES = 1024;
 export const MAX_TX_BYTES = 64 * 1024;
 /** What does not fit waits for the next block. */
 export const MAX_BLOCK_EVIDENCE = 256;
+export const MAX_LATE_PRECOMMITS = 256;
+/** A horizon takes a checkpoint this often within its time limit, and so holds at most this many. */
+export const HORIZON_CHECKPOINTS = 8;
 export const MAX_BLOCK_TXS = 5_000;
 /** Block body limit of the ledger rule; genesis may lower it. */
 export const MAX_BLOCK_BYTES = 1024 * 1024;

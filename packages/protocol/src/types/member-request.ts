@@ -1,6 +1,8 @@
 // The validator requests that a transaction can carry: register, ready, exit and rotate (docs/adr/0032,
-// docs/reference/protocol.md#membership).
+// docs/reference/protocol.md#membership), approve and report (docs/adr/0077).
 
+import type { BlockHeader, Round } from "./chain.ts";
+import type { RuleChange } from "./rules.ts";
 import type { Tier } from "./tiers.ts";
 
 /** Locks the tier's bond and proves possession of both keys. The validator votes only after a ready request. */
@@ -49,4 +51,30 @@ export interface RotateRequest {
   readonly newSignature: Uint8Array;
 }
 
-export type MemberRequest = RegisterRequest | ReadyRequest | ExitRequest | RotateRequest;
+/** Votes for a change of the rules. The first approval of a change proposes it. */
+export interface ApproveRequest {
+  readonly kind: "approve";
+  readonly publicKey: Uint8Array;
+  readonly change: RuleChange;
+  /** 64 bytes over approveSignBytes. */
+  readonly signature: Uint8Array;
+}
+
+/** Shows that a validator precommitted a header that cannot be the chain's. Anybody may send it. */
+export interface ReportRequest {
+  readonly kind: "report";
+  /** 32 bytes: the key that signed. */
+  readonly publicKey: Uint8Array;
+  readonly header: BlockHeader;
+  readonly round: Round;
+  /** 64 bytes: the precommit. */
+  readonly signature: Uint8Array;
+}
+
+export type MemberRequest =
+  | RegisterRequest
+  | ReadyRequest
+  | ExitRequest
+  | RotateRequest
+  | ApproveRequest
+  | ReportRequest;

@@ -2,6 +2,7 @@
 // leaders. It is part of the head, and the stateRoot covers it.
 
 import type { Height, Satoshi, Validator, ValidatorSet } from "./chain.ts";
+import type { RuleState } from "./rules.ts";
 
 /** Marks a start or end of an interval that is not scheduled yet. */
 export const NEVER: Height = Number.MAX_SAFE_INTEGER;
@@ -84,4 +85,6 @@ export interface ValidatorState extends PresentSets {
   readonly epochSeed: Uint8Array;
   /** 32 bytes: the seed of the next epoch. */
   readonly nextEpochSeed: Uint8Array;
+  /** Absent on a chain of rules version 1 that has never had an approval. */
+  readonly rules?: RuleState | undefined;
 }

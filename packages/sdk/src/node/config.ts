@@ -244,6 +244,12 @@ const Consensus = z.strictObject({
     .describe(
       "For a node without its sign state: how many recent blocks it searches for its own signature at startup, and how many heights it waits before signing. 0 disables both",
     ),
+  assumeRuleSupport: z
+    .boolean()
+    .optional()
+    .describe(
+      "Accepts the chain's first vote on the rules although a validator is not connected, or runs a release without rule changes. That validator halts at the vote",
+    ),
   stopHeight: z
     .int()
     .min(1)

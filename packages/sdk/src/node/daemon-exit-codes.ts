@@ -1,5 +1,5 @@
 // The exit codes of `timed`, documented in docs/reference/cli.md. A supervisor may restart on 1 and
-// 70. On 2, 71 and 72, a restart does not help until someone intervenes.
+// 70. On 2, 71, 72 and 73, a restart does not help until someone intervenes.
 
 import type { ErrorCode } from "@timecoin/protocol/types/errors";
 
@@ -21,6 +21,11 @@ export const DAEMON_EXITS = {
     number: 72,
     meaning: "A new node has no recent trusted block (`TRUST_OLD`): pass --trust or --old-trust.",
   },
+  outdated: {
+    number: 73,
+    meaning:
+      "The chain's next block follows rules that this release lacks (`RULES_UNSUPPORTED`). Start a newer release on the same data.",
+  },
   interrupted: { number: 130, meaning: "Interrupted twice: exited immediately." },
 } as const satisfies Record<string, { number: number; meaning: string }>;
 
@@ -34,5 +39,6 @@ const HALTED: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
 export function exitFor(code: ErrorCode, otherwise: number): number {
   if (code === "CLI_USAGE") return DAEMON_EXITS.usage.number;
   if (code === "TRUST_OLD") return DAEMON_EXITS.untrusting.number;
+  if (code === "RULES_UNSUPPORTED") return DAEMON_EXITS.outdated.number;
   return HALTED.has(code) ? DAEMON_EXITS.halted.number : otherwise;
 }

@@ -26,6 +26,21 @@ export const NodeStatusSchema = z.object({
       "Local time of the last commit; null if there has been none since the process started",
     ),
   emptyBlockIntervalMs: whole("Time between blocks while there are no transactions"),
+  rules: z
+    .object({
+      version: whole("Version of the rules of the next block"),
+      since: whole("First block under these rules; 0 if they are those of the genesis"),
+      newest: whole("Newest version that this release can execute"),
+      scheduled: z
+        .object({ version: whole("Its version"), height: whole("Its activation height") })
+        .optional()
+        .describe("A change that a quorum has approved"),
+      hasVotes: z
+        .boolean()
+        .describe("True if releases without rule changes can no longer follow the chain"),
+    })
+    .optional()
+    .describe("The chain's rules; absent in releases without rule changes. getrules has more"),
   round: whole("Current consensus round"),
   step: z.string().describe("Step of that round"),
   timeouts: z

@@ -15,9 +15,9 @@ import type { PeerRole } from "../../../ports.ts";
 
 /**
  * The newest and oldest supported peer protocol versions. 2 adds snapshots, 3 adds height reports,
- * and 4 adds forwarded transactions.
+ * 4 adds forwarded transactions, and 5 announces that the node counts votes on the rules.
  */
-export const PROTOCOL_VERSION = 4;
+export const PROTOCOL_VERSION = 5;
 export const OLDEST_PROTOCOL_VERSION = 1;
 export const EXPORTER_LABEL = "EXPORTER-timecoin-hello";
 export const EXPORTER_BYTES = 32;

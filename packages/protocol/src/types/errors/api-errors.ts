@@ -158,7 +158,11 @@ export const API_ERRORS = {
   ),
   FEE_TOO_HIGH: entry(
     "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee.",
-    "Pay from smaller coins (list-unspent shows them), or accept the fee with --max-fee.",
+    "Accept the fee with --max-fee. Under rules version 1, paying from smaller coins costs less (list-unspent shows them).",
+  ),
+  PROPOSAL_UNKNOWN: entry(
+    "No open proposal has this id. It may have won the vote, or its approvals may have ended.",
+    "`time-cli governance status` shows the active rules and the open proposals.",
   ),
   NODE_BEHIND: entry(
     "The node is still catching up, so it does not know which coins are spent.",

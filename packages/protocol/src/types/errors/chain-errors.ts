@@ -73,8 +73,8 @@ export const CHAIN_ERRORS = {
     "Leave it empty for a payment, or build it with time-cli validator.",
   ),
   TX_MEMBERSHIP: entry(
-    "The network does not allow this validator to join or leave now. The message says why.",
-    "Check with `time-cli validator status` whether an earlier request already succeeded. If so, no action is needed, and registering another key would lock a second bond. Otherwise retry once the cause is gone; a per-epoch limit resets within 60 blocks. Replace the key (`time-cli keys generate`) only if the chain will never accept it.",
+    "The network does not allow this validator's request now: to join, leave, change its key or vote on the rules. The same goes for a report of it. The message says why.",
+    "Check with `time-cli validator status` or `time-cli governance status` whether an earlier request already succeeded. If so, no action is needed, and registering another key would lock a second bond. Otherwise retry once the cause is gone; a per-epoch limit resets within 60 blocks. Replace the key (`time-cli keys generate`) only if the chain will never accept it.",
   ),
   TX_TOO_LARGE: entry("The transaction is larger than 64 KiB.", "Split it into several."),
   TX_DUPLICATE_INPUT: entry("The same output is spent twice in one transaction.", "Name it once."),
@@ -90,7 +90,7 @@ export const CHAIN_ERRORS = {
   ),
   TX_FEE_TOO_LOW: entry(
     "The fee is below the network's minimum.",
-    "Pay the minimum fee or the fee permille of the outputs, whichever is larger. getmempoolinfo shows both.",
+    "Pay the fee that the message names. getmempoolinfo shows the rule, and docs/reference/protocol.md#fees explains it.",
   ),
   TX_WITNESS_COUNT: entry(
     "A transaction needs exactly one witness for each input.",
@@ -123,6 +123,10 @@ export const CHAIN_ERRORS = {
   BLOCK_VERSION: entry(
     "This binary does not know the block's version.",
     "Upgrade the node: the network has moved to newer rules.",
+  ),
+  RULES_UNSUPPORTED: entry(
+    "This release lacks a version of the rules. A node that exits with this code has every block before that version, and has signed nothing under it.",
+    "Start a release that has this version, on the same data directory. It continues by itself.",
   ),
   BLOCK_HEIGHT: entry(
     "A block's height is not its parent's height plus one.",

@@ -1,0 +1,220 @@
+// `time-cli governance …`: the validators' vote on the rules (docs/operations/rules.md). A proposal is the first
+// approval of a change, so both commands send the same kind of request.
+
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { closest } from "@timecoin/protocol/types/errors/closest";
+import {
+  PARAMETER_NAMES,
+  type ParameterName,
+  type RuleChange,
+  refuseParameter,
+} from "@timecoin/protocol/types/rules";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { wholeNumber } from "@timecoin/runtime/whole-number";
+import {
+  type ChangeView,
+  changeOf,
+  changeView,
+  getRules,
+  NO_ADMISSION_KEY,
+  type Rules,
+} from "@timecoin/sdk/rules";
+import { askToApprove } from "@timecoin/sdk/validator-requests";
+import type { Command } from "commander";
+import type { CliIo } from "../cli-io.ts";
+import { amountOf, clientOf, isJson, show } from "./command-tools.ts";
+import {
+  hexOption,
+  type RequestOptions,
+  request,
+  signerIn,
+  VALIDATOR_KEY,
+} from "./request-tools.ts";
+import { addPayOptions } from "./send-command.ts";
+
+interface ApproveOptions extends RequestOptions {
+  readonly force?: true;
+}
+interface ProposeOptions extends ApproveOptions {
+  readonly rulesVersion?: number;
+  readonly set: readonly string[];
+  readonly admissionKey?: string;
+  readonly atHeight?: number;
+}
+
+/** Typed and shown in TIME, like every amount of this program. */
+const AMOUNTS: ReadonlySet<ParameterName> = new Set(["minFee", "dust", "slotReward"]);
+/** Short enough to type, and too long for a Byzantine validator to find another change with the same start. */
+const MIN_ID_DIGITS = 24;
+
+const usage = (reason: string): CodedError => new CodedError("CLI_USAGE", reason);
+
+function parameterOf(text: string): [ParameterName, bigint] {
+  const [typed = "", value, ...rest] = text.split("=").map((part) => part.trim());
+  if (value === undefined || rest.length > 0) throw usage(`--set ${text}: expected NAME=VALUE`);
+  const name = PARAMETER_NAMES.find((one) => one.toLowerCase() === typed.toLowerCase());
+  if (name === undefined) {
+    const similar = closest(typed, PARAMETER_NAMES);
+    const hint = similar === undefined ? "" : `. Did you mean ${similar}?`;
+    throw usage(`--set ${text}: a vote can change only ${PARAMETER_NAMES.join(", ")}${hint}`);
+  }
+  if (!AMOUNTS.has(name) && !/^\d{1,15}$/.test(value))
+    throw usage(`--set ${text}: expected a whole number`);
+  const number = AMOUNTS.has(name) ? amountOf(value) : BigInt(value);
+  const refusal = refuseParameter(name, number, AMOUNTS.has(name) ? inTime : String);
+  if (refusal !== undefined) throw usage(`--set ${text}: ${refusal}`);
+  return [name, number];
+}
+
+const inTime = (satoshi: bigint): string => `${formatTime(satoshi)} TIME`;
+
+function admissionKeyOf(text: string): Uint8Array {
+  if (text.trim().toLowerCase() === "none") return hexOption(NO_ADMISSION_KEY, 32, "none");
+  const key = hexOption(text, 32, "--admission-key");
+  if (!isTorsionFree(key)) throw usage("--admission-key: is not a valid public key");
+  return key;
+}
+
+async function propose(io: CliIo, options: ProposeOptions, command: Command): Promise<void> {
+  const { rulesVersion, set, admissionKey, atHeight = 0 } = options;
+  if (rulesVersion === undefined && set.length === 0 && admissionKey === undefined)
+    throw usage("name a change: --rules-version, --set or --admission-key");
+  const entries = set.map(parameterOf);
+  const parameters = Object.fromEntries(entries);
+  if (Object.keys(parameters).length < entries.length)
+    throw usage("--set: a parameter is named twice");
+  const key = admissionKey === undefined ? {} : { admissionKey: admissionKeyOf(admissionKey) };
+  const rules = await getRules(clientOf(io, command));
+  const version = rulesVersion ?? rules.active.version;
+  const change = { version, activationHeight: atHeight, parameters, ...key };
+  await vote(io, { change, rules }, options, command);
+}
+
+async function approve(
+  io: CliIo,
+  typed: string,
+  options: ApproveOptions,
+  command: Command,
+): Promise<void> {
+  const id = plainHex(typed);
+  if (!new RegExp(`^[0-9a-f]{${MIN_ID_DIGITS},64}$`).test(id))
+    throw usage(`${typed}: expected a proposal's id, or its first ${MIN_ID_DIGITS} hex digits`);
+  const client = clientOf(io, command);
+  const rules = await getRules(client);
+  // The id is computed here, so that the node cannot slip in another change.
+  const change = rules.proposals.map(changeOf).find((one) => changeView(one).id.startsWith(id));
+  if (change === undefined)
+    throw new CodedError("PROPOSAL_UNKNOWN", `${client.url} has no open proposal ${id}`);
+  await vote(io, { change, rules }, options, command);
+}
+
+async function vote(
+  io: CliIo,
+  { change, rules }: { readonly change: RuleChange; readonly rules: Rules },
+  options: ApproveOptions,
+  command: Command,
+): Promise<void> {
+  if (change.version > rules.newestVersion && options.force !== true)
+    throw new CodedError(
+      "RULES_UNSUPPORTED",
+      `this node has the rules up to version ${rules.newestVersion}. If version ${change.version} wins the vote, every such node exits before its first block. Add --force to vote for it anyway`,
+    );
+  const proposal = changeView(change);
+  const asking = askToApprove(signerIn(options.validatorKey), change);
+  io.err(
+    `${isJson(command) ? JSON.stringify({ proposal }) : `proposal ${proposal.id}: ${describe(proposal)}`}\n`,
+  );
+  await request(io, asking, options, command);
+}
+
+function valuesOf(parameters: ChangeView["parameters"]): string[] {
+  return PARAMETER_NAMES.flatMap((name) => {
+    const value = parameters[name];
+    if (value === undefined) return [];
+    return [`${name} ${AMOUNTS.has(name) ? inTime(BigInt(value)) : value}`];
+  });
+}
+
+const admissionText = (key: string): string =>
+  key === NO_ADMISSION_KEY ? "no admission key" : `admission key ${key}`;
+
+function describe({ version, parameters, admissionKey, activationHeight }: ChangeView): string {
+  return [
+    `rules version ${version}`,
+    ...valuesOf(parameters),
+    ...(admissionKey === undefined ? [] : [admissionText(admissionKey)]),
+    activationHeight === 0 ? "as soon as it is approved" : `from block ${activationHeight}`,
+  ].join(", ");
+}
+
+function statusText(rules: Rules): string {
+  const { height, active, scheduled, proposals, quorum, missingSupport } = rules;
+  const since = active.since === 0 ? "the genesis" : `block ${active.since}`;
+  const lines = [
+    `block ${height}: rules version ${active.version} since ${since}; this node has the versions up to ${rules.newestVersion}`,
+    ...[...valuesOf(active.parameters), admissionText(active.admissionKey ?? NO_ADMISSION_KEY)].map(
+      (line) => `  ${line}`,
+    ),
+    ...(scheduled === undefined ? [] : [`scheduled: ${describe(scheduled)}`]),
+    ...proposals.flatMap((proposal) => [
+      `proposal ${proposal.id}: ${describe(proposal)}`,
+      `  ${proposal.power} of the ${quorum} approvals that it needs`,
+      ...proposal.approvals.map(
+        ({ publicKey, expiresAtMs }) =>
+          `  ${publicKey} until ${new Date(expiresAtMs).toISOString()}`,
+      ),
+    ]),
+    ...(proposals.length === 0 ? ["no open proposal"] : []),
+  ];
+  if (missingSupport > 0)
+    lines.push(
+      `this node refuses the first vote. Validators that are not connected to it, or run a release without rule changes: ${missingSupport}`,
+    );
+  return `${lines.join("\n")}\n`;
+}
+
+const FORCE = ["--force", "vote even for a version that the node lacks"] as const;
+
+export function addGovernanceCommands(program: Command, io: CliIo): void {
+  const governance = program
+    .command("governance")
+    .description("change the rules of a running chain by a vote of its validators");
+  addPayOptions(
+    governance
+      .command("propose")
+      .description("approve a new change; it replaces this validator's earlier approval")
+      .requiredOption(...VALIDATOR_KEY)
+      .option("--rules-version <version>", "the version of the rules", wholeNumber(1, 65_534))
+      .option(
+        "--set <name=value>",
+        `a new value (repeatable), amounts in TIME: ${PARAMETER_NAMES.join(", ")}`,
+        (text: string, before: readonly string[]) => [...before, text],
+        [],
+      )
+      .option("--admission-key <hex>", "the public key that admits new validators, or none")
+      .option(
+        "--at-height <height>",
+        "the first block under the new rules; without it, two blocks after the deciding approval",
+        wholeNumber(1, Number.MAX_SAFE_INTEGER),
+      )
+      .option(...FORCE),
+  ).action((options: ProposeOptions, command: Command) => propose(io, options, command));
+  addPayOptions(
+    governance
+      .command("approve <id>")
+      .description("approve an open proposal; it replaces this validator's earlier approval")
+      .requiredOption(...VALIDATOR_KEY)
+      .option(...FORCE),
+  ).action((id: string, options: ApproveOptions, command: Command) =>
+    approve(io, id, options, command),
+  );
+  governance
+    .command("status")
+    .description("show the active rules, a scheduled change and the open proposals")
+    .action(async (_options: unknown, command: Command) => {
+      const rules = await getRules(clientOf(io, command));
+      show(io, command, rules, statusText(rules));
+    });
+}

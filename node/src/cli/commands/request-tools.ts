@@ -1,0 +1,48 @@
+// Shared by the commands that send a validator's request in a transaction that another key pays for.
+
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { type Asking, backOf } from "@timecoin/sdk/send-transfer";
+import { signerOf } from "@timecoin/sdk/validator-requests";
+import type { Command } from "commander";
+import * as z from "zod";
+import type { CliIo } from "../cli-io.ts";
+import { clientOf } from "./command-tools.ts";
+import { pay, type SendOptions } from "./send-command.ts";
+
+export const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file"] as const;
+
+export interface RequestOptions extends SendOptions {
+  readonly validatorKey: string;
+}
+
+const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]) });
+
+/** `text` as so many bytes. */
+export function hexOption(typed: string, sizeBytes: number, name: string): Uint8Array {
+  const text = plainHex(typed);
+  if (new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`).test(text)) return fromHex(text, sizeBytes);
+  throw new CodedError("CLI_USAGE", `${name}: expected ${2 * sizeBytes} hex digits`);
+}
+
+export const signerIn = (file: string): ReturnType<typeof signerOf> => signerOf(readKeyFile(file));
+
+export const networkOf = async (client: RpcClient): Promise<AddressNetwork> =>
+  addressNetworkOf((await ask(client, "getblockchaininfo", {}, Chain)).profile);
+
+export async function request(
+  io: CliIo,
+  asking: Asking,
+  options: SendOptions,
+  command: Command,
+): Promise<void> {
+  const { publicKey, seed } = readKeyFile(options.key);
+  seed.fill(0);
+  const to = addressOf(publicKey, await networkOf(clientOf(io, command)));
+  await pay(io, { to, amount: backOf(asking), asking }, options, command);
+}

@@ -1,0 +1,102 @@
+// Keeps a node, and its network, from running into rules that a release cannot execute (docs/adr/0077).
+// - This node exits before the first height of a version that it lacks.
+// - Older releases reject a block with an approval. Until the chain has one, this node neither admits, proposes nor
+//   prevotes one unless every other validator has announced support by its peer protocol version.
+
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { isApproval } from "@timecoin/protocol/codec/member-request";
+import type { Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import {
+  type ActiveRules,
+  isBeforeVotes,
+  NEWEST_RULES,
+  type RuleChange,
+  rulesVersionOf,
+} from "@timecoin/protocol/types/rules";
+import type { Log, NodeSigner } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import type { PeerBook } from "../peers/peer-book.ts";
+
+/** The first peer protocol whose nodes count votes on the rules. */
+const VOTING_PROTOCOL = 5;
+/** A peer that is further behind than this catches up before it relays transactions. */
+const SETTLING_BLOCKS = 200;
+
+export interface RuleSupportOptions {
+  readonly chain: Pick<ChainState, "head" | "validators" | "validatorsAt">;
+  readonly peers: Pick<PeerBook, "all">;
+  readonly identity: Pick<NodeSigner, "nodeKey">;
+  readonly log: Log;
+  /** Treats every validator as if it had announced support. */
+  readonly assumeRuleSupport?: boolean | undefined;
+}
+
+export class RuleSupport {
+  readonly #options: RuleSupportOptions;
+  #scheduled: RuleChange | undefined;
+  #active: ActiveRules | undefined;
+
+  constructor(options: RuleSupportOptions) {
+    this.#options = options;
+    this.#active = options.chain.head.validatorState.rules?.active;
+  }
+
+  /** The validators that keep the first approval out of the chain. */
+  get missingValidators(): number {
+    const { chain, peers, identity, assumeRuleSupport } = this.#options;
+    if (assumeRuleSupport === true || !isBeforeVotes(chain.head.validatorState)) return 0;
+    const announced = peers.all().filter(({ peer }) => peer.version >= VOTING_PROTOCOL);
+    const known = [identity.nodeKey, ...announced.map(({ peer }) => peer.nodeKey)];
+    const missingIn = (height: number): number =>
+      chain
+        .validatorsAt(height)
+        .filter(({ nodeKey }) => !known.some((key) => equalBytes(key, nodeKey))).length;
+    return Math.max(missingIn(chain.head.height + 1), missingIn(chain.head.height + 2));
+  }
+
+  /** False from the first approval of a change until peers have had time to activate it. */
+  get areRulesSettled(): boolean {
+    const { height, validatorState } = this.#options.chain.head;
+    if (validatorState.rules === undefined) return true;
+    const { approvals, scheduled, active } = validatorState.rules;
+    const isNew = active.since > 0 && height < active.since + SETTLING_BLOCKS;
+    return approvals.length === 0 && scheduled === undefined && !isNew;
+  }
+
+  /** Why this transaction may not go into a block yet. */
+  refuse({ body }: Transaction): string | undefined {
+    const missing = isApproval(body.payload) ? this.missingValidators : 0;
+    if (missing === 0) return undefined;
+    const total = this.#options.chain.validators.length;
+    return `the first vote on the rules needs every validator's support: ${missing} of ${total} are not connected to this node, or run a release without rule changes`;
+  }
+
+  /**
+   * Call it before each height begins. Logs changes of the rules.
+   * @throws CodedError RULES_UNSUPPORTED.
+   */
+  requireNextRules(): void {
+    const { chain, log } = this.#options;
+    const { height, validatorState } = chain.head;
+    const { scheduled, active } = validatorState.rules ?? {};
+    const version = rulesVersionOf(validatorState);
+    if (version > NEWEST_RULES) {
+      const reason = `block ${height + 1} follows rules version ${version}, and this release has the versions up to ${NEWEST_RULES}`;
+      throw new CodedError("RULES_UNSUPPORTED", reason, { details: { height, version } });
+    }
+    if (active !== undefined && active.since !== (this.#active?.since ?? 0))
+      log.info({ version, height: active.since }, "changed rules are active");
+    if (scheduled !== undefined && scheduled !== this.#scheduled) {
+      const fields = { version: scheduled.version, height: scheduled.activationHeight };
+      if (scheduled.version <= NEWEST_RULES) log.info(fields, "a change of the rules is scheduled");
+      else
+        log.error(
+          { ...fields, code: "RULES_UNSUPPORTED" },
+          "this release lacks the scheduled rules: upgrade it, or it exits before their first block",
+        );
+    }
+    this.#scheduled = scheduled;
+    this.#active = active;
+  }
+}

@@ -1,0 +1,106 @@
+// Encodes and decodes rule changes and the rule state. Each value has one encoding: parameters are listed in the order
+// of their numbers, each at most once and within its bounds.
+
+import { BitArray, type ValueOf } from "@chainsafe/ssz";
+import { CodedError } from "../types/errors.ts";
+import {
+  type Horizon,
+  PARAMETER_NAMES,
+  type ParameterName,
+  type RuleChange,
+  type RuleSettings,
+  type RuleState,
+  refuseParameter,
+} from "../types/rules.ts";
+import { safeInteger } from "./decode.ts";
+import { RuleSettingsSchema, type RuleStateSchema } from "./schemas.ts";
+
+type SettingsWire = ValueOf<typeof RuleSettingsSchema>;
+export type RuleStateWire = ValueOf<typeof RuleStateSchema>;
+type HorizonWire = RuleStateWire["readyHorizon"];
+
+function settingsToWire(settings: RuleSettings, height: number): SettingsWire {
+  const parameters = PARAMETER_NAMES.flatMap((name, number) => {
+    const value = settings.parameters[name];
+    return value === undefined ? [] : [{ number, value }];
+  });
+  const { version, admissionKey = null } = settings;
+  return { version, height, parameters, admissionKey };
+}
+
+function settingsFromWire({ version, height, admissionKey, ...wire }: SettingsWire): RuleSettings {
+  safeInteger(height, "height of rules");
+  const parameters: Partial<Record<ParameterName, bigint>> = {};
+  for (const [i, { number, value }] of wire.parameters.entries()) {
+    const name = PARAMETER_NAMES[number];
+    if (name === undefined) throw malformed(`parameter ${number} does not exist`);
+    if (number <= (wire.parameters[i - 1]?.number ?? -1))
+      throw malformed("the parameters are not in order");
+    const refusal = refuseParameter(name, value);
+    if (refusal !== undefined) throw malformed(refusal);
+    parameters[name] = value;
+  }
+  return { version, parameters, ...(admissionKey === null ? {} : { admissionKey }) };
+}
+
+const malformed = (reason: string): CodedError =>
+  new CodedError("CODEC_MALFORMED", `rules: ${reason}`);
+
+export const changeToWire = (change: RuleChange): SettingsWire =>
+  settingsToWire(change, change.activationHeight);
+
+/** @throws CodedError CODEC_MALFORMED. */
+export const changeFromWire = (wire: SettingsWire): RuleChange => ({
+  ...settingsFromWire(wire),
+  activationHeight: wire.height,
+});
+
+export const encodeRuleChange = (change: RuleChange): Uint8Array =>
+  RuleSettingsSchema.serialize(changeToWire(change));
+
+const horizonToWire = ({ height, checkpoints }: Horizon): HorizonWire => ({
+  height,
+  checkpoints: [...checkpoints],
+});
+
+function horizonFromWire(wire: HorizonWire): Horizon {
+  safeInteger(wire.height, "height of a horizon");
+  for (const { height, timestampMs } of wire.checkpoints) {
+    safeInteger(height, "height of a checkpoint");
+    safeInteger(timestampMs, "time of a checkpoint");
+  }
+  return wire;
+}
+
+export const ruleStateToWire = (state: RuleState): RuleStateWire => ({
+  active: settingsToWire(state.active, state.active.since),
+  scheduled: state.scheduled === undefined ? null : changeToWire(state.scheduled),
+  approvals: state.approvals.map((one) => ({ ...one, change: changeToWire(one.change) })),
+  evidenceHorizon: horizonToWire(state.evidenceHorizon),
+  silenceHorizon: horizonToWire(state.silenceHorizon),
+  readyHorizon: horizonToWire(state.readyHorizon),
+  uncounted: state.uncounted.map(({ height, missing }) => ({
+    height,
+    missing: BitArray.fromBoolArray([...missing]),
+  })),
+  rewardOutputs: [...state.rewardOutputs],
+});
+
+/** @throws CodedError CODEC_MALFORMED. */
+export const ruleStateFromWire = (wire: RuleStateWire): RuleState => ({
+  active: { ...settingsFromWire(wire.active), since: wire.active.height },
+  scheduled: wire.scheduled === null ? undefined : changeFromWire(wire.scheduled),
+  approvals: wire.approvals.map(({ publicKey, expiresAtMs, change }) => ({
+    publicKey,
+    expiresAtMs: safeInteger(expiresAtMs, "end of an approval"),
+    change: changeFromWire(change),
+  })),
+  evidenceHorizon: horizonFromWire(wire.evidenceHorizon),
+  silenceHorizon: horizonFromWire(wire.silenceHorizon),
+  readyHorizon: horizonFromWire(wire.readyHorizon),
+  uncounted: wire.uncounted.map(({ height, missing }) => ({
+    height: safeInteger(height, "height of uncounted precommits"),
+    missing: missing.toBoolArray(),
+  })),
+  rewardOutputs: wire.rewardOutputs,
+});

@@ -1,0 +1,108 @@
+// The JSON form of a chain's rules, as `getrules` returns it, and its conversion to and from what validators sign.
+
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { changeIdOf } from "@timecoin/protocol/crypto/ids";
+import {
+  PARAMETER_NAMES,
+  type ParameterName,
+  type RuleChange,
+} from "@timecoin/protocol/types/rules";
+import * as z from "zod";
+import { ask, type RpcClient } from "./rpc-client.ts";
+
+const hash = (what: string) =>
+  z
+    .string()
+    .regex(/^[0-9a-f]{64}$/)
+    .describe(what);
+const whole = (what: string) => z.int().min(0).describe(what);
+const value = (what: string) =>
+  z
+    .string()
+    .regex(/^\d{1,20}$/)
+    .describe(what);
+
+const Parameters = z.object({
+  minFee: value("Satoshi"),
+  dust: value("Satoshi"),
+  slotReward: value("Satoshi"),
+  minValidators: value("Validators"),
+  setChangesPerEpoch: value("Joins and exits"),
+  maxSilentBlocks: value("Blocks; 0 if silent validators stay"),
+  maxBlockBytes: value("Bytes"),
+} satisfies Record<ParameterName, unknown>);
+
+const Change = z.object({
+  id: hash("Hash of the change"),
+  version: whole("Version of the rules"),
+  activationHeight: whole("Their first block; 0 for two blocks after the deciding approval"),
+  parameters: Parameters.partial().describe("The new values"),
+  admissionKey: hash("The new admission key; zeros remove it").optional(),
+});
+export type ChangeView = z.infer<typeof Change>;
+
+export const RulesSchema = z.object({
+  height: whole("Height of the newest block"),
+  active: z
+    .object({
+      version: whole("Version of the rules"),
+      since: whole("Their first block; 0 if they are those of the genesis"),
+      parameters: Parameters.describe("The parameters that a vote can change"),
+      admissionKey: hash("Absent if anyone who locks the bond may join").optional(),
+    })
+    .describe("The rules of the next block"),
+  scheduled: Change.optional().describe("A change that a quorum has approved"),
+  proposals: z.array(
+    Change.extend({
+      power: whole("Voting power that approves it"),
+      approvals: z.array(
+        z.object({
+          publicKey: hash("Validator key"),
+          expiresAtMs: whole("Block time at which the approval ends").max(8.64e15),
+        }),
+      ),
+    }),
+  ),
+  quorum: whole("Voting power that schedules a change"),
+  newestVersion: whole("Newest version that this node can execute"),
+  missingSupport: whole(
+    "Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0",
+  ),
+});
+export type Rules = z.infer<typeof RulesSchema>;
+
+export const getRules = (client: RpcClient): Promise<Rules> =>
+  ask(client, "getrules", {}, RulesSchema);
+
+/** The values that `values` has, by name. */
+function mapValues<From, To>(
+  values: Readonly<Partial<Record<ParameterName, From | undefined>>>,
+  convert: (value: From) => To,
+): Partial<Record<ParameterName, To>> {
+  const result: Partial<Record<ParameterName, To>> = {};
+  for (const name of PARAMETER_NAMES) {
+    const found = values[name];
+    if (found !== undefined) result[name] = convert(found);
+  }
+  return result;
+}
+
+export const changeView = (change: RuleChange): ChangeView => ({
+  id: toHex(changeIdOf(change)),
+  version: change.version,
+  activationHeight: change.activationHeight,
+  parameters: mapValues(change.parameters, String),
+  ...(change.admissionKey && { admissionKey: toHex(change.admissionKey) }),
+});
+
+/** The change that a node describes. Its id is the node's claim: compare it with changeIdOf. */
+export const changeOf = (view: Omit<ChangeView, "id">): RuleChange => ({
+  version: view.version,
+  activationHeight: view.activationHeight,
+  parameters: mapValues(view.parameters, BigInt),
+  ...(view.admissionKey === undefined ? {} : { admissionKey: fromHex(view.admissionKey, 32) }),
+});
+
+/** As `admissionKey` of a change, it opens the network to anyone who locks the bond. */
+export const NO_ADMISSION_KEY = toHex(ZERO_HASH);
