@@ -35,7 +35,8 @@ SSZ: numbers are little-endian, and an offset counts bytes from the start of the
 - The signature covers 80 bytes: the domain \`TIME/tx-sig/1\`, padded to 16 bytes ‖ genesis hash ‖ txid. \`getblockchaininfo\` shows the
   genesis hash. One key signs all of its inputs with the same signature.
 - The fee is the sum of the inputs minus the sum of the outputs. \`getmempoolinfo\` shows the rule: at least \`minFeeSatoshi\`, and at
-  least \`feePermille\` thousandths of all outputs, rounded up. The change is an output as well.
+  least \`feePermille\` thousandths of all outputs, rounded up. From \`rulesVersion\` 2 on that share is 0, and
+  [more than two outputs may cost more](protocol.md#fees).
 - An address is "TIME", 0 (testnets) or 1 (mainnet), and Base58Check of the 20 bytes; \`validateaddress\` shows them.
 - The rules in full: [protocol.md](protocol.md#transactions).
 `;

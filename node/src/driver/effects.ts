@@ -11,7 +11,7 @@ import type { ConsensusTimers } from "./core/timers.ts";
 import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
-import type { RuleSupport } from "./safety/rule-support.ts";
+import type { RuleSupport } from "./peers/rule-support.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
 import { Signing } from "./safety/signing.ts";

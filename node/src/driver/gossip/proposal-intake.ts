@@ -18,8 +18,8 @@ import {
 } from "../chain/verify-message.ts";
 import type { CoreLoop } from "../core/core-loop.ts";
 import { isRefused } from "../peers/penalties.ts";
+import type { RuleSupport } from "../peers/rule-support.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
-import type { RuleSupport } from "../safety/rule-support.ts";
 import type { Pace } from "../timing/pacing.ts";
 import type { Timing } from "../timing/timing.ts";
 import {

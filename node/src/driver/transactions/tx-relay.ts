@@ -20,7 +20,7 @@ import type { Feature, MessageOf, Work } from "../feature.ts";
 import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
-import type { RuleSupport } from "../safety/rule-support.ts";
+import type { RuleSupport } from "../peers/rule-support.ts";
 import { LateResponses } from "./late-responses.ts";
 import type { Arrival, TxFlow } from "./tx-flow.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";

@@ -16,7 +16,7 @@ import {
 } from "@timecoin/protocol/types/rules";
 import type { Log, NodeSigner } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import type { PeerBook } from "../peers/peer-book.ts";
+import type { PeerBook } from "./peer-book.ts";
 
 /** The first peer protocol whose nodes count votes on the rules. */
 const VOTING_PROTOCOL = 5;
