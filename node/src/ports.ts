@@ -26,7 +26,7 @@ import type {
   HistogramName,
   LabelsOf,
 } from "@timecoin/protocol/types/metrics";
-import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
+import type { Snapshot, SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 
 export interface Timer {
   cancel(): void;
@@ -57,8 +57,8 @@ export interface Verifier {
 /** Receives every unspent output of a state in order, and builds the snapshot's manifest from them. */
 export interface SnapshotSums {
   add(utxo: Utxo): void;
-  /** The manifest, or why there is none. */
-  manifest(): Result<SnapshotManifest>;
+  /** The snapshot, or why there is none. */
+  finish(): Result<Snapshot>;
 }
 
 /** The state after some recent blocks, for nodes that join (docs/adr/0025). */
@@ -66,8 +66,8 @@ export interface Snapshots {
   /** The newest at or below `maxHeight`. */
   newest(maxHeight: Height): SnapshotManifest | undefined;
   /**
-   * The encoded output records of one chunk of the snapshot at `height`. Undefined if it is not stored, or if too
-   * many chunks are being read.
+   * The encoded output records of one chunk of the snapshot at `height`, or one encoded part of its manifest.
+   * Undefined if it is not stored, or if too many chunks are being read.
    */
   chunk(height: Height, index: number, done: (records: Uint8Array | undefined) => void): void;
 }

@@ -2,8 +2,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
-import { LtHash } from "@timecoin/protocol/crypto/lthash";
-import { utxoElement } from "@timecoin/protocol/ledger/state-root";
+import { ManifestSums } from "@timecoin/protocol/ledger/snapshot";
 import { encodeOutputs } from "@timecoin/protocol/test/encode-outputs";
 import {
   GENESIS_HASH,
@@ -13,9 +12,9 @@ import {
   VALIDATORS,
 } from "@timecoin/protocol/test/ledger-fixtures";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
-import type { CodedError } from "@timecoin/protocol/types/errors";
+import { type CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
-import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
+import type { Snapshot, SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { expect } from "vitest";
 import type { SnapshotSink } from "../src/driver/sync/snapshots/phase.ts";
 import { StateSync } from "../src/driver/sync/snapshots/state-sync.ts";
@@ -62,20 +61,15 @@ function takeState(head: ChainHead, utxos: Utxo[]): void {
   const sorted = utxos.toSorted((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
   const chunks: Utxo[][] = [];
   for (let i = 0; i < sorted.length; i += 2) chunks.push(sorted.slice(i, i + 2));
-  const { height, blockHash, feePot, supply, validatorState } = head;
-  const manifest: SnapshotManifest = {
-    height,
-    blockHash,
-    feePot,
-    supply,
-    validatorState,
-    chunks: chunks.map((chunk) => {
-      const sum = LtHash.empty();
-      for (const utxo of chunk) sum.add(utxoElement(utxo));
-      return { first: (chunk[0] as Utxo).outPoint, accumulator: sum.toBytes() };
-    }),
-  };
-  states.set(height, { head, manifest, chunks });
+  states.set(head.height, { head, manifest: snapshotOf(head, sorted).manifest, chunks });
+}
+
+/** Two outputs a chunk. With `partChunks`, the manifest is in parts of so many chunks. */
+export function snapshotOf(head: ChainHead, sorted: readonly Utxo[], partChunks = 0): Snapshot {
+  const manifestChunks = partChunks === 0 ? Infinity : 0;
+  const sums = new ManifestSums(head, { chunkOutputs: 2, manifestChunks, partChunks });
+  for (const utxo of sorted) sums.add(utxo);
+  return orThrow(sums.finish());
 }
 
 await makeChain();
@@ -117,6 +111,7 @@ const ignore = (): void => {};
 /** A joining node and its peers, in virtual time. Each peer responds after 20 ms. */
 export class JoiningWorld {
   readonly clock = new VirtualClock();
+  readonly metrics = new RecordedMetrics();
   readonly banned: string[] = [];
   readonly points = new Map<string, number>();
   readonly asked: { readonly peer: string; readonly message: Message }[] = [];
@@ -137,7 +132,7 @@ export class JoiningWorld {
       transport: this.#transport(),
       isValidator: ({ id }) => /^(validator|departed)/.test(id),
       log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
-      metrics: new RecordedMetrics(),
+      metrics: this.metrics,
       trust: {
         height: trustHeight,
         hash: hash ?? trusted?.certificate.blockHash ?? GENESIS_HASH,

@@ -2,7 +2,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
-import { ManifestSums, refuseChunk } from "@timecoin/protocol/ledger/snapshot";
+import { ManifestSums, refuseChunk, type SnapshotLimits } from "@timecoin/protocol/ledger/snapshot";
 import {
   GENESIS_HASH,
   ledgerWorld,
@@ -15,6 +15,7 @@ import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { ClassicLevel } from "classic-level";
 import { afterEach, describe, expect, it } from "vitest";
 import { close, commit, initialise, nextCommit, utxosOf } from "../../../test/store-commits.ts";
+import { SnapshotProgress } from "../../driver/sync/snapshots/snapshot-progress.ts";
 import { type LevelStore } from "./level-store.ts";
 import { openLevelStore } from "./open.ts";
 import { KEYS } from "./records.ts";
@@ -67,9 +68,9 @@ async function grow(store: LevelStore, blocks: number): Promise<void> {
   }
 }
 
-const made = (store: LevelStore, head = store.head() as ChainHead) =>
+const made = (store: LevelStore, head = store.head() as ChainHead, limits?: SnapshotLimits) =>
   new Promise<SnapshotManifest | undefined>((resolve, reject) => {
-    store.makeSnapshot(new ManifestSums(head), (error, manifest) =>
+    store.makeSnapshot(new ManifestSums(head, limits), (error, manifest) =>
       error === undefined ? resolve(manifest) : reject(error),
     );
   });
@@ -99,6 +100,27 @@ describe("snapshots of a store", () => {
     const utxos = decodeOutputs((await chunk(store, 3, 0)) ?? new Uint8Array(0));
     expect(utxos).toHaveLength(world.utxos.length);
     expect(manifest && refuseChunk(manifest, 0, utxos)).toBeUndefined();
+  });
+
+  it("serve the parts of a manifest between its chunks", async () => {
+    const { store } = await chain(3);
+    await made(store);
+    const all = decodeOutputs((await chunk(store, 3, 0)) ?? new Uint8Array(0));
+    const limits = { chunkOutputs: 2, manifestChunks: 2, partChunks: 3 };
+    const progress = new SnapshotProgress(
+      (await made(store, undefined, limits)) as SnapshotManifest,
+    );
+    await grow(store, 2);
+    const kinds: string[] = [];
+    const utxos: Utxo[] = [];
+    for (let index = 0; progress.next(0) === index; index++) {
+      const arrival = progress.take(index, (await chunk(store, 3, index)) ?? new Uint8Array(0));
+      kinds.push(arrival.kind);
+      if (arrival.kind === "chunk") utxos.push(...arrival.utxos);
+    }
+    expect(kinds).toEqual(["part", "chunk", "chunk", "chunk", "part", "chunk"]);
+    expect([progress.isComplete, utxos]).toEqual([true, all]);
+    expect(await chunk(store, 3, kinds.length)).toBeUndefined();
   });
 
   it("are kept two at a time, and the newest at or below a height is offered", async () => {

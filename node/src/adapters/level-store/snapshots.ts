@@ -2,12 +2,13 @@
 // past state, with a manifest. They are not written to disk, and end with the process. Creating one
 // reads and hashes all unspent outputs once, in slices with pauses.
 //
-// Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads.
+// Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads. A snapshot holds
+// about 2 kB in memory for each chunk.
 
-import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import { MAX_CHUNK_OUTPUTS, OUTPUT_RECORD_BYTES } from "@timecoin/protocol/types/limits";
-import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
+import type { ChunkRange, Snapshot, SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import type { SnapshotSums, Snapshots } from "../../ports.ts";
 import { inSlices } from "./audit.ts";
 import { type LevelDatabase, StoreView } from "./reads.ts";
@@ -19,8 +20,7 @@ const MAX_READS = 8;
 /** Records of a chunk that are copied at once. */
 const SLICE_RECORDS = 1_000;
 
-interface KeptSnapshot {
-  readonly manifest: SnapshotManifest;
+interface KeptSnapshot extends Snapshot {
   readonly view: StoreView;
 }
 
@@ -46,11 +46,11 @@ export class StoreSnapshots implements Snapshots {
 
   chunk(height: Height, index: number, done: (records: Uint8Array | undefined) => void): void {
     const kept = this.#kept.find(({ manifest }) => manifest.height === height);
-    const first = kept?.manifest.chunks[index]?.first;
-    if (kept === undefined || first === undefined || this.#reads.size >= MAX_READS)
+    const piece = kept?.pieces[index];
+    if (piece instanceof Uint8Array) return done(piece);
+    if (kept === undefined || piece === undefined || this.#reads.size >= MAX_READS)
       return done(undefined);
-    const end = kept.manifest.chunks[index + 1]?.first;
-    const read: Promise<void> = readChunk(this.#db, kept.view, { first, end }).then(
+    const read: Promise<void> = readChunk(this.#db, kept.view, piece).then(
       (records) => {
         this.#reads.delete(read);
         done(this.#closed ? undefined : records);
@@ -91,9 +91,9 @@ export class StoreSnapshots implements Snapshots {
     try {
       await this.#sumUp(sums, view);
       if (this.#closed) return undefined;
-      const manifest = orThrow(sums.manifest());
+      const { manifest, pieces } = orThrow(sums.finish());
       view.hold();
-      const all = [{ manifest, view }, ...this.#kept];
+      const all = [{ manifest, pieces, view }, ...this.#kept];
       this.#kept = all.slice(0, KEPT);
       await Promise.all(all.slice(KEPT).map((old) => old.view.release()));
       return manifest;
@@ -118,7 +118,7 @@ export class StoreSnapshots implements Snapshots {
 async function readChunk(
   db: LevelDatabase,
   view: StoreView,
-  { first, end }: { readonly first: OutPoint; readonly end: OutPoint | undefined },
+  { first, end }: ChunkRange,
 ): Promise<Uint8Array> {
   const range = { gte: KEYS.utxo(first), lt: end === undefined ? UTXO_RANGE.lt : KEYS.utxo(end) };
   // The snapshot may be replaced before the last record is read.

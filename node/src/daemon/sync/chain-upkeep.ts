@@ -3,6 +3,7 @@
 import { ManifestSums } from "@timecoin/protocol/ledger/snapshot";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { chunkCountOf } from "@timecoin/protocol/types/snapshot";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import type { Clock, Log, Metrics } from "../../ports.ts";
@@ -69,10 +70,11 @@ export class ChainUpkeep {
       } else if (error !== undefined) {
         onFatal(error);
       } else if (manifest !== undefined) {
-        const { height, chunks } = manifest;
+        const { height } = manifest;
+        const chunks = chunkCountOf(manifest);
         metrics.gauge("snapshot_height", height);
         const seconds = Math.round(clock.monotonicMs() - startedAtMs) / 1_000;
-        log.info({ height, chunks: chunks.length, seconds }, "snapshot for joining nodes is ready");
+        log.info({ height, chunks, seconds }, "snapshot for joining nodes is ready");
       }
     });
   }

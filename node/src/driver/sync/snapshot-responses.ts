@@ -6,6 +6,9 @@ import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/
 import type { Peer, Snapshots, Transport } from "../../ports.ts";
 import { hasSendCapacity, type Outbound, type SendCapacityOptions } from "../peers/outbound.ts";
 
+/** The first version of the peer protocol with manifests in parts. */
+const PARTS_VERSION = 5;
+
 export interface SnapshotResponsesOptions extends SendCapacityOptions {
   /** Undefined: this node makes none. */
   readonly snapshots?: Snapshots | undefined;
@@ -20,9 +23,11 @@ export class SnapshotResponses {
     this.#options = options;
   }
 
-  sendManifest({ id }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
+  sendManifest({ id, version }: Peer, { requestId, maxHeight }: GetSnapshotMessage): void {
     if (!hasSendCapacity(this.#options, id)) return;
-    const manifest = this.#options.snapshots?.newest(maxHeight);
+    const newest = this.#options.snapshots?.newest(maxHeight);
+    // An older program could not decode it, and would ban this node.
+    const manifest = newest?.rest !== undefined && version < PARTS_VERSION ? undefined : newest;
     this.#options.outbound.to(id, { type: "snapshot", requestId, manifest });
   }
 

@@ -149,6 +149,14 @@ const manifest: fc.Arbitrary<SnapshotManifest> = fc
       fc.record({ first: fc.record({ txid: hash, index: uint32 }), accumulator: sized(2_048) }),
       { maxLength: 2 },
     ),
+    rest: maybe(
+      fc.record({
+        first: fc.record({ txid: hash, index: uint32 }),
+        accumulator: sized(2_048),
+        count: uint32,
+        partHash: hash,
+      }),
+    ),
   })
   .map(({ validatorState, ...rest }) => ({
     ...rest,

@@ -7,9 +7,15 @@ import {
   ListCompositeType,
   type ValueOf,
 } from "@chainsafe/ssz";
-import { MAX_CHUNK_OUTPUTS, MAX_SNAPSHOT_CHUNKS, OUTPUT_RECORD_BYTES } from "../types/limits.ts";
-import type { SnapshotManifest } from "../types/snapshot.ts";
-import { safeInteger } from "./decode.ts";
+import {
+  MAX_CHUNK_OUTPUTS,
+  MAX_PART_CHUNKS,
+  MAX_SNAPSHOT_CHUNKS,
+  OUTPUT_RECORD_BYTES,
+} from "../types/limits.ts";
+import type { ChunkList, SnapshotManifest } from "../types/snapshot.ts";
+import { decodeSsz, safeInteger } from "./decode.ts";
+import { ExtendedContainerType } from "./extended-container.ts";
 import { type FrameCodecs, frameCodec, LARGE_BYTES, SMALL_BYTES } from "./frame-codec.ts";
 import {
   bytes32,
@@ -39,6 +45,7 @@ export interface ChunkRequest {
   readonly requestId: number;
   /** The height of the snapshot. */
   readonly height: number;
+  /** Of a chunk, or of a part of the manifest. */
   readonly index: number;
 }
 
@@ -50,7 +57,7 @@ interface GetSnapshotChunkMessage {
 interface SnapshotChunkMessage {
   readonly type: "snapshotChunk";
   readonly requestId: number;
-  /** See output-records.ts. Empty if the sender lacks the chunk or is busy. */
+  /** A chunk (output-records.ts) or an encoded part. Empty if the sender lacks it or is busy. */
   readonly records: Uint8Array;
 }
 
@@ -64,20 +71,26 @@ const GetSnapshotSchema = new ContainerType({ requestId: uint32, maxHeight: uint
 
 /** The size of an LtHash accumulator (crypto/lthash.ts). */
 const ACCUMULATOR_BYTES = 2_048;
-const ManifestSchema = new ContainerType({
-  height: uint64,
-  blockHash: bytes32,
-  feePot: uint64Big,
-  supply: uint64Big,
-  validatorState: ValidatorStateSchema,
-  chunks: new ListCompositeType(
-    new ContainerType({
-      first: OutPointSchema,
-      accumulator: new ByteVectorType(ACCUMULATOR_BYTES),
-    }),
-    MAX_SNAPSHOT_CHUNKS,
-  ),
-});
+const CHUNK_FIELDS = { first: OutPointSchema, accumulator: new ByteVectorType(ACCUMULATOR_BYTES) };
+const ChunkSumSchema = new ContainerType(CHUNK_FIELDS);
+const RestSchema = new ContainerType({ ...CHUNK_FIELDS, count: uint32, partHash: bytes32 });
+const ManifestSchema = new ExtendedContainerType(
+  {
+    height: uint64,
+    blockHash: bytes32,
+    feePot: uint64Big,
+    supply: uint64Big,
+    validatorState: ValidatorStateSchema,
+    chunks: new ListCompositeType(ChunkSumSchema, MAX_SNAPSHOT_CHUNKS),
+  },
+  "rest",
+  RestSchema,
+);
+const PartSchema = new ExtendedContainerType(
+  { chunks: new ListCompositeType(ChunkSumSchema, MAX_PART_CHUNKS) },
+  "rest",
+  RestSchema,
+);
 /** One manifest or none. */
 const SnapshotSchema = new ContainerType({
   requestId: uint32,
@@ -103,6 +116,13 @@ function manifestFromWire(wire: ValueOf<typeof ManifestSchema>): SnapshotManifes
 /** Canonical: the same snapshot gives the same bytes on every node. */
 export const encodeManifest = (manifest: SnapshotManifest): Uint8Array =>
   ManifestSchema.serialize(manifestToWire(manifest));
+
+export const encodePart = (part: ChunkList): Uint8Array =>
+  PartSchema.serialize({ ...part, chunks: [...part.chunks] });
+
+/** @throws CodedError CODEC_TOO_LARGE or CODEC_MALFORMED. */
+export const decodePart = (bytes: Uint8Array): ChunkList =>
+  decodeSsz(PartSchema, bytes, "part of a manifest", PartSchema.maxSize);
 
 export const SNAPSHOT_CODECS: FrameCodecs<SnapshotFrames> = {
   getSnapshot: frameCodec(

@@ -90,10 +90,11 @@ it("no snapshot is made of a state whose counts do not fit into a frame", () => 
   const manifestWith = (lists: Partial<ValidatorState>) => {
     const validatorState = { ...head.validatorState, ...lists };
     const utxoAccumulator = LtHash.empty().toBytes();
-    return new ManifestSums({ ...head, utxoAccumulator, validatorState }).manifest();
+    return new ManifestSums({ ...head, utxoAccumulator, validatorState }).finish();
   };
   const sizeOf = (lists: Partial<ValidatorState>): number =>
-    encodeFrame({ type: "snapshot", requestId: 0, manifest: orThrow(manifestWith(lists)) }).length;
+    encodeFrame({ type: "snapshot", requestId: 0, manifest: orThrow(manifestWith(lists)).manifest })
+      .length;
   // A count has 44 bytes, a failed slot 41 and a leader 2: together they fill the frame to the byte.
   const isOdd = (MAX_FRAME_BYTES - sizeOf({})) % 2 === 1;
   const failedSlots = isOdd ? [{ publicKey, failures: 1, skippedThrough: 0 }] : [];

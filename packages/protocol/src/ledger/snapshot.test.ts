@@ -1,13 +1,22 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { ledgerWorld } from "../../test/ledger-fixtures.ts";
 import { HEADER } from "../../test/sample-messages.ts";
+import { decodePart, encodePart } from "../codec/snapshot-frames.ts";
+import { sha256 } from "../crypto/hash.ts";
 import { blockHashOf } from "../crypto/ids.ts";
 import { LtHash } from "../crypto/lthash.ts";
 import type { BlockHeader } from "../types/chain.ts";
+import { orThrow } from "../types/errors.ts";
 import type { ChainHead, Utxo } from "../types/ledger.ts";
-import { MAX_CHUNK_OUTPUTS } from "../types/limits.ts";
-import type { SnapshotChunk, SnapshotManifest } from "../types/snapshot.ts";
-import { headOfSnapshot, ManifestSums, refuseChunk } from "./snapshot.ts";
+import { MAX_CHUNK_OUTPUTS, MAX_PART_CHUNKS, MAX_SNAPSHOT_CHUNKS } from "../types/limits.ts";
+import type {
+  ChunkList,
+  Snapshot,
+  SnapshotChunk,
+  SnapshotManifest,
+  SnapshotRest,
+} from "../types/snapshot.ts";
+import { headOfSnapshot, ManifestSums, partOfSnapshot, refuseChunk } from "./snapshot.ts";
 import { stateRootOf, utxoElement } from "./state-root.ts";
 
 const EXTRA = 100;
@@ -49,9 +58,9 @@ beforeAll(() => {
   };
   const sums = new ManifestSums(head);
   for (const utxo of outputs) sums.add(utxo);
-  const made = sums.manifest();
+  const made = sums.finish();
   if (!made.ok) throw new Error(made.reason);
-  manifest = made.value;
+  manifest = made.value.manifest;
 });
 
 describe("a manifest", () => {
@@ -65,24 +74,14 @@ describe("a manifest", () => {
   it("of other outputs than the head's is not made", () => {
     const sums = new ManifestSums(head);
     for (const utxo of outputs.slice(1)) sums.add(utxo);
-    expect(sums.manifest()).toMatchObject({ ok: false, code: "STORE_CORRUPT" });
+    expect(sums.finish()).toMatchObject({ ok: false, code: "STORE_CORRUPT" });
   });
 
   it("of no outputs has no chunk", () => {
     const empty = { ...head, utxoAccumulator: LtHash.empty().toBytes() };
-    expect(new ManifestSums(empty).manifest()).toMatchObject({ ok: true, value: { chunks: [] } });
-  });
-
-  it("of more chunks than fit into a frame is not made", () => {
-    const sums = (most: number) => {
-      const made = new ManifestSums(head, most);
-      for (const utxo of outputs) made.add(utxo);
-      return made.manifest();
-    };
-    expect(sums(3).ok).toBe(true);
-    expect(sums(2)).toMatchObject({
-      code: "SNAPSHOT_TOO_LARGE",
-      reason: expect.stringContaining(`${2 * MAX_CHUNK_OUTPUTS} unspent outputs`),
+    expect(new ManifestSums(empty).finish()).toMatchObject({
+      ok: true,
+      value: { manifest: { chunks: [] }, pieces: [] },
     });
   });
 
@@ -144,6 +143,118 @@ describe("a manifest", () => {
   });
 });
 
+describe("a manifest in parts", () => {
+  /** Of the first `count` outputs, one a chunk, under the real limits of lists. */
+  function snapshotOf(count: number, state = validatorState): Snapshot {
+    const sum = LtHash.empty();
+    for (const utxo of outputs.slice(0, count)) sum.add(utxoElement(utxo));
+    const sums = new ManifestSums(
+      { ...head, utxoAccumulator: sum.toBytes(), validatorState: state },
+      { chunkOutputs: 1, manifestChunks: MAX_SNAPSHOT_CHUNKS, partChunks: MAX_PART_CHUNKS },
+    );
+    for (const utxo of outputs.slice(0, count)) sums.add(utxo);
+    return orThrow(sums.finish());
+  }
+
+  it("begins above 900 chunks, and leads to each of them", () => {
+    const whole = snapshotOf(900).manifest;
+    expect([whole.chunks.length, whole.rest]).toEqual([900, undefined]);
+    const { manifest: first, pieces } = snapshotOf(901);
+    const sizes: number[] = [];
+    let [index, taken] = [0, 0];
+    for (let { rest } = first; rest !== undefined; ) {
+      const part: ChunkList = orThrow(partOfSnapshot(rest, pieces[index++] as Uint8Array));
+      for (const position of part.chunks.keys()) {
+        const utxo = outputs[taken++] as Utxo;
+        const end = taken < 901 ? outputs[taken]?.outPoint : undefined;
+        expect(pieces[index++]).toEqual({ first: utxo.outPoint, end });
+        expect(refuseChunk(part, position, [utxo])).toBeUndefined();
+      }
+      sizes.push(part.chunks.length);
+      rest = part.rest;
+    }
+    expect([first.chunks, sizes, pieces.length]).toEqual([[], [256, 256, 256, 133], index]);
+  });
+
+  it("begins sooner if the validators' state needs the frame", () => {
+    const count = { publicKey: new Uint8Array(32), blocks: 1, lastHeight: 1 };
+    const signerCounts = Array.from({ length: 12_000 }, () => count);
+    const { rest } = snapshotOf(800, { ...validatorState, signerCounts }).manifest;
+    expect(rest?.count).toBe(800);
+  });
+
+  /** All three chunks as a rest, and the part that lists two of them. */
+  let inParts: SnapshotManifest;
+  let rest: SnapshotRest;
+  let part: { chunks: [SnapshotChunk, SnapshotChunk]; rest: SnapshotRest };
+  beforeAll(() => {
+    const limits = { chunkOutputs: MAX_CHUNK_OUTPUTS, manifestChunks: 2, partChunks: 2 };
+    const sums = new ManifestSums(head, limits);
+    for (const utxo of outputs) sums.add(utxo);
+    const made = orThrow(sums.finish());
+    inParts = made.manifest;
+    rest = inParts.rest as SnapshotRest;
+    part = decodePart(made.pieces[0] as Uint8Array) as typeof part;
+  });
+
+  it("is verified against the header before any part arrives", () => {
+    expect(headOfSnapshot(inParts, header)).toEqual({ ok: true, value: head });
+    expect(headOfSnapshot({ ...inParts, rest: part.rest }, header).ok).toBe(false);
+    expect(headOfSnapshot({ ...inParts, ...part }, header).ok).toBe(true);
+    const early = { ...part.rest, first: part.chunks[1].first };
+    expect(headOfSnapshot({ ...inParts, ...part, rest: early }, header).ok).toBe(false);
+  });
+
+  it("refuses a part that is valid but for its hash", () => {
+    const [a, b] = part.chunks;
+    const chunks = [
+      { ...a, accumulator: b.accumulator },
+      { ...b, accumulator: a.accumulator },
+    ];
+    const bytes = encodePart({ ...part, chunks });
+    expect(partOfSnapshot({ ...rest, partHash: sha256(bytes) }, bytes).ok).toBe(true);
+    expect(partOfSnapshot(rest, bytes)).toMatchObject({ reason: expect.stringContaining("hash") });
+  });
+
+  const withRest = (change: Partial<SnapshotRest>): Uint8Array =>
+    encodePart({ ...part, rest: { ...part.rest, ...change } });
+  it.each<[string, () => Uint8Array, string]>([
+    ["is no list", () => Uint8Array.of(1, 2, 3), "part of a manifest"],
+    ["lists no chunk", () => encodePart({ chunks: [], rest }), "remaining"],
+    ["announces more chunks", () => withRest({ count: 2 }), "remaining"],
+    ["ends early", () => encodePart({ chunks: part.chunks }), "remaining"],
+    ["has another sum", () => withRest({ accumulator: rest.accumulator }), "sum"],
+    ["overlaps its rest", () => withRest({ first: part.chunks[1].first }), "order"],
+    [
+      "begins elsewhere",
+      () => {
+        const [a, b] = part.chunks;
+        return encodePart({ ...part, chunks: [{ ...a, first: { ...a.first, index: 1 } }, b] });
+      },
+      "order",
+    ],
+  ])("refuses a part that %s, although it has the hash", (_, forge, reason) => {
+    const bytes = forge();
+    expect(partOfSnapshot({ ...rest, partHash: sha256(bytes) }, bytes)).toMatchObject({
+      code: "SNAPSHOT_FALSE",
+      reason: expect.stringContaining(reason),
+    });
+  });
+
+  it("refuses a chunk that reaches into the rest, whatever its sum", () => {
+    const [a, b] = outputs as [Utxo, Utxo];
+    const list = { chunks: [summing([a, b])], rest: { ...rest, first: b.outPoint } };
+    expect(refuseChunk(list, 0, [a, b])).toContain("order");
+  });
+});
+
+/** A chunk whose sum is that of these outputs. */
+function summing(utxos: readonly Utxo[]): SnapshotChunk {
+  const sum = LtHash.empty();
+  for (const utxo of utxos) sum.add(utxoElement(utxo));
+  return { first: (utxos[0] as Utxo).outPoint, accumulator: sum.toBytes() };
+}
+
 describe("a chunk", () => {
   it("is taken as it is, the last one too", () => {
     for (const index of [0, 1, 2])
@@ -172,13 +283,6 @@ describe("a chunk", () => {
   ])("%s is refused", (_, change) => {
     expect(refuseChunk(manifest, 1, change(chunkOf(1)))).toBeDefined();
   });
-
-  /** A chunk whose sum is that of these outputs. */
-  const summing = (utxos: readonly Utxo[]): SnapshotChunk => {
-    const sum = LtHash.empty();
-    for (const utxo of utxos) sum.add(utxoElement(utxo));
-    return { first: (utxos[0] as Utxo).outPoint, accumulator: sum.toBytes() };
-  };
 
   it("with two outputs of one transaction in another order is refused", () => {
     const [a, b, c, d] = outputs as [Utxo, Utxo, Utxo, Utxo];

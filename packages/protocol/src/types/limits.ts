@@ -49,5 +49,7 @@ export const MAX_ALLOCATIONS = 4_096;
 /** An unspent output in a chunk of a snapshot: txid, index, value, address, height. */
 export const OUTPUT_RECORD_BYTES = 72;
 export const MAX_CHUNK_OUTPUTS = 8_192;
-/** The most that a manifest can list in one frame: 7.3 million unspent outputs. */
+/** The most that a manifest lists itself. A larger snapshot lists its chunks in parts. */
 export const MAX_SNAPSHOT_CHUNKS = 900;
+/** A part is sent in place of a chunk's records, and is no larger than they may be. */
+export const MAX_PART_CHUNKS = 256;

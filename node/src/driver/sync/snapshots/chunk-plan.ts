@@ -1,4 +1,4 @@
-// Tracks which chunks of a snapshot are still missing, and when each was requested. Pure: the caller supplies the
+// Tracks which entries of one chunk list are still missing, and when each was requested. Pure: the caller supplies the
 // time.
 
 import { RACE_MS } from "./joined-peers.ts";
@@ -14,11 +14,6 @@ export class ChunkPlan {
   constructor(count: number) {
     this.count = count;
     this.#open = Array.from({ length: count }, (_, index) => index);
-  }
-
-  /** How many have come and were right. */
-  get done(): number {
-    return this.#done;
   }
 
   get isComplete(): boolean {

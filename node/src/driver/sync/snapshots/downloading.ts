@@ -1,15 +1,13 @@
 // Joining from a snapshot, step 3: download its chunks from all peers that offer the same manifest. Each chunk is
-// checked against its sum in the manifest before it is written.
+// checked against its sum in the manifest before it is written. The parts of a large manifest are requested like chunks.
 
-import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
-import { refuseChunk } from "@timecoin/protocol/ledger/snapshot";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError } from "@timecoin/protocol/types/errors";
-import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { chunkCountOf } from "@timecoin/protocol/types/snapshot";
 import { violation } from "../../peers/penalties.ts";
-import { ChunkPlan } from "./chunk-plan.ts";
 import type { JoinedPeer, Offer } from "./joined-peers.ts";
 import { type ChunkPeerRequest, type JoinTools, MAX_WRITES, type Phase } from "./phase.ts";
+import { SnapshotProgress } from "./snapshot-progress.ts";
 
 /** It doubles with each of a peer's failures in a row, so that a slow link still brings chunks. */
 const CHUNK_MS = 15_000;
@@ -20,6 +18,8 @@ const GONE_MS = 10_000;
 const STUCK_MS = 10_000;
 /** The same if all other snapshots have failed too: the peers may only be slow. */
 const ALL_SLOW_MS = 60_000;
+/** How many times as many chunks as the peers' other snapshots one may have: see #isOversized. */
+const MAX_SIZE_RATIO = 2;
 
 /** A valid snapshot, and the head that results from it. */
 export interface Chosen {
@@ -30,18 +30,18 @@ export interface Chosen {
 export class DownloadingChunks implements Phase {
   readonly #tools: JoinTools;
   readonly #chosen: Chosen;
-  readonly #plan: ChunkPlan;
+  readonly #plan: SnapshotProgress;
   /** When somebody offered it last. */
   #offeredAtMs: number;
   /** The peers that have offered it. */
   readonly #offeredBy = new Set<string>();
-  /** When a right chunk came last. */
+  /** When a valid chunk or part came last. */
   #lastChunkAtMs: number;
 
   constructor(tools: JoinTools, chosen: Chosen) {
     this.#tools = tools;
     this.#chosen = chosen;
-    this.#plan = new ChunkPlan(chosen.offer.manifest.chunks.length);
+    this.#plan = new SnapshotProgress(chosen.offer.manifest);
     this.#offeredAtMs = tools.clock.monotonicMs();
     this.#lastChunkAtMs = this.#offeredAtMs;
   }
@@ -73,6 +73,11 @@ export class DownloadingChunks implements Phase {
       restart("the chunks of the snapshot do not come, and others are offered");
       return;
     }
+    if (this.#isOversized()) {
+      peers.setAside(this.#offeredBy);
+      restart("most peers offer a snapshot of less than half the size");
+      return;
+    }
     for (const from of peers.free().filter((peer) => this.#isOffered(peer))) {
       const index = writes() < MAX_WRITES ? this.#plan.next(nowMs) : undefined;
       if (index === undefined) return;
@@ -92,19 +97,18 @@ export class DownloadingChunks implements Phase {
       from.offer = undefined;
       return;
     }
-    const utxos = outputsOf(records);
-    const refusal =
-      typeof utxos === "string" ? utxos : refuseChunk(this.#chosen.offer.manifest, index, utxos);
-    if (typeof utxos === "string" || refusal !== undefined) {
-      plan.failed(index);
-      penalize(from.peer, violation(`chunk ${index} of snapshot ${this.maxHeight}: ${refusal}`));
+    const arrival = plan.take(index, records);
+    if (arrival.kind === "false") {
+      const what = `chunk ${index} of snapshot ${this.maxHeight}`;
+      penalize(from.peer, violation(`${what}: ${arrival.reason}`));
       return;
     }
     from.failures = 0;
-    if (!plan.came(index)) return;
+    if (arrival.kind === "known") return;
     this.#lastChunkAtMs = clock.monotonicMs();
+    if (arrival.kind === "part") return;
     metrics.gauge("state_sync_progress_ratio", plan.done / plan.count);
-    write((done) => sink.outputs(utxos, done));
+    write((done) => sink.outputs(arrival.utxos, done));
   }
 
   onChunkLost({ key, index }: ChunkPeerRequest): void {
@@ -124,6 +128,21 @@ export class DownloadingChunks implements Phase {
     return others.length > 0 && nowMs - this.#lastChunkAtMs >= gracePeriodMs;
   }
 
+  /**
+   * No header covers the number of chunks. A forger can serve invented chunks that match their sums until only the last
+   * is missing, and parts let it announce enough of them to fill the disk. So the majority of the preferred peers bounds
+   * the size. The snapshot may also just have grown, so nobody is penalized.
+   */
+  #isOversized(): boolean {
+    const { peers } = this.#tools;
+    if (this.#chosen.offer.manifest.rest === undefined) return false;
+    const counts = peers
+      .preferred(peers.all().filter(({ offer }) => typeof offer === "object"))
+      .flatMap(({ offer }) => (typeof offer === "object" ? [chunkCountOf(offer.manifest)] : []));
+    const smaller = counts.filter((count) => count * MAX_SIZE_RATIO < this.#plan.count);
+    return 2 * smaller.length > counts.length;
+  }
+
   #isOffered({ offer }: JoinedPeer): boolean {
     return typeof offer === "object" && offer.key === this.#chosen.offer.key;
   }
@@ -133,15 +152,5 @@ export class DownloadingChunks implements Phase {
     const request = { kind: "chunk", height: this.maxHeight, key, index } as const;
     const timeoutMs = Math.min(MAX_CHUNK_MS, CHUNK_MS * 2 ** from.failures);
     if (!this.#tools.peers.ask(from, request, timeoutMs)) this.#plan.failed(index);
-  }
-}
-
-/** The outputs in a chunk's records, or why they are none. */
-function outputsOf(records: Uint8Array): readonly Utxo[] | string {
-  try {
-    return decodeOutputs(records);
-  } catch (error) {
-    if (error instanceof CodedError) return error.message;
-    throw error;
   }
 }

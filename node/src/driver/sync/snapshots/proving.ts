@@ -6,6 +6,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { headOfSnapshot } from "@timecoin/protocol/ledger/snapshot";
 import type { BlockHeader, CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { chunkCountOf } from "@timecoin/protocol/types/snapshot";
 import { violation } from "../../peers/penalties.ts";
 import { type Chosen, DownloadingChunks } from "./downloading.ts";
 import { type JoinedPeer, type PeerRequest, RACE_MS } from "./joined-peers.ts";
@@ -153,8 +154,8 @@ export class ProvingBlock implements Phase {
       restart("the peers that offered the snapshot are gone");
       return;
     }
-    const { chunks, height } = best.offer.manifest;
-    log.info({ height, chunks: chunks.length }, "joining by snapshot: taking its chunks");
+    const chunks = chunkCountOf(best.offer.manifest);
+    log.info({ height: this.#height, chunks }, "joining by snapshot: taking its chunks");
     enter(new DownloadingChunks(this.#tools, best));
   }
 

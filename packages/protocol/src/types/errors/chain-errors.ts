@@ -185,8 +185,8 @@ export const CHAIN_ERRORS = {
     "Nothing to do: it was not used, and the peer is temporarily banned.",
   ),
   SNAPSHOT_TOO_LARGE: entry(
-    "The chain has more unspent outputs than a snapshot can hold, so this node offers none.",
-    "New nodes must sync from block 1. Set store.snapshotEveryBlocks: 0 to stop trying.",
+    "The validators' state does not fit into a snapshot's manifest, so this node offers no snapshot of that block. Only rules before version 2 allow such a state.",
+    "Nothing to do: the state shrinks when its reward slot ends, and the node tries again at the next snapshot height. To rule it out, vote for rules version 2.",
   ),
   TRUST_MISMATCH: entry(
     "The chain's block at the trusted height is not the one in sync.trust (--trust).",
