@@ -108,7 +108,7 @@ export class FakeChain {
       [{ certified, blockHash, created, spent, txids, head: applied.head }],
       atOnce,
     );
-    this.#mempool.removeCommitted(block.transactions.map(identify), height);
+    this.#mempool.removeCommitted(block.transactions.map(identify), applied.head);
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 

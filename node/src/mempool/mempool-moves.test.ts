@@ -67,7 +67,11 @@ class Chain {
     for (const utxo of applied.created) this.#coins.set(outPointKey(utxo.outPoint), utxo);
     this.#head = applied.head;
     this.height += 1;
-    this.pool.removeCommitted(block.transactions.map(identify), this.height);
+    const timestampMs = this.height * world.params.emptyBlockIntervalMs;
+    this.pool.removeCommitted(block.transactions.map(identify), {
+      height: this.height,
+      timestampMs,
+    });
   }
 }
 

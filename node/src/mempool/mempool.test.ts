@@ -23,6 +23,9 @@ const viewOf = (utxos: readonly Utxo[]) => {
   return { utxo: (outPoint: OutPoint) => map.get(outPointKey(outPoint)) };
 };
 const view = viewOf(world.utxos);
+const IDLE_MS = world.params.emptyBlockIntervalMs;
+const idleHead = (height: number) => ({ height, timestampMs: height * IDLE_MS });
+
 const poolOf = (limits: Partial<MempoolLimits> = {}) =>
   new Mempool(world.rules, { ...DEFAULT_MEMPOOL_LIMITS, ...limits });
 const idOf = (tx: Transaction): string => toHex(witnessIdOf(tx));
@@ -187,7 +190,7 @@ describe("a full mempool", () => {
     expect(new Set(outcomes.slice(5))).toEqual(new Set(["TX_CHAIN_TOO_LONG"]));
     const grandchild = payAll([outputOf(children[0] as Transaction, 0)], 0, 90_000n);
     expect(admit(pool, grandchild)).toBe("TX_CHAIN_TOO_LONG");
-    pool.removeCommitted([identify(payAll([coin(0)], 0))], 1);
+    pool.removeCommitted([identify(payAll([coin(0)], 0))], idleHead(1));
     expect(pool.size).toBe(14);
   });
 
@@ -244,7 +247,7 @@ describe("large transactions that pay next to nothing", () => {
     const second = large(first, 150);
     expect([coins, first].map((tx) => admit(pool, tx))).toEqual(["admitted", "admitted"]);
     expect(admit(pool, second)).toBe("TX_CHAIN_TOO_LONG");
-    pool.removeCommitted([identify(coins)], 1);
+    pool.removeCommitted([identify(coins)], idleHead(1));
     expect(admit(pool, second)).toBe("TX_CHAIN_TOO_LONG");
   });
 
@@ -256,7 +259,7 @@ describe("large transactions that pay next to nothing", () => {
     for (const tx of [coins, cheap, child, fair]) expect(admit(pool, tx)).toBe("admitted");
     expect(selected(pool, 64 * 1024, 10)[0]).toBe(fair);
     // Once they are in a block, the child counts for what it pays itself.
-    pool.removeCommitted([identify(coins), identify(cheap)], 1);
+    pool.removeCommitted([identify(coins), identify(cheap)], idleHead(1));
     pool.checkInvariants();
     expect(selected(pool, 64 * 1024, 10)).toEqual([child, fair]);
   });
@@ -296,7 +299,7 @@ describe("after a commit", () => {
     const [parent, child] = chainFrom(0, 2) as [Transaction, Transaction];
     admit(pool, parent);
     admit(pool, child);
-    const removal = pool.removeCommitted([identify(parent)], 1);
+    const removal = pool.removeCommitted([identify(parent)], idleHead(1));
     pool.checkInvariants();
     expect(removal.committed.map(({ tx }) => tx)).toEqual([parent]);
     expect(removal.conflicting).toEqual([]);
@@ -307,7 +310,9 @@ describe("after a commit", () => {
     const pool = poolOf();
     const tx = payAll([coin(0)], 1);
     admit(pool, tx);
-    expect(pool.removeCommitted([identify({ ...tx, witnesses: [] })], 1).committed).toHaveLength(1);
+    expect(
+      pool.removeCommitted([identify({ ...tx, witnesses: [] })], idleHead(1)).committed,
+    ).toHaveLength(1);
     expect(pool.size).toBe(0);
   });
 
@@ -316,21 +321,32 @@ describe("after a commit", () => {
     for (const tx of chainFrom(0, 4)) admit(pool, tx);
     const stays = payAll([coin(1)], 1);
     admit(pool, stays);
-    const removal = pool.removeCommitted([identify(payAll([coin(0)], 9))], 1);
+    const removal = pool.removeCommitted([identify(payAll([coin(0)], 9))], idleHead(1));
     pool.checkInvariants();
     expect(removal.conflicting).toHaveLength(4);
     expect(selected(pool, 1_000_000, 10)).toEqual([stays]);
   });
 
-  it("drops what nobody included within its time", () => {
-    const pool = poolOf({ ttlBlocks: 10 });
-    admit(pool, payAll([coin(0)], 1), 5);
-    admit(pool, payAll([coin(1)], 1), 6);
-    expect(pool.removeCommitted([], 15).expired).toHaveLength(0);
-    expect(pool.removeCommitted([], 16).expired).toHaveLength(1);
-    expect(pool.removeCommitted([], 17).expired).toHaveLength(1);
-    pool.checkInvariants();
-  });
+  it.each([
+    ["an idle chain", IDLE_MS, 0, [16, 17]],
+    ["a slow chain", 5 * IDLE_MS, 0, [16, 17]],
+    ["a chain of 20 times as many blocks", IDLE_MS / 20, 0, [206, 207]],
+    ["a busy chain that was halted for an hour", IDLE_MS / 20, 3_600_000, [206, 207]],
+  ])(
+    "drops what nobody included on %s once blocks and time have passed",
+    (_, blockMs, haltMs, heights) => {
+      const pool = poolOf({ ttlBlocks: 10 });
+      const droppedAt: number[] = [];
+      for (let height = 1; height <= 300; height++) {
+        const timestampMs = height * blockMs + (height > 5 ? haltMs : 0);
+        const { expired } = pool.removeCommitted([], { height, timestampMs });
+        droppedAt.push(...expired.map(() => height));
+        if (height === 5 || height === 6) admit(pool, payAll([coin(height)], 1), height);
+        pool.checkInvariants();
+      }
+      expect(droppedAt).toEqual(heights);
+    },
+  );
 
   it("drops on request a transaction and its descendants", () => {
     const pool = poolOf();

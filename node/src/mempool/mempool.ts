@@ -31,7 +31,7 @@ import {
 } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex, Height, OutPoint, TransactionIds } from "@timecoin/protocol/types/chain";
 import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
-import type { Utxo } from "@timecoin/protocol/types/ledger";
+import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import {
   ancestorsFrom,
   checkFamily,
@@ -46,7 +46,10 @@ export const DEFAULT_MEMPOOL_LIMITS = {
   maxTxs: 20_000,
   /** Sum of the encoded transactions. */
   maxBytes: 64 * 1024 * 1024,
-  /** Blocks after which a transaction that nobody included is dropped. */
+  /**
+   * A transaction that nobody included is dropped after this many blocks, and no sooner than an idle chain makes them.
+   * Otherwise load, which makes blocks faster, would shorten the wait just when it is needed.
+   */
   ttlBlocks: 600,
   /** Unconfirmed ancestors of one transaction. */
   maxAncestors: 24,
@@ -80,12 +83,14 @@ interface Candidate extends Pick<MempoolEntry, "parents" | "rate"> {
 /** A committed transaction, as far as the mempool needs it. */
 export type CommittedTx = Pick<TransactionIds, "txidHex" | "inputKeys">;
 
+type BlockTime = Pick<ChainHead, "height" | "timestampMs">;
+
 export interface Removal {
   /** Included in the block. */
   readonly committed: readonly MempoolEntry[];
   /** The block spent one of their inputs, or an input of an ancestor. */
   readonly conflicting: readonly MempoolEntry[];
-  /** Waited for more than ttlBlocks. */
+  /** Waited for more than ttlBlocks, and for their time on an idle chain. */
   readonly expired: readonly MempoolEntry[];
 }
 
@@ -98,6 +103,8 @@ export class Mempool {
   /** Which entry spends an outpoint, committed or not. */
   readonly #spenders = new Map<string, MempoolEntry>();
   readonly #byRate = new RateOrder();
+  /** Admitted since the last block, and so without a `sinceMs`. */
+  readonly #undated = new Set<MempoolEntry>();
   #sizeBytes = 0;
   #arrivals = 0;
 
@@ -158,6 +165,7 @@ export class Mempool {
       rate,
       arrival: this.#arrivals,
       admittedHeight: height,
+      sinceMs: undefined,
       parents,
       children: new Set(),
     };
@@ -206,11 +214,10 @@ export class Mempool {
     return [...chosen];
   }
 
-  /** After block `height` is committed: removes its transactions, those that conflict with them, and expired ones. */
-  removeCommitted(transactions: readonly CommittedTx[], height: Height): Removal {
+  /** After the block of `head` is committed: removes its transactions, those that conflict with them, and expired ones. */
+  removeCommitted(transactions: readonly CommittedTx[], head: BlockTime): Removal {
     const committed: MempoolEntry[] = [];
     const conflicting: MempoolEntry[] = [];
-    const expired: MempoolEntry[] = [];
     const relieved = new Set<MempoolEntry>();
     for (const { txidHex } of transactions) {
       const entry = this.#byTxid.get(txidHex);
@@ -226,11 +233,7 @@ export class Mempool {
         if (rival !== undefined) conflicting.push(...this.#deleteWithDescendants(rival));
       }
     }
-    for (const entry of this.#entries.values()) {
-      // In order of arrival, so the first young one ends the search.
-      if (entry.admittedHeight + this.limits.ttlBlocks >= height) break;
-      expired.push(...this.#deleteWithDescendants(entry));
-    }
+    const expired = this.#expire(head);
     this.#rateAgain(relieved);
     return { committed, conflicting, expired };
   }
@@ -271,6 +274,8 @@ export class Mempool {
     }
     const descendants = mostDescendants(this.#entries.values());
     invariant(descendants <= this.limits.maxDescendants, "a family is within its bound");
+    const undated = [...this.#entries.values()].filter(({ sinceMs }) => sinceMs === undefined);
+    invariant(undated.length === this.#undated.size, "only waiting entries wait for a date");
     invariant(bytes === this.#sizeBytes, "the size is the sum of the entries");
     invariant(this.#byTxid.size === this.#entries.size, "every txid has an entry");
     invariant(this.#spenders.size === spends, "every spent outpoint has an entry");
@@ -278,6 +283,22 @@ export class Mempool {
     this.#byRate.checkInvariants();
     invariant(this.#entries.size <= this.limits.maxTxs, "the number is within its bound");
     invariant(this.#sizeBytes <= this.limits.maxBytes, "the bytes are within their bound");
+  }
+
+  /** Dates the new entries, and removes those that have waited too long. */
+  #expire({ height, timestampMs }: BlockTime): MempoolEntry[] {
+    for (const entry of this.#undated) entry.sinceMs = timestampMs;
+    this.#undated.clear();
+    const { ttlBlocks } = this.limits;
+    const ttlMs = ttlBlocks * this.#rules.params.emptyBlockIntervalMs;
+    const expired: MempoolEntry[] = [];
+    for (const entry of this.#entries.values()) {
+      const { admittedHeight, sinceMs = timestampMs } = entry;
+      // In order of arrival, so the first young one ends the search.
+      if (admittedHeight + ttlBlocks >= height || sinceMs + ttlMs > timestampMs) break;
+      expired.push(...this.#deleteWithDescendants(entry));
+    }
+    return expired;
   }
 
   /** Every check of admit() except capacity and signatures. It changes nothing. */
@@ -365,6 +386,7 @@ export class Mempool {
 
   #insert(entry: MempoolEntry): void {
     this.#entries.set(entry.id, entry);
+    this.#undated.add(entry);
     this.#byTxid.set(entry.txidHex, entry);
     for (const key of entry.inputKeys) this.#spenders.set(key, entry);
     for (const parent of entry.parents) parent.children.add(entry);
@@ -383,6 +405,7 @@ export class Mempool {
     for (const child of entry.children) child.parents.delete(entry);
     for (const parent of entry.parents) parent.children.delete(entry);
     this.#byTxid.delete(entry.txidHex);
+    this.#undated.delete(entry);
     for (const key of entry.inputKeys) this.#spenders.delete(key);
     this.#sizeBytes -= entry.sizeBytes;
   }

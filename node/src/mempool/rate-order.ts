@@ -3,7 +3,7 @@
 // signature that comes with it.
 
 import type { CheckedTransaction } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
 export interface MempoolEntry extends CheckedTransaction {
@@ -13,6 +13,8 @@ export interface MempoolEntry extends CheckedTransaction {
   readonly arrival: number;
   /** The height of the tip at admission. */
   readonly admittedHeight: Height;
+  /** The time of the first block after admission. That of the tip would be too early on a chain that was halted. */
+  sinceMs: UnixMs | undefined;
   /** The pending transactions whose outputs it spends. */
   readonly parents: Set<MempoolEntry>;
   /** The pending transactions that spend its outputs. */

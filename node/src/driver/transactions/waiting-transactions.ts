@@ -131,7 +131,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     select: (round: Round, targetBytes?: number) =>
       mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, targetBytes),
     committed({ head }: AppliedBlock, block: Block) {
-      const removal = mempool.removeCommitted(block.transactions.map(idsOf), head.height);
+      const removal = mempool.removeCommitted(block.transactions.map(idsOf), head);
       for (const entry of removal.committed) measureFinality(entry);
       evicted("conflict", removal.conflicting);
       evicted("age", removal.expired);

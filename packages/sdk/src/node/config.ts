@@ -268,7 +268,11 @@ const Mempool = z.strictObject({
     .max(4096 * MIB)
     .default(64 * MIB)
     .describe("Maximum total size of pending transactions"),
-  ttlBlocks: count(1_000_000, 600, "Blocks after which a pending transaction is dropped"),
+  ttlBlocks: count(
+    1_000_000,
+    600,
+    "A pending transaction is dropped after this many blocks, but no sooner than this many times the genesis's emptyBlockIntervalMs",
+  ),
 });
 
 const Sync = z.strictObject({
