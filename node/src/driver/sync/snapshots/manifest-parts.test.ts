@@ -73,7 +73,9 @@ describe("a node that joins from a manifest in parts", () => {
     world.run();
     expectRestored(world, 40);
     expect(indicesAskedOf("b")).not.toEqual([]);
-    expect(["a", "b"].flatMap(indicesAskedOf).sort()).toEqual([...snapshot.pieces.keys()]);
+    expect(["a", "b"].flatMap(indicesAskedOf).sort((a, b) => a - b)).toEqual([
+      ...snapshot.pieces.keys(),
+    ]);
     expect(world.banned).toEqual([]);
   });
 
