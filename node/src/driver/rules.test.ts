@@ -248,14 +248,15 @@ describe("validators that have left, and forge a header for a light client", () 
   }
 
   function report(network: DriverNetwork, i: number, header: BlockHeader) {
-    const { publicKey, sign } = network.keyOf(i);
+    const key = network.keyOf(i);
+    const { publicKey } = key;
     const vote = {
       type: PRECOMMIT,
       height: header.height,
       round: 0,
       blockHash: blockHashOf(header),
     } as const;
-    const signature = sign(voteSignBytes(network.genesisHash, vote));
+    const signature = key.sign(voteSignBytes(network.genesisHash, vote));
     const payload = encodeMemberRequest({ kind: "report", publicKey, header, round: 0, signature });
     return network.at(0).node.driver.submit(requesting(network, 4 + i, () => payload));
   }

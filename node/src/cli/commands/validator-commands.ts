@@ -275,20 +275,7 @@ const tierOption = (): Option =>
     .choices(TIERS)
     .default("Bronze");
 
-export function addValidatorCommands(program: Command, io: CliIo): void {
-  const validator = program
-    .command("validator")
-    .description("join a running chain as a validator, and leave it again");
-  addPayOptions(
-    validator
-      .command("register")
-      .description("lock the bond for a new validator; it votes once it is ready")
-      .requiredOption(...VALIDATOR_KEY)
-      .requiredOption("--node-key <file>", "the key file of its node")
-      .option("--owner <address>", "receives the bond back; defaults to the payer")
-      .addOption(tierOption())
-      .option("--admission <hex>", "what `validator admit` printed, if the network requires it"),
-  ).action((options: RegisterOptions, command: Command) => register(io, options, command));
+function addAdmitCommand(validator: Command, io: CliIo): void {
   validator
     .command("admit <validator-public-key> <node-public-key>")
     .description(
@@ -303,6 +290,23 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
     .action((vote: string, node: string, options: AdmitOptions, command: Command) =>
       admit(io, [vote, node], options, command),
     );
+}
+
+export function addValidatorCommands(program: Command, io: CliIo): void {
+  const validator = program
+    .command("validator")
+    .description("join a running chain as a validator, and leave it again");
+  addPayOptions(
+    validator
+      .command("register")
+      .description("lock the bond for a new validator; it votes once it is ready")
+      .requiredOption(...VALIDATOR_KEY)
+      .requiredOption("--node-key <file>", "the key file of its node")
+      .option("--owner <address>", "receives the bond back; defaults to the payer")
+      .addOption(tierOption())
+      .option("--admission <hex>", "what `validator admit` printed, if the network requires it"),
+  ).action((options: RegisterOptions, command: Command) => register(io, options, command));
+  addAdmitCommand(validator, io);
   addPayOptions(
     validator
       .command("ready")

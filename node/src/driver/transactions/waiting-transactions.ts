@@ -4,20 +4,20 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { idsOf } from "@timecoin/protocol/crypto/ids";
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
-import { type LedgerParams, maxBlockBytesOf, paramsAfter } from "@timecoin/protocol/ledger/params";
+import { type LedgerParams, maxBlockBytesOf } from "@timecoin/protocol/ledger/params";
 import {
   type CheckedTransaction,
   type IdentifiedTx,
   identify,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Block, HashHex, OutPoint, Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { LabelsOf } from "@timecoin/protocol/types/metrics";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
+import { PoolRules } from "./pool-rules.ts";
 import { WaitingRequests } from "./waiting-requests.ts";
 
 /** The pool of transactions waiting for a block, as the relay uses it. */
@@ -58,34 +58,7 @@ export interface WaitingTransactionsOptions {
 
 type EvictionReason = LabelsOf<"mempool_evicted_total">["reason"];
 
-/** Removes what the ledger itself makes invalid: by a change of the rules, or by merging a reward into the next. */
-class PoolRules {
-  params: LedgerParams;
-  readonly #options: WaitingTransactionsOptions;
-  #rewards: readonly OutPoint[] = [];
-
-  constructor(options: WaitingTransactionsOptions) {
-    this.#options = options;
-    this.params = options.params;
-    const head = options.store.head();
-    if (head !== undefined) this.follow(head);
-  }
-
-  follow({ validatorState }: ChainHead): readonly MempoolEntry[] {
-    const { mempool, store, params } = this.#options;
-    const before = this.#rewards;
-    this.#rewards = validatorState.rules?.rewardOutputs ?? before;
-    this.params = paramsAfter(validatorState, params);
-    const gone =
-      before === this.#rewards ? [] : before.filter((at) => store.utxo(at) === undefined);
-    return [...gone.flatMap((at) => mempool.removeSpender(at)), ...mempool.follow(this.params)];
-  }
-}
-
-export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
-  const { mempool, store, clock, metrics } = options;
-  const requests = new WaitingRequests(options);
-  const rules = new PoolRules(options);
+function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
   /** When an entry came; it lives as long as the entry does. */
   const arrivedAtMs = new WeakMap<MempoolEntry, number>();
   const evicted = (reason: EvictionReason, entries: readonly MempoolEntry[]): void => {
@@ -100,6 +73,15 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     if (startedAtMs === undefined) return;
     metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
   };
+  const arrived = (entry: MempoolEntry): void => void arrivedAtMs.set(entry, clock.monotonicMs());
+  return { arrived, evicted, measure, measureFinality };
+}
+
+export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
+  const { mempool, store } = options;
+  const requests = new WaitingRequests(options);
+  const rules = new PoolRules(options);
+  const { arrived, evicted, measure, measureFinality } = poolMetrics(options);
   return {
     get params() {
       return rules.params;
@@ -119,7 +101,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       const admitted = mempool.admit(identified, store, store.head()?.height ?? 0);
       if (!admitted.ok) return fail(admitted.code, admitted.reason);
       const { entry } = admitted.value;
-      arrivedAtMs.set(entry, clock.monotonicMs());
+      arrived(entry);
       requests.admitted(entry);
       evicted("fee", admitted.value.evicted);
       measure();
