@@ -22,7 +22,7 @@ import {
 import { finished } from "@timecoin/node/internal/daemon/open-chain";
 import { decodeCertifiedBlock, encodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
-import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
+import { LocalNetwork, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 60_000;
@@ -212,6 +212,8 @@ it("prints who owns what, for a new genesis", async () => {
   expect(comment).toMatch(/^# blocks 1 to \d+/);
   type Allocations = readonly { readonly address: string; readonly amount: string }[];
   const genesis = JSON.parse(readFileSync(network.paths.genesis, "utf8")) as {
+    chainId: string;
+    validators: readonly object[];
     allocations: Allocations;
   };
   const sumOf = (all: Allocations) => all.reduce((sum, { amount }) => sum + Number(amount), 0);
@@ -219,4 +221,11 @@ it("prints who owns what, for a new genesis", async () => {
   expect(printed.length).toBeGreaterThan(0);
   for (const [address, own = []] of Map.groupBy(genesis.allocations, (each) => each.address))
     expect(sumOf(printed.filter((each) => each.address === address))).toBeCloseTo(sumOf(own), 4);
+  const at = (name: string) => join(network.directory, name);
+  writeFileSync(at("member.json"), JSON.stringify(genesis.validators[0]));
+  const source = `chainId: ${genesis.chainId}\nprofile: Devnet\nmembers: [member.json]`;
+  writeFileSync(at("next.yaml"), `${source}\nallocations: ${list}\n`);
+  const create = ["genesis", "create", "--from", at("next.yaml"), "--out", at("next.json")];
+  spawnSync(process.execPath, [TIME_CLI, ...create]);
+  expect(JSON.parse(readFileSync(at("next.json"), "utf8"))).toHaveProperty("allocations", printed);
 });

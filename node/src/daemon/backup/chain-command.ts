@@ -1,8 +1,9 @@
-// `timed chain save|check|restore|drop|allocations`, for the chain of a stopped node. The operator
-// runs the first four for a TimeCoinTask.
+// `timed chain save|check|restore|drop|allocations|last-state`, for the chain of a stopped node. The
+// operator runs all but `allocations` for a TimeCoinTask.
 
 import { writeFileSync } from "node:fs";
 import { type Command, Option } from "commander";
+import { readGenesis } from "../open-chain.ts";
 import {
   type ChainCopyOptions,
   checkBackup,
@@ -11,7 +12,7 @@ import {
   saveChain,
   signStateWarning,
 } from "./chain-copy.ts";
-import { lastAllocations } from "./last-state.ts";
+import { lastAllocations, readLastState } from "./last-state.ts";
 
 /** Adds `chain`; errors are CodedErrors for the caller to print. */
 export function addChainCommands(program: Command): void {
@@ -70,4 +71,30 @@ export function addChainCommands(program: Command): void {
   const drop = add("drop", "delete the chain, so that the node syncs it from its peers", dropChain);
   for (const command of [restore, drop])
     command.option("--keep-old", "set the old chain aside as chain.before-restore-N");
+  addLastState(chain);
+}
+
+interface LastStateOptions extends Pick<ChainCopyOptions, "dataDir" | "genesisFile"> {
+  readonly workDir: string;
+  readonly reportFile: string;
+}
+
+function addLastState(chain: Command): void {
+  chain
+    .command("last-state")
+    .description(
+      "for the operator: verify the chain without writing to the dataDir, and print its last state as JSON",
+    )
+    .requiredOption("-d, --data-dir <directory>", "the node's dataDir")
+    .requiredOption("--genesis-file <file>", "the network's genesis.json")
+    .requiredOption("--work-dir <directory>", "an existing directory for temporary files")
+    .requiredOption(
+      "--report-file <file>",
+      "gets the last block and the number of owners. Nothing is printed without a block, or for more than 4,096 owners",
+    )
+    .action(async (options: LastStateOptions) => {
+      const { report, output } = await readLastState(readGenesis(options.genesisFile), options);
+      writeFileSync(options.reportFile, `${JSON.stringify(report)}\n`);
+      if (output !== undefined) process.stdout.write(`${JSON.stringify(output)}\n`);
+    });
 }

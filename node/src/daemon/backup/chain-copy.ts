@@ -185,7 +185,7 @@ function chainOfBackup(backup: string): string {
  * LevelDB writes to a database when opening it, but never to a table file, so the large tables can
  * be linked.
  */
-function linkOrCopy(from: string, to: string): void {
+export function linkOrCopy(from: string, to: string): void {
   if (from.endsWith(".ldb")) symlinkSync(resolve(from), to);
   else copyDurably(from, to);
 }

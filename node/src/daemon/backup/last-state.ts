@@ -1,50 +1,206 @@
 // Exports the balances after a stopped node's last block as the allocations of a new genesis, for a
 // chain that can never decide again (docs/adr/0051).
 
+import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import type {
+  LastBlockReport,
+  LastState,
+  LastStateOutput,
+} from "@timecoin/protocol/genesis/last-state";
+import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
+import { paramsAfter } from "@timecoin/protocol/ledger/params";
+import type { TxOutput } from "@timecoin/protocol/types/chain";
+import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
+import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { eachBatch } from "../../adapters/level-store/audit.ts";
+import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { openDatabase } from "../../adapters/level-store/reads.ts";
 import { UTXO_RANGE, UtxoRecord, unseal } from "../../adapters/level-store/records.ts";
-import { chainDirectory, readGenesis } from "../open-chain.ts";
-import { audited, type ChainCopyOptions, describeChain, whileDown } from "./chain-copy.ts";
+import type { Store } from "../../ports.ts";
+import { checkDataFormats } from "../data-formats.ts";
+import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
+import {
+  audited,
+  type ChainCopyOptions,
+  describeChain,
+  linkOrCopy,
+  whileDown,
+} from "./chain-copy.ts";
+import { proveChain } from "./prove-chain.ts";
+
+type Source = Pick<ChainCopyOptions, "dataDir" | "genesisFile">;
+
+/** A node that is at most this many blocks behind can be checked to be on the same chain. */
+const MAX_ANCESTORS = 1_000;
 
 /**
  * Two lines of YAML: a comment that names the block, and the list. Bonds return to their owners.
  * Fees not yet paid out belong to nobody and are left out.
  * @throws CodedError BACKUP_REFUSED, DATA_DIR_*, NODE_HALTED, GENESIS_INVALID, STORE_*.
  */
-export async function lastAllocations({
-  dataDir,
-  genesisFile,
-}: Omit<ChainCopyOptions, "backup">): Promise<string> {
+export async function lastAllocations({ dataDir, genesisFile }: Source): Promise<string> {
   requireDataDir(dataDir);
-  const network = addressNetworkOf(readGenesis(genesisFile).profile);
-  const sums = new Map<string, bigint>();
-  const add = (owner: Uint8Array, value: bigint): void => {
-    const address = encodeAddress(owner, network);
-    if (value > 0n) sums.set(address, (sums.get(address) ?? 0n) + value);
-  };
+  const genesis = readGenesis(genesisFile);
   return await whileDown(dataDir, async () => {
     const directory = chainDirectory(dataDir);
     const found = await audited(directory, genesisFile);
-    for (const { owner, bond } of found.head.validatorState.members) add(owner, bond);
-    const db = await openDatabase(directory);
-    try {
-      await eachBatch(db, UTXO_RANGE, async (records) => {
-        for (const [key, record] of records) {
-          const { address, value } = UtxoRecord.deserialize(unseal(key, record));
-          add(address, value);
-        }
-      });
-    } finally {
-      await db.close();
-    }
-    const allocations = [...sums]
-      .toSorted(([a], [b]) => (a < b ? -1 : 1))
-      .map(([address, sum]) => ({ address, amount: formatTime(sum) }));
+    const allocations = await balancesIn(directory, genesis, bondsOf(found.head), Infinity);
     return `# ${describeChain(found)}\n${JSON.stringify(allocations)}`;
   });
+}
+
+const bondsOf = ({ validatorState }: ChainHead): TxOutput[] =>
+  validatorState.members.map(({ owner, bond }) => ({ address: owner, value: bond }));
+
+/** Equal shares for the owners of the next block's validators. The first also gets the remainder. */
+function feeSharesOf({ feePot, height, validatorState }: ChainHead): TxOutput[] {
+  const voters = validatorState.members.filter(
+    ({ from, until }) => from <= height + 1 && height + 1 < until,
+  );
+  invariant(voters.length > 0, "every height has a validator");
+  const count = BigInt(voters.length);
+  return voters.map(({ owner }, i) => ({
+    address: owner,
+    value: feePot / count + (i === 0 ? feePot % count : 0n),
+  }));
+}
+
+/** The sums of the unspent outputs and `more`, by address. Owners beyond `maxOwners` are left out. */
+async function balancesIn(
+  directory: string,
+  { profile }: Genesis,
+  more: readonly TxOutput[],
+  maxOwners: number,
+): Promise<LastState["allocations"]> {
+  const sums = new Map<string, bigint>();
+  const add = ({ address: owner, value }: TxOutput): void => {
+    const address = encodeAddress(owner, addressNetworkOf(profile));
+    if (value > 0n && (sums.size < maxOwners || sums.has(address)))
+      sums.set(address, (sums.get(address) ?? 0n) + value);
+  };
+  for (const output of more) add(output);
+  const db = await openDatabase(directory);
+  try {
+    await eachBatch(db, UTXO_RANGE, async (records) => {
+      for (const [key, record] of records) add(UtxoRecord.deserialize(unseal(key, record)));
+    });
+  } finally {
+    await db.close();
+  }
+  return [...sums]
+    .toSorted(([a], [b]) => (a < b ? -1 : 1))
+    .map(([address, sum]) => ({ address, amount: formatTime(sum) }));
+}
+
+interface Reading {
+  readonly report: LastBlockReport;
+  /** Absent if the node has no block, or if a genesis cannot hold all owners. */
+  readonly output?: LastStateOutput;
+}
+
+/**
+ * Reads and proves the last state. It writes only below `workDir`, so `dataDir` may be read-only. It
+ * takes no lock either: the result is final only if the node is stopped.
+ * @throws as lastAllocations, and BACKUP_UNPROVEN.
+ */
+export async function readLastState(
+  genesis: Genesis,
+  { dataDir, workDir }: Readonly<Record<"dataDir" | "workDir", string>>,
+): Promise<Reading> {
+  // An empty directory is a claim on which no node has run.
+  if (!existsSync(dataDir)) throw new CodedError("DATA_DIR_MISSING", `${dataDir} does not exist`);
+  checkDataFormats(dataDir);
+  refuseIfHalted(dataDir);
+  const work = viewOf(chainDirectory(dataDir), workDir);
+  try {
+    const found = await lastBlockIn(work, genesis);
+    const genesisHash = toHex(genesisHashOf(genesis));
+    if (found === undefined)
+      return { report: { height: 0, blockHash: genesisHash, isProven: true, owners: 0 } };
+    const { head, isProven, ancestors } = found;
+    const more = [...bondsOf(head), ...feeSharesOf(head)];
+    const allocations = await balancesIn(work, genesis, more, MAX_ALLOCATIONS + 1);
+    const block = { height: head.height, blockHash: toHex(head.blockHash) };
+    const report = { ...block, isProven, owners: allocations.length };
+    if (allocations.length > MAX_ALLOCATIONS) return { report };
+    const state = { genesisHash, ...block, ...settingsAfter(head, genesis), allocations };
+    return { report, output: { state, ancestors } };
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}
+
+/** A new directory with the same database, because LevelDB writes to one that it opens. */
+function viewOf(chain: string, workDir: string): string {
+  try {
+    const view = mkdtempSync(join(workDir, "last-state-"));
+    for (const file of existsSync(chain) ? readdirSync(chain) : [])
+      linkOrCopy(join(chain, file), join(view, file));
+    return view;
+  } catch (cause) {
+    const reason = `cannot copy ${chain} to ${workDir}: ${reasonOf(cause)}`;
+    throw new CodedError("BACKUP_REFUSED", reason, { cause });
+  }
+}
+
+interface LastBlock {
+  readonly head: ChainHead;
+  readonly isProven: boolean;
+  readonly ancestors: string[];
+}
+
+async function lastBlockIn(directory: string, genesis: Genesis): Promise<LastBlock | undefined> {
+  const store = await openLevelStore({
+    directory,
+    genesisHash: genesisHashOf(genesis),
+    audit: "full",
+    refusesDamage: true,
+  });
+  try {
+    const head = store.head();
+    if (head === undefined || head.height === 0) return undefined;
+    const isProven = proveChain(store, head, genesis);
+    return { head, isProven, ancestors: ancestorsOf(store, head) };
+  } finally {
+    await finished((done) => store.close(done));
+  }
+}
+
+function ancestorsOf(store: Store, head: ChainHead): string[] {
+  const length = Math.min(MAX_ANCESTORS, head.height - store.base() + 1);
+  return Array.from({ length }, (_, i) => {
+    const certified = store.block(head.height - i);
+    invariant(certified !== undefined, "the proof has read every block");
+    return toHex(certified.block.header.parentHash);
+  });
+}
+
+function settingsAfter(
+  { validatorState }: ChainHead,
+  genesis: Genesis,
+): Pick<LastState, "parameters" | "admissionKey"> {
+  const params = paramsAfter(validatorState, ledgerParamsOf(genesis, genesisHashOf(genesis)));
+  const { minValidators, setChangesPerEpoch, maxSilentBlocks, maxBlockBytes } = params;
+  const isVoted = validatorState.rules?.active.admissionKey !== undefined;
+  const admissionKey = params.admissionKey === undefined ? null : toHex(params.admissionKey);
+  return {
+    parameters: {
+      minFee: String(params.minFee),
+      dust: String(params.dust),
+      slotReward: String(params.slotReward),
+      minValidators,
+      setChangesPerEpoch,
+      maxSilentBlocks,
+      maxBlockBytes,
+    },
+    ...(isVoted ? { admissionKey } : {}),
+  };
 }
