@@ -342,6 +342,32 @@ spec:
                                 required:
                                   - address
                                   - amount
+                            lastState:
+                              description: The last state of a chain that a RecoverQuorum task has ended. The genesis takes its
+                                balances, in addition to allocations, and its parameters
+                              type: object
+                              properties:
+                                configMapRef:
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 253
+                                      description: Name of the ConfigMap
+                                  required:
+                                    - name
+                                  description: The ConfigMap with last-state.json, in the same namespace
+                                sha256:
+                                  type: string
+                                  maxLength: 64
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[0-9a-f]{64}$')
+                                      message: must be 64 lowercase hex digits
+                                  description: SHA-256 of last-state.json
+                              required:
+                                - configMapRef
+                                - sha256
                             externalValidators:
                               description: Genesis validators that others run. Each entry is the output of `time-cli genesis
                                 member`
@@ -3996,6 +4022,7 @@ spec:
                     (has(self.chain.genesis.create.externalValidators) ?
                     self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
                     !has(self.chain.genesis.create.blockInterval) &&
+                    !has(self.chain.genesis.create.lastState) &&
                     !(has(self.chain.genesis.create.faultInjection) &&
                     self.chain.genesis.create.faultInjection) &&
                     !(has(self.chain.genesis.create.admissionKey) ||
@@ -4460,14 +4487,14 @@ spec:
                         - RecoverQuorum
                       description: The task's action
                     members:
-                      maxItems: 100
+                      maxItems: 2000
                       type: array
                       items:
                         type: string
                         maxLength: 32
                       description: The members that the task works on
                     held:
-                      maxItems: 100
+                      maxItems: 2000
                       type: array
                       items:
                         type: string

@@ -76,7 +76,8 @@ spec:
                     - RecoverQuorum
                   description: RotateKey gives a validator a new key. Snapshot copies a member's chain to a backup.
                     Restore replaces a member's chain. RecoverQuorum lets validators that have lost
-                    their sign state sign again, if the chain is halted
+                    their sign state sign again, if the chain is halted. With successor, it ends the
+                    chain instead
                 member:
                   description: The member, e.g. val-2
                   type: string
@@ -116,6 +117,40 @@ spec:
                   description: A Restore deletes the member's claim and creates a new one, which may be on another
                     worker. A validator loses its sign state with the claim
                   type: boolean
+                successor:
+                  description: RecoverQuorum ends the chain permanently, and writes the manifest of a new network that
+                    starts from its last state
+                  type: object
+                  properties:
+                    name:
+                      type: string
+                      maxLength: 24
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z]([a-z0-9-]*[a-z0-9])?$')
+                          message: must be the name of a network, e.g. demo2
+                      description: Name of the new network
+                    chainId:
+                      type: string
+                      maxLength: 48
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9][a-z0-9-]*$')
+                          message: must be lowercase letters, digits and dashes, e.g. demo-2
+                      description: Id of the new chain
+                    skipMembers:
+                      description: Members whose claims are not read, because they are damaged or cannot be mounted
+                      maxItems: 100
+                      type: array
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                    acceptLostBlocks:
+                      description: Continue even if no claim proves a block that is known to be decided. The payments in
+                        the missing blocks are undone
+                      type: boolean
+                  required:
+                    - name
+                    - chainId
                 approvedPlan:
                   description: status.planHash of the plan that you approve. Restore and RecoverQuorum need it
                   type: string
@@ -137,6 +172,9 @@ spec:
                 - rule: "!has(self.newClaim) || self.action == 'Restore'"
                   message: only Restore takes newClaim
                   fieldPath: .newClaim
+                - rule: "!has(self.successor) || self.action == 'RecoverQuorum'"
+                  message: only RecoverQuorum takes a successor
+                  fieldPath: .successor
                 - rule: has(self.networkRef) == has(oldSelf.networkRef) && (!has(self.networkRef) || self.networkRef
                     == oldSelf.networkRef)
                   message: "only approvedPlan can be changed: delete the task and apply it again"
@@ -161,6 +199,10 @@ spec:
                     oldSelf.newClaim)
                   message: "only approvedPlan can be changed: delete the task and apply it again"
                   fieldPath: .newClaim
+                - rule: has(self.successor) == has(oldSelf.successor) && (!has(self.successor) || self.successor ==
+                    oldSelf.successor)
+                  message: "only approvedPlan can be changed: delete the task and apply it again"
+                  fieldPath: .successor
             status:
               type: object
               properties:
@@ -176,7 +218,7 @@ spec:
                       maxLength: 64
                       description: The chain that the plan is for
                     members:
-                      maxItems: 100
+                      maxItems: 2000
                       type: array
                       items:
                         type: string
@@ -214,6 +256,28 @@ spec:
                       description: The members sign again above this height
                       type: integer
                       minimum: 0
+                    successor:
+                      description: Set if the task ends the chain
+                      type: object
+                      properties:
+                        reads:
+                          maxItems: 2000
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 32
+                          description: The members whose claims are read
+                        decidedHeight:
+                          type: integer
+                          minimum: 0
+                          description: The highest block that is known to be decided
+                        treasury:
+                          description: The Secret of the treasury that the successor keeps. Absent if it is lost
+                          type: string
+                          maxLength: 253
+                      required:
+                        - reads
+                        - decidedHeight
                   required:
                     - genesisHash
                     - members
@@ -242,6 +306,21 @@ spec:
                   type: string
                   maxLength: 2048
                   description: The result of the task
+                lastBlock:
+                  type: object
+                  properties:
+                    height:
+                      type: integer
+                      minimum: 1
+                      description: Its height
+                    hash:
+                      type: string
+                      maxLength: 64
+                      description: Its hash
+                  required:
+                    - height
+                    - hash
+                  description: The last block of the ended chain. The successor starts from the state after it
                 failure:
                   type: string
                   maxLength: 2048

@@ -72,6 +72,10 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch, create, patch]
+# A task reads the last state of a chain from the log of its own pod.
+- apiGroups: [""]
+  resources: [pods/log]
+  verbs: [get]
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]

@@ -26,6 +26,18 @@ export const GenesisFromSchema = z
   .optional()
   .describe("The genesis of an existing chain. If set, create is not used");
 
+export const LastStateRefSchema = z
+  .object({
+    configMapRef: z
+      .object({ name: z.string().min(1).max(253).describe("Name of the ConfigMap") })
+      .describe("The ConfigMap with last-state.json, in the same namespace"),
+    sha256: hex(64).describe("SHA-256 of last-state.json"),
+  })
+  .optional()
+  .describe(
+    "The last state of a chain that a RecoverQuorum task has ended. The genesis takes its balances, in addition to allocations, and its parameters",
+  );
+
 export const ExternalValidatorsSchema = z
   .array(
     z.object({
@@ -88,7 +100,7 @@ export const EXTERNAL_RULES: readonly Rule[] = [
     fieldPath: ".validators",
   },
   {
-    rule: `!${FROM} || (${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`,
+    rule: `!${FROM} || (${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !has(${CREATE}.lastState) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`,
     message: "a genesis is either created or taken from a ConfigMap: remove create or from",
     fieldPath: ".chain.genesis",
   },

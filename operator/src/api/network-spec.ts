@@ -11,6 +11,7 @@ import {
   ExternalPeersSchema,
   ExternalValidatorsSchema,
   GenesisFromSchema,
+  LastStateRefSchema,
   MembershipModeSchema,
 } from "./external-spec.ts";
 import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./group-spec.ts";
@@ -103,6 +104,7 @@ const GenesisCreateSchema = z
       .default([])
       .describe("The initial coins of the chain")
       .meta({ "x-kubernetes-list-type": "atomic" }),
+    lastState: LastStateRefSchema,
     externalValidators: ExternalValidatorsSchema,
     ...ADMISSION_FIELDS,
   })

@@ -26,6 +26,8 @@ export interface TimeCoinNetwork {
   readonly status: NetworkStatus;
   /** Not stored. By member: the image it keeps running because its override in the spec has not passed the check. */
   readonly heldImages?: Readonly<Record<string, string>>;
+  /** Not stored. Set if a task has ended the chain. */
+  readonly lastBlock?: { readonly height: number; readonly hash: string };
   /** Not stored. */
   readonly namespaceFacts?: NamespaceFacts;
 }

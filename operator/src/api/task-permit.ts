@@ -4,7 +4,8 @@ import { dateTime } from "./schema-parts.ts";
 
 export const TaskAction = z.enum(["RotateKey", "Snapshot", "Restore", "RecoverQuorum"]);
 
-export const memberNames = (what: string) => z.array(z.string().max(32)).max(100).describe(what);
+/** A task that ends a chain names all members, full nodes too. */
+export const memberNames = (what: string) => z.array(z.string().max(32)).max(2000).describe(what);
 
 export const TaskPermitSchema = z
   .object({

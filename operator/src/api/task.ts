@@ -3,6 +3,7 @@ import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, TASK_CONDITIONS } from "./conditions.ts";
+import { MAX_NETWORK_NAME } from "./network-spec.ts";
 import { readStatus } from "./read-status.ts";
 import { dateTime, rules, StoredObjectSchema, text, unchanged } from "./schema-parts.ts";
 import { memberNames, TaskAction } from "./task-permit.ts";
@@ -14,12 +15,38 @@ export const MAX_TASK_NAME = 63;
 const objectName = (example: string) =>
   text(253, /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, `must be the name of an object, e.g. ${example}`);
 
+const SuccessorSchema = z.object({
+  name: text(
+    MAX_NETWORK_NAME,
+    /^[a-z]([a-z0-9-]*[a-z0-9])?$/,
+    "must be the name of a network, e.g. demo2",
+  ).describe("Name of the new network"),
+  chainId: text(
+    48,
+    /^[a-z0-9][a-z0-9-]*$/,
+    "must be lowercase letters, digits and dashes, e.g. demo-2",
+  ).describe("Id of the new chain"),
+  skipMembers: z
+    .array(z.string().min(1).max(32))
+    .max(100)
+    .optional()
+    .describe("Members whose claims are not read, because they are damaged or cannot be mounted"),
+  acceptLostBlocks: z
+    .boolean()
+    .optional()
+    .describe(
+      "Continue even if no claim proves a block that is known to be decided. The payments in the missing blocks are undone",
+    ),
+});
+
+export type SuccessorSpec = z.output<typeof SuccessorSchema>;
+
 const FIXED = {
   networkRef: z
     .object({ name: z.string().min(1).max(24).describe("Name of the network") })
     .describe("The network, in the same namespace"),
   action: TaskAction.describe(
-    "RotateKey gives a validator a new key. Snapshot copies a member's chain to a backup. Restore replaces a member's chain. RecoverQuorum lets validators that have lost their sign state sign again, if the chain is halted",
+    "RotateKey gives a validator a new key. Snapshot copies a member's chain to a backup. Restore replaces a member's chain. RecoverQuorum lets validators that have lost their sign state sign again, if the chain is halted. With successor, it ends the chain instead",
   ),
   member: z.string().min(1).max(32).optional().describe("The member, e.g. val-2"),
   backup: z
@@ -47,6 +74,9 @@ const FIXED = {
     .describe(
       "A Restore deletes the member's claim and creates a new one, which may be on another worker. A validator loses its sign state with the claim",
     ),
+  successor: SuccessorSchema.optional().describe(
+    "RecoverQuorum ends the chain permanently, and writes the manifest of a new network that starts from its last state",
+  ),
 };
 
 export const TaskSpecSchema = z
@@ -80,6 +110,11 @@ export const TaskSpecSchema = z
         message: "only Restore takes newClaim",
         fieldPath: ".newClaim",
       },
+      {
+        rule: "!has(self.successor) || self.action == 'RecoverQuorum'",
+        message: "only RecoverQuorum takes a successor",
+        fieldPath: ".successor",
+      },
       ...Object.keys(FIXED).map(
         unchanged("only approvedPlan can be changed: delete the task and apply it again"),
       ),
@@ -106,6 +141,18 @@ const PlanSchema = z.object({
     .optional()
     .describe("A Restore sets the member's chain aside, because the others may lack its blocks"),
   signedUpTo: z.int().min(0).optional().describe("The members sign again above this height"),
+  successor: z
+    .object({
+      reads: memberNames("The members whose claims are read"),
+      decidedHeight: z.int().min(0).describe("The highest block that is known to be decided"),
+      treasury: z
+        .string()
+        .max(253)
+        .optional()
+        .describe("The Secret of the treasury that the successor keeps. Absent if it is lost"),
+    })
+    .optional()
+    .describe("Set if the task ends the chain"),
 });
 
 export type TaskPlan = z.output<typeof PlanSchema>;
@@ -120,6 +167,12 @@ export const TaskStatusSchema = z
       .enum(["Rotating", "Preparing", "Stopping", "Working", "Starting"])
       .describe("The current step. A restarted operator resumes from here"),
     result: z.string().max(2048).describe("The result of the task"),
+    lastBlock: z
+      .object({
+        height: z.int().min(1).describe("Its height"),
+        hash: z.string().max(64).describe("Its hash"),
+      })
+      .describe("The last block of the ended chain. The successor starts from the state after it"),
     failure: z
       .string()
       .max(2048)

@@ -53,6 +53,8 @@ export const SIGNS_FOR_ANNOTATION = "timecoin.dev/signs-for";
 
 /** On a backup's claim: the hash of its last block. A Snapshot records it, and a Restore requires it. */
 export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
+/** On the last state of a chain that has ended: `HEIGHT:HASH` of its last block. */
+export const LAST_BLOCK_ANNOTATION = "timecoin.dev/last-block";
 
 /** On a claim or key: confirms its deletion. The chart's admission policy requires it. */
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";

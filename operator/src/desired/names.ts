@@ -30,6 +30,7 @@ export const namedGroupOf = ({ name, group }: Member): string | undefined =>
   name.startsWith(`${group}-`) ? undefined : group;
 
 export const genesisName = (network: string) => `${network}-genesis`;
+export const lastStateName = (network: string) => `${network}-last-state`;
 export const accountName = (network: string) => `${network}-node`;
 export const p2pServiceName = (network: string) => `${network}-p2p`;
 export const runnerServiceName = (network: string) => `${network}-runner`;

@@ -49,6 +49,13 @@ export class KubeHttp {
     return this.#object({ ...call, path: objectPath(ref), idempotent: true }, options);
   }
 
+  /** The log of a container that has printed one JSON object and nothing else. */
+  async jsonLog(pod: Omit<ObjectRef, "kind">, container: string): Promise<JsonObject> {
+    const path = withQuery(objectPath({ kind: KINDS.Pod, ...pod }, "log"), { container });
+    const call = { verb: "get", resource: "pods/log", method: "GET" } as const;
+    return this.#caller.call({ ...call, path, idempotent: true });
+  }
+
   /** The pages of a list, all at one resourceVersion. Throws Gone if the server has compacted it. */
   async *#pages(scope: Scope, options?: ListOptions): AsyncGenerator<KubeList> {
     let token: string | undefined;

@@ -39,6 +39,7 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.Service, verbs: OWN },
   { kind: KINDS.ServiceAccount, verbs: OWN },
   { kind: KINDS.Pod, verbs: KEEP },
+  { kind: KINDS.Pod, subresource: "log", verbs: ["get"] },
   { kind: KINDS.Pod, subresource: "eviction", verbs: ["create"] },
   { kind: KINDS.StatefulSet, verbs: OWN },
   { kind: KINDS.PodDisruptionBudget, verbs: OWN },

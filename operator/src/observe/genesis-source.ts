@@ -12,6 +12,7 @@ import type { Facts } from "../plan/facts.ts";
 import { nodeKeyFault } from "../plan/keys/imported.ts";
 import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
 import { sha256Of, validatorsIn } from "./genesis-reader.ts";
+import { readLastState } from "./last-state.ts";
 import type { ObserveOptions } from "./observation.ts";
 
 type Source = { readonly text: string; readonly hash: string } | { readonly fault: string };
@@ -63,7 +64,8 @@ export async function sourceFaultOf(
   facts: Facts,
 ): Promise<string | undefined> {
   const { from } = facts.network.spec.chain.genesis;
-  if (from === undefined || !hasNeverStarted(facts)) return undefined;
+  if (!hasNeverStarted(facts)) return undefined;
+  if (from === undefined) return (await readLastState(options, facts.network)).fault;
   const source = await readSource(options, facts, from);
   return "fault" in source ? source.fault : undefined;
 }

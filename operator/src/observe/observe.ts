@@ -34,6 +34,7 @@ import { foundRoster, membersNow } from "./found-members.ts";
 import { sourceFaultOf } from "./genesis-source.ts";
 import { withHeldImages } from "./held-images.ts";
 import { type Identities, identitiesOf } from "./identities.ts";
+import { withEnd } from "./last-state.ts";
 import {
   checkFactsOf,
   claimFactsOf,
@@ -129,7 +130,10 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 /** Derives the facts from objects that were already read, as the plugin does too. */
 export function factsFrom(options: FactSources, found: Found): Observation {
   const { genesis, genesisObject, live, leftovers, experiments = [], tasks = [] } = found;
-  const network = withKeptFences(withKeptPins(found.network, live), live.statefulSets);
+  const network = withKeptFences(
+    withKeptPins(withEnd(found.network, genesis, live), live),
+    live.statefulSets,
+  );
   const key = `${network.namespace}/${network.name}`;
   const members = membersNow(network, genesis, live);
   const list = options.collector.listOf(key);

@@ -241,7 +241,7 @@ export interface Facts {
   readonly chain: ChainFacts | undefined;
   /** Why the API server refused the dry run of the next objects; undefined if it did not. */
   readonly refusal: string | undefined;
-  /** Why the genesis that spec.chain.genesis.from names cannot be used. */
+  /** Why the genesis or the last state that spec.chain.genesis names cannot be used. */
   readonly sourceFault?: string | undefined;
   /** The members that the network should have, validators first. */
   readonly members: readonly MemberFacts[];

@@ -37,6 +37,8 @@ export class FakeApiServer {
   readonly watches = new Set<WatchConnection>();
   /** Rights that an access review denies, e.g. "create secrets". */
   readonly denied = new Set<string>();
+  /** By pod name: the JSON value that it has printed. */
+  readonly logs = new Map<string, unknown>();
   /** Returns why a created or applied object is rejected, or undefined to admit it. */
   admission: (object: KubeObject) => string | undefined = () => undefined;
   readonly #kinds: readonly ResourceKind[];
@@ -198,7 +200,7 @@ export class FakeApiServer {
   #get(route: Route): unknown {
     const row = this.table.row(route.kind, route.namespace, route.name ?? "");
     if (row === undefined) throw notFound(`${route.kind.plural} "${route.name}"`);
-    return row.object;
+    return route.subresource === "log" ? this.logs.get(route.name ?? "") : row.object;
   }
 
   #evict(route: Route, body: unknown): { status: number; value: unknown } {

@@ -103,7 +103,7 @@ export async function whyNoTreasury(
   return undefined;
 }
 
-const secretNameOf = ({ network }: BuildContext): string =>
+export const secretNameOf = ({ network }: BuildContext): string =>
   network.spec.validators.membership.treasurySecretRef?.name ?? treasuryName(network.name);
 
 type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly reason: string };

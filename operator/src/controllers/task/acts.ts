@@ -1,10 +1,11 @@
 /** Performs the action that steps.ts has chosen. Each is idempotent: what already exists counts as done. */
 
+import type { Manifest } from "../../api/manifest.ts";
 import { reservationName } from "../../api/reservation.ts";
 import type { TimeCoinTask } from "../../api/task.ts";
 import { memberManifests } from "../../desired/desired.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
-import { claimName, keysName, withNextKey } from "../../desired/names.ts";
+import { claimName, keysName, withNextKey, workloadName } from "../../desired/names.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
@@ -14,13 +15,13 @@ import type { MemberFacts } from "../../plan/facts.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { contextOf } from "../shared/build.ts";
-import { deleteClaim, refuseStaleDecision } from "../shared/guards.ts";
+import { deleteClaim, refuseStaleDecision, wouldLoseClaim } from "../shared/guards.ts";
 import { createMemberKeys } from "../shared/member-keys.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { openTreasury } from "../shared/treasury.ts";
 import type { TaskAction } from "./steps.ts";
-import { backupClaim, workerPod } from "./worker-pod.ts";
+import { backupClaim, readerPod, workerPod } from "./worker-pod.ts";
 
 const unless =
   (...ignored: readonly ((error: unknown) => boolean)[]) =>
@@ -36,14 +37,30 @@ export async function perform(
   act: TaskAction,
 ): Promise<string | undefined> {
   const { http } = options;
-  const context = contextOf(options, view);
-  const { name: network, namespace } = context.network;
+  const { namespace } = task;
   if (act.kind === "RemoveWorker") {
     const { name, uid } = act.worker;
     await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
     return undefined;
   }
   if (act.kind === "NoteHash") return await recordHash(options, task, act.lastHash);
+  if (act.kind === "EndChain") {
+    const { configMap } = act;
+    const created = await http.create(KINDS.ConfigMap, configMap).catch(unless(isAlreadyExists));
+    return created && `ended the chain: created ConfigMap ${configMap.metadata.name}`;
+  }
+  return await performOnMember(options, view, task, act);
+}
+
+async function performOnMember(
+  options: ReconcileOptions,
+  view: NetworkView,
+  task: TimeCoinTask,
+  act: Extract<TaskAction, { readonly subject: MemberFacts }>,
+): Promise<string | undefined> {
+  const { http } = options;
+  const context = contextOf(options, view);
+  const { name: network, namespace } = context.network;
   const { member } = act.subject;
   const name = claimName(network, member.name);
   switch (act.kind) {
@@ -81,11 +98,35 @@ export async function perform(
       const { identity } = act.subject;
       const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
       const isCheck = act.kind === "CheckBackup";
-      const pod = workerPod(context, task, { ...act, member, config, publicKey, isCheck });
-      const created = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
-      return created && `started pod ${pod.metadata.name}`;
+      const work = { ...act, member, config, publicKey, isCheck };
+      return await start(options, workerPod(context, task, work));
     }
+    case "CountOwners":
+    case "ReadClaim":
+      return await start(
+        options,
+        readerPod(context, task, act.subject, act.kind === "CountOwners"),
+      );
+    case "ScaleDown":
+      return await scaleDown(options, view, member.name);
   }
+}
+
+async function start({ http }: ReconcileOptions, pod: Manifest): Promise<string | undefined> {
+  const created = await http.create(KINDS.Pod, pod).catch(unless(isAlreadyExists));
+  return created && `started pod ${pod.metadata.name}`;
+}
+
+async function scaleDown(
+  options: ReconcileOptions,
+  view: NetworkView,
+  member: string,
+): Promise<string | undefined> {
+  if (await wouldLoseClaim(options, view, member)) return undefined;
+  const { name: network, namespace } = view.facts.network;
+  const ref = { kind: KINDS.StatefulSet, namespace, name: workloadName(network, member) };
+  await options.http.mergePatch(ref, { spec: { replicas: 0 } });
+  return `stopped ${member}, whose key is lost`;
 }
 
 async function recordHash({ http }: ReconcileOptions, task: TimeCoinTask, hash: string) {

@@ -1,9 +1,12 @@
 /** Reads what a task needs besides the facts of its network: the backup's claim, and data of the chain. */
 
+import { type LastStateOutput, LastStateOutputSchema } from "@timecoin/protocol/genesis/last-state";
 import { ask } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
 import type { TaskSpec, TimeCoinTask } from "../../api/task.ts";
 import { BACKUP_LABEL, LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
+import { genesisName, lastStateName, workloadName } from "../../desired/names.ts";
+import { KubeError } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { readIfThere } from "../../kube/read-if-there.ts";
 import type { NodeResponse } from "../../observe/node-probe.ts";
@@ -15,7 +18,9 @@ import type { ListedValidator } from "../../plan/membership/members.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { contextOf } from "../shared/build.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
-import { whyNoTreasury } from "../shared/treasury.ts";
+import { secretNameOf, whyNoTreasury } from "../shared/treasury.ts";
+import { newestOf, reportsOf } from "./newest-claim.ts";
+import { CONTAINER_NAME } from "./worker-pod.ts";
 
 export interface Findings {
   /** The claim that spec.backup names. NoClass: both it and its StorageClass are missing. */
@@ -32,6 +37,15 @@ export interface Findings {
   readonly treasuryFault?: string | undefined;
   /** How many other members have every block. Checked only until a Restore starts. */
   readonly othersWithAllBlocks?: number;
+  /** Why a name that a successor needs is not free. Checked only until the task starts, as is `treasury`. */
+  readonly taken?: string | undefined;
+  /** The treasury's Secret, if it holds a key. */
+  readonly treasury?: string | undefined;
+  /** The members whose StatefulSets ask for a pod. */
+  readonly scaledUp?: readonly string[];
+  /** What the pod on the newest claim has printed, or why that cannot be read. */
+  readonly output?: LastStateOutput | undefined;
+  readonly outputFault?: string;
 }
 
 /** Members are probed at different times, so their heights differ by a few blocks. */
@@ -42,8 +56,12 @@ export async function findingsOf(
   view: NetworkView,
   task: TimeCoinTask,
 ): Promise<Findings> {
-  const { action, member = "", backup } = task.spec;
+  const { action, member = "", backup, successor } = task.spec;
   const { plan, startTime } = task.status;
+  if (successor !== undefined)
+    return startTime === undefined
+      ? await beforeEnd(options, view, successor.name)
+      : await duringEnd(options, view, task);
   if (action === "RotateKey") {
     const listed = listedOf(options, view, member);
     const subject = view.facts.members.find((each) => each.member.name === member);
@@ -63,6 +81,49 @@ export async function findingsOf(
       ? { othersWithAllBlocks: await countWholeChains(options, view, member) }
       : {}),
   };
+}
+
+async function beforeEnd(
+  options: ReconcileOptions,
+  view: NetworkView,
+  successor: string,
+): Promise<Findings> {
+  const { name: network, namespace } = view.facts.network;
+  const rename = "Choose another successor.name";
+  for (const [kind, name, advice] of [
+    [KINDS.ConfigMap, lastStateName(network), "It holds the end of a chain, and its successor"],
+    [KINDS.TimeCoinNetwork, successor, rename],
+    [KINDS.ConfigMap, genesisName(successor), rename],
+  ] as const) {
+    if ((await readIfThere(options.http, { kind, namespace, name })) !== undefined)
+      return { taken: `${kind.kind} ${name} exists already. ${advice}` };
+  }
+  const context = contextOf(options, view);
+  const isLost = (await whyNoTreasury(options, context)) !== undefined;
+  return { treasury: isLost ? undefined : secretNameOf(context) };
+}
+
+async function duringEnd(
+  { http }: ReconcileOptions,
+  { facts, live }: NetworkView,
+  task: TimeCoinTask,
+): Promise<Findings> {
+  const { name: network, namespace, lastBlock } = facts.network;
+  const scaledUp = facts.members
+    .map(({ member }) => member.name)
+    .filter((name) => {
+      const statefulSet = live.statefulSets.get(workloadName(network, name));
+      return statefulSet !== undefined && statefulSet.spec?.["replicas"] !== 0;
+    });
+  const newest = newestOf(facts, reportsOf(facts, task) ?? []);
+  if (newest === undefined || lastBlock !== undefined) return { scaledUp };
+  try {
+    const log = await http.jsonLog({ namespace, name: newest.pod }, CONTAINER_NAME);
+    return { scaledUp, output: LastStateOutputSchema.safeParse(log).data };
+  } catch (error) {
+    if (!(error instanceof KubeError)) throw error;
+    return { scaledUp, outputFault: error.message };
+  }
 }
 
 /**

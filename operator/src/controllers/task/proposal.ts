@@ -16,6 +16,7 @@ import { isMeantDown, isReportedHalted, rpcWarnings } from "../../plan/permits/t
 import { backupFault, type Findings } from "./findings.ts";
 import { recoveryOf } from "./recovery-plan.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
+import { successorOf } from "./successor-plan.ts";
 
 type Proposal = Omit<TaskPlan, "genesisHash"> | TaskState;
 
@@ -33,6 +34,7 @@ interface ProposalInput {
 }
 
 export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Proposal {
+  if (spec.successor !== undefined) return successorOf(facts, spec.successor, findings);
   if (spec.action === "RecoverQuorum") return recoveryOf(facts);
   const { network } = facts;
   const subject = facts.members.find(({ member }) => member.name === spec.member);

@@ -2,6 +2,7 @@
  * The next step of a started task that holds the permit. It follows from the saved plan and the observed state, so a
  * reconcile may be interrupted anywhere. At most one action for each reconcile. Pure.
  */
+import type { Manifest } from "../../api/manifest.ts";
 import type { TaskPlan, TimeCoinTask } from "../../api/task.ts";
 import { claimName, keysName } from "../../desired/names.ts";
 import {
@@ -11,6 +12,7 @@ import {
   isStopped,
   isVoter,
   type MemberFacts,
+  type PodFacts,
   type WorkerFacts,
 } from "../../plan/facts.ts";
 import {
@@ -36,6 +38,8 @@ export type TaskAction =
       readonly subject: MemberFacts;
       readonly lastHash: string | undefined;
     }
+  | { readonly kind: "CountOwners" | "ScaleDown" | "ReadClaim"; readonly subject: MemberFacts }
+  | { readonly kind: "EndChain"; readonly configMap: Manifest }
   | { readonly kind: "NoteHash"; readonly lastHash: string }
   | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
 
@@ -106,7 +110,7 @@ const whyNoClaim = ({ spec }: TimeCoinTask, findings: Findings): string | undefi
     ? undefined
     : (backupFault(spec, findings) ?? `claim ${spec.backup?.claimName} does not exist`);
 
-function workerFailure({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
+export function workerFailure({ nowMs }: Facts, worker: WorkerFacts): string | undefined {
   const { name, message, hasFailed, createdAtMs } = worker;
   if (hasFailed) return `pod ${name} has failed: ${message}`;
   const isStuck = message !== "" && nowMs - createdAtMs > START_MS;
@@ -126,7 +130,7 @@ function whyNoBackup(
   return whyNoClaim(task, findings) ?? (worker && workerFailure(facts, worker));
 }
 
-const describeWorker = ({ name, message }: WorkerFacts): string =>
+export const describeWorker = ({ name, message }: WorkerFacts): string =>
   `pod ${name} ${message === "" ? "works" : `waits: ${message}`}`;
 
 /** The Secret of the next key must exist and be valid before a pod mounts it. */
@@ -182,10 +186,12 @@ function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFac
 const isDown = (facts: Facts, subject: MemberFacts): boolean =>
   isGoingDown(facts, subject) && subject.workload?.observed !== false && subject.pod === undefined;
 
+export const stoppingPod = ({ name }: PodFacts): string =>
+  `pod ${name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
+
 function whyUp({ facts, task }: TaskInput, subject: MemberFacts): string {
   const { member, pod } = subject;
-  if (pod?.deleting === true)
-    return `pod ${pod.name} stops. If its worker is gone, make sure that the machine is off, and delete the pod with --force`;
+  if (pod?.deleting === true) return stoppingPod(pod);
   const why = isGoingDown(facts, subject) ? undefined : whyNotStop(facts, task, subject);
   if (why === undefined) return `${member.name} stops`;
   return why.startsWith(`${member.name} `) ? why : `${member.name} may not stop yet: ${why}`;
@@ -247,7 +253,7 @@ const failed = (message: string, { name, status }: TimeCoinTask): Step => ({
 });
 
 /** Returns `last` once the task's pods are gone. Even a finished pod keeps its claims from being deleted. */
-function ended({ facts, task }: TaskInput, last: Step): Step {
+export function ended({ facts, task }: TaskInput, last: Step): Step {
   const workers = facts.workers.filter((each) => each.task === task.uid);
   if (workers.length === 0) return last;
   const worker = workers.find(({ deleting }) => !deleting);

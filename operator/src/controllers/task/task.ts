@@ -56,6 +56,7 @@ import {
   waiting,
 } from "./states.ts";
 import { nextStep, type TaskInput } from "./steps.ts";
+import { nextSuccessorStep } from "./successor-steps.ts";
 
 const FOLLOW_MS = 1_000;
 /** An approval may take days, and triggers a reconcile at once. */
@@ -198,8 +199,10 @@ function stateBeforeStart(
   });
 }
 
-const firstStep = ({ action, backup }: TaskSpec) =>
-  action === "RotateKey" || backup !== undefined ? "Preparing" : "Stopping";
+const firstStep = ({ action, backup, successor }: TaskSpec) =>
+  action === "RotateKey" || backup !== undefined || successor !== undefined
+    ? "Preparing"
+    : "Stopping";
 
 async function takeStep(
   options: ReconcileOptions,
@@ -207,9 +210,11 @@ async function takeStep(
   input: TaskInput,
   regarding: KubeObject,
 ): Promise<TaskState> {
-  const { act, ...state } = nextStep(input);
+  const { task, plan } = input;
+  const [asked, planned] = [task.spec.successor, plan.successor];
+  const { act, ...state } =
+    asked && planned ? nextSuccessorStep({ ...input, asked, planned }) : nextStep(input);
   if (act === undefined) return state;
-  const { task } = input;
   const what = `${act.kind} of task ${task.namespace}/${task.name}`;
   try {
     const note = await options.backoff.run({ what, intent: task.uid, maxPauseMs: RETRY_MS }, () =>

@@ -1,6 +1,6 @@
 /**
  * The pod that works on the claim of a stopped member, and the claim of a backup. The pod runs one command of the
- * member's image. It has no port and no role, so no Service and no disruption budget counts it.
+ * node's image. It has no port and no role, so no Service and no disruption budget counts it.
  */
 
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
@@ -19,20 +19,23 @@ import {
   networkLabels,
   TASK_LABEL,
 } from "../../desired/labels.ts";
-import { pinnedImageOf } from "../../desired/member-image.ts";
+import { imageName, pinned, pinnedImageOf } from "../../desired/member-image.ts";
 import { templateOf } from "../../desired/member-template.ts";
 import { claimName, genesisName, keysName, type Member } from "../../desired/names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../../desired/paths.ts";
 import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
 import { pruneProtected } from "../../desired/prune-protection.ts";
 import { schedulingOf } from "../../desired/scheduling.ts";
+import type { MemberFacts } from "../../plan/facts.ts";
 
+export const CONTAINER_NAME = "timed";
 const BACKUP_FOLDER = "/backup";
+const WORK_FOLDER = "/work";
 /** The kubelet copies this file into the pod's status. */
 const REPORT_FILE = "/dev/termination-log";
 
 /** Includes part of the UID, so that a recreated task does not find the pod of the deleted one. */
-export const workerName = ({ name, uid }: TimeCoinTask, member: Member): string =>
+export const workerName = ({ name, uid }: TimeCoinTask, member: Pick<Member, "name">): string =>
   `${name}-${uid.slice(0, 8)}-${member.name}`;
 
 export const checkerName = ({ name, uid }: TimeCoinTask): string =>
@@ -69,13 +72,17 @@ const envOf = ({ spec }: TimeCoinTask, { lastHash: value }: Work): JsonObject =>
     ? { env: [{ name: "TIMED_LAST_HASH", value }] }
     : {};
 
+const genesisSource = (network: string): JsonObject => ({
+  configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] },
+});
+
 /** Only `timed init` reads a key. */
 function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonly JsonObject[] {
   const { member, isCheck } = work;
   const key = { key: VALIDATOR_KEY_FILE, path: `keys/${VALIDATOR_KEY_FILE}` };
   const sources = [
     CONFIG_SOURCE,
-    { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
+    genesisSource(network),
     ...(spec.action === "RecoverQuorum"
       ? [{ secret: { name: keysName(network, member), items: [key] } }]
       : []),
@@ -90,16 +97,82 @@ function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonl
 }
 
 export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work): Manifest {
-  const { member, config, isCheck } = work;
   const { network } = context;
-  const { name, uid, spec } = task;
+  const { spec } = task;
+  const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
+  return taskPod(context, task, {
+    ...work,
+    annotations: { [CONFIG_ANNOTATION]: work.config },
+    container: {
+      image: pinnedImageOf(network, work.member.name),
+      args: argsOf(task, work),
+      ...envOf(task, work),
+      volumeMounts: [
+        { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
+        { name: "data", mountPath: DATA_FOLDER },
+        ...(spec.backup === undefined ? [] : [backup]),
+      ],
+    },
+    spec: { volumes: volumesOf(network.name, task, work) },
+  });
+}
+
+/**
+ * Reads the last state from a claim that it mounts read-only, and needs no key. It runs the successor's image, because a
+ * halted chain cannot be upgraded to one that has the command. With `isCheck` it runs beside the member.
+ */
+export function readerPod(
+  context: BuildContext,
+  task: TimeCoinTask,
+  { member, pod }: MemberFacts,
+  isCheck: boolean,
+): Manifest {
+  const { network } = context;
+  // The network keeps the members stopped while a task's pod has a claim in a volume named data.
+  const data = isCheck ? "running-data" : "data";
+  const nodeName = isCheck ? (pod?.nodeName ?? "") : "";
+  const files = ["--genesis-file", GENESIS_FILE, "--report-file", REPORT_FILE];
+  return taskPod(context, task, {
+    member,
+    isCheck,
+    annotations: {},
+    container: {
+      image: pinned(network, imageName(network.spec.image)),
+      args: ["chain", "last-state", "--data-dir", DATA_FOLDER, "--work-dir", WORK_FOLDER, ...files],
+      volumeMounts: [
+        { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
+        { name: data, mountPath: DATA_FOLDER, readOnly: true },
+        { name: "work", mountPath: WORK_FOLDER },
+      ],
+    },
+    spec: {
+      // A volume is attached to one worker at a time.
+      ...(nodeName === "" ? {} : { nodeName }),
+      volumes: [
+        { name: "etc", projected: { defaultMode: 0o440, sources: [genesisSource(network.name)] } },
+        { name: data, persistentVolumeClaim: { claimName: claimName(network.name, member.name) } },
+        { name: "work", emptyDir: {} },
+      ],
+    },
+  });
+}
+
+interface PodParts extends Pick<Work, "member" | "isCheck"> {
+  readonly annotations: Readonly<Record<string, string>>;
+  readonly container: JsonObject;
+  readonly spec: JsonObject;
+}
+
+function taskPod(context: BuildContext, task: TimeCoinTask, parts: PodParts): Manifest {
+  const { member, isCheck } = parts;
+  const { network } = context;
+  const { name, uid } = task;
   const template = templateOf(network.spec, member);
   const metadata = jobMetadata(network.spec, template.metadata, NO_SIDECAR);
   // A new volume may be bound to this pod's node, so the member must be able to run there too.
   const scheduling = schedulingOf(network.name, member, template);
   // A check runs beside the member, so anti-affinity rules could leave it no node.
   const { affinity: _, topologySpreadConstraints: __, ...anywhere } = scheduling;
-  const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -112,7 +185,7 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
         ...NOT_BACKED_UP,
         [TASK_LABEL]: uid,
       },
-      annotations: { ...metadata.annotations, [CONFIG_ANNOTATION]: config },
+      annotations: { ...metadata.annotations, ...parts.annotations },
       ownerReferences: [{ apiVersion: API_VERSION, kind: TASK_KIND, name, uid, controller: true }],
     },
     spec: {
@@ -121,22 +194,15 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
       restartPolicy: "Never",
       containers: [
         {
-          name: "timed",
-          image: pinnedImageOf(network, member.name),
+          name: CONTAINER_NAME,
           imagePullPolicy: network.spec.image.pullPolicy,
-          args: argsOf(task, work),
-          ...envOf(task, work),
           resources: { ...template.resources, ...(isCheck ? { requests: CHECK_REQUESTS } : {}) },
           securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
-          volumeMounts: [
-            { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
-            { name: "data", mountPath: DATA_FOLDER },
-            ...(spec.backup === undefined ? [] : [backup]),
-          ],
+          ...parts.container,
         },
       ],
-      volumes: volumesOf(network.name, task, work),
+      ...parts.spec,
     },
   };
 }

@@ -4,6 +4,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { imageName, isPromoted } from "../../desired/member-image.ts";
+import { lastStateName } from "../../desired/names.ts";
 import type { Decision, UpgradeDecision } from "../decision.ts";
 import { pendingChange } from "../decision.ts";
 import { type Facts, isStopped } from "../facts.ts";
@@ -74,6 +75,12 @@ const SUSPENDED: ConditionState = {
   message: "spec.suspend has stopped all members; their keys and data are kept",
 };
 
+function suspendedState({ name, lastBlock }: Facts["network"]): ConditionState {
+  if (lastBlock === undefined) return SUSPENDED;
+  const message = `the chain has ended with block ${lastBlock.height}. Its members stay stopped while ConfigMap ${lastStateName(name)} exists; their keys and data are kept`;
+  return { ...SUSPENDED, message };
+}
+
 function suspended(facts: Facts, decision: Decision): Decision {
   if (decision.isHeld) return decision;
   const { members, network } = facts;
@@ -83,8 +90,8 @@ function suspended(facts: Facts, decision: Decision): Decision {
   const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;
   const stopping = { status: "True", reason: "Suspending", message } as const;
-  const state = pods > 0 ? stopping : SUSPENDED;
-  const progress = pods > 0 ? stopping : (upgrade.progress ?? SUSPENDED);
+  const state = pods > 0 ? stopping : suspendedState(network);
+  const progress = pods > 0 ? stopping : (upgrade.progress ?? state);
   const suspension = { state, progress, wait: risk ?? NOT_BLOCKED };
   return {
     ...decision,

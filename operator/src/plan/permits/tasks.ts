@@ -169,7 +169,9 @@ export function whyNotAdopted(
   const holder = permitHolder(network, "StartTask");
   if (holder !== undefined) return holder.message;
   const { Accepted, Progressing } = conditions;
-  if (Accepted.status !== "True" && Accepted.reason !== "StateLost")
+  // A chain is ended because something of it is lost, which is also why its network may not be accepted.
+  const isEnding = task.spec.successor !== undefined;
+  if (Accepted.status !== "True" && Accepted.reason !== "StateLost" && !isEnding)
     return `network ${network.name} is not accepted: ${Accepted.message}`;
   if (hasStarted(task)) return undefined;
   const subjects = subjectsOf(facts, task);
@@ -190,6 +192,7 @@ export function whyNotStop(
   { spec, status }: TimeCoinTask,
   subject: MemberFacts,
 ): string | undefined {
+  if (spec.successor !== undefined) return whyNotEnd(all, subject);
   const { network } = all;
   const facts = { ...all, network: { ...network, status: { ...network.status, task: undefined } } };
   const { member, pod, claim } = subject;
@@ -215,6 +218,16 @@ export function whyNotStop(
   if (stop.allowed) return undefined;
   const other = isRunning ? "" : `. To back up ${member.name} while it is down, fence it first`;
   return `${stop.state.message}${other}`;
+}
+
+/** A chain that ends needs no quorum. But a pod with the last copy of a claim or key may be what saves the chain. */
+export function whyNotEnd(facts: Facts, subject: MemberFacts): string | undefined {
+  const { member, pod, claim } = subject;
+  const [risk] = pod?.running === true || claim?.deleting === true ? risksOf(facts, subject) : [];
+  return (
+    risk &&
+    `${member.name} is left alone: ${risk}, and its pod may hold the last copy. Save it (docs/operations/recovery.md), or delete that pod`
+  );
 }
 
 /** The spec keeps it down, with or without a task. */

@@ -62,8 +62,9 @@ const withSpecFieldNames = (reason: string): string =>
 /** Why the spec cannot be acted on; undefined if it can. */
 export function specFault(facts: Facts): ConditionState | undefined {
   if (hasNeverStarted(facts)) {
+    const source = facts.network.spec.chain.genesis.from ? "from" : "create.lastState";
     if (facts.sourceFault !== undefined)
-      return refused("InvalidSpec", `spec.chain.genesis.from: ${facts.sourceFault}`);
+      return refused("InvalidSpec", `spec.chain.genesis.${source}: ${facts.sourceFault}`);
     const fault = chainFault(facts.network) ?? externalsFault(facts);
     if (fault !== undefined) {
       return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);

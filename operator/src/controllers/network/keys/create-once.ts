@@ -15,6 +15,7 @@ import { counted } from "../../../api/wording.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { genesisConfigMap, genesisFileOf } from "../../../desired/genesis-config-map.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../../desired/labels.ts";
+import { withLastState } from "../../../desired/last-state.ts";
 import {
   claimName,
   genesisName,
@@ -29,6 +30,7 @@ import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { validatorsIn } from "../../../observe/genesis-reader.ts";
 import { wipe } from "../../../observe/key-custody.ts";
+import { readLastState } from "../../../observe/last-state.ts";
 import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
 import type { Decision } from "../../../plan/decision.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
@@ -98,13 +100,16 @@ async function createGenesis(
     ...own.map((entry) => withBond(view.facts, entry, treasury.address)),
     ...externalsOf(context.network),
   ];
-  const file = genesisFileOf(context, {
+  const { state, fault } = await readLastState(options, context.network);
+  if (fault !== undefined) throw new TerminalError(fault);
+  const fresh = genesisFileOf(context, {
     nonce: toHex(options.randomBytes(32)),
     timeMs: options.clock.epochMs(),
     validators,
     treasury,
     load: await loadAddress(options, view),
   });
+  const file = state === undefined ? fresh : withLastState(fresh, state);
   const parsed = parseGenesis(file, options.isPossessed);
   if (!parsed.ok) throw new TerminalError(`the genesis of this spec is invalid: ${parsed.reason}`);
   const hash = toHex(genesisHashOf(parsed.value));

@@ -1,0 +1,304 @@
+// A task that ends a chain, with both controllers on the fake API server. The test plays the pods that read the claims.
+
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import type { GenesisFile } from "@timecoin/protocol/genesis";
+import type { LastState } from "@timecoin/protocol/genesis/last-state";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
+import { OperatorBench } from "../../../test/operator-bench.ts";
+import { TaskBench } from "../../../test/task-bench.ts";
+import type { NetworkSpecInput } from "../../api/network-spec.ts";
+import type { SuccessorSpec } from "../../api/task.ts";
+import { TASK_LABEL } from "../../desired/labels.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import type { KubeObject } from "../../kube/types.ts";
+
+interface Claim {
+  /** Its last block, relative to that of the halted chain. */
+  readonly ahead?: number;
+  readonly isFork?: true;
+  readonly isProven?: false;
+  readonly isDamaged?: true;
+}
+
+const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
+const PARAMETERS = {
+  minFee: "2500",
+  dust: "546",
+  slotReward: "7",
+  minValidators: 4,
+  setChangesPerEpoch: 3,
+  maxSilentBlocks: 500,
+  maxBlockBytes: 131_072,
+};
+
+let bench: OperatorBench;
+let tasks: TaskBench;
+let claims: Record<string, Claim>;
+let owners: number;
+let top: number;
+
+const hashAt = (height: number, isFork = false): string =>
+  String(height).padStart(64, isFork ? "f" : "a");
+
+function addressOf(index: number): string {
+  const keyHash = new Uint8Array(20);
+  new DataView(keyHash.buffer).setUint32(0, index + 1);
+  return encodeAddress(keyHash, "testnet");
+}
+
+const allocations = (): LastState["allocations"] =>
+  Array.from({ length: owners }, (_, i) => ({ address: addressOf(i), amount: `${i + 1}.5` }));
+
+/** Ends a new pod of the task as `timed chain last-state` would on that member's claim. */
+function read(pod: KubeObject): void {
+  const { name = "" } = pod.metadata;
+  const member = /demo-(val-\d)-data/.exec(JSON.stringify(pod.spec))?.[1] ?? "";
+  const { ahead = 0, isFork, isProven = true, isDamaged } = claims[member] ?? {};
+  const block = { height: top + ahead, blockHash: hashAt(top + ahead, isFork) };
+  const message = JSON.stringify({ ...block, isProven, owners });
+  const terminated = isDamaged
+    ? { exitCode: 1, reason: "Error", message: "STORE_CORRUPT" }
+    : { exitCode: 0, message };
+  const genesisHash = bench.cluster.chainOf("demo")?.genesisHash;
+  bench.fake.logs.set(name, {
+    state: {
+      genesisHash,
+      ...block,
+      parameters: PARAMETERS,
+      admissionKey: null,
+      allocations: allocations(),
+    },
+    ancestors: [1, 2, 3].map((back) => hashAt(block.height - back)),
+  });
+  const status = { containerStatuses: [{ name: "timed", state: { terminated } }] };
+  bench.change("Pod", name, (object) => ({ ...object, status }));
+}
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  tasks = new TaskBench(bench);
+  [claims, owners] = [{}, 3];
+  bench.fake.table.subscribe(({ kind, after, deleted }) => {
+    const isNew = kind.kind === "Pod" && !deleted && !after.status?.["containerStatuses"];
+    if (isNew && after.metadata.labels?.[TASK_LABEL] !== undefined)
+      queueMicrotask(() => read(after));
+  });
+  bench.applyNetwork();
+  await bench.converge();
+});
+afterEach(() => bench.close());
+
+/** The pods of these members wait for their Secrets, as after a restart. */
+async function loseKeys(...members: readonly string[]): Promise<void> {
+  for (const member of members) {
+    bench.remove("Secret", `demo-${member}-keys`);
+    // With this the other nodes of the fake cluster report a halt.
+    bench.cluster.lostStates.add(`demo-${member}-0`);
+    const waiting = { reason: "ContainerCreating" };
+    const status = { containerStatuses: [{ name: "timed", state: { waiting } }] };
+    bench.change("Pod", `demo-${member}-0`, (pod) => ({ ...pod, status }));
+  }
+  bench.restart();
+  await tasks.turns(3);
+  top = bench.cluster.chainOf("demo")?.head.height ?? 0;
+}
+
+function ask(fields: Partial<SuccessorSpec> = {}): void {
+  tasks.apply({
+    action: "RecoverQuorum",
+    successor: { name: "next", chainId: "next-1", ...fields },
+  });
+}
+
+async function runUntil(reason: string, fields: Partial<SuccessorSpec> = {}): Promise<void> {
+  ask(fields);
+  await tasks.reach("AwaitingApproval");
+  tasks.approve();
+  await tasks.reach(reason);
+}
+
+const memberPods = () => bench.names("Pod").filter((name) => name.startsWith("demo-"));
+const record = () => bench.object("ConfigMap", "demo-last-state");
+const risks = () => tasks.status().plan?.risks.join(" ");
+const everyClaim = (claim: Claim) => Object.fromEntries(MEMBERS.map((name) => [name, claim]));
+
+function successorSpec(): NetworkSpecInput {
+  return (parse(record()?.data?.["successor.yaml"] ?? "") as { spec: NetworkSpecInput }).spec;
+}
+
+async function startSuccessor(): Promise<GenesisFile> {
+  bench.cluster.lostStates.clear();
+  bench.applyNetwork({ name: "next", spec: successorSpec() });
+  await bench.converge("next");
+  expect(bench.condition("Ready", "next").status).toBe("True");
+  const text = bench.object("ConfigMap", "next-genesis")?.data?.["genesis.json"];
+  return JSON.parse(text ?? "") as GenesisFile;
+}
+
+describe("a chain that has lost two of four keys", () => {
+  beforeEach(() => loseKeys("val-0", "val-1"));
+
+  it("ends with its highest block wherever the operator dies, and loses no object", async () => {
+    const kept = () =>
+      (["Secret", "PersistentVolumeClaim"] as const)
+        .flatMap((kind) => bench.fake.table.all(KINDS[kind]))
+        .concat(bench.object("ConfigMap", "demo-genesis") ?? []);
+    const before = kept();
+    claims = { "val-1": { ahead: 1 }, "val-3": { ahead: -2 } };
+    ask();
+    await tasks.reach("AwaitingApproval");
+    await tasks.turns(3);
+    expect([memberPods().length, tasks.commands()]).toEqual([4, []]);
+    expect(await tasks.finishDying()).toBeGreaterThan(10);
+    expect(tasks.status().lastBlock).toEqual({ height: top + 1, hash: hashAt(top + 1) });
+    expect(tasks.commands()).toHaveLength(1 + MEMBERS.length);
+    expect(bench.names("Pod")).toEqual([]);
+    expect(kept()).toEqual(before);
+  });
+
+  it("reads only after all members have stopped, without a key and without writing", async () => {
+    ask();
+    await tasks.reach("AwaitingApproval");
+    tasks.approve();
+    await tasks.until(() => tasks.workers().length === 2);
+    expect(memberPods()).toEqual([]);
+    const pod = JSON.stringify(bench.object("Pod", tasks.workers()[1] ?? "")?.spec);
+    expect(pod).toContain('{"name":"data","mountPath":"/var/lib/timecoin","readOnly":true}');
+    expect(pod).not.toContain("secret");
+  });
+
+  it("gives a successor 4,096 owners, the treasury and the voted parameters", async () => {
+    owners = 4_096;
+    await runUntil("Done");
+    expect(record()?.data?.["successor.yaml"]?.length).toBeLessThan(2_000);
+    const genesis = await startSuccessor();
+    expect(genesis).toMatchObject({ chainId: "next-1", parameters: PARAMETERS });
+    expect(genesis.parameters?.admissionKey).toBeUndefined();
+    expect(genesis.allocations).toEqual(allocations());
+    expect(successorSpec().validators.membership?.treasurySecretRef?.name).toBe("demo-treasury");
+    expect(bench.names("Secret")).not.toContain("next-treasury");
+  });
+
+  it("gives a successor a new treasury if the old one is lost", async () => {
+    bench.remove("Secret", "demo-treasury");
+    await runUntil("Done");
+    expect(risks()).toContain("The treasury's key is lost");
+    expect((await startSuccessor()).allocations).toHaveLength(owners + 120);
+  });
+
+  it("starts no successor from another state than its spec names", async () => {
+    await runUntil("Done");
+    bench.applyNetwork({ name: "next", spec: successorSpec() });
+    bench.change("ConfigMap", "demo-last-state", (object) => {
+      const changed = object.data?.["last-state.json"]?.replace("1.5", "9.5") ?? "";
+      return { ...object, data: { "last-state.json": changed } };
+    });
+    await bench.converge("next");
+    expect(bench.condition("Accepted", "next").message).toMatch(/lastState: .* another SHA-256/);
+    expect(bench.names("ConfigMap")).not.toContain("next-genesis");
+  });
+
+  it.each([
+    [4_097, true, "more than 4096 addresses own coins"],
+    [3_977, false, "new keys need 120"],
+  ])("refuses %i owners before it stops a member", async (count, hasTreasury, text) => {
+    owners = count;
+    if (!hasTreasury) bench.remove("Secret", "demo-treasury");
+    await runUntil("Refused");
+    expect(tasks.state()).toContain(text);
+    expect(bench.cluster.evicted).toEqual([]);
+  });
+
+  it.each<[string, Record<string, Claim>, string]>([
+    ["at one height", { "val-2": { isFork: true } }, "contradict each other"],
+    ["one block apart", { "val-3": { ahead: -1, isFork: true } }, "contradict each other"],
+    ["below a decided block", everyClaim({ ahead: -2 }), "was decided, and the claims prove"],
+    ["below an unproven block", { "val-0": { ahead: 1, isProven: false } }, "was decided"],
+  ])("refuses claims that end %s, and starts the members again", async (_, found, text) => {
+    claims = found;
+    await runUntil("Refused");
+    expect(tasks.state()).toContain(text);
+    await tasks.turns(4);
+    expect(record()).toBeUndefined();
+    expect(memberPods().toSorted()).toEqual(["demo-val-2-0", "demo-val-3-0"]);
+  });
+
+  it("gives up decided blocks if the approved plan says so", async () => {
+    claims = everyClaim({ ahead: -2 });
+    await runUntil("Done", { acceptLostBlocks: true });
+    expect(risks()).toContain(`Block ${top} is known to be decided. The task continues even if`);
+    expect(tasks.status().lastBlock?.height).toBe(top - 2);
+  });
+
+  it("takes a block without a proof from the genesis if two of four validators have it", async () => {
+    const pruned: Claim = { ahead: 1, isProven: false };
+    claims = { "val-0": pruned, "val-3": pruned };
+    await runUntil("Done");
+    expect(tasks.status().lastBlock?.height).toBe(top + 1);
+  });
+
+  it("passes over a damaged claim only if the task names it", async () => {
+    claims = { "val-0": { isDamaged: true } };
+    await runUntil("Failed");
+    expect(tasks.state()).toMatch(/STORE_CORRUPT.* with val-0 in successor.skipMembers/);
+    bench.remove("TimeCoinTask", "a");
+    for (const pod of tasks.workers()) bench.remove("Pod", pod);
+    await runUntil("Done", { skipMembers: ["val-0"] });
+    expect(risks()).toContain("No claim of val-0 is read");
+  });
+
+  it("reports a log that it may not read", async () => {
+    bench.forbid("get", /\/log$/);
+    await runUntil("Failed");
+    expect(tasks.state()).toContain("cannot read the log of pod");
+    expect(record()).toBeUndefined();
+  });
+
+  it.each<[Partial<SuccessorSpec>, string]>([
+    [{ name: "demo" }, "TimeCoinNetwork demo exists already"],
+    [{ chainId: "demo-1" }, "must be a new id"],
+    [{ skipMembers: ["val-9"] }, "has no member val-9"],
+  ])("refuses the successor %j at once", async (fields, text) => {
+    ask(fields);
+    await tasks.reach("Refused");
+    expect(tasks.state()).toContain(text);
+  });
+});
+
+it("keeps an ended chain stopped, although its keys return and its task and status are lost", async () => {
+  const keys = MEMBERS.flatMap(
+    (member) => bench.fake.table.row(KINDS.Secret, "chain", `demo-${member}-keys`) ?? [],
+  );
+  await loseKeys(...MEMBERS);
+  await runUntil("Done");
+  bench.remove("TimeCoinTask", "a");
+  for (const row of keys) bench.fake.table.put(row);
+  bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} }));
+  bench.restart();
+  await tasks.turns(6);
+  expect(memberPods()).toEqual([]);
+  expect(bench.condition("Ready").message).toContain(`the chain has ended with block ${top}`);
+  ask({ name: "third" });
+  await tasks.reach("Refused");
+  expect(tasks.state()).toContain("ConfigMap demo-last-state exists already");
+});
+
+it("ends no chain that still decides blocks, until it is suspended", async () => {
+  ask();
+  await tasks.turns(3);
+  expect(tasks.state()).toContain("Waiting: blocks are still decided");
+  bench.applyNetwork({ spec: { suspend: true } });
+  await tasks.turns(3);
+  top = bench.cluster.chainOf("demo")?.head.height ?? 0;
+  await tasks.finish();
+  expect(successorSpec().suspend).toBe(false);
+});
+
+it("stops no pod that has the last copy of a key", async () => {
+  bench.remove("Secret", "demo-val-2-keys");
+  await loseKeys("val-0", "val-1");
+  ask();
+  await tasks.reach("Unsafe");
+  expect(tasks.state()).toContain("val-2 is left alone: Secret demo-val-2-keys is gone");
+});
