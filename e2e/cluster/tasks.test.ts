@@ -1,7 +1,7 @@
 // Each action of a TimeCoinTask on a real cluster, as the pages for operators describe it.
 
 import { beforeAll, describe, expect, it } from "vitest";
-import { followGuide } from "../tools/network/guides.ts";
+import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -79,6 +79,10 @@ describe("tasks on a network of four", () => {
   it("refuses a task that cannot work, and every change but the approval", async () => {
     expect(await create("x", { action: "Snapshot", member: "val-0" })).toContain("need backup");
     expect(await create("x", { action: "RotateKey" })).toContain("needs one");
+    const successor = { name: "next", chainId: "next" };
+    expect(await create("x", { action: "RotateKey", member: "val-0", successor })).toContain(
+      "only RecoverQuorum takes",
+    );
     await create("y", { action: "RotateKey", member: "val-9" });
     const patch = ["patch", "tct/y", "--type=merge", "-p", '{"spec":{"member":"val-1"}}'];
     expect((await kubectl(...patch)).stderr).toContain("only approvedPlan can be changed");
@@ -128,18 +132,28 @@ describe("tasks on a network of four", () => {
     await network().waitForHeight(height + 3, WAIT_MS);
   });
 
-  it("gives the last state as allocations that a new network takes", async () => {
-    const printed = await follow("recovery", "A new chain from the last state", {});
-    const lists = printed.split("\n").filter((line) => line.startsWith("["));
-    expect(lists).toHaveLength(4);
-    const allocations: unknown = JSON.parse(lists[0] ?? "");
+  it("ends the chain after two keys are lost, and its successor has the treasury's coins", async () => {
+    const keys = ["secret/demo-val-0-keys", "secret/demo-val-1-keys"];
+    await kubectl("annotate", ...keys, "timecoin.dev/confirm-deletion=true");
+    await kubectl("delete", ...keys);
+    await kubectl("delete", "pod/demo-val-0-0", "pod/demo-val-1-0");
+    const { height } = await network().nodeStatus("demo-val-2-0");
+    const [ask = "", apply = ""] = blocksOf("recovery", "A new chain from the last state", 2);
+    const run = { member: "", timeoutMs: WAIT_MS };
+    const task = (await runCommands(fixture().kube, ask, run)).trim();
+    expect(await approve(task)).toContain("uses the treasury in Secret demo-treasury");
+    const last = await kubectl("get", task, "-o=jsonpath={.status.lastBlock.height}");
+    expect(Number(last.stdout)).toBeGreaterThanOrEqual(height);
+    await runCommands(fixture().kube, apply, run);
+    await new NetworkHandle(fixture().kube, "demo-next").waitForCondition(
+      "Quorate",
+      "True",
+      WAIT_MS,
+    );
+    const genesis = await fixture().kube.find("configmap", "demo-next-genesis");
     // The treasury, less the fee of the rotation.
-    expect(allocations).toContainEqual({
-      address: expect.any(String),
-      amount: expect.stringMatching(/^10119\d\./),
-    });
-    const chain = { id: "next", profile: "Devnet", genesis: { create: { allocations } } };
-    const input = JSON.stringify(smallNetwork("next", fixture().product, { chain }));
-    await fixture().kube.run(["create", "--dry-run=server", "-f", "-"], { input });
+    expect(genesis?.data?.["genesis.json"]).toMatch(/"amount": "10119\d\./);
+    const pods = await kubectl("get", "pods", "-l=timecoin.dev/network=demo", "-o=name");
+    expect(pods).toMatchObject({ exitCode: 0, stdout: "" });
   });
 });
