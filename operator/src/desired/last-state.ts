@@ -3,7 +3,8 @@
  * the task and the network. While it exists, no member of that chain runs.
  */
 
-import { createHash } from "node:crypto";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { sha256 } from "@timecoin/protocol/crypto/hash";
 import type { GenesisPlan } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { stringify } from "yaml";
@@ -42,9 +43,9 @@ export function withLastState<Plan extends GenesisPlan>(plan: Plan, state: LastS
 /** The fields of a new genesis that follow from the last state. */
 function fieldsOf(network: string, state: LastState): Partial<GenesisFields> {
   const { admissionKey, parameters } = state;
-  const sha256 = createHash("sha256").update(textOf(state)).digest("hex");
+  const digest = toHex(sha256(new TextEncoder().encode(textOf(state))));
   return {
-    lastState: { configMapRef: { name: lastStateName(network) }, sha256 },
+    lastState: { configMapRef: { name: lastStateName(network) }, sha256: digest },
     maxSilentBlocks: parameters.maxSilentBlocks === 0 ? undefined : parameters.maxSilentBlocks,
     ...(admissionKey === undefined
       ? {}
