@@ -9,6 +9,7 @@ import { fromHex, toHex } from "./codec/hex.ts";
 import { type AddressNetwork, decodeAddress, encodeAddress } from "./crypto/address.ts";
 import { sha256 } from "./crypto/hash.ts";
 import { isTorsionFree, type PossessionCheck, verifyPossession } from "./crypto/pure-keys.ts";
+import { encodeGenesis0, Genesis0FileSchema, parametersOfFormat0 } from "./genesis/genesis-0.ts";
 import { encodeGenesis } from "./genesis/genesis-encoding.ts";
 import {
   type GenesisFile,
@@ -18,6 +19,7 @@ import {
 import { possessionContext } from "./genesis/possession.ts";
 import type { Genesis, GenesisAllocation, GenesisProfile } from "./genesis/types.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "./ledger/params.ts";
+import type { HashHex } from "./types/chain.ts";
 import { fail, ok, type Result } from "./types/errors.ts";
 import { NEWEST_RULES } from "./types/rules.ts";
 import { STORED_FORMATS, whyOtherVersion } from "./types/stored-formats.ts";
@@ -58,10 +60,12 @@ const MAX_REASONS = 5;
 
 /**
  * `type` names the file's format, which implies the first version of the rules. Format 1 is written without it,
- * because nodes of b1dcf56a refuse the field.
+ * because nodes of b1dcf56a refuse the field. The files of 0e70c893 have none either: see parseGenesisFor().
  */
 const TypedSchema = z.looseObject({ type: z.string(), parameters: z.looseObject({}).optional() });
+const OfRules0Schema = z.object({ parameters: z.object({ rulesVersion: z.literal(0) }) });
 const RULES_OF_TYPE: ReadonlyMap<unknown, number> = new Map([
+  [STORED_FORMATS.genesis0, 0],
   [STORED_FORMATS.genesis1, 1],
   [STORED_FORMATS.genesis, 2],
 ]);
@@ -99,26 +103,58 @@ export function parseGenesis(
   input: unknown,
   isPossessed: PossessionCheck = verifyPossession,
 ): Result<Genesis, "GENESIS_INVALID"> {
-  let value = input;
-  if (typeof input === "string") {
-    if (input.length > MAX_GENESIS_CHARACTERS) {
-      return fail("GENESIS_INVALID", `genesis: more than ${MAX_GENESIS_CHARACTERS} characters`);
-    }
-    try {
-      value = JSON.parse(input);
-    } catch (cause) {
-      return fail("GENESIS_INVALID", `genesis: not JSON: ${(cause as SyntaxError).message}`);
-    }
-  }
-  const fields = withoutType(value);
+  const value = jsonValueOf(input);
+  const fields = value.ok ? withoutType(value.value) : value;
   if (!fields.ok) return fields;
-  const parsed = GenesisFileSchema.safeParse(fields.value);
+  const isFormat0 = OfRules0Schema.safeParse(fields.value).success;
+  const parsed = (isFormat0 ? Genesis0FileSchema : GenesisFileSchema).safeParse(fields.value);
   const faults = parsed.success ? [] : schemaFaults(parsed.error);
   const genesis = parsed.success ? genesisOf(parsed.data, faults) : undefined;
   // Proofs cost the most, so they are verified last, and only if the rest is valid.
   if (genesis !== undefined && faults.length === 0) checkPossession(genesis, isPossessed, faults);
   if (genesis !== undefined && faults.length === 0) return ok(genesis);
   return refusalOf(faults);
+}
+
+function jsonValueOf(input: unknown): Result<unknown, "GENESIS_INVALID"> {
+  if (typeof input !== "string") return ok(input);
+  if (input.length > MAX_GENESIS_CHARACTERS)
+    return fail("GENESIS_INVALID", `genesis: more than ${MAX_GENESIS_CHARACTERS} characters`);
+  try {
+    return ok(JSON.parse(input));
+  } catch (cause) {
+    return fail("GENESIS_INVALID", `genesis: not JSON: ${(cause as SyntaxError).message}`);
+  }
+}
+
+/**
+ * What the release 0e70c893 read in a file without a type. Undefined if the file has a type, or if that release refused
+ * it: every file that a later release has written has fields that it did not know.
+ */
+export function parseAsFormat0(
+  input: unknown,
+  isPossessed: PossessionCheck = verifyPossession,
+): Genesis | undefined {
+  const value = jsonValueOf(input);
+  if (!value.ok || typeof value.value !== "object" || value.value === null) return undefined;
+  if ("type" in value.value) return undefined;
+  const parsed = parseGenesis({ ...value.value, type: STORED_FORMATS.genesis0 }, isPossessed);
+  return parsed.ok ? parsed.value : undefined;
+}
+
+/**
+ * As parseGenesis, for a network whose genesis hash may be known. A file without a type has format 1, unless it gives
+ * `knownHash` in format 0. The caller still has to compare the hash of the result.
+ */
+export function parseGenesisFor(
+  knownHash: HashHex | undefined,
+  input: unknown,
+  isPossessed: PossessionCheck = verifyPossession,
+): Result<Genesis, "GENESIS_INVALID"> {
+  const old = knownHash === undefined ? undefined : parseAsFormat0(input, isPossessed);
+  return old !== undefined && toHex(genesisHashOf(old)) === knownHash
+    ? ok(old)
+    : parseGenesis(input, isPossessed);
 }
 
 /** A genesis before its validators have keys. */
@@ -211,7 +247,8 @@ type ParsedPlan = Omit<ParsedGenesisFile, "validators">;
 function admissionKeyOf({ parameters }: ParsedPlan, faults: string[]): Uint8Array | undefined {
   if (parameters.admissionKey === undefined) return undefined;
   const key = fromHex(parameters.admissionKey, 32);
-  if (!isTorsionFree(key)) faults.push("parameters.admissionKey: is not a valid public key");
+  if (parameters.rulesVersion !== 0 && !isTorsionFree(key))
+    faults.push("parameters.admissionKey: is not a valid public key");
   return key;
 }
 
@@ -332,10 +369,19 @@ export function formatGenesis(genesis: Genesis): string {
       amount: formatTime(amount),
     })),
   };
-  const type = (parameters.rulesVersion ?? 1) < 2 ? undefined : STORED_FORMATS.genesis;
-  return `${JSON.stringify({ type, ...file }, null, 2)}\n`;
+  return `${JSON.stringify(withType(file), null, 2)}\n`;
+}
+
+function withType(file: GenesisFile): GenesisFile & { readonly type?: string } {
+  const { parameters = {} } = file;
+  if (parameters.rulesVersion === 0)
+    return { type: STORED_FORMATS.genesis0, ...file, parameters: parametersOfFormat0(parameters) };
+  return (parameters.rulesVersion ?? 1) === 1 ? file : { type: STORED_FORMATS.genesis, ...file };
 }
 
 /** SHA-256 of the genesis domain and the SSZ of all fields: the network's identity. 32 bytes. */
 export const genesisHashOf = (genesis: Genesis): Uint8Array =>
-  sha256(DOMAINS.genesis, encodeGenesis(genesis));
+  sha256(
+    DOMAINS.genesis,
+    (genesis.parameters.rulesVersion === 0 ? encodeGenesis0 : encodeGenesis)(genesis),
+  );

@@ -1,7 +1,7 @@
 // The SSZ encoding that the genesis hash covers: every field in this order, defaults included. A change here changes
 // the identity of every network, and fails the golden vector.
 
-import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
+import { ByteListType, ContainerType, ListCompositeType, type ValueOf } from "@chainsafe/ssz";
 import { ZERO_HASH } from "../codec/bytes.ts";
 import {
   bytes20,
@@ -31,7 +31,7 @@ const PROFILE_NUMBER: Readonly<Record<GenesisProfile, number>> = {
   Devnet: 3,
 };
 
-const GenesisSchema = new ContainerType({
+export const GenesisSchema = new ContainerType({
   version: uint16,
   chainId: new ByteListType(MAX_CHAIN_ID_BYTES),
   profile: uint8,
@@ -86,9 +86,10 @@ const VersionedSchema = new ContainerType({
   maxEvidenceAgeMs: uint64,
 });
 
-export function encodeGenesis(genesis: Genesis): Uint8Array {
+/** The values of GenesisSchema, except the version. */
+export function encodedFieldsOf(genesis: Genesis): Omit<ValueOf<typeof GenesisSchema>, "version"> {
   const text = new TextEncoder();
-  const fields = {
+  return {
     chainId: text.encode(genesis.chainId),
     profile: PROFILE_NUMBER[genesis.profile],
     nonce: genesis.nonce,
@@ -107,6 +108,11 @@ export function encodeGenesis(genesis: Genesis): Uint8Array {
     })),
     allocations: [...genesis.allocations],
   };
+}
+
+/** For rules version 1 and later. */
+export function encodeGenesis(genesis: Genesis): Uint8Array {
+  const fields = encodedFieldsOf(genesis);
   const bonds = Uint8Array.from(genesis.validators, ({ tier = "Bronze" }) => BONDS_OF_TIER[tier]);
   const { rulesVersion = 1 } = genesis.parameters;
   if (rulesVersion >= 2) {

@@ -46,7 +46,7 @@ const YEAR_MS = 365 * 86_400_000;
 const milliseconds = z.int().min(1).max(MAX_GENESIS_DURATION_MS);
 
 const ParametersSchema = z.strictObject({
-  rulesVersion: z.int().min(0).max(NEWEST_RULES).optional(),
+  rulesVersion: z.int().min(1).max(NEWEST_RULES).optional(),
   minBlockMs: milliseconds.optional(),
   emptyBlockIntervalMs: milliseconds.default(1_000),
   maxBlockBytes: z.int().min(MAX_TX_BYTES).max(MAX_BLOCK_BYTES).default(MAX_BLOCK_BYTES),

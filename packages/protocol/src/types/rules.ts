@@ -7,6 +7,9 @@ import { MAX_BLOCK_BYTES, MAX_TX_BYTES, MAX_VALIDATORS, MIN_SILENT_BLOCKS } from
 /** The newest version of the rules that this release can execute. It executes all earlier ones too. */
 export const NEWEST_RULES = 2;
 
+/** The admission key of a chain that began with rules version 0. It encodes no point, so it can sign nothing. */
+export const CLOSED_ADMISSION_KEY: Uint8Array = new Uint8Array(32).fill(0xff);
+
 const TIME = 100_000_000n;
 
 /**

@@ -9,6 +9,7 @@ export const STORED_FORMATS = {
   bans: "timecoin/bans/1",
   devnet: "timecoin/devnet/1",
   genesis: "timecoin/genesis/2",
+  genesis0: "timecoin/genesis/0",
   genesis1: "timecoin/genesis/1",
   halt: "timecoin/halt/1",
   key: "timecoin/ed25519/1",
