@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `devnet`. Prints what was refused as code,
-// reason and next step; everything else is in daemon/ and devnet/. What a command does not need is not
+// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `migrate`, `devnet`. Prints what was refused
+// as code, reason and next step; everything else is in daemon/ and devnet/. What a command does not need is not
 // loaded: most of the time until a devnet's first block is spent loading code.
 
 import { enableCompileCache } from "node:module";
@@ -16,7 +16,7 @@ import { buildVersion } from "./daemon/build-version.ts";
 import { writeTerminationMessage } from "./daemon/termination-message.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 
-const COMMANDS = ["run", "init", "config", "halt", "chain", "devnet", "help"];
+const COMMANDS = ["run", "init", "config", "halt", "chain", "migrate", "devnet", "help"];
 
 const program = new Command("timed")
   .description("TimeCoin node: a Byzantine-fault-tolerant blockchain daemon")

@@ -7,14 +7,20 @@ import {
   formatGenesis,
   type Genesis,
   GenesisFileSchema,
+  genesisHashOf,
   parametersFor,
+  parseAsFormat0,
   parseGenesis,
+  parseGenesisFor,
 } from "@timecoin/protocol/genesis";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { readText } from "@timecoin/runtime/local-files";
 import { settingInMs } from "@timecoin/runtime/pure/duration";
 import { yamlValueOf } from "@timecoin/runtime/pure/user-yaml";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
+import type { CliIo } from "./cli-io.ts";
 
 const Shape = GenesisFileSchema.shape;
 
@@ -73,6 +79,22 @@ export function createGenesis(
   return formatGenesis(orThrow(genesis));
 }
 
-/** The genesis of a genesis.json file. */
-export const readGenesisFile = (path: string): Genesis =>
-  orThrow(parseGenesis(readText(path)), `${path}: `);
+/** The genesis of a genesis.json file. Prints a note if the file may be meant as format 0. */
+export function readGenesisFile(path: string, { err }: Pick<CliIo, "err">): Genesis {
+  const text = readText(path);
+  const old = parseAsFormat0(text);
+  if (old !== undefined)
+    err(
+      `note: ${path} has no type, so it is read as format 1. For a network of the release 0e70c893, add "type": "${STORED_FORMATS.genesis0}" to it. Its hash is then ${toHex(genesisHashOf(old))}\n`,
+    );
+  return orThrow(parseGenesis(text), `${path}: `);
+}
+
+const Chain = z.object({ genesisHash: z.string() });
+
+/** The same, but a file without a type is read in the format that gives the node's hash. */
+export async function readGenesisFor(client: RpcClient, path: string): Promise<Genesis> {
+  const text = readText(path);
+  const chain = parseAsFormat0(text) && (await ask(client, "getblockchaininfo", {}, Chain));
+  return orThrow(parseGenesisFor(chain?.genesisHash, text), `${path}: `);
+}

@@ -45,7 +45,8 @@ import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
 import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
-import { finished, logDamage, type OpenChain, openChain } from "./open-chain.ts";
+import { openMigrated } from "./migration/migrate.ts";
+import { finished, logDamage, type OpenChain } from "./open-chain.ts";
 import { followValidators, openTransport } from "./open-transport.ts";
 import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
@@ -226,7 +227,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   checkDataFormats(config.dataDir);
   refuseIfHalted(config.dataDir);
   await harmDiskAsOrdered(options);
-  const chain = await openChain(config);
+  const chain = await openMigrated(config, log);
   const held = { store: chain.store };
   steps.add("store", () => finished((done) => held.store.close(done)));
   steps.add("write-ahead log", () => chain.wal.close());

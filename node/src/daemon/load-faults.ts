@@ -12,7 +12,8 @@ import { systemClock } from "../adapters/system-clock.ts";
 import type { DataFiles } from "../faults/disk-harm.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { Log, Metrics } from "../ports.ts";
-import { chainDirectory, type OpenChain, readGenesis, walPath } from "./open-chain.ts";
+import { readGenesis } from "./genesis-file.ts";
+import { chainDirectory, type OpenChain, walPath } from "./open-chain.ts";
 
 export interface LoadFaultsOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir" | "genesisFile">;
@@ -36,8 +37,9 @@ export async function harmDiskAsOrdered({
   log,
 }: Omit<LoadFaultsOptions, "metrics">): Promise<void> {
   const files = filesIn(config.dataDir);
-  if (!existsSync(files.order) || !readGenesis(config.genesisFile).parameters.faultInjection)
-    return;
+  if (!existsSync(files.order)) return;
+  const { all } = readGenesis(config.genesisFile);
+  if (!all.every(({ genesis }) => genesis.parameters.faultInjection)) return;
   const { harmDisk } = await import("../faults/disk-harm.ts");
   const action = await harmDisk(files, systemClock.nowMs());
   if (action !== undefined) log.warn({ action }, "a fault has changed the data directory");

@@ -16,6 +16,7 @@ import { bondOfTier } from "@timecoin/protocol/types/tiers";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import {
@@ -182,6 +183,8 @@ function askingFor(request: WalletRequest, keys: Keys, facts: NodeFacts): Asking
   if (isKeyOf(keys.payer.publicKey, validator, node))
     throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
   const { validatorBond, admissionKey } = currentParams(facts);
+  if (isAdmissionClosed(admissionKey && toHex(admissionKey)))
+    throw new CodedError("RPC_INVALID_PARAMS", CLOSED_ADMISSION);
   if (admissionKey !== undefined && request.admission === undefined)
     throw new CodedError(
       "RPC_INVALID_PARAMS",

@@ -2,25 +2,27 @@
 // data directory of another genesis is refused.
 
 import { join } from "node:path";
-import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { Genesis } from "@timecoin/protocol/genesis";
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
-import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { decodeText } from "@timecoin/protocol/types/user-text";
-import { readPlainFile } from "@timecoin/runtime/bounded-read";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
+import { systemDisk } from "../adapters/disk.ts";
 import { type FileWalLog, openFileWal } from "../adapters/file-wal.ts";
 import type { LevelStore } from "../adapters/level-store/level-store.ts";
 import { openLevelStore } from "../adapters/level-store/open.ts";
+import { readSignState, signStatePath } from "../adapters/signer/sign-state-file.ts";
 import type { Log, Store } from "../ports.ts";
-
-const MAX_GENESIS_BYTES = 8 * 1024 * 1024;
+import { hashesOf, type Reading, readGenesis } from "./genesis-file.ts";
 
 export interface OpenChain {
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly store: LevelStore;
   readonly wal: FileWalLog;
+  /** Set if the node has no block, and its genesis file may be meant as format 0. */
+  readonly doubt?: string | undefined;
 }
 
 /** Where blocks and state are. */
@@ -30,39 +32,51 @@ export const walPath = (dataDir: string): string => join(dataDir, "wal");
 
 /** @throws CodedError GENESIS_INVALID, STORE_*, WAL_*. */
 export async function openChain(config: NodeConfig): Promise<OpenChain> {
-  const genesis = readGenesis(config.genesisFile);
-  if (genesis.profile !== config.profile) {
+  const { dataDir, genesisFile } = config;
+  const readings = readGenesis(genesisFile, config.genesisHash);
+  if (readings.profile !== config.profile) {
     throw new CodedError(
       "GENESIS_INVALID",
-      `${config.genesisFile}: profile ${genesis.profile}, but the configuration says ${config.profile}`,
+      `${genesisFile}: profile ${readings.profile}, but the configuration says ${config.profile}`,
     );
   }
-  const genesisHash = genesisHashOf(genesis);
-  const directory = chainDirectory(config.dataDir);
-  const store = await openLevelStore({ directory, genesisHash, audit: config.store.audit });
+  const store = await openLevelStore({
+    directory: chainDirectory(dataDir),
+    genesisHash: hashesOf(readings),
+    audit: config.store.audit,
+  });
+  const { untyped } = readings;
+  // A validator that has lost its chain still knows for which genesis it has signed.
+  const recorded =
+    store.genesisHash() ??
+    (untyped && readSignState(signStatePath(dataDir), systemDisk)?.genesisHash);
+  const { genesis, genesisHash } = readings.choose(recorded);
   if (store.head() === undefined) await initialise(store, genesis, genesisHash);
-  const wal = openFileWal({ path: walPath(config.dataDir), genesisHash });
-  return { genesis, genesisHash, store, wal };
+  const wal = openFileWal({ path: walPath(dataDir), genesisHash });
+  const isInDoubt = untyped && genesis !== untyped.genesis && store.head()?.height === 0;
+  return {
+    genesis,
+    genesisHash,
+    store,
+    wal,
+    doubt: isInDoubt ? doubtOf(genesisFile, untyped) : undefined,
+  };
 }
 
-/** Logs the damage that opening the chain found. */
-export function logDamage({ store, wal }: OpenChain, log: Pick<Log, "error">): void {
+const doubtOf = (genesisFile: string, { genesisHash }: Reading): string =>
+  `${genesisFile} has no type, so it is read as format 1. A network of the release 0e70c893 has the hash ${toHex(genesisHash)} instead, and its nodes refuse this one (PEER_GENESIS_MISMATCH). To join such a network, stop the node, run \`timed chain drop\`, and add "type": "${STORED_FORMATS.genesis0}" to the file`;
+
+/** Logs the damage and the doubt that opening the chain found. */
+export function logDamage(
+  { store, wal, doubt }: OpenChain,
+  log: Pick<Log, "error" | "warn">,
+): void {
+  if (doubt !== undefined) log.warn({}, doubt);
   if (store.damage !== undefined) log.error({ code: "STORE_CORRUPT" }, store.damage);
   if (wal.damage !== undefined) {
     const { code, message } = wal.damage;
     log.error({ code }, `${message}; it was set aside`);
   }
-}
-
-/** @throws CodedError GENESIS_INVALID. */
-export function readGenesis(path: string): Genesis {
-  let text: string;
-  try {
-    text = decodeText(readPlainFile(path, MAX_GENESIS_BYTES));
-  } catch (cause) {
-    throw new CodedError("GENESIS_INVALID", `${path}: cannot be read: ${String(cause)}`, { cause });
-  }
-  return orThrow(parseGenesis(text, verifyPossessionNative), `${path}: `);
 }
 
 function initialise(store: Store, genesis: Genesis, genesisHash: Uint8Array): Promise<void> {

@@ -15,9 +15,10 @@ import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./keys/init-command.ts";
+import { addMigrateCommand } from "./migration/migrate-command.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
 
-/** Adds `run`, `init`, `config`, `halt` and `chain`; errors are CodedErrors for the caller to print. */
+/** Adds `run`, `init`, `config`, `halt`, `chain` and `migrate`; errors are CodedErrors for the caller to print. */
 export function addRunCommands(program: Command): void {
   const run = program
     .command("run", { isDefault: true })
@@ -52,6 +53,7 @@ export function addRunCommands(program: Command): void {
   });
   addHaltCommands(program, (text) => process.stdout.write(text));
   addChainCommands(program);
+  addMigrateCommand(program);
 }
 
 function requestOf(command: Command): ConfigRequest {

@@ -82,7 +82,7 @@ describe("runDevnet", () => {
     );
     await running;
     const paths = devnetPaths(directory);
-    const genesis = readGenesisFile(paths.genesis);
+    const genesis = readGenesisFile(paths.genesis, { err: expect.unreachable });
     expect(genesis.validators.map(({ name }) => name)).toEqual(["node-1", "node-2"]);
     const coins = genesis.allocations.map(({ amount }) => amount);
     expect(coins.reduce((sum, coin) => sum + coin, 0n)).toBe(200_000_000_000n);

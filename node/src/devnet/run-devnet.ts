@@ -52,6 +52,7 @@ const TAIL_LINES = 15;
 interface Prepared {
   readonly plan: DevnetPlan;
   readonly claim: PortClaim;
+  readonly isNew: boolean;
 }
 
 async function preparePlan(options: DevnetOptions, directory: string): Promise<Prepared> {
@@ -64,7 +65,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
       options.out(
         `==> note: the existing devnet is unchanged; only a new devnet uses ${ignored}\n`,
       );
-    return { plan: kept, claim };
+    return { plan: kept, claim, isNew: false };
   }
   const { validators, accounts, amount, logLevel, parameters, randomBytes } = options;
   if (!(validators >= 1 && validators <= MAX_DEVNET_VALIDATORS)) {
@@ -76,7 +77,7 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   const nowMs = Date.now();
   try {
     const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
-    return { plan: writeDevnet({ ...spec, hasAdmin: true }), claim };
+    return { plan: writeDevnet({ ...spec, hasAdmin: true }), claim, isNew: true };
   } catch (error) {
     claim.release();
     throw error;
@@ -175,8 +176,11 @@ function startAll(
 }
 
 async function run(options: DevnetOptions, directory: string, isKept: boolean): Promise<void> {
-  const { plan, claim } = await preparePlan(options, directory);
+  const { plan, claim, isNew } = await preparePlan(options, directory);
   try {
+    // Loaded only here, to keep the first start fast.
+    if (!isNew)
+      await (await import("./migrate-devnet.ts")).migrateDevnet(directory, plan, options.out);
     if (!options.stop.aborted) await live(options, plan, { directory, isKept });
   } finally {
     claim.release();

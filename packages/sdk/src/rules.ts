@@ -4,6 +4,7 @@ import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { changeIdOf } from "@timecoin/protocol/crypto/ids";
 import {
+  CLOSED_ADMISSION_KEY,
   PARAMETER_NAMES,
   type ParameterName,
   type RuleChange,
@@ -49,7 +50,9 @@ export const RulesSchema = z.object({
       version: whole("Version of the rules"),
       since: whole("Their first block; 0 if they are those of the genesis"),
       parameters: Parameters.describe("The parameters that a vote can change"),
-      admissionKey: hash("Absent if anyone who locks the bond may join").optional(),
+      admissionKey: hash(
+        "Absent if anyone who locks the bond may join; all f if nobody may",
+      ).optional(),
     })
     .describe("The rules of the next block"),
   scheduled: Change.optional().describe("A change that a quorum has approved"),
@@ -103,6 +106,13 @@ export const changeOf = (view: Omit<ChangeView, "id">): RuleChange => ({
   parameters: mapValues(view.parameters, BigInt),
   ...(view.admissionKey === undefined ? {} : { admissionKey: fromHex(view.admissionKey, 32) }),
 });
+
+/** Whether an admission key, as hex, is the one that can sign nothing. */
+export const isAdmissionClosed = (key: string | undefined): boolean =>
+  key === toHex(CLOSED_ADMISSION_KEY);
+
+export const CLOSED_ADMISSION =
+  "no validator can join until a vote names an admission key, or none";
 
 /** As `admissionKey` of a change, it opens the network to anyone who locks the bond. */
 export const NO_ADMISSION_KEY = toHex(ZERO_HASH);

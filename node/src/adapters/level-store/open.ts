@@ -28,6 +28,7 @@ import {
   finishRebuild,
   markName,
   rebuildingName,
+  refuseUnfinishedMigration,
   swapInRebuilt,
 } from "./rebuild.ts";
 import {
@@ -37,6 +38,7 @@ import {
   HeadRecord,
   HeightRecord,
   KEYS,
+  MIGRATED_FORMAT_VERSION,
   RULES_FORMAT_VERSION,
   seal,
   VersionRecord,
@@ -52,8 +54,8 @@ const MAX_READ_FIRST = 50_000;
 export interface OpenStoreOptions {
   /** Created if missing; must hold nothing else. */
   readonly directory: string;
-  /** If given, a store of another genesis is refused. */
-  readonly genesisHash?: Uint8Array;
+  /** If given, a store of another genesis is refused. A list accepts each of its hashes. */
+  readonly genesisHash?: Uint8Array | readonly Uint8Array[];
   /** "quick" by default. */
   readonly audit?: Audit;
   /** Throw STORE_CORRUPT on repairable damage instead of rebuilding. */
@@ -90,6 +92,7 @@ export async function openLevelStore(options: OpenStoreOptions): Promise<LevelSt
   const { directory } = options;
   let path: string;
   try {
+    refuseUnfinishedMigration(directory);
     finishRebuild(directory);
     mkdirSync(directory, { recursive: true });
     path = realpathSync(directory);
@@ -220,7 +223,7 @@ function markForRebuild(path: string): void {
 }
 
 /** Without its CURRENT file, LevelDB would create an empty database over the old one. */
-function checkFiles(directory: string): void {
+export function checkFiles(directory: string): void {
   const files = readdirSync(directory);
   const hasData = files.some((file) => file.startsWith("MANIFEST-") || file.endsWith(".ldb"));
   if (hasData && !existsSync(`${directory}/CURRENT`)) {
@@ -235,12 +238,36 @@ async function checkVersion(db: LevelDatabase): Promise<void> {
     if (anyKey !== undefined) throw corrupt("the format version is missing");
     const value = seal(KEYS.version, VersionRecord.serialize({ version: FORMAT_VERSION }));
     await db.batch([{ type: "put", key: KEYS.version, value }], { sync: true });
-  } else if (record.version !== FORMAT_VERSION && record.version !== RULES_FORMAT_VERSION) {
-    throw new CodedError(
-      "STORE_VERSION",
-      `chain database ${db.location}: format ${record.version}, this node reads ${FORMAT_VERSION} and ${RULES_FORMAT_VERSION}`,
-    );
-  }
+  } else refuseOtherFormat(db.location, record.version);
+}
+
+/** @throws CodedError STORE_VERSION. */
+export function refuseOtherFormat(directory: string, format: number): void {
+  if (format === FORMAT_VERSION || format === RULES_FORMAT_VERSION) return;
+  const origin =
+    format === MIGRATED_FORMAT_VERSION
+      ? "`timed migrate` converts it"
+      : format < FORMAT_VERSION
+        ? "No release has written that format, and there is no migration for it"
+        : "A later release has written it";
+  throw new CodedError(
+    "STORE_VERSION",
+    `chain database ${directory}: format ${format}, this node reads ${FORMAT_VERSION} and ${RULES_FORMAT_VERSION}. ${origin}`,
+  );
+}
+
+/** @throws CodedError STORE_GENESIS_MISMATCH. */
+export function checkGenesis(
+  directory: string,
+  recorded: Uint8Array,
+  accepted: readonly Uint8Array[],
+): void {
+  if (accepted.some((hash) => equalBytes(hash, recorded))) return;
+  const given = accepted.map((hash) => toHex(hash)).join(" or ");
+  throw new CodedError(
+    "STORE_GENESIS_MISMATCH",
+    `chain database ${directory}: made for genesis ${toHex(recorded)}, not ${given}`,
+  );
 }
 
 async function readState(
@@ -252,13 +279,8 @@ async function readState(
   const record = readRecord(db, KEYS.head, HeadRecord);
   if (genesis === undefined && record === undefined) return undefined;
   if (genesis === undefined || record === undefined) throw corrupt("genesis or head is missing");
-  if (genesisHash !== undefined && !equalBytes(genesisHash, genesis.genesisHash)) {
-    const [has, given] = [toHex(genesis.genesisHash), toHex(genesisHash)];
-    throw new CodedError(
-      "STORE_GENESIS_MISMATCH",
-      `chain database ${db.location}: made for genesis ${has}, not ${given}`,
-    );
-  }
+  if (genesisHash !== undefined)
+    checkGenesis(db.location, genesis.genesisHash, [genesisHash].flat());
   const { utxoCount, ...rest } = record;
   const head = {
     ...rest,

@@ -3,10 +3,11 @@
 // first); balances and indexes are recomputed, and unreadable blocks are left out. A crash at any
 // point leaves a complete old or new directory, and finishRebuild() completes the swap.
 
-import { existsSync, renameSync, rmSync } from "node:fs";
-import { dirname } from "node:path";
+import { existsSync, lstatSync, readlinkSync, realpathSync, renameSync, rmSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { storedBlockOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { systemDisk } from "../disk.ts";
 import { eachBatch } from "./audit.ts";
@@ -34,6 +35,29 @@ export const rebuildingName = (directory: string): string => `${directory}.rebui
 export const damagedName = (directory: string): string => `${directory}.damaged`;
 /** The marker file that makes the next start rebuild the database. */
 export const markName = (directory: string): string => `${directory}.rebuild`;
+
+/** The original during the swap of a migration (migration.ts). */
+export const originalName = (directory: string): string => `${directory}.format-2`;
+
+/**
+ * The database may be a symlink to another disk, and its replacement must be on that disk for the
+ * rename. Between two renames the link has no target.
+ */
+export function realDirectory(directory: string): string {
+  if (existsSync(directory)) return realpathSync(directory);
+  const isLink = lstatSync(directory, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+  return isLink ? resolve(realpathSync(dirname(directory)), readlinkSync(directory)) : directory;
+}
+
+export const isMigrationUnfinished = (directory: string): boolean =>
+  existsSync(originalName(realDirectory(directory)));
+
+/** @throws CodedError STORE_VERSION. */
+export function refuseUnfinishedMigration(directory: string): void {
+  if (!isMigrationUnfinished(directory)) return;
+  const reason = "its migration was interrupted. Run `timed migrate` again";
+  throw new CodedError("STORE_VERSION", `chain database ${directory}: ${reason}`);
+}
 
 /** Copies what can be read of `from` into `to`, which is empty. */
 export async function copyReadable(

@@ -14,6 +14,7 @@ import {
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {
@@ -140,6 +141,7 @@ const summaryOf = (genesis: Genesis) => ({
     admissionKey:
       genesis.parameters.admissionKey === undefined ? null : toHex(genesis.parameters.admissionKey),
   },
+  ...(genesis.parameters.rulesVersion === 0 && { note: CLOSED_ADMISSION }),
   supply: formatTime(genesis.allocations.reduce((sum, { amount }) => sum + amount, 0n)),
   validators: genesis.validators.map(({ name, publicKey, nodeKey, owner, tier = "Bronze" }) => ({
     name,
@@ -162,12 +164,12 @@ export function addGenesisCommands(program: Command, io: CliIo): void {
     .command("inspect <file>")
     .description("check a genesis.json in full and show its contents")
     .action((file: string, _options: unknown, command: Command) => {
-      show(io, command, summaryOf(readGenesisFile(file)));
+      show(io, command, summaryOf(readGenesisFile(file, io)));
     });
   genesis
     .command("hash <file>")
     .description("the genesis hash: the network's identity")
     .action((file: string, _options: unknown, command: Command) => {
-      show(io, command, toHex(genesisHashOf(readGenesisFile(file))));
+      show(io, command, toHex(genesisHashOf(readGenesisFile(file, io))));
     });
 }

@@ -15,9 +15,11 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import {
   type ChangeView,
+  CLOSED_ADMISSION,
   changeOf,
   changeView,
   getRules,
+  isAdmissionClosed,
   NO_ADMISSION_KEY,
   type Rules,
 } from "@timecoin/sdk/rules";
@@ -137,8 +139,10 @@ function valuesOf(parameters: ChangeView["parameters"]): string[] {
   });
 }
 
-const admissionText = (key: string): string =>
-  key === NO_ADMISSION_KEY ? "no admission key" : `admission key ${key}`;
+function admissionText(key: string): string {
+  if (isAdmissionClosed(key)) return CLOSED_ADMISSION;
+  return key === NO_ADMISSION_KEY ? "no admission key" : `admission key ${key}`;
+}
 
 function describe({ version, parameters, admissionKey, activationHeight }: ChangeView): string {
   return [

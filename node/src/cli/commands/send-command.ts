@@ -16,7 +16,7 @@ import {
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { followTransfer } from "../follow-transfer.ts";
-import { readGenesisFile } from "../genesis-source.ts";
+import { readGenesisFor } from "../genesis-source.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 
 export interface SendOptions {
@@ -113,7 +113,8 @@ export async function pay(
     leastFee: amountOf(options.fee),
     salt: saltOf(io),
     maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
-    genesis: options.genesis === undefined ? undefined : readGenesisFile(options.genesis),
+    genesis:
+      options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis),
     isNodeTrusted: options.trustNode,
   };
   if (options.dryRun) {

@@ -13,6 +13,7 @@ import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
 import type { Asking } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
@@ -80,6 +81,7 @@ interface AdmitOptions {
 
 /** The admission signature, if the network requires one. */
 function admissionIn({ admission }: RegisterOptions, admissionKey: string | undefined) {
+  if (isAdmissionClosed(admissionKey)) throw new CodedError("CLI_USAGE", CLOSED_ADMISSION);
   if (admission !== undefined) return hexOption(admission, 64, "--admission");
   if (admissionKey === undefined) return undefined;
   throw new CodedError(
@@ -124,7 +126,7 @@ function admit(
     publicKey: hexOption(publicKey, 32, "the validator's key"),
     nodeKey: hexOption(nodeKey, 32, "its node's key"),
   };
-  const network = readGenesisFile(genesis);
+  const network = readGenesisFile(genesis, io);
   const holder = signerIn(admissionKey);
   const named = network.parameters.admissionKey;
   if (votedKey !== true && (named === undefined || !equalBytes(named, holder.publicKey)))
@@ -259,8 +261,10 @@ async function status(io: CliIo, keyFile: string | undefined, command: Command):
   const found = await ask(clientOf(io, command), "getvalidators", params, Validators);
   const { height, setChanges, maxSetChanges, nextEpoch, minValidators, members } = found;
   const { validatorBond, admissionKey } = found;
-  const admitted =
-    admissionKey === undefined ? "" : `, and needs an admission signed by key ${admissionKey}`;
+  const condition = isAdmissionClosed(admissionKey)
+    ? `, but ${CLOSED_ADMISSION}`
+    : `, and needs an admission signed by key ${admissionKey}`;
+  const admitted = admissionKey === undefined ? "" : condition;
   const lines = [
     `block ${height}; joins and exits in this epoch: ${setChanges} of ${maxSetChanges}; the next epoch begins at height ${nextEpoch}`,
     `a new validator locks ${validatorBond.amount} TIME${admitted}; no exit leaves fewer than ${minValidators} validators`,

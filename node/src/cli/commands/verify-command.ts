@@ -164,7 +164,7 @@ async function verify(
   command: Command,
 ): Promise<void> {
   const client = clientOf(io, command);
-  const genesis = readGenesisFile(options.genesis);
+  const genesis = readGenesisFile(options.genesis, io);
   const trust = options.trust === undefined ? undefined : trustOf(options.trust);
   await refuseOtherChain(client, genesis);
   const height = await targetOf(client, txid);

@@ -3,7 +3,7 @@
 
 import { writeFileSync } from "node:fs";
 import { type Command, Option } from "commander";
-import { readGenesis } from "../open-chain.ts";
+import { readGenesis } from "../genesis-file.ts";
 import {
   type ChainCopyOptions,
   checkBackup,

@@ -6,21 +6,10 @@
 //   meanwhile.
 // - No signature covers the indexes, so a restore rebuilds them.
 
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-} from "node:fs";
-import { join, resolve } from "node:path";
+import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { genesisHashOf } from "@timecoin/protocol/genesis";
+import type { Genesis } from "@timecoin/protocol/genesis";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
@@ -28,8 +17,14 @@ import { writeNewFile } from "@timecoin/runtime/local-files";
 import { lockDataDir, requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { systemDisk } from "../../adapters/disk.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
+import { copyDurably, linkOrCopy } from "../../adapters/level-store/file-copies.ts";
 import { copyWithNewIndices, openLevelStore } from "../../adapters/level-store/open.ts";
-import { markName, moveTo } from "../../adapters/level-store/rebuild.ts";
+import {
+  markName,
+  moveTo,
+  realDirectory,
+  refuseUnfinishedMigration,
+} from "../../adapters/level-store/rebuild.ts";
 import {
   removeUnfinished,
   restoringName,
@@ -38,7 +33,8 @@ import {
 import { signStatePath, writeSignState } from "../../adapters/signer/sign-state-file.ts";
 import type { Store } from "../../ports.ts";
 import { BACKUP_MANIFEST, checkBackupFormat, checkDataFormats } from "../data-formats.ts";
-import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
+import { hashesOf, type Reading, readGenesis } from "../genesis-file.ts";
+import { chainDirectory, finished } from "../open-chain.ts";
 import { forgetTrust } from "../sync/pending-trust.ts";
 import { proveChain } from "./prove-chain.ts";
 
@@ -56,15 +52,15 @@ export interface ChainCopyOptions {
 }
 
 /** An extra check of an undamaged chain. Throws if the chain must not be used. */
-type ChainCheck = (store: Store, head: ChainHead) => void;
+type ChainCheck = (store: Store, head: ChainHead, genesis: Genesis) => void;
 
 const provenBy =
-  ({ genesisFile, lastHash }: ChainCopyOptions): ChainCheck =>
-  (store, head) => {
+  ({ lastHash }: ChainCopyOptions): ChainCheck =>
+  (store, head, genesis) => {
     const found = `its last block ${head.height} has the hash ${toHex(head.blockHash)}`;
     if (lastHash !== undefined && lastHash !== toHex(head.blockHash))
       throw new CodedError("BACKUP_UNPROVEN", `${found}, not ${lastHash}`);
-    if (proveChain(store, head, readGenesis(genesisFile)) || lastHash !== undefined) return;
+    if (proveChain(store, head, genesis) || lastHash !== undefined) return;
     throw new CodedError(
       "BACKUP_UNPROVEN",
       `it has no blocks below ${store.base()}, and the remaining ones do not link the genesis validators to its last block; ${found}`,
@@ -109,13 +105,13 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup, lastHash } = options;
   return await replaceChain(options, async (to) => {
     const from = chainOfBackup(backup);
-    noteLostSignState(options);
     const view = `${to}-from`;
     await copyChecked(from, view, { genesisFile }, linkOrCopy);
     try {
       await copyWithNewIndices(view, to);
       // Verify the copy, not the backup, which could change while it is read.
       const found = await audited(to, genesisFile, provenBy(options));
+      noteLostSignState(options, found.genesisHash);
       // --last-hash supersedes the pending trusted block, which may be lost with every other copy
       // of the chain.
       if (lastHash !== undefined) forgetTrust(dataDir);
@@ -133,10 +129,12 @@ export async function restoreChain(options: ChainCopyOptions): Promise<string> {
  * A validator refuses to start if it has blocks that it signed but no sign state. So write a lost
  * sign state, as a start on an empty disk does: the validator then waits before it signs.
  */
-function noteLostSignState({ dataDir, genesisFile, publicKey }: ChainCopyOptions): void {
+function noteLostSignState(
+  { dataDir, publicKey }: ChainCopyOptions,
+  genesisHash: Uint8Array,
+): void {
   const path = signStatePath(dataDir);
   if (publicKey === undefined || existsSync(path)) return;
-  const genesisHash = genesisHashOf(readGenesis(genesisFile));
   const owner = { genesisHash, publicKey: fromHex(publicKey, 32) };
   writeSignState(path, { ...owner, minHeight: 0, last: "unknown" }, systemDisk);
 }
@@ -162,7 +160,7 @@ export async function dropChain(options: ChainCopyOptions): Promise<string> {
 export async function checkBackup(options: ChainCopyOptions): Promise<string> {
   const { dataDir, genesisFile, backup } = options;
   return await whileDown(dataDir, async () => {
-    const view = restoringName(realChainDirectory(dataDir));
+    const view = restoringName(realDirectory(chainDirectory(dataDir)));
     const blocks = await copyChecked(
       chainOfBackup(backup),
       view,
@@ -177,17 +175,9 @@ export async function checkBackup(options: ChainCopyOptions): Promise<string> {
 function chainOfBackup(backup: string): string {
   checkBackupFormat(backup);
   const directory = chainDirectory(backup);
+  refuseUnfinishedMigration(directory);
   if (existsSync(directory)) return directory;
   throw new CodedError("BACKUP_REFUSED", `${backup} holds no backup: found no ${directory}`);
-}
-
-/**
- * LevelDB writes to a database when opening it, but never to a table file, so the large tables can
- * be linked.
- */
-export function linkOrCopy(from: string, to: string): void {
-  if (from.endsWith(".ldb")) symlinkSync(resolve(from), to);
-  else copyDurably(from, to);
 }
 
 /** `make` writes the new database into a new directory, and returns a description of it. */
@@ -196,7 +186,7 @@ async function replaceChain(
   make: (directory: string) => Promise<string>,
 ): Promise<string> {
   return await whileDown(dataDir, async () => {
-    const target = realChainDirectory(dataDir);
+    const target = realDirectory(chainDirectory(dataDir));
     removeUnfinished(target);
     const made = await make(restoringName(target));
     const aside = keepOld === true && existsSync(target) ? setAside(target) : undefined;
@@ -222,19 +212,11 @@ export async function whileDown(dataDir: string, work: () => Promise<string>): P
   try {
     checkDataFormats(dataDir);
     refuseIfHalted(dataDir);
+    refuseUnfinishedMigration(chainDirectory(dataDir));
     return await work();
   } finally {
     await lock.release();
   }
-}
-
-/**
- * The chain may be a symlink to another disk, and its replacement must be on that disk for the
- * rename.
- */
-function realChainDirectory(dataDir: string): string {
-  const directory = chainDirectory(dataDir);
-  return existsSync(directory) ? realpathSync(directory) : directory;
 }
 
 function removeCopy(copy: string): void {
@@ -257,24 +239,17 @@ async function copyChecked(
     return describeChain(await audited(to, genesisFile, check));
   } catch (cause) {
     removeCopy(to);
+    if (cause instanceof CodedError && cause.code === "STORE_VERSION")
+      throw new CodedError(
+        cause.code,
+        cause.message.replace(/^chain database .*?: /, `chain database ${from}: `),
+      );
     if (cause instanceof CodedError) throw cause;
     throw new CodedError("BACKUP_REFUSED", `cannot copy ${from}: ${reasonOf(cause)}`, { cause });
   }
 }
 
-function copyDurably(from: string, to: string): void {
-  rmSync(to, { force: true });
-  copyFileSync(from, to);
-  // The copy has the mode of its original, which may be read-only.
-  const file = openSync(to, "r");
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-}
-
-interface Audited {
+interface Audited extends Reading {
   readonly head: ChainHead;
   /** The lowest stored height. */
   readonly base: number;
@@ -289,10 +264,10 @@ export async function audited(
   genesisFile: string,
   check?: ChainCheck,
 ): Promise<Audited> {
-  const genesisHash = genesisHashOf(readGenesis(genesisFile));
+  const readings = readGenesis(genesisFile);
   const store = await openLevelStore({
     directory,
-    genesisHash,
+    genesisHash: hashesOf(readings),
     audit: "full",
     refusesDamage: true,
   });
@@ -300,8 +275,9 @@ export async function audited(
     const head = store.head();
     if (head === undefined || head.height === 0)
       throw new CodedError("BACKUP_REFUSED", `${directory} has no block`);
-    check?.(store, head);
-    return { head, base: store.base() };
+    const reading = readings.choose(store.genesisHash());
+    check?.(store, head, reading.genesis);
+    return { ...reading, head, base: store.base() };
   } finally {
     await finished((done) => store.close(done));
   }

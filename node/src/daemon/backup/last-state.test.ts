@@ -22,6 +22,11 @@ import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { chainDirectory, finished } from "../open-chain.ts";
 import { readLastState } from "./last-state.ts";
 
+function readingsOf(genesis: Genesis) {
+  const reading = { genesis, genesisHash: genesisHashOf(genesis) };
+  return { profile: genesis.profile, all: [reading], untyped: undefined, choose: () => reading };
+}
+
 const network = new DriverNetwork({ parameters: { rulesVersion: 2 } });
 const workDir = mkdtempSync(join(tmpdir(), "timecoin-last-state-"));
 const FEE = 20_001n;
@@ -64,7 +69,10 @@ async function dataDirWith(chain: readonly BlockCommit[], genesis: Genesis): Pro
 }
 
 async function lastStateOf(chain: readonly BlockCommit[], genesis = network.genesis) {
-  return await readLastState(genesis, { dataDir: await dataDirWith(chain, genesis), workDir });
+  return await readLastState(readingsOf(genesis), {
+    dataDir: await dataDirWith(chain, genesis),
+    workDir,
+  });
 }
 
 it("has every coin, the fee pot included, and the parameters of a vote", async () => {
@@ -95,7 +103,7 @@ it("changes no file of the node", async () => {
   const chain = chainDirectory(dataDir);
   const files = () => readdirSync(chain).map((name) => [name, readFileSync(join(chain, name))]);
   const before = files();
-  await readLastState(network.genesis, { dataDir, workDir });
+  await readLastState(readingsOf(network.genesis), { dataDir, workDir });
   expect([readdirSync(dataDir), files()]).toEqual([["chain"], before]);
 });
 
@@ -112,6 +120,6 @@ it("refuses a last block without a valid certificate", async () => {
 it("reports height 0 for an empty claim", async () => {
   const dataDir = join(workDir, "empty");
   mkdirSync(dataDir);
-  const { report, output } = await readLastState(network.genesis, { dataDir, workDir });
+  const { report, output } = await readLastState(readingsOf(network.genesis), { dataDir, workDir });
   expect([report.height, output]).toEqual([0, undefined]);
 });

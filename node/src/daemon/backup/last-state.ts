@@ -21,19 +21,16 @@ import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";
 import { requireDataDir } from "../../adapters/data-dir-lock.ts";
 import { refuseIfHalted } from "../../adapters/halt-marker.ts";
 import { eachBatch } from "../../adapters/level-store/audit.ts";
+import { linkOrCopy } from "../../adapters/level-store/file-copies.ts";
 import { openLevelStore } from "../../adapters/level-store/open.ts";
 import { openDatabase } from "../../adapters/level-store/reads.ts";
+import { refuseUnfinishedMigration } from "../../adapters/level-store/rebuild.ts";
 import { UTXO_RANGE, UtxoRecord, unseal } from "../../adapters/level-store/records.ts";
 import type { Store } from "../../ports.ts";
 import { checkDataFormats } from "../data-formats.ts";
-import { chainDirectory, finished, readGenesis } from "../open-chain.ts";
-import {
-  audited,
-  type ChainCopyOptions,
-  describeChain,
-  linkOrCopy,
-  whileDown,
-} from "./chain-copy.ts";
+import { type GenesisReadings, hashesOf } from "../genesis-file.ts";
+import { chainDirectory, finished } from "../open-chain.ts";
+import { audited, type ChainCopyOptions, describeChain, whileDown } from "./chain-copy.ts";
 import { proveChain } from "./prove-chain.ts";
 
 type Source = Pick<ChainCopyOptions, "dataDir" | "genesisFile">;
@@ -48,11 +45,10 @@ const MAX_ANCESTORS = 1_000;
  */
 export async function lastAllocations({ dataDir, genesisFile }: Source): Promise<string> {
   requireDataDir(dataDir);
-  const genesis = readGenesis(genesisFile);
   return await whileDown(dataDir, async () => {
     const directory = chainDirectory(dataDir);
     const found = await audited(directory, genesisFile);
-    const allocations = await balancesIn(directory, genesis, bondsOf(found.head), Infinity);
+    const allocations = await balancesIn(directory, found.genesis, bondsOf(found.head), Infinity);
     return `# ${describeChain(found)}\n${JSON.stringify(allocations)}`;
   });
 }
@@ -112,16 +108,18 @@ interface Reading {
  * @throws as lastAllocations, and BACKUP_UNPROVEN.
  */
 export async function readLastState(
-  genesis: Genesis,
+  readings: GenesisReadings,
   { dataDir, workDir }: Readonly<Record<"dataDir" | "workDir", string>>,
 ): Promise<Reading> {
   // An empty directory is a claim on which no node has run.
   if (!existsSync(dataDir)) throw new CodedError("DATA_DIR_MISSING", `${dataDir} does not exist`);
   checkDataFormats(dataDir);
   refuseIfHalted(dataDir);
+  refuseUnfinishedMigration(chainDirectory(dataDir));
   const work = viewOf(chainDirectory(dataDir), workDir);
   try {
-    const found = await lastBlockIn(work, genesis);
+    const found = await lastBlockIn(work, readings);
+    const genesis = found?.genesis ?? readings.choose(undefined).genesis;
     const genesisHash = toHex(genesisHashOf(genesis));
     if (found === undefined)
       return { report: { height: 0, blockHash: genesisHash, isProven: true, owners: 0 } };
@@ -152,23 +150,28 @@ function viewOf(chain: string, workDir: string): string {
 }
 
 interface LastBlock {
+  readonly genesis: Genesis;
   readonly head: ChainHead;
   readonly isProven: boolean;
   readonly ancestors: string[];
 }
 
-async function lastBlockIn(directory: string, genesis: Genesis): Promise<LastBlock | undefined> {
+async function lastBlockIn(
+  directory: string,
+  readings: GenesisReadings,
+): Promise<LastBlock | undefined> {
   const store = await openLevelStore({
     directory,
-    genesisHash: genesisHashOf(genesis),
+    genesisHash: hashesOf(readings),
     audit: "full",
     refusesDamage: true,
   });
   try {
     const head = store.head();
     if (head === undefined || head.height === 0) return undefined;
+    const { genesis } = readings.choose(store.genesisHash());
     const isProven = proveChain(store, head, genesis);
-    return { head, isProven, ancestors: ancestorsOf(store, head) };
+    return { genesis, head, isProven, ancestors: ancestorsOf(store, head) };
   } finally {
     await finished((done) => store.close(done));
   }

@@ -17,7 +17,9 @@ class World {
   #head = ledgerWorld().head;
   #oldest: Height | undefined;
   readonly #upkeep = new ChainUpkeep({
-    config: { store: { snapshotEveryBlocks: 200, retainBlocks: 600, audit: "quick" } },
+    config: {
+      store: { snapshotEveryBlocks: 200, retainBlocks: 600, audit: "quick", migrate: false },
+    },
     store: {
       head: () => this.#head,
       base: () => 1,

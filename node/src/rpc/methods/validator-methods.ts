@@ -107,7 +107,7 @@ const getValidators = defineMethod({
     nextEpoch: height("First height of the next epoch"),
     admissionKey: hash("Public key that signs admissions")
       .optional()
-      .describe("If absent, anyone who locks the bond may join"),
+      .describe("If absent, anyone who locks the bond may join. If all digits are f, nobody may"),
   }),
   handle(facts, { publicKey }) {
     const head = facts.head();

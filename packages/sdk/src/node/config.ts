@@ -312,6 +312,10 @@ const StoreSettings = z.strictObject({
     .describe(
       "How much of the chain database is checked at startup. quick: all unspent outputs, their indexes and the latest blocks; above 50,000 outputs, the check runs in the background. full: every block, and the hash of every output",
     ),
+  migrate: z
+    .boolean()
+    .default(false)
+    .describe("Convert a chain database of an earlier release at startup, as `timed migrate` does"),
   snapshotEveryBlocks: z
     .int()
     .min(0)
@@ -349,6 +353,13 @@ const RawNodeConfigSchema = z.strictObject({
     .describe("Kind of network, which sets the default ports; must match the genesis's profile"),
   dataDir: filePath("Directory for blocks, state, the write-ahead log and the sign state"),
   genesisFile: filePath("The network's genesis.json"),
+  genesisHash: z
+    .string()
+    .regex(/^[0-9a-f]{64}$/, "is not a hash (64 hex digits, lower case)")
+    .optional()
+    .describe(
+      "The hash that the genesis file must have. It also selects the format of a file that has no type",
+    ),
   keys: Keys,
   p2p: P2p.prefault({}),
   rpc: Rpc.prefault({}),

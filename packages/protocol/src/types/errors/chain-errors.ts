@@ -221,7 +221,7 @@ export const CHAIN_ERRORS = {
     "Use the genesis file that belongs to this data directory, or an empty directory.",
   ),
   STORE_VERSION: entry(
-    "The chain database was written in another format.",
-    "Run the release that wrote it, and leave the data directory unchanged. Without its `chain` folder the node may start an empty chain, after which that release cannot use the directory (docs/compatibility.md).",
+    "The chain database was written in another format, or its migration was interrupted.",
+    "For format 2, run `timed migrate --data-dir DIR --genesis-file FILE`, or `timed migrate --backup DIR` (docs/operations/migrating.md). For any other, run the build that wrote it. Do not move the `chain` folder away.",
   ),
 } as const satisfies Record<string, ErrorEntry>;
