@@ -10,7 +10,9 @@ import {
   type GenesisFile,
   genesisHashOf,
   genesisValidatorOf,
+  parseAsFormat0,
   parseGenesis,
+  parseGenesisFor,
   validatorSetOf,
 } from "./genesis.ts";
 import { bondsOf } from "./ledger/block-members.ts";
@@ -334,5 +336,37 @@ describe("the version of a genesis file", () => {
       "genesis: it has the format timecoin/genesis/3 of another release, and this release reads timecoin/genesis/2",
     );
     expect(reasonOf({ ...FILE, type: "genesis" })).toContain('"type"');
+  });
+});
+
+describe("format 0", () => {
+  const type = "timecoin/genesis/0";
+  /** As 0e70c893 computes it. */
+  const HASH = "72153bafbb7faed83d0f3bc6e7c5ab4e9db6ee9a5c87adb4e7c7adc467960941";
+  const hashIn = (result: ReturnType<typeof parseGenesis>): string =>
+    result.ok ? toHex(genesisHashOf(result.value)) : result.reason;
+
+  it("has the hash of 0e70c893, also after it is formatted", () => {
+    const old = parsed({ ...FILE, type } as GenesisFile);
+    expect(old.parameters).toMatchObject({ rulesVersion: 0, slotReward: 0n });
+    expect(hashIn(parseGenesis(formatGenesis(old)))).toBe(HASH);
+  });
+
+  it("is chosen for a file without a type only by its hash", () => {
+    const usual = hashIn(parseGenesis(FILE));
+    expect(usual).not.toBe(HASH);
+    expect(hashIn(parseGenesisFor(HASH, FILE))).toBe(HASH);
+    for (const known of [undefined, usual, "0".repeat(64)])
+      expect(hashIn(parseGenesisFor(known, FILE))).toBe(usual);
+    expect(hashIn(parseGenesisFor(HASH, { ...FILE, type: "timecoin/genesis/1" }))).toBe(usual);
+    expect(parseAsFormat0(formatGenesis(parsed()))).toBeUndefined();
+  });
+
+  it("refuses the fields that its hash does not cover, and has its own bounds", () => {
+    const withParameters = (parameters: object) => parseGenesis({ ...FILE, type, parameters });
+    expect(hashIn(withParameters({ slotReward: "1" }))).toContain("slotReward");
+    const validators = MEMBERS.map((member) => ({ ...member, owner: address(201) }));
+    expect(hashIn(parseGenesis({ ...FILE, type, validators }))).toContain("owner");
+    expect(withParameters({ maxEvidenceAgeBlocks: 1, dust: "200000000000" }).ok).toBe(true);
   });
 });

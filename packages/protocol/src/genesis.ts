@@ -263,7 +263,7 @@ function checkParameters(file: ParsedPlan, validators: number, faults: string[])
   if (parameters.maxEvidenceAgeMs !== undefined && (parameters.rulesVersion ?? 1) < 2) {
     faults.push("parameters.maxEvidenceAgeMs: needs rulesVersion 2");
   }
-  if (parameters.validatorBond < parameters.dust) {
+  if (parameters.rulesVersion !== 0 && parameters.validatorBond < parameters.dust) {
     faults.push("parameters.validatorBond: is below dust");
   }
   const minBlockMs = minBlockMsOf(file, validators);
