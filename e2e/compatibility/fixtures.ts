@@ -6,19 +6,12 @@ import type { KubeJson } from "../tools/network/kube-access.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 
 /** What the programs that made a devnet reported of it. */
-export interface DevnetFacts {
+export interface ChainFacts {
   readonly stoppedAtMs: number;
   readonly genesisHash: string;
   /** The last block of the first node, which the backup ends with too. */
   readonly height: number;
   readonly blockHash: string;
-  /** One for each node. */
-  readonly signers: readonly {
-    readonly publicKey: string | null;
-    readonly lastSignedHeight: number;
-  }[];
-  /** A payment that the first node had accepted and that was not final. */
-  readonly waitingTxid: string;
   /** Calls to the first node after its last block. */
   readonly answers: readonly {
     readonly method: string;
@@ -27,6 +20,20 @@ export interface DevnetFacts {
   }[];
 }
 
+/** The same of a devnet that opens without a migration. */
+export interface DevnetFacts extends ChainFacts {
+  /** One for each node. */
+  readonly signers: readonly {
+    readonly publicKey: string | null;
+    readonly lastSignedHeight: number;
+  }[];
+  /** A payment that the first node had accepted and that was not final. */
+  readonly waitingTxid: string;
+}
+
+/** Its fixture is only a devnet, which needs `timed migrate`. */
+export const FIRST_RELEASE = "0e70c893";
+
 export const fixturePaths = (release: string) => ({
   folder: fromRoot("fixtures", release),
   devnet: fromRoot("fixtures", release, "devnet.tar.gz"),
@@ -34,9 +41,10 @@ export const fixturePaths = (release: string) => ({
   resources: fromRoot("fixtures", release, "resources.json.gz"),
 });
 
+/** All but the first. */
 export const releases = (): readonly string[] =>
   readdirSync(fromRoot("fixtures"), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
+    .filter((entry) => entry.isDirectory() && entry.name !== FIRST_RELEASE)
     .map(({ name }) => name);
 
 export function customResourcesOf(release: string): readonly KubeJson[] {

@@ -7,17 +7,22 @@ import { gzipSync } from "node:zlib";
 import { formatFailure } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
 import { run } from "../tools/run-command.ts";
-import { fixturePaths } from "./fixtures.ts";
+import { FIRST_RELEASE, fixturePaths } from "./fixtures.ts";
 import { makeDevnet } from "./make-devnet.ts";
+import { makeFirstDevnet } from "./make-first-devnet.ts";
 import { makeResources } from "./make-resources.ts";
 
 const USAGE = "node e2e/compatibility/make-fixtures.ts RELEASE CHECKOUT";
 
-async function writeDevnet(checkout: string, paths: ReturnType<typeof fixturePaths>) {
+async function writeDevnet(release: string, checkout: string): Promise<void> {
+  const paths = fixturePaths(release);
   const scratch = mkdtempSync(join(tmpdir(), "timecoin-fixture-"));
   const directory = join(scratch, "devnet");
   mkdirSync(directory);
-  const facts = await makeDevnet(checkout, directory);
+  const facts = await (release === FIRST_RELEASE ? makeFirstDevnet : makeDevnet)(
+    checkout,
+    directory,
+  );
   // Logs name paths and processes of this machine. LevelDB's NNN.log files are data.
   const omitted = ["node.log", "LOG", "LOG.old"].map((name) => `--exclude=${name}`);
   const args = ["-czf", paths.devnet, ...omitted, "-C", directory, ...readdirSync(directory)];
@@ -36,8 +41,8 @@ try {
     throw usageFailure(`${checkout} is no checkout in which \`npm run setup\` has run`, USAGE);
   mkdirSync(paths.folder, { recursive: true });
   // A fixture is never replaced: it stands for what users have.
-  if (!existsSync(paths.facts)) await writeDevnet(checkout, paths);
-  if (!existsSync(paths.resources))
+  if (!existsSync(paths.facts)) await writeDevnet(release, checkout);
+  if (release !== FIRST_RELEASE && !existsSync(paths.resources))
     writeFileSync(paths.resources, gzipSync(JSON.stringify(await makeResources(checkout))));
 } catch (error) {
   console.error(formatFailure(error));

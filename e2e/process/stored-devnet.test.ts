@@ -5,32 +5,16 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
-import { type NodePlan, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type DevnetFacts, fixturePaths, releases } from "../compatibility/fixtures.ts";
+import { addressFlags, clockAt, YEAR_MS } from "../compatibility/stored-devnet.ts";
 import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 120_000;
-const YEAR_MS = 365 * 86_400_000;
-
-/** Node's flag for a program whose clock shows `nowMs` now. Bans expire, and no node takes blocks from the future. */
-function clockAt(nowMs: number): string {
-  const code = `const now = Date.now; Date.now = () => now() + ${nowMs - Date.now()};`;
-  return `--import=data:text/javascript,${encodeURIComponent(code)}`;
-}
-
-/** The fixture's own ports may be taken. */
-const addressFlags = ({ host, p2pPort, rpcPort, opsPort }: NodePlan): readonly string[] => [
-  ...["p2p", "rpc", "ops"].map((listener) => `--${listener}-host=${host}`),
-  `--p2p-port=${p2pPort}`,
-  `--p2p-advertise=${host}:${p2pPort}`,
-  `--rpc-port=${rpcPort}`,
-  `--ops-port=${opsPort}`,
-  "--admin-port=0",
-];
 
 describe.each(releases())("the devnet of %s, a year later", (release) => {
   const paths = fixturePaths(release);

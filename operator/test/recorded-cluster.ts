@@ -33,7 +33,11 @@ export interface Recording {
 }
 
 export const RELEASES: readonly string[] = readdirSync(FIXTURES, { withFileTypes: true })
-  .filter((entry) => entry.isDirectory())
+  .filter(
+    (entry) =>
+      entry.isDirectory() &&
+      readdirSync(new URL(`${entry.name}/`, FIXTURES)).includes("resources.json.gz"),
+  )
   .map(({ name }) => name);
 
 export function recordingOf(release: string): Recording {
