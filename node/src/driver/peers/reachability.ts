@@ -18,6 +18,8 @@ import type { PeerBook, PeerState } from "./peer-book.ts";
 
 /** A link that was quiet for less than this is not silent, however short the rounds are. */
 const SILENT_MS = 1_000;
+/** Nodes of 0e70c893 speak version 1, and ban the sender of a report. */
+const REACH_VERSION = 2;
 const FORWARDERS = 4;
 /** With this effort everybody forwards, in the largest set, too. */
 const MAX_EFFORT = 12;
@@ -27,7 +29,7 @@ export interface ReachabilityOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly peers: PeerBook;
-  readonly outbound: Pick<Outbound, "to" | "toValidators">;
+  readonly outbound: Pick<Outbound, "to" | "toEach">;
 }
 
 export class Reachability {
@@ -58,7 +60,7 @@ export class Reachability {
   connected(peer: Peer): void {
     this.heard(peer.id);
     this.#linking.linked();
-    if (this.#reported === "") return;
+    if (this.#reported === "" || peer.version < REACH_VERSION) return;
     this.#options.outbound.to(peer.id, { type: "reach", missing: this.#unheard() });
   }
 
@@ -204,7 +206,10 @@ export class Reachability {
     if (key === "" && this.#reported === "") return;
     this.#reported = key;
     this.#reportedAtMs = this.#options.clock.monotonicMs();
-    this.#options.outbound.toValidators({ type: "reach", missing });
+    const takers = this.#options.peers
+      .all()
+      .filter(({ peer, isVoter }) => isVoter && peer.version >= REACH_VERSION);
+    this.#options.outbound.toEach(takers, { type: "reach", missing });
   }
 }
 
