@@ -75,7 +75,7 @@ const NODE: Layers = {
     "rpc",
   ],
 
-  devnet: ["adapters"],
+  devnet: ["adapters", "daemon"],
   cli: ["version", "devnet"],
   timed: ["daemon", "devnet"],
   "time-cli": ["version", "cli"],

@@ -159,11 +159,14 @@ it.each([
         const record = db.getSync(KEYS.head);
         invariant(record !== undefined, "the fixture has a head");
         const payload = unseal(KEYS.head, record);
-        return db.put(KEYS.head, seal(KEYS.head, payload.with(-1, (payload.at(-1) ?? 0) ^ 1)));
+        return db.put(
+          KEYS.head,
+          seal(KEYS.head, payload.with(payload.length - 1, (payload.at(-1) ?? 0) ^ 1)),
+        );
       }),
   ],
 ])("refuses %s, and changes no byte", async (_, code, prepare) => {
-  await prepare();
+  await Promise.resolve(prepare());
   const before = filesBut(/^lock/);
   await expect(migrate()).rejects.toMatchObject({ code });
   expect(filesBut(/^lock/)).toEqual(before);
