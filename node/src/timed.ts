@@ -32,6 +32,8 @@ function refuseUnknownCommand(first: string | undefined): void {
 }
 
 async function addCommands(first: string | undefined): Promise<void> {
+  if (first === "migrate")
+    return (await import("./daemon/migration/migrate-command.ts")).addMigrateCommand(program);
   if (first === "devnet") enableCompileCache(compileCacheDirectory(process.env));
   else (await import("./daemon/run-command.ts")).addRunCommands(program);
   if (first === "run") return;

@@ -6,7 +6,7 @@ import { type Command, Option } from "commander";
 import { readGenesis } from "../genesis-file.ts";
 import { describeMigration, migrateBackup, migrateDataDir, nameGenesisFormat } from "./migrate.ts";
 
-interface Options {
+export interface MigrateOptions {
   readonly dataDir?: string;
   readonly backup?: string;
   readonly genesisFile?: string;
@@ -26,12 +26,18 @@ export function addMigrateCommand(program: Command): void {
       "do not write the format's name into the genesis file, which nodes of 0e70c893 would then refuse",
       false,
     )
-    .action(async (options: Options) => {
+    .action(async (options: MigrateOptions) => {
       process.stdout.write(`${await migrate(options)}\n`);
     });
 }
 
-async function migrate({ dataDir, backup, keepGenesisFile, ...given }: Options): Promise<string> {
+/** Returns what the command prints. */
+export async function migrate({
+  dataDir,
+  backup,
+  keepGenesisFile,
+  ...given
+}: MigrateOptions): Promise<string> {
   const folder = dataDir ?? backup;
   const genesisFile = given.genesisFile ?? (backup && join(backup, "genesis.json"));
   if (!folder || !genesisFile)
