@@ -3,6 +3,7 @@
 import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
 import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
+import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
@@ -89,6 +90,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...SIM_COVER_BENCHMARKS,
   ...MEMBERSHIP_BENCHMARKS,
   ...LEDGER_BENCHMARKS,
+  MIGRATION_BENCHMARK,
   ...STRANGER_BENCHMARKS,
   ...PARTITION_BENCHMARKS,
   ...DOUBLE_SPEND_BENCHMARKS,

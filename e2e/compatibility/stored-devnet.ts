@@ -57,7 +57,7 @@ export class StoredDevnet {
 
   private constructor(
     release: string,
-    directory: string,
+    { directory, entry }: { readonly directory: string; readonly entry: string },
     ports: Awaited<ReturnType<typeof choosePorts>>,
   ) {
     this.directory = directory;
@@ -65,16 +65,17 @@ export class StoredDevnet {
     this.clock = clockAt(this.facts.stoppedAtMs + YEAR_MS);
     this.#claim = ports.claim;
     this.#nodes = ports.nodes.map(
-      (plan) => new LocalNode(plan, directory, { nodeFlags: [this.clock] }),
+      (plan) => new LocalNode(plan, directory, { entry, nodeFlags: [this.clock] }),
     );
   }
 
-  static async unpack(release: string): Promise<StoredDevnet> {
+  /** `entry` is the nodes' program. */
+  static async unpack(release: string, entry = TIMED): Promise<StoredDevnet> {
     const directory = mkdtempSync(join(tmpdir(), "timecoin-stored-"));
     await run("tar", ["-xzf", fixturePaths(release).devnet, "-C", directory], {
       timeoutMs: WAIT_MS,
     });
-    return new StoredDevnet(release, directory, await choosePorts(MAX_NODES, undefined));
+    return new StoredDevnet(release, { directory, entry }, await choosePorts(MAX_NODES, undefined));
   }
 
   /** `number` counts from 1, as the nodes' names do. */
