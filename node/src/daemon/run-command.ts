@@ -2,6 +2,7 @@
 // first, so a stop request during startup is honoured. Exit codes are in daemon-exit-codes.ts.
 
 import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import { repeatedSignal } from "@timecoin/runtime/repeated-signal";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
@@ -50,6 +51,7 @@ export function addRunCommands(program: Command): void {
     .option("-c, --config <file>", "configuration file (YAML)");
   addConfigFlags(config).action(() => {
     process.stdout.write(describeConfig(orThrow(loadConfig(requestOf(config)))));
+    writeTerminationMessage(`rules ${NEWEST_RULES}`);
   });
   addHaltCommands(program, (text) => process.stdout.write(text));
   addChainCommands(program);

@@ -29,7 +29,7 @@ function hashesOf(members: readonly Member[]) {
   return { membersHash: membersDigest(listed), listHash: listDigest(listed) };
 }
 
-function rulesOf(state: Pick<ValidatorState, "rules">): NodeStatus["rules"] {
+export function rulesOf(state: Pick<ValidatorState, "rules">): NonNullable<NodeStatus["rules"]> {
   const { active, scheduled } = state.rules ?? {};
   return {
     version: rulesVersionOf(state),
