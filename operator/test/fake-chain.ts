@@ -3,6 +3,7 @@
  * meets the same rules as on a real network.
  */
 
+import { rulesOf } from "@timecoin/node/internal/daemon/status/node-status";
 import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
 import { Mempool } from "@timecoin/node/internal/mempool/mempool";
 import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
@@ -16,12 +17,14 @@ import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
+import { paramsAfter } from "@timecoin/protocol/ledger/params";
 import { identify, type TxRules } from "@timecoin/protocol/ledger/validate-transaction";
 import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError, fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { ListSchema } from "../src/observe/validator-list.ts";
+import type { ReportedRules } from "../src/plan/facts.ts";
 
 const CALL = { signal: new AbortController().signal, takeWaitingSlot: () => undefined };
 
@@ -72,6 +75,11 @@ export class FakeChain {
     return head;
   }
 
+  /** As in a node's /status. */
+  get rules(): ReportedRules {
+    return rulesOf(this.head.validatorState);
+  }
+
   /** Keys that vote on the next block. */
   get voters(): readonly string[] {
     return this.head.validatorState.validators.map(({ publicKey }) => toHex(publicKey));
@@ -109,6 +117,7 @@ export class FakeChain {
       atOnce,
     );
     this.#mempool.removeCommitted(block.transactions.map(identify), applied.head);
+    this.#mempool.follow(paramsAfter(applied.head.validatorState, params));
     for (const id of refused) this.#mempool.remove(toHex(id));
   }
 

@@ -7,6 +7,7 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
 import {
@@ -44,6 +45,8 @@ export class FakeCluster implements NodeProbe {
   readonly behind = new Map<string, number>();
   /** Images that predate the stop height flag. */
   readonly tagsWithoutStop = new Set<string>();
+  /** By tag, the newest version of the rules; 0 for an image without rule changes. Others have this release's. */
+  readonly newestRules = new Map<string, number>();
   /** The nodes are too old to hold two keys. */
   holdsOneKey = false;
   /** The image ID that a worker's runtime reports for a check pod. */
@@ -102,14 +105,26 @@ export class FakeCluster implements NodeProbe {
     const refuses =
       this.tagsWithoutStop.has(imageTag(pod.spec ?? {})) &&
       podFactsOf(pod).stopHeight !== undefined;
+    const newest = this.#newestRulesOf(pod);
+    const message = newest === 0 || refuses ? "" : `rules ${newest}`;
     const state = this.brokenTags.has(imageTag(pod.spec ?? {}))
       ? { waiting: { reason: "ImagePullBackOff", message: "not found" } }
-      : { terminated: { exitCode: Number(refuses), reason: refuses ? "Error" : "Completed" } };
+      : {
+          terminated: {
+            exitCode: Number(refuses),
+            reason: refuses ? "Error" : "Completed",
+            message,
+          },
+        };
     const imageID = this.imageIdOn(pod.spec?.["nodeName"]);
     this.#put("Pod", {
       ...pod,
       status: { containerStatuses: [{ name: "timed", state, imageID }] },
     });
+  }
+
+  #newestRulesOf(pod: KubeObject): number {
+    return this.newestRules.get(imageTag(pod.spec ?? {})) ?? NEWEST_RULES;
   }
 
   async finality() {
@@ -180,7 +195,9 @@ export class FakeCluster implements NodeProbe {
     const votes = chain.voters.some((key) => own.includes(toHex(keyHashOf(fromHex(key)))));
     const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
     const isHalted = this.lostStates.size >= chain.voters.length / 3;
+    const newest = this.#newestRulesOf(pod);
     return {
+      ...(newest === 0 ? {} : { rules: { ...chain.rules, newest } }),
       genesisHash: chain.genesisHash,
       height,
       blockHash: toHex(chain.head.blockHash),

@@ -502,6 +502,79 @@ spec:
                         !self.genesis.create.faultInjection
                       message: faultInjection is not allowed on Mainnet
                       fieldPath: .genesis.create.faultInjection
+                rules:
+                  description: The rules that the chain should follow. A new genesis begins with them. On a running
+                    chain the operator approves them with its validators, and the treasury pays. If
+                    unset, it starts no vote
+                  type: object
+                  properties:
+                    version:
+                      type: integer
+                      minimum: 1
+                      maximum: 65534
+                      description: Version of the rules. It can only rise
+                    parameters:
+                      description: Values of the chain's parameters. One that is not named keeps its value
+                      type: object
+                      properties:
+                        minFee:
+                          description: Lowest fee of a transaction, in TIME
+                          type: string
+                          maxLength: 10
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(0(\.[0-9]{1,8})?|1(\.0{1,8})?)$')
+                              message: must be an amount of up to 1 TIME with at most 8 digits after the point, e.g. "0.00001"
+                        dust:
+                          description: Lowest amount of an output, in TIME
+                          type: string
+                          maxLength: 10
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(0(\.[0-9]{1,8})?|1(\.0{1,8})?)$')
+                              message: must be an amount of up to 1 TIME with at most 8 digits after the point, e.g. "0.00001"
+                        slotReward:
+                          description: New coins for the validators in each reward slot, in TIME
+                          type: string
+                          maxLength: 16
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^((0|[1-9][0-9]{0,5})(\.[0-9]{1,8})?|1000000(\.0{1,8})?)$')
+                              message: must be an amount of up to 1000000 TIME with at most 8 digits after the point, e.g. "100"
+                        minValidators:
+                          description: No validator may leave unless this many remain
+                          type: integer
+                          minimum: 1
+                          maximum: 256
+                        setChangesPerEpoch:
+                          description: Joins and exits that may happen in 60 blocks
+                          type: integer
+                          minimum: 1
+                          maximum: 256
+                        maxSilentBlocks:
+                          description: A validator that signs none of this many blocks is removed. 0 removes none
+                          x-kubernetes-validations:
+                            - rule: self == 0 || self >= 100
+                              message: must be 0, or at least 100
+                          type: integer
+                          minimum: 0
+                          maximum: 100000000
+                        maxBlockBytes:
+                          description: Total size of the transactions in a block
+                          type: integer
+                          minimum: 65536
+                          maximum: 1048576
+                    admissionKey:
+                      description: Public key that must sign the keys of each new validator. 64 zeros let anyone join who
+                        locks a bond
+                      type: string
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[0-9a-f]{64}$')
+                          message: must be 64 lowercase hex digits
+                    activationHeight:
+                      description: First block under these rules. If unset or 0, two blocks after the vote
+                      type: integer
+                      minimum: 0
+                  required:
+                    - version
                 validators:
                   type: object
                   properties:
@@ -4087,6 +4160,87 @@ spec:
                         without blocks trusts it
                       type: string
                       maxLength: 90
+                rules:
+                  description: The chain's rules, and the vote on spec.rules. Absent until there is a genesis
+                  type: object
+                  properties:
+                    version:
+                      type: integer
+                      minimum: 0
+                      description: Version of the rules of the next block
+                    since:
+                      type: integer
+                      minimum: 0
+                      description: First block under these rules; 0 if they are those of the genesis
+                    hasVotes:
+                      type: boolean
+                      description: Whether images without rule changes can no longer run the chain
+                    scheduled:
+                      description: A change that a quorum has approved
+                      type: object
+                      properties:
+                        version:
+                          type: integer
+                          minimum: 0
+                          description: Its version
+                        height:
+                          type: integer
+                          minimum: 0
+                          description: Its activation height
+                      required:
+                        - version
+                        - height
+                    proposal:
+                      description: The change that spec.rules asks for, until it is scheduled
+                      type: object
+                      properties:
+                        id:
+                          type: string
+                          maxLength: 64
+                          description: What external validators pass to `time-cli governance approve`
+                        approvals:
+                          type: integer
+                          minimum: 0
+                          description: Voting power that approves it
+                        missing:
+                          type: integer
+                          minimum: 0
+                          description: Voting power that must still approve it
+                      required:
+                        - id
+                        - approvals
+                        - missing
+                    waiting:
+                      description: Why the chain does not follow spec.rules yet
+                      type: string
+                      maxLength: 2048
+                    reached:
+                      description: Id of spec.rules, once the chain had them. The operator does not vote on them again
+                      type: string
+                      maxLength: 64
+                    images:
+                      description: What the latest images support. No member returns to one that cannot run the chain
+                      x-kubernetes-list-type: atomic
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          image:
+                            type: string
+                            maxLength: 512
+                            description: An image that a member or a check has run
+                          newest:
+                            type: integer
+                            minimum: 0
+                            description: Newest version that it can execute; 0 if it has no rule changes
+                        required:
+                          - image
+                          - newest
+                  required:
+                    - version
+                    - since
+                    - hasVotes
                 endpoints:
                   description: Addresses for clients. The Ready condition says whether they are served
                   type: object

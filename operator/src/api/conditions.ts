@@ -23,11 +23,13 @@ const SPEC_FAULTS = {
 /** Reasons why the members do not get the spec's image. */
 export const UPGRADE_FAULTS = {
   PreparationFailed:
-    "The new image cannot be pulled, rejects the configuration, or differs between workers; or the old image cannot stop at spec.upgrade.atHeight. No member gets the new image.",
+    "The new image cannot be pulled, rejects the configuration, lacks the chain's rules, or differs between workers; or the old image cannot stop at spec.upgrade.atHeight. No member gets the new image.",
   HeightPassed:
     "The chain reached spec.upgrade.atHeight before all members were set to stop there. They keep the old image.",
   ImageWithheld:
     "With spec.upgrade.atHeight, the spec's image may be wrong for the chain's current height. No member gets it.",
+  ImageTooOld:
+    "An image of the spec lacks the chain's active or scheduled rules. No member is changed to it.",
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image failed. The members are returning to the previous one.",
   RolledBack: "The new image failed. All members run the previous one.",
@@ -126,6 +128,14 @@ export const NETWORK_CONDITIONS = {
       ...PAUSED,
       Scaling:
         "Validators are joining or leaving the chain, one at a time. The message names the validator and what it is waiting for.",
+      AwaitingSupport:
+        "The vote on spec.rules waits for a member whose image lacks the version, or for a validator that is not connected.",
+      Voting: "The network's validators approve spec.rules, one at a time.",
+      AwaitingApprovals:
+        "The network's validators have approved spec.rules, and external ones must too. The message has the command.",
+      AwaitingActivation: "A quorum has approved spec.rules, and their height is not reached yet.",
+      RulesRefused:
+        "The chain cannot get spec.rules: their version is too low, their height has passed, a later vote has overruled them, the treasury cannot pay, or the image of a new network lacks them.",
       ...SPEC_FAULTS,
     },
   },
@@ -198,6 +208,10 @@ export const NETWORK_CONDITIONS = {
         "Switching",
         "RollingBack",
         "Scaling",
+        "AwaitingSupport",
+        "Voting",
+        "AwaitingApprovals",
+        "AwaitingActivation",
         "Suspending",
         "Resuming",
       ),
@@ -231,8 +245,10 @@ export const NETWORK_CONDITIONS = {
         "PreparationFailed",
         "HeightPassed",
         "ImageWithheld",
+        "ImageTooOld",
         "Degraded",
         "RolledBack",
+        "RulesRefused",
       ),
       ...same(
         "ScaleRefused",

@@ -18,6 +18,7 @@ import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./group-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { PlatformSchema } from "./platform-spec.ts";
+import { RulesSpecSchema } from "./rules-spec.ts";
 import { celDuration, duration, mapByName, rules, text } from "./schema-parts.ts";
 import { TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
@@ -228,6 +229,7 @@ export const NetworkSpecSchema = z
     upgrade: UpgradeSchema.prefault({}).describe("How a new image is rolled out"),
     disruption: DisruptionPolicySchema.prefault({}).describe("Limits on planned disruptions"),
     chain: ChainSchema,
+    rules: RulesSpecSchema,
     validators: ValidatorsSchema,
     fullNodes: z
       .array(FullNodeGroupSchema)

@@ -7,6 +7,7 @@ import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
+import { RulesStatusSchema } from "./rules-spec.ts";
 import { dateTime } from "./schema-parts.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
@@ -68,6 +69,9 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("The chain, as its members report it. Once this is set, spec.chain is immutable"),
+  rules: RulesStatusSchema.optional().describe(
+    "The chain's rules, and the vote on spec.rules. Absent until there is a genesis",
+  ),
   endpoints: z
     .object({
       rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),

@@ -24,7 +24,7 @@ export interface TimeCoinNetwork {
   readonly deleting: boolean;
   readonly spec: NetworkSpec;
   readonly status: NetworkStatus;
-  /** Not stored. By member: the image it keeps running because its override in the spec has not passed the check. */
+  /** Not stored. By member: the image it keeps running instead of an unchecked or too old one. */
   readonly heldImages?: Readonly<Record<string, string>>;
   /** Not stored. Set if a task has ended the chain. */
   readonly lastBlock?: { readonly height: number; readonly hash: string };

@@ -1,7 +1,9 @@
 /**
  * The pod that pulls the spec's image on one worker and has it parse a member's configuration. It has no key, data or
- * port. It has no role label either, so no disruption budget counts it.
+ * port. It has no role label either, so no disruption budget counts it. An image with rule changes reports its newest
+ * version as the termination message.
  */
+import { stringify } from "yaml";
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { intentHash } from "./intent-hash.ts";
@@ -10,7 +12,7 @@ import { CHECK_LABEL, CONFIG_ANNOTATION, networkLabels } from "./labels.ts";
 import { imageName, pinned, STOP_FLAG } from "./member-image.ts";
 import { templateOf } from "./member-template.ts";
 import type { Member } from "./names.ts";
-import { CONFIG_FILE, CONFIG_FOLDER } from "./paths.ts";
+import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE, NODE_KEY } from "./paths.ts";
 import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "./pod-template.ts";
 
 export interface Check {
@@ -20,6 +22,8 @@ export interface Check {
   readonly worker: string;
   /** The member's image override, checked instead of the spec's image. */
   readonly image?: string;
+  /** There is no genesis yet, so the image parses FIRST_CONFIG. */
+  readonly isFirst?: true;
   /** Checks instead whether the old image can stop at this height (docs/adr/0055). */
   readonly stop?: { readonly image: string; readonly height: number };
 }
@@ -31,6 +35,13 @@ export function checkName({ name, spec }: BuildContext["network"], check: Check)
   const hash = intentHash([pulled, member.group, worker, ...(stop ? [stop] : [])]);
   return `${name}-check-${hash.slice(0, 10)}`;
 }
+
+/** The least that a node accepts. */
+export const FIRST_CONFIG = stringify({
+  dataDir: DATA_FOLDER,
+  genesisFile: GENESIS_FILE,
+  keys: { nodeKeyFile: NODE_KEY },
+});
 
 /** Small, so that the pod fits on a worker that the members have filled. */
 export const CHECK_REQUESTS = { cpu: "10m", memory: "16Mi" };

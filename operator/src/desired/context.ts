@@ -2,6 +2,7 @@
  * The input of the builders: the network, its current members and their public identities, the genesis if there is one,
  * and the operator's settings. It contains no secret.
  */
+import type { ChangeView } from "@timecoin/sdk/rules";
 import type { Manifest, OwnerReference } from "../api/manifest.ts";
 import { ownerOf, type TimeCoinNetwork } from "../api/network.ts";
 
@@ -39,6 +40,8 @@ export interface GenesisFacts {
   readonly uid: string;
   readonly hash: string;
   readonly chainId: string;
+  /** The rules with which the chain begins. Without them: version 1. */
+  readonly firstRules?: Pick<ChangeView, "version" | "parameters" | "admissionKey">;
   /** The chain's first validators. */
   readonly validators: readonly GenesisValidatorFacts[];
   /** The network's first members, if they are not all of `validators` (docs/adr/0053). */

@@ -8,8 +8,10 @@
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { type GenesisFile, type GenesisPlan, parametersFor } from "@timecoin/protocol/genesis";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { BONDS_OF_TIER } from "@timecoin/protocol/types/tiers";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
+import { NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
@@ -18,6 +20,7 @@ import { GENESIS_HASH_ANNOTATION, networkLabels, ROSTER_ANNOTATION } from "./lab
 import { genesisName } from "./names.ts";
 import { pruneProtected } from "./prune-protection.ts";
 import { firstRoster, formatRoster } from "./roster.ts";
+import { parametersOf } from "./rule-change.ts";
 
 export const GENESIS_KEY = "genesis.json";
 export const FIRST_CLAIMS_KEY = "first-claims.json";
@@ -44,10 +47,15 @@ export function genesisFileOf(
     readonly treasury: GenesisTreasury;
     /** The address that pays for the load of experiments, with fault injection. */
     readonly load?: string | undefined;
+    readonly rulesVersion: number;
   },
-): GenesisFile {
-  const { treasury, load, ...parts } = fresh;
-  return { ...genesisPlanOf(network, treasury, load), ...parts };
+): GenesisFile & { readonly type?: string } {
+  const { treasury, load, rulesVersion, ...parts } = fresh;
+  const plan = genesisPlanOf(network, treasury, load);
+  // Images without rule changes refuse both fields.
+  if (rulesVersion === 1) return { ...plan, ...parts };
+  const parameters = { rulesVersion, ...plan.parameters };
+  return { type: STORED_FORMATS.genesis, ...plan, parameters, ...parts };
 }
 
 /** Whether a new genesis funds the treasury. Never on Mainnet, where coins have value. */
@@ -70,7 +78,7 @@ const LOAD_FUND = "100000000";
 const SET_CHANGES_PER_EPOCH = 20;
 const MIN_VALIDATORS = 4;
 
-/** The part of a genesis that follows from the spec alone. Nonce and time are placeholders. */
+/** The part of a genesis that follows from the spec alone, without the version. Nonce and time are placeholders. */
 export function genesisPlanOf(
   network: BuildContext["network"],
   treasury: GenesisTreasury = { address: PLACEHOLDER_ADDRESS },
@@ -78,7 +86,10 @@ export function genesisPlanOf(
 ): GenesisPlan {
   const { id, profile, genesis } = network.spec.chain;
   const { blockInterval, emptyBlockInterval, allocations, maxSilentBlocks } = genesis.create;
-  const { openToAll = false, admissionKey = treasury.publicKey } = genesis.create;
+  const { openToAll = false, admissionKey: firstKey = treasury.publicKey } = genesis.create;
+  const { rules } = network.spec;
+  const admissionKey =
+    rules?.admissionKey ?? (openToAll ? undefined : firstKey) ?? NO_ADMISSION_KEY;
   const total = network.spec.validators.replicas + (genesis.create.externalValidators?.length ?? 0);
   return {
     chainId: id,
@@ -86,14 +97,15 @@ export function genesisPlanOf(
     nonce: "0".repeat(64),
     timeMs: 1,
     parameters: {
-      ...parametersFor(total),
+      messageDelayMs: parametersFor(total).messageDelayMs,
       ...(blockInterval === undefined ? {} : { minBlockMs: durationMs(blockInterval) }),
       emptyBlockIntervalMs: durationMs(emptyBlockInterval),
       minValidators: Math.min(MIN_VALIDATORS, total),
       ...(profile === "Mainnet" ? {} : { setChangesPerEpoch: SET_CHANGES_PER_EPOCH }),
-      ...(openToAll || admissionKey === undefined ? {} : { admissionKey }),
+      ...(admissionKey === NO_ADMISSION_KEY ? {} : { admissionKey }),
       ...(maxSilentBlocks === undefined ? {} : { maxSilentBlocks }),
       ...(hasFaultInjection(network) ? { faultInjection: true } : {}),
+      ...(rules && parametersOf(rules)),
     },
     allocations: [
       ...allocations.flatMap(coinsOf),

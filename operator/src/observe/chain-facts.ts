@@ -65,5 +65,6 @@ export function chainFactsOf(
     maxSetChanges,
     lastJoinHeight: Math.max(0, ...list.members.map(({ from = 0 }) => from)),
     nextEpoch,
+    ...(list.rules && { rules: list.rules }),
   };
 }

@@ -19,7 +19,14 @@ import {
   rpcClientOf,
   type SafetyResponse,
 } from "./node-probe.ts";
-import { agreeingMembers, type KnownList, readList, reportedSigners } from "./validator-list.ts";
+import {
+  agreeingMembers,
+  isListCurrent,
+  type KnownList,
+  readList,
+  reportedSigners,
+  withNewestRules,
+} from "./validator-list.ts";
 
 export interface CollectorTarget extends ProbeTarget {
   readonly rpcPort: number;
@@ -274,13 +281,13 @@ export class NodeCollector {
     if (!isFirst) await this.#readList(tracked);
   }
 
-  /** At rest, the list is read only if its hash has changed. */
+  /** At rest, the list is read only if it has changed. */
   async #readList(tracked: Tracked): Promise<void> {
     const [source] = agreeingIn(tracked);
     if (source === undefined) return;
-    const isKnown = source.status.membersHash === tracked.list?.hash;
-    if (isKnown && tracked.attention === "Relaxed") return;
-    tracked.list = (await readList(this.#options.probe.rpc(source.target), source)) ?? tracked.list;
+    if (isListCurrent(tracked.list, source.status) && tracked.attention === "Relaxed") return;
+    const list = await readList(this.#options.probe.rpc(source.target), source);
+    if (list !== undefined) tracked.list = withNewestRules(list, tracked.list);
   }
 
   async #ask(

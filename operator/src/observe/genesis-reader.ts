@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { durationMs } from "../api/quantity.ts";
@@ -220,6 +221,16 @@ function firstClaimsOf(text: string | undefined): GenesisFacts["firstClaims"] {
   }
 }
 
+function firstRulesIn({ parameters }: Genesis): NonNullable<GenesisFacts["firstRules"]> {
+  const { rulesVersion: version = 1, admissionKey } = parameters;
+  const values = PARAMETER_NAMES.map((name) => [name, String(parameters[name])]);
+  return {
+    version,
+    parameters: Object.fromEntries(values),
+    ...(admissionKey && { admissionKey: toHex(admissionKey) }),
+  };
+}
+
 function parsedState(
   uid: string,
   data: NonNullable<KubeObject["data"]>,
@@ -242,6 +253,7 @@ function parsedState(
       uid,
       hash: toHex(genesisHashOf(parsed.value)),
       chainId,
+      firstRules: firstRulesIn(parsed.value),
       validators,
       firstMembers: parseRoster(data[FIRST_MEMBERS_KEY])?.validators,
       roster: firstRoster(validators),

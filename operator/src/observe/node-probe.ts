@@ -5,10 +5,11 @@
  */
 import { type Agent } from "node:http";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
+import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { probe } from "@timecoin/sdk/ops-client";
 import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
-import { type FinalityFacts } from "../plan/facts.ts";
+import { type FinalityFacts, type ReportedRules } from "../plan/facts.ts";
 
 export interface NodeResponse {
   readonly genesisHash: string;
@@ -31,6 +32,8 @@ export interface NodeResponse {
   readonly membersHash?: string | undefined;
   /** Validators in any of the last certificates. */
   readonly signedRecently?: readonly string[];
+  /** Absent from a node without rule changes. */
+  readonly rules?: ReportedRules;
   readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
 }
 
@@ -77,6 +80,7 @@ const StatusSchema = z.object({
     })
     .optional(),
   faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
+  rules: NodeStatusSchema.shape.rules,
   self: z.object({
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
@@ -113,6 +117,7 @@ export async function askStatus(
     membersHash: validators?.listHash ?? validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,
+    ...(parsed.data.rules && { rules: parsed.data.rules }),
   };
 }
 

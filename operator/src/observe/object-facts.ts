@@ -138,7 +138,12 @@ export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] 
       const state = objectIn(nodeContainerOf(pod), "state");
       const hasPassed = objectIn(state, "terminated")["exitCode"] === 0;
       const imageID = textIn(nodeContainerOf(pod), "imageID");
-      return { name, uid, hasPassed, imageID, failure: hasPassed ? "" : checkFailure(pod, state) };
+      const { image, noNode } = podFactsOf(pod);
+      const message = textIn(objectIn(state, "terminated"), "message");
+      const [, newest] = /^rules (\d{1,5})$/.exec(message) ?? [];
+      const failure = hasPassed ? "" : checkFailure(pod, state);
+      const rules = newest === undefined ? {} : { newestRules: Number(newest) };
+      return { name, uid, hasPassed, imageID, image, noNode, failure, ...rules };
     });
 
 /** The pods among these that work for a task. */

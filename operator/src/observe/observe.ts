@@ -295,6 +295,7 @@ export function responseFactsOf(
             isStateLost: status.isStateLost,
             firstHeight: collected.firstHeight ?? status.height,
             aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
+            rules: status.rules,
             finality: collected.finality,
           },
     safety: safety === undefined ? undefined : { ageMs, ...safety },

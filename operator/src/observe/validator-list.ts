@@ -1,6 +1,6 @@
 /**
- * Reads the chain's validator list from one member. It is accepted only if more than a third of the members report the
- * same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
+ * Reads the chain's validator list and rules from one member. The list is accepted only if more than a third of the
+ * members report the same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
  * whether it has changed.
  */
 import {
@@ -11,6 +11,7 @@ import {
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
 import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { getRules, type Rules } from "@timecoin/sdk/rules";
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../plan/facts.ts";
 import { toleratedFaults } from "../plan/health/quorum.ts";
@@ -44,6 +45,7 @@ export interface KnownList extends z.output<typeof ListSchema> {
   /** The hash of the members; as in the nodes' status. */
   readonly hash: string;
   readonly genesisHash: string;
+  readonly rules?: Rules | undefined;
 }
 
 interface ListSource<Target> {
@@ -93,9 +95,25 @@ export async function readList(
 ): Promise<KnownList | undefined> {
   const list = await resultOrNothing(ask(client, "getvalidators", {}, ListSchema));
   const { membersHash: hash = "", genesisHash } = status;
-  return list !== undefined && isHashOf(list.members, hash)
-    ? { ...list, hash, genesisHash }
-    : undefined;
+  if (list === undefined || !isHashOf(list.members, hash)) return undefined;
+  if (status.rules === undefined) return { ...list, hash, genesisHash };
+  return { ...list, hash, genesisHash, rules: await resultOrNothing(getRules(client)) };
+}
+
+/** Whether this response shows no change of the members or the rules. A vote can change the list's parameters. */
+export function isListCurrent(list: KnownList | undefined, status: NodeResponse): boolean {
+  if (list === undefined || status.membersHash !== list.hash) return false;
+  return (
+    status.rules?.since === list.rules?.active.since &&
+    status.rules?.scheduled?.height === list.rules?.scheduled?.activationHeight
+  );
+}
+
+/** Rules from a member that lags would look like a later vote, so the newer ones stay. */
+export function withNewestRules(list: KnownList, before: KnownList | undefined): KnownList {
+  const known = before?.genesisHash === list.genesisHash ? before.rules : undefined;
+  const isOlder = known !== undefined && (list.rules?.height ?? -1) < known.height;
+  return isOlder ? { ...list, rules: known } : list;
 }
 
 /**

@@ -3,6 +3,7 @@
 import type { ConditionState } from "../api/condition.ts";
 import type { ExperimentPermit } from "../api/network-chaos.ts";
 import type { Disruption } from "../api/network-status.ts";
+import type { RulesStatus } from "../api/rules-spec.ts";
 import type { TaskPermit } from "../api/task-permit.ts";
 import type { Pace, UpgradeStatus } from "../api/upgrade-status.ts";
 import type { ValidatorBudgetInput } from "../desired/budgets.ts";
@@ -26,6 +27,7 @@ export interface Decision {
   /** The chain does not have the validators of the spec yet. */
   readonly isScaling: boolean;
   readonly upgrade: UpgradeDecision;
+  readonly rules?: RulesDecision;
   /** The three kinds of permit, as they are to be written to the status (permits/holder.ts). */
   readonly disruptions: readonly Disruption[];
   readonly experiment: ExperimentPermit | undefined;
@@ -55,6 +57,9 @@ export interface Findings {
   readonly upgrade: ConditionState | undefined;
   /** upgrade/lost-status.ts: the state of an upgrade at a height whose status is lost. */
   readonly lostUpgrade?: ConditionState;
+  /** rules/: why the chain does not follow spec.rules, and an image of the spec that cannot run it. */
+  readonly vote?: ConditionState | undefined;
+  readonly imageTooOld?: ConditionState | undefined;
   /** permits/rollout.ts: True if the next pod replacement waits. */
   readonly rolloutWait: ConditionState;
   /** membership/scaling.ts: True if the next join or exit waits. */
@@ -124,6 +129,14 @@ export type ScaleStep =
   | { readonly kind: RequestKind; readonly member: string }
   /** Delete the objects of a validator that has no vote. */
   | { readonly kind: "Remove"; readonly member: string };
+
+interface RulesDecision {
+  readonly status: RulesStatus | undefined;
+  /** The version of a new genesis; undefined until its images are checked. */
+  readonly firstVersion?: number | undefined;
+  /** The member that approves spec.rules now. */
+  readonly approver?: string | undefined;
+}
 
 export interface UpgradeDecision {
   readonly status: UpgradeStatus | undefined;

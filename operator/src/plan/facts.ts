@@ -3,6 +3,8 @@
  * milliseconds, relative to `nowMs`.
  */
 
+import type { NodeStatus as ReportedStatus } from "@timecoin/sdk/node/status-schema";
+import type { Rules } from "@timecoin/sdk/rules";
 import type { TimeCoinChaos } from "../api/chaos.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
@@ -85,6 +87,11 @@ export interface CheckFacts {
   readonly failure: string;
   /** What the runtime has resolved: `REPOSITORY@sha256:…`, or an id that is valid only on this worker. */
   readonly imageID?: string;
+  readonly image?: string;
+  /** The newest version of the rules that the image has reported. One without rule changes reports none. */
+  readonly newestRules?: number;
+  /** The scheduler's message while the pod is unschedulable. */
+  readonly noNode?: string;
 }
 
 /** A pod that works for a task. */
@@ -105,6 +112,8 @@ export interface FinalityFacts {
   readonly transactions: number;
   readonly waitedMs: number;
 }
+
+export type ReportedRules = NonNullable<ReportedStatus["rules"]>;
 
 /** The parts of a node's /status response that the plan uses. */
 export interface ResponseFacts {
@@ -127,6 +136,8 @@ export interface ResponseFacts {
   readonly firstHeight: number;
   /** How long its responses have shown no peer; undefined while it has one. */
   readonly aloneMs?: number | undefined;
+  /** Undefined from a node without rule changes. */
+  readonly rules?: ReportedRules | undefined;
   /** Read only from the witness of an upgrade. */
   readonly finality?: FinalityFacts | undefined;
 }
@@ -169,6 +180,8 @@ export interface ChainFacts {
   readonly lastJoinHeight?: number;
   /** First height of the next epoch. */
   readonly nextEpoch: number;
+  /** As one of these members returns them; undefined if none of them has rule changes. */
+  readonly rules?: Rules | undefined;
 }
 
 export interface MemberFacts {

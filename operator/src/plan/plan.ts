@@ -21,6 +21,7 @@ import { permitHolder } from "./permits/holder.ts";
 import { NOT_BLOCKED, planRollout, type RolloutDecision } from "./permits/rollout.ts";
 import { withTask } from "./permits/tasks.ts";
 import { changeInProgress } from "./progress.ts";
+import { withRules } from "./rules/rules.ts";
 import { planAtHeight } from "./upgrade/at-height.ts";
 import { withLostUpgrade } from "./upgrade/lost-status.ts";
 import { withOwnImages } from "./upgrade/own-image.ts";
@@ -45,7 +46,8 @@ export function plan(facts: Facts): Decision {
   decision = withLifecycle(facts, decision);
   decision = withTask(facts, decision);
   decision = withLostUpgrade(facts, decision);
-  return withReservations(facts, decision);
+  decision = withReservations(facts, decision);
+  return withRules(facts, decision);
 }
 
 function planRunning(all: Facts): Decision {

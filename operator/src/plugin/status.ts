@@ -30,6 +30,13 @@ export function showStatus({ network, members }: View): Output {
     ["state", trouble],
     ["margin", margin],
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
+    ["rules", status.rules && rulesText(status.rules)],
+    [
+      "vote",
+      status.rules?.waiting === conditionIn(status, "Progressing")?.message
+        ? undefined
+        : status.rules?.waiting,
+    ],
     ["rpc", endpoints?.rpc],
     ["experiment", status.experiment?.name],
     [
@@ -59,6 +66,12 @@ export function showStatus({ network, members }: View): Output {
       ...columns([...figures, ...conditions]),
     ],
   };
+}
+
+function rulesText({ version, since, scheduled }: NonNullable<NetworkStatus["rules"]>): string {
+  const active = `version ${version} since ${since === 0 ? "the genesis" : `height ${since}`}`;
+  if (scheduled === undefined) return active;
+  return `${active}; a change to version ${scheduled.version} is scheduled for height ${scheduled.height}`;
 }
 
 /** The problem that DOING and DETAIL show instead of Complete. */

@@ -20,6 +20,8 @@ export interface ActionResults {
   readonly evictionRefused?: ConditionState | undefined;
   /** The treasury or the chain refused a join or an exit. */
   readonly scaleRefused?: ConditionState | undefined;
+  /** The treasury or the chain refused an approval of spec.rules. */
+  readonly voteRefused?: ConditionState | undefined;
   /** The latency controller has failed for a minute. */
   readonly latencyNotSet?: ConditionState | undefined;
 }
@@ -51,6 +53,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     // One of UPGRADE_FAULTS: plan/upgrade/.
     ({ upgrade, pause }) => upgrade?.reason === "RollingBack" && pause?.failedUpgrade,
     ({ upgrade }) => upgrade !== undefined && upgrade.reason in UPGRADE_FAULTS && asFalse(upgrade),
+    // ImageTooOld: plan/rules/rules.ts.
+    ({ imageTooOld }) => imageTooOld,
     // MemberFailing: plan/health/failing.ts.
     ({ failing }) => failing.length > 0 && memberFailing(failing),
     ({ latencyNotSet }) => latencyNotSet,
@@ -79,6 +83,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ lostUpgrade }) => lostUpgrade,
     ({ task }) => task?.progress,
     ({ resuming }) => resuming,
+    // The chain's rules, if no member is changing: plan/rules/.
+    ({ change, imageTooOld, vote }) => change.reason === "Complete" && (imageTooOld ?? vote),
     // A fault of the spec, or else the change in progress: plan/progress.ts.
     ({ change, drain }) => ({
       ...change,
@@ -112,10 +118,12 @@ export interface Assessment extends Decision {
 }
 
 export function assess(decision: Decision, results: ActionResults = {}): Assessment {
-  const inputs = { ...decision.findings, ...results };
+  const findings = { ...decision.findings, vote: results.voteRefused ?? decision.findings.vote };
+  const inputs = { ...findings, ...results };
   const entries = Object.entries(RULES).map(([type, rules]) => [type, firstMatch(rules, inputs)]);
   return {
     ...decision,
+    findings,
     conditions: withDetails(Object.fromEntries(entries) as Conditions, inputs),
   };
 }

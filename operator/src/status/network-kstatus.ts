@@ -37,13 +37,15 @@ type Cause = Omit<ConditionState, "status">;
 /** Ready is not used: in a large network it keeps the reason of an earlier spec for a minute. */
 function faultOf(
   facts: Facts,
-  { conditions, upgrade: { progress } }: Assessment,
+  { conditions, findings, upgrade: { progress } }: Assessment,
 ): Cause | undefined {
   const { Accepted, ScaleRefused } = conditions;
   // A secret store may deliver the imported keys after the network was created.
   const awaitsImport = Accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
   if (progress?.status === "False" && progress.reason in UPGRADE_FAULTS) return progress;
+  if (findings.imageTooOld !== undefined) return findings.imageTooOld;
+  if (findings.vote?.reason === "RulesRefused") return findings.vote;
   return SCALE_FAULTS.has(ScaleRefused.reason) ? ScaleRefused : undefined;
 }
 

@@ -50,6 +50,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     observedAt: rfc3339(nowMs),
     doing,
     ...chainStatus(facts, assessment),
+    ...rulesStatus(assessment),
     ...(facts.genesis.state === "Present" ? { endpoints: endpointsOf(network) } : {}),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(assessment),
@@ -129,6 +130,11 @@ function chainStatus(facts: Facts, { health, genesis }: Assessment): Pick<Networ
   }
   const observedAt = rfc3339(facts.nowMs);
   return { chain: { genesisHash, height, observedAt, ...provenOf(facts) } };
+}
+
+function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkStatus, "rules"> {
+  if (rules?.status === undefined) return {};
+  return { rules: { ...rules.status, ...(vote && { waiting: vote.message.slice(0, 2048) }) } };
 }
 
 function quorumStatus({ health, conditions }: Assessment): NonNullable<NetworkStatus["quorum"]> {

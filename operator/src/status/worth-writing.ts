@@ -90,6 +90,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   validators: rest.quorum?.total,
   version: rest.version,
   upgrade: rest.upgrade,
+  rules: rest.rules && { ...rest.rules, waiting: rest.rules.waiting !== undefined },
   pinnedImages: rest.pinnedImages,
   disruptions: rest.disruptions,
   experiment: rest.experiment,

@@ -2,6 +2,7 @@
 
 import type { Decision } from "../../plan/decision.ts";
 import { heldDown } from "../../plan/permits/experiments.ts";
+import { uncheckedVersion } from "../../plan/rules/first-rules.ts";
 import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { awaitsCrd } from "../shared/old-crd.ts";
@@ -17,6 +18,7 @@ import { takeScaleStep } from "./membership/scale.ts";
 import { evictAsDecided } from "./permits/evict.ts";
 import { keepChaosSecret, restoreReplicas, takeDown } from "./permits/experiments.ts";
 import { prune } from "./prune.ts";
+import { approveRules } from "./rules/approve.ts";
 import { keepCheckPods } from "./upgrade/check-pods.ts";
 
 /** The actions in their order. A refusal skips those that depend on it; any other failure ends them all. */
@@ -34,9 +36,13 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(options, view, decision));
   if (!hasKeys && hasNeverStarted(facts)) return;
-  if (isChainFixed(view, decision)) {
-    await attempt("make the genesis", () => settleGenesis(options, view, work));
-  }
+  const settle = async (rulesVersion: number | undefined): Promise<void> => {
+    if (!isChainFixed(view, decision)) return;
+    await attempt("make the genesis", () =>
+      settleGenesis(options, view, { ...work, rulesVersion }),
+    );
+  };
+  await settle(decision.rules?.firstVersion);
   await attempt("record a rotated key", () => followRotations(options, view, object));
   await attempt("reserve keys", () => keepReservations(options, view));
   const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
@@ -56,7 +62,14 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(options, view, work));
   await attempt("prune", () => prune(options, view, object));
-  await attempt("check the image", () => keepCheckPods(options, view, decision));
+  await attempt("check the image", async () => {
+    // A namespace that admits no check pod still gets its network.
+    if (!(await keepCheckPods(options, view, decision)))
+      await settle(uncheckedVersion(facts.network));
+  });
+  const vote = { what: `approve the rules of network ${key}`, intent, maxPauseMs: PAY_MS };
+  if (decision.rules?.approver !== undefined)
+    await refusals.ofVote(options.backoff.run(vote, () => approveRules(options, view, work)));
   await options.backoff.run(
     { what: `${scaleText(decision)} of network ${key}`, intent, maxPauseMs: PAY_MS },
     () => takeScaleStep(options, view, work),

@@ -49,6 +49,7 @@ export async function writeNetworkStatus(
   }
   logPermits(options, view, next.disruptions ?? []);
   recordPace(options, work.object, work.assessment);
+  recordRules(options, work.object, { before: network.status.rules, next: next.rules });
 }
 
 interface Subject {
@@ -114,6 +115,24 @@ function recordPace(
     action: "Observe",
     note,
   });
+}
+
+/** Records every change of the rules, whoever has voted for it. */
+function recordRules(
+  { events }: ReconcileOptions,
+  object: NetworkObject,
+  { before, next }: Readonly<Record<"before" | "next", NetworkStatus["rules"]>>,
+): void {
+  if (before === undefined || next === undefined) return;
+  const record = (reason: string, note: string) =>
+    events.record({ regarding: object, type: "Normal", reason, action: "Observe", note });
+  const { version, since, scheduled } = next;
+  if (since > before.since)
+    record("RulesActivated", `changed rules of version ${version} apply from height ${since} on`);
+  if (scheduled !== undefined && !sameJson(scheduled, before.scheduled)) {
+    const note = `a quorum has approved rules of version ${scheduled.version} for height ${scheduled.height}`;
+    record("RulesScheduled", note);
+  }
 }
 
 /** Logs the rollout permits that were granted or closed. */
@@ -194,7 +213,9 @@ function recordTransitions(
   }: { readonly previous: readonly Condition[]; readonly next: readonly Condition[] },
 ): void {
   for (const condition of next) {
-    const isFault = condition.type === "Progressing" && condition.reason in UPGRADE_FAULTS;
+    const isFault =
+      condition.type === "Progressing" &&
+      (condition.reason in UPGRADE_FAULTS || condition.reason === "RulesRefused");
     const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;

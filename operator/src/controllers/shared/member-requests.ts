@@ -1,6 +1,6 @@
 /**
- * Sends a validator's request to the chain: `register`, `ready`, `exit` or `rotate`. The treasury pays. A request is
- * sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
+ * Sends a validator's request to the chain: `register`, `ready`, `exit`, `rotate` or `approve`. The treasury pays. A
+ * request is sent once even if the operator restarts: it first checks whether the chain has already applied it, and whether a
  * payment of the treasury is pending. The chain also rejects duplicates.
  */
 
@@ -19,20 +19,25 @@ import {
   signWithSeed,
 } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
+import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { changeView, getRules } from "@timecoin/sdk/rules";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import { askToApprove } from "@timecoin/sdk/validator-requests";
 import pLimit from "p-limit";
-import type { z } from "zod";
+import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { MemberSeeds } from "../../observe/key-custody.ts";
 import { ListSchema } from "../../observe/validator-list.ts";
 import type { RequestKind } from "../../plan/decision.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
+import { needsApproval } from "../../plan/rules/vote.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 import type { Treasury } from "./treasury.ts";
-import { coinsOf, SPENDABLE_COINS } from "./treasury-coins.ts";
+import { coinsOf, SPENDABLE_COINS, type TreasuryCoins } from "./treasury-coins.ts";
 
 export interface MemberRequest {
   readonly kind: RequestKind | "Rotate";
@@ -65,14 +70,41 @@ const BEFORE: Readonly<Record<MemberRequest["kind"], readonly ChainState[]>> = {
  * The id of the transaction; undefined if none is due, or the node does not respond.
  * @throws ScaleRefusal if the treasury or the chain refuses.
  */
-export async function sendRequest(
+export const sendRequest = (
   client: RpcClient,
   request: MemberRequest,
+): Promise<string | undefined> => unlessRefused(sendIfDue(client, request), request.treasury);
+
+interface Approval {
+  readonly key: KeyPair;
+  readonly change: RuleChange;
+  readonly treasury: Treasury;
+}
+
+/** As sendRequest. */
+export const sendApproval = (client: RpcClient, approval: Approval): Promise<string | undefined> =>
+  unlessRefused(approveIfDue(client, approval), approval.treasury);
+
+async function approveIfDue(
+  client: RpcClient,
+  { key, change, treasury }: Approval,
+): Promise<string | undefined> {
+  // In this order, so that an approval that is committed between the two calls shows in the second.
+  const coins = await coinsOf(client, treasury.address);
+  if (coins.hasPending) return undefined;
+  if (!needsApproval(await getRules(client), changeView(change), toHex(key.publicKey)))
+    return undefined;
+  return await pay(client, { treasury, coins }, askToApprove(signerOf(key.seed), change));
+}
+
+async function unlessRefused(
+  sending: Promise<string | undefined>,
+  treasury: Treasury,
 ): Promise<string | undefined> {
   try {
-    return await sendIfDue(client, request);
+    return await sending;
   } catch (error) {
-    const refusal = refusalIn(error, request.treasury);
+    const refusal = refusalIn(error, treasury);
     if (refusal !== undefined) throw refusal;
     if (error instanceof CodedError || error instanceof RemoteError) return undefined;
     throw error;
@@ -121,17 +153,40 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
   if (ruledOn.chainState !== chainState || ruledOn.setChanges !== list.setChanges) return undefined;
   if (kind === "Rotate" && list.members.some(({ formerKey }) => formerKey === publicKey))
     return undefined;
+  const coins = await coinsOf(client, treasury.address);
+  if (coins.hasPending) return undefined;
+  return await pay(client, { treasury, coins }, askingFor(request, list));
+}
+
+const satoshi = z
+  .string()
+  .regex(/^\d{1,20}$/)
+  .transform(BigInt);
+const FeeRules = z.object({ minFeeSatoshi: satoshi, dustSatoshi: satoshi });
+
+async function pay(
+  client: RpcClient,
+  { treasury, coins }: { readonly treasury: Treasury; readonly coins: TreasuryCoins },
+  asking: Asking,
+): Promise<string> {
   const { address, key } = treasury;
-  const { hasPending, maxFeeFor } = await coinsOf(client, address);
-  if (hasPending) return undefined;
-  const asking = askingFor(request, list);
+  // A vote may have raised both above the usual amounts, and the vote that lowers them must be paid too.
+  const { minFeeSatoshi: minFee, dustSatoshi: dust } = await ask(
+    client,
+    "getmempoolinfo",
+    {},
+    FeeRules,
+  );
+  const amount = max(backOf(asking), dust);
+  const usual =
+    coins.maxFeeFor(asking.locked) ?? usualFeeLimit({ amount, ...asking, leastFee: 0n });
   const { hex, txid } = await prepareTransfer({
     client,
     key,
     to: address,
-    amount: backOf(asking),
+    amount,
     leastFee: 0n,
-    maxFee: maxFeeFor(asking.locked),
+    maxFee: max(usual, minFee + dust),
     mostCoins: SPENDABLE_COINS,
     salt: 0n,
     genesis: undefined,
@@ -195,6 +250,8 @@ function askingFor(request: MemberRequest, list: z.output<typeof ListSchema>): A
     payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
   };
 }
+
+const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 
 const signerOf = (seed: Uint8Array) => ({
   publicKey: publicKeyOf(seed),

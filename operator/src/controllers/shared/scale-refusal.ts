@@ -1,4 +1,4 @@
-/** A validator cannot join or leave now, and the user may have to act. Reported by ScaleRefused. */
+/** The treasury or the chain refuses a validator's request, and the user may have to act. */
 import type { Reason } from "../../api/conditions.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 

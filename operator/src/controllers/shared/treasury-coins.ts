@@ -1,6 +1,6 @@
 /**
- * Which coins of the treasury the operator spends, and whether one of its payments waits for a block. Each reward is
- * one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many. So
+ * Which coins of the treasury the operator spends, and whether one of its payments waits for a block. Under rules
+ * version 1 each reward is one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many. So
  * a waiting payment is seen until 500 larger coins have come in, however many the treasury has.
  */
 import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -17,7 +17,7 @@ const Coins = boundedArray(
   WATCHED_COINS,
 );
 
-interface TreasuryCoins {
+export interface TreasuryCoins {
   readonly hasPending: boolean;
   /** In satoshi, for a request that locks so much; undefined for the usual limit. */
   readonly maxFeeFor: (locked: bigint) => bigint | undefined;
@@ -28,7 +28,7 @@ export async function coinsOf(client: RpcClient, address: string): Promise<Treas
   const smallest = coins[SPENDABLE_COINS - 1]?.satoshi;
   return {
     hasPending: coins.some(({ spentByPending }) => spentByPending),
-    // The fee also grows with the change. If the small coins are out of reach, allow for the smallest one that is
+    // Under version 1 the fee grows with the change. If the small coins are out of reach, allow for the smallest one that is
     // spendable.
     maxFeeFor: (locked) =>
       smallest === undefined ? undefined : SMALL_FEE + (locked + BigInt(smallest)) / 100n,

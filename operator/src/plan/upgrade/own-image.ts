@@ -7,7 +7,8 @@ import type { ConditionState } from "../../api/condition.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";
 import { ownImageOf } from "../../desired/member-image.ts";
 import type { UpgradeDecision } from "../decision.ts";
-import type { Facts, MemberFacts } from "../facts.ts";
+import type { CheckFacts, Facts, MemberFacts } from "../facts.ts";
+import { withRulesVerdict } from "../rules/chain-rules.ts";
 
 /** A pod that is not ready may be on a worker that is gone, so the scheduler chooses one for its check. */
 export const ownCheckOf = (
@@ -20,13 +21,16 @@ function checkOf(facts: Facts, subject: MemberFacts): Check | undefined {
   const { member, wanted, workload } = subject;
   const image = ownImageOf(facts.network.spec, member.name);
   if (image === undefined || wanted === undefined) return undefined;
+  if (!facts.network.spec.upgrade.prepare) return undefined;
   const check = ownCheckOf(subject, image);
   const isRecord = podOf(facts, check)?.hasPassed === true && workload?.intent !== wanted.intent;
   return isRecord || facts.network.heldImages?.[member.name] !== undefined ? check : undefined;
 }
 
-const podOf = ({ checks, network }: Facts, check: Check) =>
-  checks.find(({ name }) => name === checkName(network, check));
+function podOf({ checks, network }: Facts, check: Check): CheckFacts | undefined {
+  const pod = checks.find(({ name }) => name === checkName(network, check));
+  return pod && withRulesVerdict(network.status, pod);
+}
 
 /** The decision with the checks of these images, and what they wait for. */
 export function withOwnImages(facts: Facts, upgrade: UpgradeDecision): UpgradeDecision {

@@ -6,6 +6,7 @@ import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";
 import { imageName, pinned } from "../../desired/member-image.ts";
 import type { Facts } from "../facts.ts";
+import { newestOf, whyTooOld, withRulesVerdict } from "../rules/chain-rules.ts";
 
 export interface Preparation {
   readonly checks: readonly Check[];
@@ -21,7 +22,10 @@ export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
   const [first] = checks.values();
   if (stop !== undefined && first !== undefined)
     checks.set(checkName(network, { ...first, stop }), { ...first, stop });
-  const pods = facts.checks.filter(({ name }) => checks.has(name));
+  const pods = facts.checks
+    .filter(({ name }) => checks.has(name))
+    // The old image only has to reach the height.
+    .map((pod) => (checks.get(pod.name)?.stop ? pod : withRulesVerdict(network.status, pod)));
   const failed = pods.find(({ failure }) => failure !== "");
   const next =
     checks.get(failed?.name ?? "")?.stop === undefined
@@ -32,9 +36,15 @@ export function preparationOf(facts: Facts, stop?: Check["stop"]): Preparation {
     passed: pods.filter(({ hasPassed }) => hasPassed).length,
     failure:
       failed === undefined
-        ? disagreementOf(facts, checks)
+        ? (disagreementOf(facts, checks) ?? (checks.size === 0 ? knownFaultOf(facts) : undefined))
         : `pod ${failed.name} failed: ${failed.failure}. ${next}, or delete that pod to try again`,
   };
+}
+
+/** Without checks, only an image that has run before can be refused. */
+function knownFaultOf({ network: { spec, status } }: Facts): string | undefined {
+  const why = whyTooOld(status, newestOf(status, imageName(spec.image)));
+  return why && `the image cannot run this chain: ${why}. Correct spec.image`;
 }
 
 interface Resolved {

@@ -22,6 +22,7 @@ import { type Health, isChainHalted } from "../health/health.ts";
 import { canEverStopOne } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { membersToUpdate } from "../permits/rollout.ts";
+import { newestOf, whyTooOld } from "../rules/chain-rules.ts";
 import { faultOf, periodOf, slowdownOf } from "./canary.ts";
 import { preparationOf } from "./preparation.ts";
 
@@ -250,6 +251,11 @@ function stopped({ facts, state }: UpgradeInput): UpgradeDecision {
   const next = "Correct spec.image, or promote it";
   if (state.stage === "Degraded" && spec.upgrade.onDegraded === "Hold") {
     return waitsForUser(state, "Degraded", `${why}. No further member gets it. ${next}`);
+  }
+  const tooOld = whyTooOld(status, newestOf(status, state.stable));
+  if (state.stage === "Degraded" && tooOld !== undefined) {
+    const message = `${why}. No member returns to ${state.stable}: ${tooOld}. ${next}`;
+    return waitsForUser(state, "Degraded", message);
   }
   const isOpen = membersToUpdate(facts).length > 0 || (status.disruptions ?? []).length > 0;
   const kept = facts.members.filter((each) => isKeptForDrain(facts, each));

@@ -67,7 +67,9 @@ export function specFault(facts: Facts): ConditionState | undefined {
       return refused("InvalidSpec", `spec.chain.genesis.${source}: ${facts.sourceFault}`);
     const fault = chainFault(facts.network) ?? externalsFault(facts);
     if (fault !== undefined) {
-      return refused("InvalidSpec", `spec.chain.genesis.create: ${fault}; correct it in place`);
+      const isOfRules = facts.network.spec.rules !== undefined && fault.startsWith("admissionKey");
+      const fields = `spec.chain.genesis.create${isOfRules ? " or spec.rules" : ""}`;
+      return refused("InvalidSpec", `${fields}: ${fault}; correct it in place`);
     }
   }
   const { spec } = facts.network;

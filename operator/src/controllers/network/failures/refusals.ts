@@ -12,6 +12,7 @@ export class Refusals {
   #refused: string | undefined;
   #ofBudget: string | undefined;
   #ofScale: ScaleRefusal | undefined;
+  #ofVote: ConditionState | undefined;
 
   /** False if the action is refused. Any other failure is thrown. */
   async isDone(action: Promise<unknown>): Promise<boolean> {
@@ -24,6 +25,20 @@ export class Refusals {
       else this.#refused ??= describeRefusal(error);
       return false;
     }
+  }
+
+  /** As `isDone`, for an approval. The chain refuses one only briefly, as when a validator has just lost its link. */
+  async ofVote(action: Promise<unknown>): Promise<void> {
+    await this.isDone(
+      action.catch((error: unknown) => {
+        if (!(error instanceof ScaleRefusal)) throw error;
+        const message = `spec.rules cannot be approved: ${error.message}`;
+        this.#ofVote =
+          error.reason === "ChainRefused"
+            ? { status: "True", reason: "Voting", message }
+            : { status: "False", reason: "RulesRefused", message };
+      }),
+    );
   }
 
   /** A failure has ended the reconcile. */
@@ -40,6 +55,7 @@ export class Refusals {
     return {
       refused: stateOf("False", "Refused", this.#refused),
       evictionRefused: stateOf("True", "EvictionRefused", this.#ofBudget),
+      voteRefused: this.#ofVote,
       scaleRefused: this.#ofScale && stateOf("True", this.#ofScale.reason, this.#ofScale.message),
     };
   }

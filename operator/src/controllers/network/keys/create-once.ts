@@ -72,14 +72,21 @@ async function genesisExists({ http }: ReconcileOptions, { facts }: NetworkView)
   return (await readIfThere(http, ref)) !== undefined;
 }
 
+interface GenesisWork {
+  readonly decision: Decision;
+  readonly object: NetworkObject;
+  /** Of a new genesis, which waits while this is undefined. */
+  readonly rulesVersion: number | undefined;
+}
+
 /** Creates, restores or replaces the genesis as decided. */
 export async function settleGenesis(
   options: ReconcileOptions,
   view: NetworkView,
-  work: { readonly decision: Decision; readonly object: NetworkObject },
+  work: GenesisWork,
 ): Promise<void> {
   await keepGenesisMetadata(options, view, work.object);
-  if (work.decision.genesis.kind === "Create") await createGenesis(options, view, work.object);
+  if (work.decision.genesis.kind === "Create") await createGenesis(options, view, work);
   if (work.decision.genesis.kind === "Restore") await restoreGenesis(options, view, work.object);
   if (work.decision.genesis.kind === "Replace") await removeGenesis(options, view, work.object);
 }
@@ -87,8 +94,9 @@ export async function settleGenesis(
 async function createGenesis(
   options: ReconcileOptions,
   view: NetworkView,
-  object: NetworkObject,
+  { object, rulesVersion }: GenesisWork,
 ): Promise<void> {
+  if (rulesVersion === undefined) return;
   const context = contextOf(options, view);
   const { from } = context.network.spec.chain.genesis;
   if (from !== undefined) return copyGenesis(options, view, { from, object });
@@ -108,6 +116,7 @@ async function createGenesis(
     validators,
     treasury,
     load: await loadAddress(options, view),
+    rulesVersion,
   });
   const file = state === undefined ? fresh : withLastState(fresh, state);
   const parsed = parseGenesis(file, options.isPossessed);
@@ -137,7 +146,7 @@ async function createGenesis(
     type: "Normal",
     reason: "GenesisCreated",
     action: "CreateGenesis",
-    note: `genesis ${hash} of ${counted(validators.length, "validator")}`,
+    note: `genesis ${hash} of ${counted(validators.length, "validator")}, with rules version ${rulesVersion}`,
   });
   warnOfMissingOwners(options, view.facts, object);
 }

@@ -64,7 +64,10 @@ const NOTES = {
 } as const satisfies Record<RequestKind, string>;
 
 /** The cache may lag behind the last reconcile, which may have granted a permit. */
-async function isStillWanted({ http }: ReconcileOptions, { facts }: NetworkView): Promise<boolean> {
+export async function isStillWanted(
+  { http }: ReconcileOptions,
+  { facts }: NetworkView,
+): Promise<boolean> {
   const { namespace, name, generation, status } = facts.network;
   const live = await readIfThere(http, { kind: KINDS.TimeCoinNetwork, namespace, name });
   const permits = live?.status?.["disruptions"];

@@ -3,7 +3,7 @@
  * operator has no permission to delete pods: that would bypass the members' disruption budgets.
  */
 
-import { checkName, checkPod } from "../../../desired/check-pod.ts";
+import { checkName, checkPod, FIRST_CONFIG } from "../../../desired/check-pod.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
@@ -13,11 +13,12 @@ import type { NetworkView } from "../../shared/build.ts";
 import { contextOf } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 
+/** False if the API server refuses the check of a new network's image. */
 export async function keepCheckPods(
   options: ReconcileOptions,
   view: NetworkView,
   { upgrade: { checks = [] } }: Decision,
-): Promise<void> {
+): Promise<boolean> {
   const { http, actionLog } = options;
   const { facts, live, workloads } = view;
   const { network } = facts;
@@ -33,7 +34,7 @@ export async function keepCheckPods(
     });
   }
   for (const [name, check] of wanted) {
-    const config = workloads.get(check.member.name)?.config;
+    const config = check.isFirst ? FIRST_CONFIG : workloads.get(check.member.name)?.config;
     if (live.pods.has(name) || config === undefined) continue;
     try {
       await http.create(KINDS.Pod, checkPod(contextOf(options, view), check, config));
@@ -42,9 +43,11 @@ export async function keepCheckPods(
     } catch (error) {
       if (isAlreadyExists(error)) continue;
       if (!isRefusal(error)) throw error;
+      if (check.isFirst) return false;
       throw new TerminalError(
         `${error.message}. This pod checks the new image: allow it, or set spec.upgrade.prepare to false`,
       );
     }
   }
+  return true;
 }

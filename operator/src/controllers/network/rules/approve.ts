@@ -1,0 +1,49 @@
+/** Sends the approval of spec.rules that the plan has chosen. The treasury pays. */
+
+import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { changeView } from "@timecoin/sdk/rules";
+import { changeOfSpec } from "../../../desired/rule-change.ts";
+import { wipe } from "../../../observe/key-custody.ts";
+import { contextOf, type NetworkView } from "../../shared/build.ts";
+import { sendApproval } from "../../shared/member-requests.ts";
+import type { ReconcileOptions } from "../../shared/options.ts";
+import { openTreasury } from "../../shared/treasury.ts";
+import type { Work } from "../apply.ts";
+import { isStillWanted } from "../membership/scale.ts";
+
+/** @throws ScaleRefusal if the treasury or the chain refuses. */
+export async function approveRules(
+  options: ReconcileOptions,
+  view: NetworkView,
+  { decision, object }: Work,
+): Promise<void> {
+  const { network, members } = view.facts;
+  const { rules } = network.spec;
+  const member = members.find((each) => each.member.name === decision.rules?.approver)?.member;
+  if (rules === undefined || member === undefined) return;
+  const client = options.collector.clientOf(view.key);
+  if (client === undefined || !(await isStillWanted(options, view))) return;
+  const treasury = await openTreasury(options, contextOf(options, view));
+  const seeds = await options.custody.seedsOf(network, member).catch((error: unknown) => {
+    treasury.key.seed.fill(0);
+    throw error;
+  });
+  try {
+    const seed = seeds?.validatorSeed;
+    if (seed === undefined) return;
+    const change = changeOfSpec(rules);
+    const key = { seed, publicKey: publicKeyOf(seed) };
+    const txid = await sendApproval(client, { key, change, treasury });
+    if (txid === undefined) return;
+    options.events.record({
+      regarding: object,
+      type: "Normal",
+      reason: "RulesApproved",
+      action: "Vote",
+      note: `${member.name} approves proposal ${changeView(change).id}: transaction ${txid}`,
+    });
+  } finally {
+    if (seeds !== undefined) wipe(seeds);
+    treasury.key.seed.fill(0);
+  }
+}

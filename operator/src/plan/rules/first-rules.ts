@@ -1,0 +1,75 @@
+/**
+ * The version of the rules with which a new genesis begins. An image cannot read the genesis of a version that it
+ * lacks, and a genesis never changes. So a pod first asks each of the members' images for its newest version.
+ */
+
+import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
+import type { ConditionState } from "../../api/condition.ts";
+import { type Check, checkName } from "../../desired/check-pod.ts";
+import { imageOf } from "../../desired/member-image.ts";
+import type { CheckFacts, Facts } from "../facts.ts";
+import { isShared } from "../keys/external-validators.ts";
+import { supportText } from "./chain-rules.ts";
+
+export interface FirstRules {
+  /** Undefined while the genesis must wait. */
+  readonly version: number | undefined;
+  readonly checks: readonly Check[];
+  /** Why it waits. */
+  readonly progress?: ConditionState;
+}
+
+/** The version if nothing is known about the images. A version that this operator lacks is voted on later. */
+export const uncheckedVersion = ({ spec }: Facts["network"]): number =>
+  Math.min(spec.rules?.version ?? 1, NEWEST_RULES);
+
+export function firstRulesOf(facts: Facts): FirstRules {
+  const { network } = facts;
+  const { rules, upgrade, chain } = network.spec;
+  const unchecked = uncheckedVersion(network);
+  // Nothing is known about the images of external validators.
+  const wanted = rules === undefined && !isShared(network) ? NEWEST_RULES : unchecked;
+  if (wanted === 1 || !upgrade.prepare || chain.genesis.from !== undefined)
+    return { version: unchecked, checks: [] };
+  const results = checksOf(facts).map((check) => ({
+    check,
+    pod: facts.checks.find(({ name }) => name === checkName(network, check)),
+  }));
+  const checks = results.map(({ check }) => check);
+  const open = results.find(({ pod }) => !hasEnded(pod));
+  if (open !== undefined) {
+    const why = open.pod?.noNode || open.pod?.failure;
+    const message = `${open.check.image} is pulled and checked before the genesis is created${why ? `: ${why}` : ""}`;
+    return {
+      version: undefined,
+      checks,
+      progress: { status: "True", reason: "Creating", message },
+    };
+  }
+  const old = results.find(({ pod }) => pod?.hasPassed === true && (pod.newestRules ?? 0) < wanted);
+  if (old === undefined)
+    return { version: results.every(({ pod }) => pod?.hasPassed) ? wanted : unchecked, checks };
+  if (rules === undefined)
+    return { version: Math.min(...results.map(({ pod }) => pod?.newestRules ?? 1)), checks };
+  const message = `no genesis is created: ${old.check.image} cannot run spec.rules.version ${rules.version}, because ${supportText(old.pod?.newestRules ?? 0)}. Name a newer image, or a lower version`;
+  return {
+    version: undefined,
+    checks,
+    progress: { status: "False", reason: "RulesRefused", message },
+  };
+}
+
+/** One for each image, by its first member. */
+function checksOf({ network, members }: Facts) {
+  const all = members.map(({ member }) => ({
+    member,
+    worker: "",
+    image: imageOf(network, member.name),
+    isFirst: true as const,
+  }));
+  return all.filter((each, i) => all.findIndex(({ image }) => image === each.image) === i);
+}
+
+/** The kubelet retries a failed pull, so such a check is still open. */
+const hasEnded = (pod: CheckFacts | undefined): boolean =>
+  pod !== undefined && (pod.hasPassed || !/^$|^\w*Image/.test(pod.failure));

@@ -1,0 +1,161 @@
+/**
+ * Brings the chain to spec.rules: returns the validator that approves next, or what the vote waits for. The step
+ * follows from the spec and the chain. Only `status.rules.reached` is remembered, so that the operator does not undo a
+ * later vote of others.
+ */
+
+import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
+import { ACTIVATION_DELAY } from "@timecoin/protocol/ledger/rule-changes";
+import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
+import {
+  type ChangeView,
+  changeOf,
+  changeView,
+  NO_ADMISSION_KEY,
+  type Rules,
+} from "@timecoin/sdk/rules";
+import type { ConditionState } from "../../api/condition.ts";
+import type { RulesSpec, RulesStatus } from "../../api/rules-spec.ts";
+import { counted } from "../../api/wording.ts";
+import { imageOf } from "../../desired/member-image.ts";
+import { changeOfSpec } from "../../desired/rule-change.ts";
+import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
+import { validResponse } from "../health/health.ts";
+import { newestOf, supportText } from "./chain-rules.ts";
+
+export interface Vote extends Pick<RulesStatus, "proposal" | "reached"> {
+  /** Undefined if the chain follows the spec. */
+  readonly progress?: ConditionState;
+  /** The member that approves now. */
+  readonly approver?: string;
+}
+
+const busy = (reason: ConditionState["reason"], message: string): Vote => ({
+  progress: { status: "True", reason, message },
+});
+const refused = (message: string): Vote => ({
+  progress: { status: "False", reason: "RulesRefused", message },
+});
+
+type Settings = Pick<ChangeView, "version" | "parameters" | "admissionKey">;
+
+/** The first setting of `wish` that `rules` lack, as "version 1"; undefined if they have all. */
+function differenceOf(rules: Settings, wish: Settings): string | undefined {
+  if (rules.version !== wish.version) return `version ${rules.version}`;
+  const name = PARAMETER_NAMES.find(
+    (each) => (wish.parameters[each] ?? rules.parameters[each]) !== rules.parameters[each],
+  );
+  if (name !== undefined) return `another ${name}`;
+  const { admissionKey = NO_ADMISSION_KEY } = rules;
+  return (wish.admissionKey ?? admissionKey) === admissionKey ? undefined : "another admissionKey";
+}
+
+/** The rules after the scheduled change. */
+const comingOf = ({ active, scheduled }: Rules): Settings => ({
+  ...active,
+  ...scheduled,
+  parameters: { ...active.parameters, ...scheduled?.parameters },
+});
+
+function isScheduled(rules: Rules, wish: ChangeView): boolean {
+  if (rules.scheduled === undefined || differenceOf(comingOf(rules), wish) !== undefined)
+    return false;
+  return [0, rules.scheduled.activationHeight].includes(wish.activationHeight);
+}
+
+const proposalOf = ({ proposals }: Rules, { id }: ChangeView) =>
+  proposals.find((each) => each.id === id);
+
+/** Whether an approval of this key would bring the chain closer to `wish`. */
+export const needsApproval = (rules: Rules, wish: ChangeView, publicKey: string): boolean =>
+  differenceOf(rules.active, wish) !== undefined &&
+  !isScheduled(rules, wish) &&
+  proposalOf(rules, wish)?.approvals.some((each) => each.publicKey === publicKey) !== true;
+
+/** @param obstacle what else goes on in the network, if no approval may be sent during it. */
+export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undefined): Vote {
+  const wish = changeView(changeOfSpec(spec));
+  const wasReached = facts.network.status.rules?.reached === wish.id;
+  const kept = wasReached ? { reached: wish.id } : {};
+  const rules = facts.chain?.rules;
+  if (rules === undefined) return { ...kept, ...withoutRules(facts, wish, wasReached) };
+  const difference = differenceOf(rules.active, wish);
+  if (difference === undefined)
+    return differenceOf(comingOf(rules), wish) === undefined ? { reached: wish.id } : kept;
+  if (isScheduled(rules, wish)) {
+    const message = `spec.rules apply from height ${rules.scheduled?.activationHeight} on; the chain is at ${rules.height}`;
+    return { reached: wish.id, ...busy("AwaitingActivation", message) };
+  }
+  const overruled = `a later vote has overruled spec.rules: the chain has ${difference}. Make the spec match it. To vote again, set a new spec.rules.activationHeight`;
+  const fault = wasReached ? overruled : whyImpossible(rules, wish);
+  if (fault !== undefined) return { ...kept, ...refused(fault) };
+  const approvals = proposalOf(rules, wish)?.power ?? 0;
+  const proposal = { id: wish.id, approvals, missing: Math.max(0, rules.quorum - approvals) };
+  const wait =
+    obstacle === undefined
+      ? supportWait(facts, wish, rules.missingSupport)
+      : busy("Voting", `the vote on spec.rules waits: ${obstacle}`);
+  return { proposal, ...(wait ?? approving(facts, rules, wish)) };
+}
+
+/** No member has returned the rules: their image has no rule changes, or they do not respond. */
+function withoutRules(facts: Facts, wish: ChangeView, wasReached: boolean): Vote {
+  const { version, since = 0 } = facts.network.status.rules ?? {};
+  const isPlain = Object.keys(wish.parameters).length === 0 && wish.admissionKey === undefined;
+  if (wasReached || (isPlain && version === wish.version)) return {};
+  const { genesis } = facts;
+  const isUnchanged = genesis.state === "Present" && since === 0;
+  const first = isUnchanged ? genesis.genesis.firstRules : undefined;
+  if (first !== undefined && differenceOf(first, wish) === undefined) return {};
+  return supportWait(facts, wish, 0) ?? busy("Voting", "too few members report the chain's rules");
+}
+
+function whyImpossible({ active, height }: Rules, wish: ChangeView): string | undefined {
+  const lowest = active.version === 0 ? 2 : active.version;
+  if (wish.version < lowest)
+    return `spec.rules.version is ${wish.version}, and the chain follows version ${active.version}. Name ${lowest} or more`;
+  const { activationHeight } = wish;
+  if (activationHeight > 0 && activationHeight <= height + ACTIVATION_DELAY)
+    return `the chain has reached spec.rules.activationHeight ${activationHeight} without a quorum for these rules. Name a later height, or remove the field`;
+  const key = changeOf(wish).admissionKey;
+  const isKey = key === undefined || wish.admissionKey === NO_ADMISSION_KEY || isTorsionFree(key);
+  return isKey ? undefined : "spec.rules.admissionKey is not a valid public key";
+}
+
+/** A member that does not respond is judged by its image. */
+function supportWait(facts: Facts, wish: ChangeView, missingSupport: number): Vote | undefined {
+  const { network } = facts;
+  const lacking = facts.members
+    .filter(({ chainState }) => chainState !== "Left" && chainState !== "Ejected")
+    .flatMap((subject) => {
+      const { name } = subject.member;
+      const image = subject.pod?.image ?? imageOf(network, name);
+      const response = validResponse(facts, subject, STALE_MS);
+      const newest = response ? (response.rules?.newest ?? 0) : newestOf(network.status, image);
+      if (newest === undefined) return [`${name} has not reported what ${image} supports`];
+      return newest < wish.version ? [`${name} runs ${image}: ${supportText(newest)}`] : [];
+    });
+  const [first] = lacking;
+  if (first !== undefined) {
+    const count = counted(lacking.length, "member lacks", "members lack");
+    const message = `${count} support for a vote on version ${wish.version}; ${first}`;
+    return busy("AwaitingSupport", message);
+  }
+  if (missingSupport === 0) return undefined;
+  const message = `the chain's first vote needs every validator: ${counted(missingSupport, "is", "are")} not connected, or without rule changes`;
+  return busy("AwaitingSupport", message);
+}
+
+function approving(facts: Facts, rules: Rules, wish: ChangeView): Vote {
+  const isDue = ({ chainState, identity, isKeyCurrent }: MemberFacts): boolean =>
+    chainState === "Voting" &&
+    isKeyCurrent !== false &&
+    identity.state === "Present" &&
+    needsApproval(rules, wish, identity.identity.publicKey ?? "");
+  const next = facts.members.find(isDue)?.member.name;
+  const approvals = proposalOf(rules, wish)?.power ?? 0;
+  const count = `proposal ${wish.id} has ${approvals} of ${counted(rules.quorum, "approval")}`;
+  if (next !== undefined) return { approver: next, ...busy("Voting", `${count}; ${next} is next`) };
+  const message = `${count}; ${rules.quorum - approvals} more must come from external validators: time-cli governance approve ${wish.id} --key PAYER --validator-key FILE`;
+  return busy("AwaitingApprovals", message);
+}
