@@ -12,6 +12,7 @@ import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
+import { RULES_UPGRADE_ON_KIND } from "./clusters/rules-upgrade.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
@@ -61,6 +62,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...GITOPS_BENCHMARKS,
   CLUSTER_VERSIONS,
   CLUSTER_UPGRADE,
+  RULES_UPGRADE_ON_KIND,
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...OPERATOR_PLANNER_BENCHMARKS,

@@ -19,7 +19,8 @@ describe("a network of four validators", () => {
 
   beforeAll(async () => {
     const { kube, product } = fixture();
-    await kube.apply(smallNetwork("demo", product, { upgrade: { observe: OBSERVE } }));
+    const spec = { upgrade: { observe: OBSERVE }, rules: { version: 1 } };
+    await kube.apply(smallNetwork("demo", product, spec));
     tags.next = await loadVariant(kube.cluster, "pulled");
     tags.crashing = await loadVariant(kube.cluster, "crashing");
     await network().waitForCondition("Ready", "True", WAIT_MS);
@@ -65,6 +66,12 @@ describe("a network of four validators", () => {
     await expect.poll(verbose, patience).toHaveLength(1);
     await runLogLevel(kube, ["demo", "debug", "--for=1s"]);
     await expect.poll(async () => (await logs()).filter(sinceReturn), patience).toHaveLength(4);
+  });
+
+  it("votes for rules version 2 without a restart", async () => {
+    const { output, ...rest } = await follow("upgrading", "Change the rules");
+    expect(rest).toMatchObject({ touched: [], doing: "Complete" });
+    expect(output).toMatch(/^rules +version 2 since height \d+$/m);
   });
 
   it("loses no member to a tag that does not exist", async () => {

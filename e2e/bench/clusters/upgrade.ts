@@ -27,7 +27,7 @@ const GIT_MS = 120_000;
 type Check = (what: string, holds: boolean) => void;
 
 /** A clone, not an archive: the images carry their commit, and are built only once. */
-async function checkOutRelease(folder: string): Promise<void> {
+export async function checkOutRelease(folder: string): Promise<void> {
   const git = (...args: readonly string[]) => run("git", args, { timeoutMs: GIT_MS });
   await git("clone", "--quiet", "--shared", "--no-checkout", fromRoot(), folder);
   await git("-C", folder, "checkout", "--quiet", "--detach", RELEASE);

@@ -53,17 +53,27 @@ export const underLoad = <Prepared>(run: LoadedRun<Prepared>): Promise<LoadFigur
       }),
     );
     await network.waitForCondition("Ready", "True", CHANGE_MS);
-    const gateway = await KubeGateway.open(network);
-    try {
-      const count = (run.txPerSec * CHANGE_MS) / 1_000;
-      const [paying, urls] = [await payingNetwork(network, gateway, payer), [gateway.rpcUrl]];
-      const load = new OfferedLoad(urls, await paymentsOn(paying, urls, Math.min(count, CHAINS)));
-      load.prepare(count);
-      return await during(gateway, load, run.txPerSec, () => run.change(network, prepared));
-    } finally {
-      gateway.close();
-    }
+    const { txPerSec } = run;
+    return await changeUnderLoad(network, { payer, txPerSec }, () => run.change(network, prepared));
   });
+
+/** `payer` owns the first allocation of the network's genesis. */
+export async function changeUnderLoad(
+  network: NetworkHandle,
+  { payer, txPerSec }: { readonly payer: Payer; readonly txPerSec: number },
+  change: () => Promise<void>,
+): Promise<LoadFigures> {
+  const gateway = await KubeGateway.open(network);
+  try {
+    const count = (txPerSec * CHANGE_MS) / 1_000;
+    const [paying, urls] = [await payingNetwork(network, gateway, payer), [gateway.rpcUrl]];
+    const load = new OfferedLoad(urls, await paymentsOn(paying, urls, Math.min(count, CHAINS)));
+    load.prepare(count);
+    return await during(gateway, load, txPerSec, change);
+  } finally {
+    gateway.close();
+  }
+}
 
 async function during(
   gateway: KubeGateway,
