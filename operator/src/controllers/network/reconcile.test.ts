@@ -189,7 +189,10 @@ describe("a sign state", () => {
 
   it("may be begun by the first pod of a validator only, on the claim that the genesis names", async () => {
     bench.applyNetwork();
-    for (let i = 0; i < 20 && bench.names("StatefulSet").length < 4; i++) await bench.reconcile();
+    for (let i = 0; i < 20 && bench.names("StatefulSet").length < 4; i++) {
+      bench.cluster.turn();
+      await bench.reconcile();
+    }
     const uid = bench.object("PersistentVolumeClaim", "demo-val-1-data")?.metadata.uid;
     const named = bench.object("ConfigMap", "demo-genesis")?.data?.["first-claims.json"] ?? "";
     expect(JSON.parse(named)).toMatchObject({ "val-1": uid });

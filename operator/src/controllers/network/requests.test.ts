@@ -52,7 +52,10 @@ function podStatusAfter(seconds: number, index: number): JsonObject {
 
 it("writes eight times for each member, and a few times for the network", async () => {
   bench.applyNetwork({ spec: { validators: { replicas: MEMBERS } } });
-  while (bench.names("StatefulSet").length < MEMBERS) await bench.reconcile();
+  for (let i = 0; i < 20 && bench.names("StatefulSet").length < MEMBERS; i++) {
+    if (bench.names("ConfigMap").length === 0) bench.cluster.turn();
+    await bench.reconcile();
+  }
   for (let seconds = 0; seconds < MEMBERS + 30; seconds += 4) {
     elapse(4);
     for (const [i, name] of bench.names("Pod").entries())
@@ -71,6 +74,9 @@ it("writes eight times for each member, and a few times for the network", async 
     "apply timecoinnodes": MEMBERS,
     "apply timecoinnodes/status": MEMBERS,
     "dry run": 11,
+    // The check of the image.
+    "create pods": 1,
+    "evict pods": 1,
     "create configmaps": 1,
     "apply serviceaccounts": 1,
     "apply services": 2,
