@@ -1,7 +1,8 @@
 /**
  * Which coins of the treasury the operator spends, and whether one of its payments waits for a block. Under rules
- * version 1 each reward is one more coin, so the operator never reads them all. It spends only among the largest, and watches twice as many. So
- * a waiting payment is seen until 500 larger coins have come in, however many the treasury has.
+ * version 1 each reward is one more coin, so the operator never reads them all. It spends only among the largest, and
+ * watches twice as many. So a waiting payment is seen until 500 larger coins have come in, however many the
+ * treasury has.
  */
 import { ask, boundedArray, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";

@@ -165,7 +165,7 @@ function warnOfMissingOwners(
     type: "Warning",
     reason: "OwnerMissing",
     action: "CreateGenesis",
-    note: `external validators without an owner (${who}): their bonds and rewards go to the address of their first validator key, also after a rotation. They must keep that key`,
+    note: `external validators without an owner (${who}): their bonds and rewards go to the address of their validator key. Under rules version 1 that stays the first key after a rotation, so they must keep it`,
   });
 }
 
