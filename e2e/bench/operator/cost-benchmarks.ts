@@ -104,7 +104,8 @@ async function measureThousand(say: Say, scale: number): Promise<Measurement> {
   return await onCluster("thousand-figures", (kube, product) =>
     withKwokNodes(kube, { program, pods }, async () => {
       const before = await operatorMetrics(kube);
-      const spec = { validators: { replicas }, template: KWOK_TEMPLATE };
+      // No pod ends on these nodes, and a genesis of version 1 waits for no check of the image.
+      const spec = { validators: { replicas }, template: KWOK_TEMPLATE, rules: { version: 1 } };
       for (let i = 0; i < networks; i++) await kube.apply(smallNetwork(`many-${i}`, product, spec));
       const { made, watched } = await watchPods(kube, pods, { watchedMs: WATCHED_MS * scale, say });
       sentBetween(before, made, say);

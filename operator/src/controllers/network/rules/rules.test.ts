@@ -1,0 +1,216 @@
+// spec.rules against the real ledger: the vote, the rules of a new genesis, and images that lack the chain's rules.
+
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { entryOf } from "../../../../test/key-holder.ts";
+import { OperatorBench } from "../../../../test/operator-bench.ts";
+import { parseNetwork } from "../../../api/network.ts";
+import type { NetworkSpecInput } from "../../../api/network-spec.ts";
+
+type Spec = Partial<NetworkSpecInput>;
+
+const V2 = { rules: { version: 2 } };
+const repository = "registry.example/timed";
+const imageOf = (tag: string): Spec => ({ image: { repository, tag } });
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.cluster.newestRules.set("old", 0).set("v3", 3);
+});
+afterEach(() => bench.close());
+
+const apply = (spec: Spec) => bench.applyNetwork({ spec: { upgrade: { canary: 0 }, ...spec } });
+
+async function beats(count: number): Promise<void> {
+  for (let i = 0; i < count; i++) {
+    bench.cluster.turn();
+    await bench.reconcile();
+  }
+}
+
+/** Returns the reason of Progressing. */
+async function settle(spec: Spec): Promise<string> {
+  apply(spec);
+  await bench.settle();
+  await beats(2);
+  return bench.condition("Progressing").reason;
+}
+
+const rules = () => parseNetwork(bench.object("TimeCoinNetwork", "demo")).network?.status.rules;
+const paid = () => bench.cluster.chainOf("demo")?.requests.length;
+const message = () => bench.condition("Progressing").message;
+const genesis = () => bench.object("ConfigMap", "demo-genesis")?.data?.["genesis.json"];
+const images = () =>
+  bench.names("StatefulSet").map((name) => {
+    const [, tag] = /timed:([\w.]+)/.exec(JSON.stringify(bench.object("StatefulSet", name))) ?? [];
+    return tag;
+  });
+
+describe("a new genesis", () => {
+  it("has the newest version that the image has, and the spec's parameters", async () => {
+    const parameters = { minFee: "0.00002", maxSilentBlocks: 500 };
+    await settle({ rules: { version: 2, parameters, admissionKey: "0".repeat(64) } });
+    const file = JSON.parse(genesis() ?? "");
+    expect(file.parameters).toMatchObject({
+      rulesVersion: 2,
+      minFee: "2000",
+      maxSilentBlocks: 500,
+    });
+    expect([file.type, file.parameters.admissionKey]).toEqual(["timecoin/genesis/2", undefined]);
+    expect([paid(), bench.names("Pod").length, rules()?.waiting]).toEqual([0, 4, undefined]);
+  });
+
+  it.each<[string, Spec]>([
+    [
+      "one member's image is old",
+      { validators: { replicas: 4, members: [{ name: "val-1", image: `${repository}:old` }] } },
+    ],
+    ["no check is wanted", { upgrade: { prepare: false } }],
+  ])("is readable for b1dcf56a if %s", async (_, spec) => {
+    expect(await settle(spec)).toBe("Complete");
+    expect(genesis()).not.toMatch(/rulesVersion|"type"/);
+  });
+
+  it("has version 1 if the namespace rejects the check", async () => {
+    bench.fake.admission = ({ metadata }) =>
+      metadata.name?.includes("-check-") ? "minimum cpu usage per Container is 50m" : undefined;
+    expect([await settle({}), rules()?.version]).toEqual(["Complete", 1]);
+  });
+
+  it("waits for an image that can be pulled and has the spec's version", async () => {
+    bench.cluster.brokenTags.add("typo");
+    apply(imageOf("typo"));
+    await beats(4);
+    expect([genesis(), message()]).toEqual([
+      undefined,
+      expect.stringContaining("ImagePullBackOff"),
+    ]);
+    expect([await settle({ ...imageOf("old"), ...V2 }), genesis()]).toEqual([
+      "RulesRefused",
+      undefined,
+    ]);
+    expect([await settle({}), rules()?.version]).toEqual(["Complete", 2]);
+  });
+});
+
+describe("a chain of version 1", () => {
+  it("gets version 2 once every member can, for a quorum of fees, and never its old image again", async () => {
+    const fullNodes = [{ name: "rpc", replicas: 1 }];
+    await settle({ ...imageOf("old"), fullNodes });
+    apply({ ...imageOf("old"), fullNodes, ...V2 });
+    await beats(3);
+    expect(bench.condition("Progressing").reason).toBe("AwaitingSupport");
+    expect(rules()?.waiting).toContain("5 members lack");
+    apply({ fullNodes, ...V2 });
+    for (let i = 0; i < 99 && paid() === 0; i++) await beats(1);
+    expect([bench.cluster.evicted.length, paid()]).toEqual([5, 1]);
+    bench.restart();
+    for (let i = 0; i < 3; i++) await bench.reconcile();
+    expect(paid()).toBe(1);
+    await bench.settle();
+    expect([rules()?.version, paid()]).toEqual([2, 3]);
+    expect(bench.events.map(({ reason }) => reason)).toEqual(
+      expect.arrayContaining(["RulesApproved", "RulesActivated"]),
+    );
+
+    const members = [{ name: "val-0", image: `${repository}:old` }];
+    for (const spec of [
+      imageOf("old"),
+      { ...imageOf("old"), upgrade: { prepare: false } },
+      { validators: { replicas: 4, members } },
+    ]) {
+      expect(await settle({ fullNodes, ...spec })).toBe("PreparationFailed");
+      expect(message()).toContain("only rules version 1, and the chain follows version 2");
+    }
+    expect([bench.cluster.evicted.length, images()]).toEqual([5, Array(5).fill("1.4.0")]);
+  });
+
+  it("names the approvals that external validators owe, and keeps its image from the first one on", async () => {
+    const externalValidators = [7, 8].map(entryOf);
+    for (const { publicKey } of externalValidators) bench.cluster.outsiders.set(publicKey, true);
+    const chain = {
+      id: "demo-1",
+      profile: "Testnet",
+      genesis: { create: { externalValidators } },
+    } as const;
+    await settle({ chain });
+    expect(rules()).toMatchObject({ version: 1, hasVotes: false });
+    apply({ chain, ...V2 });
+    await beats(14);
+    expect([paid(), rules()?.proposal?.missing]).toEqual([4, 1]);
+    expect(bench.condition("Progressing").reason).toBe("AwaitingApprovals");
+    expect(message()).toContain(`governance approve ${rules()?.proposal?.id}`);
+    expect(await settle({ chain, ...imageOf("old") })).toBe("PreparationFailed");
+  });
+});
+
+describe("a chain of version 2", () => {
+  const withFee = (minFee: string, more = {}) => ({
+    rules: { version: 2, parameters: { minFee }, ...more },
+  });
+
+  it("refuses what it cannot get, and pays nothing for it", async () => {
+    await settle({});
+    for (const [spec, words] of [
+      [{ rules: { version: 1 } }, "Name 2 or more"],
+      [withFee("0.1", { activationHeight: 2 }), "Name a later height"],
+      [withFee("0.1", { admissionKey: "f".repeat(64) }), "not a valid public key"],
+    ] as const) {
+      expect([await settle(spec), message()]).toEqual([
+        "RulesRefused",
+        expect.stringContaining(words),
+      ]);
+      expect([bench.condition("Stalled").status, bench.condition("Ready").status]).toEqual([
+        "True",
+        "True",
+      ]);
+    }
+    expect(paid()).toBe(0);
+  });
+
+  it("can pay under the highest fee and dust, and does not undo a later vote", async () => {
+    await settle({});
+    await settle({ rules: { version: 2, parameters: { minFee: "1", dust: "1" } } });
+    await settle(withFee("0.5"));
+    const status = bench.object("TimeCoinNetwork", "demo")?.status ?? {};
+    await settle(withFee("0.2"));
+    expect(paid()).toBe(9);
+    // As if others had cast the last vote.
+    apply(withFee("0.5"));
+    bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status }));
+    await beats(4);
+    expect([paid(), message()]).toEqual([9, expect.stringContaining("overruled")]);
+  });
+
+  it("reports a treasury that cannot pay", async () => {
+    const chain = { id: "demo-1", profile: "Mainnet" } as const;
+    await settle({ chain });
+    expect(await settle({ chain, ...withFee("0.1") })).toBe("RulesRefused");
+    expect(rules()?.waiting).toMatch(/Pay to TIME1/);
+  });
+
+  it("is not taken back to an image that lacks a scheduled version", async () => {
+    await settle({});
+    const stable = `${repository}:1.4.0`;
+    await settle(imageOf("v3"));
+    const spec = { ...imageOf("v3"), rules: { version: 3, activationHeight: 9_000 } };
+    apply(spec);
+    await beats(10);
+    expect(bench.condition("Progressing").reason).toBe("AwaitingActivation");
+    expect([rules()?.scheduled, paid()]).toEqual([{ version: 3, height: 9_000 }, 3]);
+    // As if the vote had overtaken the end of the upgrade, which then fails.
+    const target = `${repository}:v3`;
+    const assigned = [{ image: target, members: ["val-0", "val-1", "val-2", "val-3"] }];
+    const upgrade = { stable, target, assigned, stage: "Degraded", failure: "val-3 has crashed" };
+    bench.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      status: { ...network.status, upgrade },
+    }));
+    expect([await settle(spec), message()]).toEqual([
+      "Degraded",
+      expect.stringContaining("No member returns"),
+    ]);
+    expect(await settle({})).toBe("ImageTooOld");
+    expect([images(), bench.cluster.evicted.length]).toEqual([Array(4).fill("v3"), 4]);
+  });
+});
