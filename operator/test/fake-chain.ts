@@ -14,7 +14,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
 import { listDigest } from "@timecoin/protocol/crypto/members-digest";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { genesisState, ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
 import { paramsAfter } from "@timecoin/protocol/ledger/params";
@@ -46,8 +46,8 @@ export class FakeChain {
   readonly ejected = new Set<string>();
 
   /** @param coins in addition to those of the genesis, as an old chain would have them. */
-  constructor(genesisText: string, coins: readonly Utxo[] = []) {
-    const parsed = parseGenesis(genesisText, verifyPossessionNative);
+  constructor(genesisText: string, coins: readonly Utxo[] = [], knownHash?: string) {
+    const parsed = parseGenesisFor(knownHash, genesisText, verifyPossessionNative);
     if (!parsed.ok) throw new Error(parsed.reason);
     const genesis: Genesis = parsed.value;
     const hash = genesisHashOf(genesis);

@@ -12,6 +12,7 @@ import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { intentHash } from "../src/desired/intent-hash.ts";
 import {
   CHECK_LABEL,
+  GENESIS_HASH_ANNOTATION,
   KEY_LABEL,
   NETWORK_LABEL,
   RUNNER_LABEL,
@@ -287,7 +288,8 @@ export class FakeCluster implements NodeProbe {
     const row = this.#fake.table.row(KINDS.ConfigMap, NAMESPACE, `${network}-genesis`);
     const text = row?.object.data?.["genesis.json"];
     if (text === undefined) return undefined;
-    const known = this.#chains.get(text) ?? new FakeChain(text);
+    const hash = row?.object.metadata.annotations?.[GENESIS_HASH_ANNOTATION];
+    const known = this.#chains.get(text) ?? new FakeChain(text, [], hash);
     this.#chains.set(text, known);
     return known;
   }

@@ -22,7 +22,7 @@ export interface Check {
   readonly worker: string;
   /** The member's image override, checked instead of the spec's image. */
   readonly image?: string;
-  /** There is no genesis yet, so the image parses FIRST_CONFIG. */
+  /** The member has no configuration for this image yet, so the image parses FIRST_CONFIG. */
   readonly isFirst?: true;
   /** Checks instead whether the old image can stop at this height (docs/adr/0055). */
   readonly stop?: { readonly image: string; readonly height: number };

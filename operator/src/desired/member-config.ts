@@ -80,6 +80,10 @@ function nodeConfigOf(
     profile: network.spec.chain.profile,
     dataDir: DATA_FOLDER,
     genesisFile: GENESIS_FILE,
+    // The immutable genesis of 0e70c893 does not name its format, so its hash must select it.
+    ...(genesis.firstRules?.version === 0
+      ? { genesisHash: genesis.hash, store: { migrate: true } }
+      : {}),
     keys: {
       ...(member.role === "Validator" ? { validatorKeyFile: VALIDATOR_KEY } : {}),
       ...(nextKeyNumberOf(network, member) === undefined ? {} : NEXT_KEY),

@@ -7,14 +7,14 @@
 import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
-import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { durationMs } from "../api/quantity.ts";
 import type { GenesisFacts } from "../desired/context.ts";
 import { FIRST_CLAIMS_KEY, FIRST_MEMBERS_KEY, GENESIS_KEY } from "../desired/genesis-config-map.ts";
-import { ROSTER_ANNOTATION } from "../desired/labels.ts";
+import { GENESIS_HASH_ANNOTATION, ROSTER_ANNOTATION } from "../desired/labels.ts";
 import { claimName } from "../desired/names.ts";
 import { firstRoster, parseRoster } from "../desired/roster.ts";
 import type { KubeObject } from "../kube/types.ts";
@@ -145,7 +145,7 @@ interface Found {
 const idOf = ({ namespace, name }: Pick<Network, "namespace" | "name">) => `${namespace}/${name}`;
 
 /** Verifies a validator's proof of possession. */
-type PossessionCheck = Parameters<typeof parseGenesis>[1];
+type PossessionCheck = Parameters<typeof parseGenesisFor>[2];
 
 export class GenesisReader {
   readonly #isPossessed: PossessionCheck;
@@ -170,9 +170,7 @@ export class GenesisReader {
       };
     }
     const uid = configMap.metadata.uid ?? "";
-    const kept = this.#kept.get(uid);
-    const state = kept ?? parsedState(uid, configMap.data ?? {}, this.#isPossessed);
-    if (kept === undefined && configMap["immutable"] === true) this.#kept.set(uid, state);
+    const state = this.#parsed(network, configMap, claims);
     if (state.state !== "Present") return state;
     if (state.genesis.chainId !== network.spec.chain.id) {
       const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${remedyOf(network)}`;
@@ -189,6 +187,20 @@ export class GenesisReader {
     const isDeleting = configMap.metadata.deletionTimestamp !== undefined;
     const hasData = [...claims.values()].some((claim) => claimFactsOf(claim).signsFor === hash);
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
+  }
+
+  /** A file of 0e70c893 names no format. It is recognized by the hash that its network has recorded. */
+  #parsed(network: Network, configMap: KubeObject, claims: Found["claims"]): Parsed {
+    const { uid = "", annotations = {} } = configMap.metadata;
+    const hash =
+      annotations[GENESIS_HASH_ANNOTATION] ??
+      network.status.chain?.genesisHash ??
+      [...claims.values()].map((claim) => claimFactsOf(claim).signsFor).find((each) => each !== "");
+    const kept = this.#kept.get(`${uid} ${hash}`);
+    const state = kept ?? parsedState({ uid, hash }, configMap.data ?? {}, this.#isPossessed);
+    if (kept === undefined && configMap["immutable"] === true)
+      this.#kept.set(`${uid} ${hash}`, state);
+    return state;
   }
 
   /** The roster annotation, or its last valid value if someone removed or corrupted it. */
@@ -232,11 +244,11 @@ function firstRulesIn({ parameters }: Genesis): NonNullable<GenesisFacts["firstR
 }
 
 function parsedState(
-  uid: string,
+  { uid, hash }: { readonly uid: string; readonly hash: string | undefined },
   data: NonNullable<KubeObject["data"]>,
   isPossessed: PossessionCheck,
 ): Parsed {
-  const parsed = parseGenesis(data[GENESIS_KEY] ?? "", isPossessed);
+  const parsed = parseGenesisFor(hash, data[GENESIS_KEY] ?? "", isPossessed);
   if (!parsed.ok) return { state: "Invalid", uid, reason: parsed.reason };
   const { chainId, profile, parameters } = parsed.value;
   const validators = validatorsIn(parsed.value);

@@ -31,6 +31,7 @@ import { usableIdentity } from "../../plan/facts.ts";
 import { trustFor } from "../../plan/health/trusted-block.ts";
 import { isFirstClaim } from "../../plan/keys/custody.ts";
 import { heldDown } from "../../plan/permits/experiments.ts";
+import { awaitsMigratingImage } from "../../plan/rules/migration.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
 
 export interface BuildOptions {
@@ -71,7 +72,7 @@ function desiredWorkloads(options: BuildOptions, observation: Observation): Map<
   for (const subject of facts.members) {
     const { member, claim } = subject;
     const identity = usableIdentity(genesis, subject);
-    if (identity === undefined) continue;
+    if (identity === undefined || awaitsMigratingImage(facts, subject)) continue;
     const isFirstStart = isFirstClaim(genesis, member, claim);
     const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);

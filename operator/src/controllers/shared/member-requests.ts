@@ -23,7 +23,7 @@ import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { changeView, getRules } from "@timecoin/sdk/rules";
+import { CLOSED_ADMISSION, changeView, getRules, isAdmissionClosed } from "@timecoin/sdk/rules";
 import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import pLimit from "p-limit";
@@ -207,6 +207,8 @@ function admissionFor(
   admissionKey: string | undefined,
 ): Uint8Array | undefined {
   if (admissionKey === undefined) return undefined;
+  if (isAdmissionClosed(admissionKey))
+    throw new ScaleRefusal("AwaitingAdmission", `${CLOSED_ADMISSION}: set spec.rules.admissionKey`);
   const keys = {
     publicKey: publicKeyOf(seeds.validatorSeed),
     nodeKey: publicKeyOf(seeds.nodeSeed),

@@ -49,18 +49,16 @@ function agreedRules(facts: Facts, first: ChainRules, leastHeight: number): Chai
   return undefined;
 }
 
-/** A tag can move, so new evidence replaces old. The stable image is never dropped: a rollback depends on it. */
+/** A tag can move, so a check replaces what was known. The stable image is never dropped: a rollback depends on it. */
 function knownImages(facts: Facts): NonNullable<RulesStatus["images"]> {
   const { rules, upgrade } = facts.network.status;
   const known = new Map((rules?.images ?? []).map(({ image, newest }) => [image, newest]));
-  const running = new Map<string, number>();
   for (const subject of facts.members) {
     const response = validResponse(facts, subject, STALE_MS);
     if (response === undefined || subject.pod === undefined) continue;
     const { image } = subject.pod;
-    running.set(image, Math.max(running.get(image) ?? 0, response.rules?.newest ?? 0));
+    known.set(image, Math.max(known.get(image) ?? 0, response.rules?.newest ?? 0));
   }
-  for (const [image, newest] of running) known.set(image, newest);
   for (const { image, hasPassed, newestRules = 0 } of facts.checks)
     if (hasPassed && image !== undefined) known.set(image, newestRules);
   const all = [...known].map(([image, newest]) => ({ image, newest }));
@@ -79,6 +77,7 @@ export function whyTooOld(
 ): string | undefined {
   if (rules === undefined || newest === undefined) return undefined;
   const { version, hasVotes, scheduled } = rules;
+  if (version === 0 && newest === 0) return "it has no migration for the chains of 0e70c893";
   const has = supportText(newest);
   if (version > 1 && newest < version) return `${has}, and the chain follows version ${version}`;
   if (scheduled !== undefined && newest < scheduled.version)

@@ -31,7 +31,7 @@ export function firstRulesOf(facts: Facts): FirstRules {
   const wanted = rules === undefined && !isShared(network) ? NEWEST_RULES : unchecked;
   if (wanted === 1 || !upgrade.prepare || chain.genesis.from !== undefined)
     return { version: unchecked, checks: [] };
-  const results = checksOf(facts).map((check) => ({
+  const results = imageChecksOf(facts).map((check) => ({
     check,
     pod: facts.checks.find(({ name }) => name === checkName(network, check)),
   }));
@@ -60,7 +60,7 @@ export function firstRulesOf(facts: Facts): FirstRules {
 }
 
 /** One for each image, by its first member. */
-function checksOf({ network, members }: Facts) {
+export function imageChecksOf({ network, members }: Facts): readonly Check[] {
   const all = members.map(({ member }) => ({
     member,
     worker: "",

@@ -1,7 +1,8 @@
-/** Adds the chain's rules to a decision: those of a new genesis, the vote on spec.rules, and images that lack them. */
+/** Adds the chain's rules to a decision: a new genesis, a migration, the vote on spec.rules, and images that are too old. */
 
 import type { ConditionState } from "../../api/condition.ts";
 import type { RulesStatus } from "../../api/rules-spec.ts";
+import type { GenesisFacts } from "../../desired/context.ts";
 import { imageOf } from "../../desired/member-image.ts";
 import type { Decision } from "../decision.ts";
 import type { Facts } from "../facts.ts";
@@ -10,6 +11,7 @@ import { outdatedText } from "../progress.ts";
 import { hasNeverStarted } from "../validation/spec-checks.ts";
 import { newestOf, observedRules, whyTooOld } from "./chain-rules.ts";
 import { firstRulesOf } from "./first-rules.ts";
+import { withMigration } from "./migration.ts";
 import { planVote } from "./vote.ts";
 
 /** A vote has one step for each block. */
@@ -19,9 +21,13 @@ export function withRules(facts: Facts, decision: Decision): Decision {
   const { genesis, network } = facts;
   if (hasNeverStarted(facts)) return decision.isHeld ? decision : withFirstRules(facts, decision);
   if (genesis.state !== "Present") return { ...decision, rules: { status: network.status.rules } };
-  const { rules } = network.spec;
+  return withVote(facts, genesis.genesis, withMigration(facts, decision));
+}
+
+function withVote(facts: Facts, genesis: GenesisFacts, decision: Decision): Decision {
+  const { rules } = facts.network.spec;
   const vote = rules === undefined ? {} : planVote(facts, rules, obstacleIn(facts, decision));
-  const observed = observedRules(facts, genesis.genesis);
+  const observed = observedRules(facts, genesis);
   const { progress = rules && lagOf(facts, observed), approver, ...status } = vote;
   return {
     ...decision,

@@ -43,10 +43,9 @@ export async function keepCheckPods(
     } catch (error) {
       if (isAlreadyExists(error)) continue;
       if (!isRefusal(error)) throw error;
-      if (check.isFirst) return false;
-      throw new TerminalError(
-        `${error.message}. This pod checks the new image: allow it, or set spec.upgrade.prepare to false`,
-      );
+      if (facts.genesis.state === "Missing") return false;
+      const or = check.isFirst ? "" : ", or set spec.upgrade.prepare to false";
+      throw new TerminalError(`${error.message}. This pod checks the new image: allow it${or}`);
     }
   }
   return true;

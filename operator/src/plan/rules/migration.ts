@@ -1,0 +1,55 @@
+/**
+ * A chain of rules version 0, which 0e70c893 has begun. Its nodes need two settings that images without rule changes
+ * refuse (desired/member-config.ts). So a member is left as it is until a check has shown that its image knows them.
+ * An ordinary rollout follows, and each new pod migrates its own data. There is no canary, because there is no way back.
+ */
+
+import type { ConditionState } from "../../api/condition.ts";
+import { type Check, checkName } from "../../desired/check-pod.ts";
+import { imageOf } from "../../desired/member-image.ts";
+import type { Decision } from "../decision.ts";
+import type { Facts, MemberFacts } from "../facts.ts";
+import { newestOf } from "./chain-rules.ts";
+import { imageChecksOf } from "./first-rules.ts";
+
+/** Whether no workload may be built for this member yet. */
+export function awaitsMigratingImage(
+  { genesis, network }: Facts,
+  { member }: MemberFacts,
+): boolean {
+  if (genesis.state !== "Present" || genesis.genesis.firstRules?.version !== 0) return false;
+  if (network.heldImages?.[member.name] !== undefined && network.status.upgrade !== undefined)
+    return false;
+  return (newestOf(network.status, imageOf(network, member.name)) ?? 0) === 0;
+}
+
+export function withMigration(facts: Facts, decision: Decision): Decision {
+  const members = facts.members.filter((each) => awaitsMigratingImage(facts, each));
+  if (members.length === 0) return decision;
+  const checks = imageChecksOf({ ...facts, members });
+  const progress = checks.map((check) => progressOf(facts, check)).find((each) => each);
+  const { upgrade, findings } = decision;
+  return {
+    ...decision,
+    upgrade: {
+      ...upgrade,
+      // The image of 0e70c893 never becomes the stable one.
+      status: facts.network.status.upgrade && upgrade.status,
+      checks: [...(upgrade.checks ?? []), ...checks],
+      progress: progress ?? upgrade.progress,
+    },
+    findings: progress ? { ...findings, change: progress, upgrade: progress } : findings,
+  };
+}
+
+/** Undefined once the check has shown an image without rule changes, which ImageTooOld reports. */
+function progressOf({ checks, network }: Facts, check: Check): ConditionState | undefined {
+  const pod = checks.find(({ name }) => name === checkName(network, check));
+  if (pod?.hasPassed === true && pod.newestRules === undefined) return undefined;
+  if (pod === undefined || pod.failure === "") {
+    const message = `${check.image} is pulled and checked before it migrates the data of 0e70c893`;
+    return { status: "True", reason: "Preparing", message };
+  }
+  const message = `no member gets ${check.image}: pod ${pod.name} failed: ${pod.failure}. Name an image that can migrate the data of 0e70c893, or delete that pod to try again`;
+  return { status: "False", reason: "PreparationFailed", message };
+}
