@@ -181,6 +181,7 @@ export class FakeCluster implements NodeProbe {
   #networks(): readonly string[] {
     const labels = this.#fake.table
       .all(KINDS.Pod)
+      .filter(({ metadata }) => metadata.labels?.[CHECK_LABEL] === undefined)
       .map(({ metadata }) => metadata.labels?.[NETWORK_LABEL] ?? "");
     return [...new Set(labels)];
   }
