@@ -36,7 +36,7 @@ export function withMigration(facts: Facts, decision: Decision): Decision {
       // The image of 0e70c893 never becomes the stable one.
       status: facts.network.status.upgrade && upgrade.status,
       checks: [...(upgrade.checks ?? []), ...checks],
-      progress: progress ?? upgrade.progress,
+      ...(progress && { progress }),
     },
     findings: progress ? { ...findings, change: progress, upgrade: progress } : findings,
   };

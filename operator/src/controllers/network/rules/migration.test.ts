@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, it } from "vitest";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
+import { textIn } from "../../../observe/object-facts.ts";
 
 interface Stored {
   readonly object: KubeObject;
@@ -25,7 +26,7 @@ beforeEach(async () => {
     const owned = Object.entries(ownership).map(([who, paths]) => [who, new Set(paths)] as const);
     const kind = KINDS[object.kind as keyof typeof KINDS];
     // The fake cluster gives out the same addresses again.
-    const status = { ...object.status, podIP: `1${object.status?.["podIP"]}` };
+    const status = { ...object.status, podIP: `1${textIn(object.status, "podIP")}` };
     const stored = object.kind === "Pod" ? { ...object, status } : object;
     bench.fake.table.put({ kind, object: stored, ownership: new Map(owned) });
   }
