@@ -4,6 +4,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { installOperatorOf } from "../../compatibility/other-checkout.ts";
 import { ensureCluster } from "../../tools/cluster/cluster.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
@@ -14,7 +15,7 @@ import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { RELEASE } from "../earlier-checkout.ts";
-import { changeUnderLoad } from "../operator/under-load.ts";
+import { CHANGE_MS, changeUnderLoad } from "../operator/under-load.ts";
 import { settleUnder } from "../operator/upgrade-benchmarks.ts";
 import { patchSpec, SETTLED_MS, SpreadNetwork } from "../operator/workers.ts";
 import { Payer } from "../stress/stress-network.ts";
@@ -23,6 +24,7 @@ import { checkOutRelease } from "./upgrade.ts";
 const NAME = "rules-upgrade";
 const TX_PER_SEC = 20;
 const GAP_MS = 3_000;
+const LOAD_MARGIN_MS = 30_000;
 /** Each validator makes a snapshot every 1,000 blocks, and an idle chain makes one block per second. */
 const SNAPSHOT_MS = 1_200_000;
 
@@ -86,14 +88,16 @@ async function upgrade(kube: KubeAccess, old: InstalledProduct, say: Say): Promi
   if (tag === old.tag) throw new Error(`this checkout has the node image of ${RELEASE}`);
   let since = 0;
   const load = await changeUnderLoad(network, { payer, txPerSec: TX_PER_SEC }, async () => {
+    const endMs = performance.now() + CHANGE_MS - LOAD_MARGIN_MS;
     await edit(network, { image: { repository, tag } });
     say(`all validators run ${tag}`);
     await edit(network, { rules: { version: 2 } });
     const { rules } = await network.nodeStatus(`${NAME}-val-0-0`);
     since = rules?.version === 2 ? rules.since : 0;
     say(`rules version ${rules?.version} since height ${since}`);
-    // The load also brings the next snapshot closer.
-    await network.waitForHeight(Math.ceil((since + 100) / 1_000) * 1_000, SNAPSHOT_MS);
+    // The load brings the next snapshot closer, for as long as it lasts.
+    const goal = Math.ceil((since + 100) / 1_000) * 1_000;
+    while (performance.now() < endMs && (await network.height()) < goal) await sleep(1_000);
   });
   await awaitSnapshot(network, since);
   const [replayed, joined = 0] = await joinFreshNodes(network);
