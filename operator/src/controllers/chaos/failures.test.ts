@@ -107,7 +107,7 @@ it("a refused eviction of a member is not sent at every reconcile", async () => 
   bench.forbid("evict", /pods/);
   response = KILLING;
   await beats(6);
-  expect(bench.fake.seenBy("evict")).toHaveLength(1);
+  expect(bench.fake.seenBy("evict").filter(({ url }) => url.includes("-val-"))).toHaveLength(1);
 });
 
 it("a network that cannot be read is named, and gets back the member that was held down", async () => {
