@@ -59,7 +59,13 @@ export function successorSpec(
   { chainId, treasury }: Successor,
   state?: LastState,
 ): NetworkSpec {
-  const { ttl: _ttl, restartedAt: _restartedAt, externalPeers: _peers, ...lasting } = spec;
+  const {
+    ttl: _ttl,
+    restartedAt: _restartedAt,
+    externalPeers: _peers,
+    rules: _rules,
+    ...lasting
+  } = spec;
   const { atHeight: _atHeight, promoted: _promoted, ...upgrade } = spec.upgrade;
   const fields = state && fieldsOf(name, state);
   const create = { ...spec.chain.genesis.create, ...fields, allocations: [] };

@@ -136,11 +136,14 @@ export async function prepareTransfer(request: SendRequest): Promise<PreparedTra
   const from = addressOf(key.publicKey, network);
   const mempool = await ask(client, "getmempoolinfo", {}, MempoolInfo);
   const { coins, unseen } = await coinsOf(from, request);
+  // A request pays its sender, so any amount will do that the rules allow.
+  const isRaised = asking !== undefined && request.amount < mempool.dustSatoshi;
+  const amount = isRaised ? mempool.dustSatoshi : request.amount;
   const built = buildTransfer({
     coins,
     to,
     changeTo: keyHashOf(key.publicKey),
-    amount: request.amount,
+    amount,
     locked,
     leastFee: request.leastFee,
     salt: request.salt,
@@ -164,7 +167,7 @@ export async function prepareTransfer(request: SendRequest): Promise<PreparedTra
     hex: toHex(encodeTransaction(transaction)),
     from,
     to: request.to,
-    amount: formatTime(request.amount),
+    amount: formatTime(amount),
     fee: formatTime(fee),
     change: formatTime(change),
     ...(locked === 0n ? {} : { bond: formatTime(locked) }),
