@@ -6,6 +6,7 @@ import type { EvidenceKind } from "../src/types/evidence.ts";
 import type { MemberRequest } from "../src/types/member-request.ts";
 import { TIERS, type Tier } from "../src/types/tiers.ts";
 import { VALIDATORS } from "./ledger-fixtures.ts";
+import type { ChangePlan, ClaimPlan, LatePlan } from "./rule-plans.ts";
 
 export const WALLETS = 6;
 const TX_FAULTS = [
@@ -13,6 +14,7 @@ const TX_FAULTS = [
   "feeShare",
   "feeEdge",
   "dust",
+  "dustEdge",
   "version",
   "payload",
   "twice",
@@ -28,6 +30,7 @@ const TX_FAULTS = [
 ] as const;
 const BLOCK_FAULTS = [
   "version",
+  "otherRules",
   "height",
   "parent",
   "time",
@@ -57,7 +60,10 @@ const EVIDENCE_FAULTS = [
 export const MAX_EVIDENCE_AGE = 3;
 
 /** No fault, `weight` times as often as all faults together. */
-const orNone = <T extends string>(faults: readonly T[], weight: number) =>
+export const orNone = <const T extends string>(
+  faults: readonly T[],
+  weight: number,
+): fc.Arbitrary<T | "none"> =>
   fc.oneof(
     { weight, arbitrary: fc.constant("none" as const) },
     { weight: 1, arbitrary: fc.constantFrom(...faults) },
@@ -75,16 +81,20 @@ const REQUEST_FAULTS = [
 
 /**
  * What a transaction asks for of its validator: one of the genesis (0 to 3), or one that may join (from 4 on).
- * A validator that rotates takes the next one's key.
+ * A validator that rotates takes the next one's key. For an approval, `who` is a position in the set.
  */
 export interface RequestPlan {
-  readonly fault: (typeof REQUEST_FAULTS)[number] | "none";
+  readonly fault: (typeof REQUEST_FAULTS)[number] | "stranger" | "none";
   readonly kind: MemberRequest["kind"];
   readonly who: number;
   /** Of "register"; Bronze by default. */
   readonly tier?: Tier;
   /** The block that "ready" names lies so many before the head. */
   readonly back: number;
+  /** Of "approve". */
+  readonly change?: ChangePlan;
+  /** Of "report". */
+  readonly claim?: ClaimPlan;
 }
 
 export interface TxPlan {
@@ -110,7 +120,20 @@ export interface BlockPlan {
   /** In which the parent was decided. */
   readonly commitRound: number;
   readonly stepMs: number;
+  /** The position of the validator that has not signed the parent; the fourth by default. */
+  readonly absent?: number;
+  readonly late?: readonly LatePlan[];
 }
+
+export const EMPTY_BLOCK: BlockPlan = {
+  fault: "none",
+  txs: [],
+  evidence: [],
+  round: 0,
+  commitRound: 0,
+  stepMs: 1,
+};
+export const PAYMENT = { fault: "none", outputs: 1, to: 0, fee: 0 } as const;
 
 const txPlan: fc.Arbitrary<TxPlan> = fc.record({
   fault: orNone(TX_FAULTS, 8),
@@ -119,7 +142,7 @@ const txPlan: fc.Arbitrary<TxPlan> = fc.record({
   to: fc.nat(WALLETS - 1),
   fee: fc.constantFrom(0, 1, 5_000),
 });
-const evidencePlan: fc.Arbitrary<EvidencePlan> = fc.record({
+export const evidencePlan: fc.Arbitrary<EvidencePlan> = fc.record({
   fault: orNone(EVIDENCE_FAULTS, 6),
   culprit: fc.nat(VALIDATORS.length - 1),
   kind: fc.constantFrom<EvidenceKind>("doublePrevote", "doublePrecommit", "doubleProposal"),
@@ -170,5 +193,3 @@ export const memberPlan: fc.Arbitrary<BlockPlan> = fc
     stepMs: 1,
     txs: requests.map((request, i) => ({ ...PAYMENT, picks: [pick + i], request })),
   }));
-
-const PAYMENT = { fault: "none", outputs: 1, to: 0, fee: 0 } as const;

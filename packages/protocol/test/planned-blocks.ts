@@ -5,6 +5,7 @@ import { fromHex } from "../src/codec/hex.ts";
 import { encodeMemberRequest } from "../src/codec/member-request.ts";
 import {
   admissionSignBytes,
+  approveSignBytes,
   exitSignBytes,
   readySignBytes,
   registerSignBytes,
@@ -13,6 +14,8 @@ import {
 } from "../src/codec/sign-bytes.ts";
 import { certificateHashOf, txidOf } from "../src/crypto/ids.ts";
 import type { SigningKey } from "../src/crypto/keys.ts";
+import { keyHashOf } from "../src/crypto/pure-keys.ts";
+import { type LedgerParams, requiredFee, type TxShape } from "../src/ledger/params.ts";
 import {
   type Block,
   type BlockHeader,
@@ -41,6 +44,9 @@ import {
   VALIDATOR_KEYS,
   walletOf,
 } from "./ledger-fixtures.ts";
+import type { NaiveLedger } from "./naive/naive-ledger.ts";
+import { plannedChange, plannedReport, SIGNERS, voterAt } from "./planned-rules.ts";
+import { ADMISSION_KEY } from "./rule-plans.ts";
 
 /** Evidence for the block of `height`, spoiled as planned. */
 export function plannedEvidence(
@@ -64,23 +70,19 @@ export function plannedEvidence(
 /** What a planned transaction may know of the chain. */
 export interface PlanContext {
   readonly spentBefore: Utxo | undefined;
-  /** Hashes of all blocks, from the genesis on. */
-  readonly hashes: readonly string[];
-  readonly bond: bigint;
+  readonly chain: NaiveLedger;
 }
 
-/** Those of the genesis, then some that may join. */
-const SIGNERS = [...VALIDATOR_KEYS, ...[100, 101, 102].map((i) => walletOf(i).key)];
-/** Signs whom the network admits, where its genesis names it. */
-export const ADMISSION_KEY = walletOf(190).key;
 const nodeKeyOf = (who: number): SigningKey => walletOf(150 + who).key;
 
 function plannedPayload(
-  { fault, kind, who, back, tier = "Bronze" }: RequestPlan,
+  { fault, kind, who, back, tier = "Bronze", ...plan }: RequestPlan,
   firstInput: OutPoint,
-  hashes: readonly string[],
+  chain: NaiveLedger,
 ): Uint8Array {
-  const key = SIGNERS[who] as SigningKey;
+  const { hashes } = chain.validators;
+  const voter = fault === "stranger" ? walletOf(5).key : voterAt(chain, chain.height + 2, who);
+  const key = kind === "approve" ? voter : (SIGNERS[who] as SigningKey);
   const { publicKey } = key;
   const signer = fault === "otherSigner" ? nodeKeyOf(who) : key;
   const input =
@@ -89,6 +91,12 @@ function plannedPayload(
   return fault === "short" ? encoded.subarray(0, -1) : encoded;
 
   function request(): MemberRequest {
+    if (plan.claim !== undefined) return { publicKey, ...plannedReport(plan.claim, signer, chain) };
+    if (plan.change !== undefined) {
+      const change = plannedChange(plan.change, chain);
+      const signature = signer.sign(approveSignBytes(GENESIS_HASH, input, change));
+      return { kind: "approve", publicKey, change, signature };
+    }
     if (kind === "exit")
       return { kind, publicKey, signature: signer.sign(exitSignBytes(GENESIS_HASH, input)) };
     if (kind === "ready") {
@@ -104,7 +112,8 @@ function plannedPayload(
       return { kind, ...keys, signature: signer.sign(signBytes), newSignature };
     }
     const nodeKey = nodeKeyOf(fault === "nodeKey" ? 4 : who).publicKey;
-    const keys = { publicKey, nodeKey, owner: walletOf(who % WALLETS).address, tier };
+    const owner = who === 4 ? keyHashOf(publicKey) : walletOf(who % WALLETS).address;
+    const keys = { publicKey, nodeKey, owner, tier };
     const signed = fault === "otherTier" ? { ...keys, tier: "Silver" as const } : keys;
     const signBytes = registerSignBytes(GENESIS_HASH, input, signed);
     const nodeSignature = nodeKeyOf(who).sign(signBytes);
@@ -123,9 +132,11 @@ function plannedPayload(
 export function plannedTx(
   plan: TxPlan,
   picked: readonly Utxo[],
-  { spentBefore, hashes, bond }: PlanContext,
+  { spentBefore, chain }: PlanContext,
 ): Transaction {
   const { fault, to, request } = plan;
+  const law = chain.law.next();
+  const { validatorBond: bond, dust, minFee } = law;
   const inputs = fault === "twice" ? [...picked, ...picked] : [...picked];
   if (fault === "missing")
     inputs.push({ ...(picked[0] as Utxo), outPoint: { txid: ZERO_HASH, index: 3 } });
@@ -133,11 +144,17 @@ export function plannedTx(
   const paidTier = request?.fault === "oneBond" ? undefined : request?.tier;
   const locked = request?.kind === "register" ? bondOfTier(paidTier ?? "Bronze", bond) : 0n;
   const sum = picked.reduce((total, { value }) => total + value, -locked);
-  const leastFee = sum / 1001n > 1000n ? sum / 1001n + 1n : 1000n;
-  const fee = leastFee + BigInt(plan.fee);
-  let rest = sum - fee;
-  if (fault === "feeEdge") rest = mostPayable(sum) + BigInt(plan.fee === 0 ? 1 : 0);
-  if (fault === "feeLow") rest = sum - 999n;
+  const [firstPicked] = picked;
+  const payload = request && firstPicked && plannedPayload(request, firstPicked.outPoint, chain);
+  const small = { dust: [dust - 1n], dustEdge: [dust] }[fault as string] ?? [];
+  const most = mostPayable(sum, law, {
+    inputs: inputs.length,
+    outputs: plan.outputs + small.length,
+    payloadBytes: payload?.length ?? 0,
+  });
+  let rest = most - BigInt(plan.fee) - (small[0] ?? 0n);
+  if (fault === "feeEdge") rest = most + BigInt(plan.fee === 0 ? 1 : 0);
+  if (fault === "feeLow") rest = sum - minFee + 1n;
   if (fault === "feeShare") rest = sum - sum / 1010n;
   if (fault === "overspend") rest = sum + 1_000n;
   const share = rest / BigInt(plan.outputs);
@@ -145,13 +162,10 @@ export function plannedTx(
     value: i === 0 ? rest - share * BigInt(plan.outputs - 1) : share,
     address: walletOf((to + i) % WALLETS).address,
   }));
-  if (fault === "dust") outputs.push({ value: 545n, address: walletOf(to).address });
+  for (const value of small) outputs.push({ value, address: walletOf(to).address });
   if (fault === "overflow") outputs.push({ value: 2n ** 64n - 1n, address: walletOf(to).address });
-  const [firstPicked] = picked;
   const body = {
-    ...(request === undefined || firstPicked === undefined
-      ? {}
-      : { payload: plannedPayload(request, firstPicked.outPoint, hashes) }),
+    ...(payload === undefined ? {} : { payload }),
     ...(fault === "version" ? { version: 2 } : {}),
     ...(fault === "payload" ? { payload: Uint8Array.of(7) } : {}),
   };
@@ -159,7 +173,14 @@ export function plannedTx(
     ...output,
     value: output.value > 0n ? output.value : 1n,
   }));
-  const tx = transfer(inputs, fault === "noOutput" ? [] : safe, body);
+  return withWitnessFault(transfer(inputs, fault === "noOutput" ? [] : safe, body), fault, picked);
+}
+
+function withWitnessFault(
+  tx: Transaction,
+  fault: TxPlan["fault"],
+  picked: readonly Utxo[],
+): Transaction {
   const [first, ...others] = tx.witnesses;
   if (first === undefined) return tx;
   if (fault === "noWitness") return { ...tx, witnesses: others };
@@ -176,9 +197,10 @@ export function plannedTx(
 }
 
 /** The largest sum of outputs for which inputs of `sum` still pay the least fee. */
-function mostPayable(sum: bigint): bigint {
-  const byShare = (sum * 1000n) / 1001n;
-  return byShare < sum - 1000n ? byShare : sum - 1000n;
+function mostPayable(sum: bigint, law: LedgerParams, shape: Omit<TxShape, "outputsSum">): bigint {
+  const outputsSum = (sum * 1000n) / 1001n;
+  if (law.rulesVersion === 2) return sum - requiredFee({ ...shape, outputsSum }, law);
+  return outputsSum < sum - law.minFee ? outputsSum : sum - law.minFee;
 }
 
 export function spoil(block: Block, fault: BlockPlan["fault"], head: ChainHead): Block {
@@ -192,6 +214,8 @@ export function spoil(block: Block, fault: BlockPlan["fault"], head: ChainHead):
   switch (fault) {
     case "version":
       return change({ version: 1 });
+    case "otherRules":
+      return change({ version: block.header.version === 2 ? 3 : 2 });
     case "height":
       return change({ height: head.height });
     case "parent":

@@ -6,12 +6,13 @@ import { compareBytes, equalBytes, ZERO_HASH } from "../src/codec/bytes.ts";
 import { decodeBlock, encodeBlock } from "../src/codec/chain.ts";
 import { certificateHashOf, validatorsHashOf } from "../src/crypto/ids.ts";
 import type { Genesis } from "../src/genesis/types.ts";
-import { applyBlock } from "../src/ledger/apply-block.ts";
+import { type AppliedBlock, applyBlock } from "../src/ledger/apply-block.ts";
 import { bondsOf } from "../src/ledger/block-members.ts";
 import { buildBlock } from "../src/ledger/build-block.ts";
+import { paramsAfter } from "../src/ledger/params.ts";
 import { outPointKey } from "../src/ledger/utxo-view.ts";
 import { ejectedOf } from "../src/ledger/validator-state.ts";
-import type { Block, BlockHeader, OutPoint, Transaction } from "../src/types/chain.ts";
+import type { Block, BlockHeader, Certificate, OutPoint, Transaction } from "../src/types/chain.ts";
 import type { Evidence } from "../src/types/evidence.ts";
 import type { ChainHead, Utxo } from "../src/types/ledger.ts";
 import {
@@ -38,6 +39,8 @@ import {
   type RootlessBlock,
 } from "./naive/naive-ledger.ts";
 import { plannedEvidence, plannedTx, spoil } from "./planned-blocks.ts";
+import { plannedLate } from "./planned-rules.ts";
+import { casesOf } from "./reached-cases.ts";
 
 export class TwoLedgers {
   readonly #world: LedgerWorld;
@@ -54,12 +57,15 @@ export class TwoLedgers {
   readonly tiers = new Set<number>();
   /** Coins that validators have earned, fees and new ones. */
   earned = 0n;
+  /** Why blocks were rejected, in the words of the naive ledger, and what valid ones did (reached-cases.ts). */
+  readonly cases = new Set<string>();
 
   constructor(parameters: Partial<Genesis["parameters"]> = {}) {
     const genesis = sampleGenesis(WALLETS, {
       maxBlockBytes: 65_536,
       maxBlockTxs: 4,
       maxEvidenceAgeBlocks: MAX_EVIDENCE_AGE,
+      maxEvidenceAgeMs: 4_000,
       // A wallet can afford Gold, and dividing this by 20 leaves a remainder.
       validatorBond: 50_007n,
       slotReward: 1_000_003n,
@@ -91,21 +97,27 @@ export class TwoLedgers {
     return this.#head.validatorState.nextValidators.length;
   }
 
-  /** Runs one planned block through both. */
-  play(plan: BlockPlan): void {
+  /** Runs one planned block through both, and returns why it is invalid. */
+  play(plan: BlockPlan): string | undefined {
     const block = this.#blockOf(plan);
     // The real ledger gets decoded transactions, the naive one plain objects. Some planned evidence cannot be decoded.
     const { transactions } = decodeBlock(encodeBlock({ ...block, evidence: [] }));
     const onHead = { view: this.#view, head: this.#head, block: { ...block, transactions } };
     const real = applyBlock(onHead, this.#world.rules);
-    const { minted } = this.#naive;
+    const before = this.#naive.copy();
     const fault = this.#naive.apply(block);
     const verdict = real.ok ? "valid" : `${real.code}: ${real.reason}`;
     expect(real.ok, `naive says ${fault ?? "valid"}, applyBlock ${verdict}`).toBe(
       fault === undefined,
     );
-    if (!real.ok) return;
-    const { created, spent, head } = real.value;
+    const cases = fault === undefined ? casesOf(block, before, this.#naive) : [fault];
+    for (const name of cases) this.cases.add(name);
+    if (real.ok) this.#follow(real.value, before.minted);
+    return fault;
+  }
+
+  /** Both ledgers have accepted a block. `minted` is the sum before it. */
+  #follow({ created, spent, head, fees }: AppliedBlock, minted: bigint): void {
     for (const utxo of spent) this.#coins.delete(outPointKey(utxo.outPoint));
     for (const utxo of created) this.#coins.set(outPointKey(utxo.outPoint), utxo);
     const { feePot } = this.#head;
@@ -117,7 +129,7 @@ export class TwoLedgers {
     const { members } = this.#naive.validators;
     for (const one of members.people()) if (one.registered > 0) this.tiers.add(one.bonds);
     this.released += members.paidOffAt(head.height).filter(({ bond }) => bond > 0n).length;
-    this.earned += real.value.fees + feePot - head.feePot + (this.#naive.minted - minted);
+    this.earned += fees + feePot - head.feePot + (this.#naive.minted - minted);
     expect(equalBytes(head.stateRoot, this.#naive.stateRoot())).toBe(true);
     expect(head.supply).toBe(this.#naive.supply());
     expect(head.feePot).toBe(this.#naive.feePot);
@@ -131,6 +143,8 @@ export class TwoLedgers {
 
   /** An honest block of the transactions that are valid; buildBlock's own must be accepted. */
   build(plan: BlockPlan): void {
+    const { rules, params } = this.#world;
+    const present = { ...rules, params: paramsAfter(this.#head.validatorState, params) };
     const draft = {
       view: this.#view,
       head: this.#head,
@@ -138,8 +152,9 @@ export class TwoLedgers {
       round: plan.round,
       proposer: this.#proposer(plan),
       timestampMs: this.#head.timestampMs + plan.stepMs,
-      candidates: checkedOf(this.#transactions(plan.txs), this.#view, this.#world.rules),
+      candidates: checkedOf(this.#transactions(plan.txs), this.#view, present),
       evidence: this.#evidence(plan.evidence),
+      latePrecommits: plannedLate(plan.late ?? [], this.#naive),
     };
     const { block, applied } = buildBlock(draft, this.#world.rules);
     expect(applyBlock({ ...draft, block }, this.#world.rules)).toEqual({
@@ -149,9 +164,12 @@ export class TwoLedgers {
     expect(this.#naive.copy().apply(block)).toBeUndefined();
   }
 
-  #lastCommit({ commitRound }: BlockPlan) {
+  #lastCommit({ commitRound, absent = 3 }: BlockPlan): Certificate | undefined {
     const { height, blockHash } = this.#head;
-    return height === 0 ? undefined : commitOf(height, blockHash, commitRound);
+    if (height === 0) return undefined;
+    const signers = this.#naive.validators.setAt(height).map((_, index) => index !== absent);
+    const signatures = signers.filter(Boolean).map(() => new Uint8Array(64));
+    return { ...commitOf(height, blockHash, commitRound), signers, signatures };
   }
 
   #proposer({ round }: BlockPlan): Uint8Array {
@@ -171,14 +189,10 @@ export class TwoLedgers {
 
   #transactions(plans: readonly TxPlan[]): Transaction[] {
     const pool = [...this.#coins.values()].filter(isSpendable);
-    const context = {
-      spentBefore: this.#spentBefore,
-      hashes: this.#naive.validators.hashes,
-      bond: this.#world.params.validatorBond,
-    };
+    const context = { spentBefore: this.#spentBefore, chain: this.#naive };
     const transactions: Transaction[] = [];
     for (const plan of plans) {
-      const picked = [...new Set(plan.picks.map((pick) => pool[pick % pool.length] as Utxo))];
+      const picked = [...new Set(plan.picks.map((pick) => pool.at(pick % pool.length) as Utxo))];
       const tx = plannedTx(plan, picked, context);
       // "again" leaves its inputs there, for a later transaction of the block to spend once more.
       if (plan.fault !== "again") for (const utxo of picked) pool.splice(pool.indexOf(utxo), 1);
@@ -201,9 +215,10 @@ export class TwoLedgers {
       proposer: this.#proposer(plan),
       timestampMs: this.#head.timestampMs + plan.stepMs,
     };
-    const whole = { transactions, lastCommit, evidence, header: place };
+    const latePrecommits = plannedLate(plan.late ?? [], this.#naive);
+    const whole = { transactions, lastCommit, evidence, latePrecommits, header: place };
     const header: BlockHeader = {
-      version: 2,
+      version: this.#naive.law.active.version + 1,
       height: this.#head.height + 1,
       round: plan.round,
       parentHash: this.#head.blockHash,
@@ -211,11 +226,11 @@ export class TwoLedgers {
       validatorsHash: validatorsHashOf(sets.setAt(this.#head.height + 1)),
       nextValidatorsHash: validatorsHashOf(sets.setAt(this.#head.height + 2)),
       txRoot: naiveTxRoot(transactions),
-      evidenceRoot: naiveEvidenceRoot(evidence),
+      evidenceRoot: naiveEvidenceRoot(evidence, latePrecommits),
       stateRoot: honestRoot(this.#naive.copy(), whole),
       ...place,
     };
-    return spoil({ header, lastCommit, evidence, transactions }, plan.fault, this.#head);
+    return spoil({ ...whole, header }, plan.fault, this.#head);
   }
 }
 

@@ -5,13 +5,15 @@
 
 import { createHash } from "node:crypto";
 import type { LedgerParams } from "../../src/ledger/params.ts";
-import type { Block, Certificate, Transaction } from "../../src/types/chain.ts";
+import type { Block, Certificate, LatePrecommit, Transaction } from "../../src/types/chain.ts";
 import type { Evidence } from "../../src/types/evidence.ts";
 import { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
-import { hexOf, little, sha, tag } from "./naive-bytes.ts";
+import { bitList, hexOf, little, precommitBytes, sha, tag } from "./naive-bytes.ts";
+import { NaiveLate, naiveLateId } from "./naive-late.ts";
+import { type Law, NaiveLaw } from "./naive-law.ts";
 import { type Founder, keysOf, markOf } from "./naive-members.ts";
-import { NaiveRewards, payKey } from "./naive-rewards.ts";
-import { NaiveValidators, naiveEvidenceId, setHash } from "./naive-validators.ts";
+import { NaiveRewards, type Pay, payKey } from "./naive-rewards.ts";
+import { NaiveValidators, naiveEvidenceId, setHash, wishesIn } from "./naive-validators.ts";
 import { isSigned, wishIn } from "./naive-wishes.ts";
 
 interface Coin {
@@ -60,11 +62,7 @@ function txBytes({ body, witnesses }: Transaction): Buffer {
 }
 
 function certificateBytes(c: Certificate): Buffer {
-  const bits = [...c.signers.map((signed) => (signed ? "1" : "0")), "1"];
-  while (bits.length % 8 !== 0) bits.push("0");
-  const packed = Buffer.alloc(bits.length / 8);
-  for (const [i, bit] of bits.entries())
-    if (bit === "1") packed[i >> 3] = (packed[i >> 3] ?? 0) | (1 << (i & 7));
+  const packed = bitList(c.signers);
   const fixed = [little(c.type, 1), little(c.height, 8), little(c.round, 4), c.blockHash];
   return Buffer.concat([
     ...fixed,
@@ -87,8 +85,10 @@ export const naiveTxRoot = (transactions: readonly Transaction[]): Buffer =>
   tree(transactions.map((tx) => sha(tag("TIME/witness/1"), txBytes(tx))));
 
 /** What header.evidenceRoot must hold. */
-export const naiveEvidenceRoot = (evidence: readonly Evidence[]): Buffer =>
-  tree(evidence.map(naiveEvidenceId));
+export const naiveEvidenceRoot = (
+  evidence: readonly Evidence[],
+  late: readonly LatePrecommit[] = [],
+): Buffer => tree([...evidence.map(naiveEvidenceId), ...late.map(naiveLateId)]);
 
 const headerHash = (h: Block["header"]): Buffer =>
   sha(
@@ -109,7 +109,7 @@ const headerHash = (h: Block["header"]): Buffer =>
 
 const txidText = (tx: Transaction): string => hexOf(sha(tag("TIME/tx/1"), bodyBytes(tx.body)));
 
-export interface RootlessBlock extends Pick<Block, "transactions" | "lastCommit" | "evidence"> {
+export interface RootlessBlock extends Omit<Block, "header"> {
   readonly header: Pick<Block["header"], "timestampMs" | "proposer">;
 }
 
@@ -122,6 +122,10 @@ export class NaiveLedger {
   timestampMs: number;
   tip: string;
   validators: NaiveValidators;
+  law: NaiveLaw;
+  late = new NaiveLate();
+  /** By address: the outpoint of its last reward under version 2. */
+  lastRewards: ReadonlyMap<string, string> = new Map();
   #rewards: NaiveRewards;
   readonly #params: LedgerParams;
   readonly #verify: typeof verifyByOpenSsl;
@@ -139,6 +143,7 @@ export class NaiveLedger {
     this.#verify = start.verify ?? verifyByOpenSsl;
     this.tip = hexOf(params.genesisHash);
     this.validators = new NaiveValidators(set, this.tip, params);
+    this.law = new NaiveLaw(params);
     this.#rewards = new NaiveRewards(params);
     this.timestampMs = start.timestampMs;
     for (const [i, [address, value]] of start.coins.entries()) {
@@ -162,8 +167,16 @@ export class NaiveLedger {
       sha(sum),
       little(this.feePot, 8),
       little(this.supply(), 8),
-      this.validators.hash(this.#rewards.bytes()),
+      this.validators.hash(this.#rewards.bytes(), this.#ruleState()),
     );
+  }
+
+  #ruleState(): Buffer | undefined {
+    const outpoints = [...this.lastRewards]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, key]) => key.split("/"))
+      .flatMap(([txid = "", index]) => [Buffer.from(txid, "hex"), little(Number(index), 4)]);
+    return this.law.bytes(this.late.bytes(this.law.height), Buffer.concat(outpoints));
   }
 
   /** The root that a Byzantine proposer would put into the header of an invalid block. */
@@ -178,30 +191,67 @@ export class NaiveLedger {
     return { feePot: this.feePot, all: this.supply() + this.feePot + this.bonds() };
   }
 
-  /** Advances the validators, releases expired bonds, and pays the rewards of a finished slot. */
+  /** Advances the validators, releases expired bonds, pays the rewards of a finished slot, and counts approvals. */
   #advance(block: RootlessBlock, before: { feePot: bigint; all: bigint }): void {
     const { timestampMs: timeMs } = block.header;
     const proposer = hexOf(block.header.proposer);
-    const set = this.validators.setAt(this.height);
-    const signers = set.flatMap(({ publicKey }, i) =>
-      block.lastCommit?.signers[i] === true ? [hexOf(publicKey)] : [],
-    );
-    this.validators.advance(block, (key) => this.#rewards.lastSigned(key));
+    const law = this.law.next();
+    const { rulesVersion: version, slotReward } = law;
+    const signatures = this.#countSignatures(block, law);
+    this.validators.advance(block, law, (key) => this.#rewards.lastSigned(key));
     const height = this.height + 1;
     const { members } = this.validators;
     const gone = members.paidOffAt(height);
     for (const key of members.markedAt(height).map(markOf))
       this.coins.set(key, newCoin(key, 0n, Buffer.alloc(20), height));
     const people = members.known(height);
-    const { pays, minted } = this.#rewards.due({ ...before, timeMs, proposer, people });
+    const { pays, minted } = this.#rewards.due({ ...before, timeMs, proposer, people, slotReward });
     this.minted += minted;
     if (pays.length > 0) this.feePot -= before.feePot;
     const bonds = gone.flatMap(({ owner, bond }) => (bond > 0n ? [[owner, bond] as const] : []));
-    for (const [i, pay] of [...bonds, ...pays].entries()) {
-      const key = payKey(pay, height, i);
-      this.coins.set(key, newCoin(key, pay[1], Buffer.from(pay[0], "hex"), height));
+    for (const [i, pay] of bonds.entries()) this.#pay(pay, i);
+    const paid = pays.map(([owner, value], i) => {
+      const sum = value + this.#absorb(this.lastRewards.get(owner) ?? "");
+      return [owner, this.#pay([owner, sum], bonds.length + i)] as const;
+    });
+    if (version >= 2 && paid.length > 0) {
+      const kept = [...this.lastRewards].filter(
+        ([address, key]) => this.coins.has(key) && people.some(({ owner }) => owner === address),
+      );
+      this.lastRewards = new Map([...kept, ...paid]);
     }
-    this.#rewards.add({ timeMs, signers, members: people.flatMap(keysOf) });
+    this.#rewards.add({ timeMs, version, signatures, members: people.flatMap(keysOf) });
+    const parent = { height: this.height, timeMs: this.timestampMs, hash: this.tip };
+    const voters = this.validators.keysAt(height + 1);
+    this.law.end({ parent, timeMs, wishes: wishesIn(block), voters });
+  }
+
+  /** The signatures that a block carries. */
+  #countSignatures({ lastCommit, latePrecommits = [] }: RootlessBlock, law: Law) {
+    if (lastCommit === undefined) return [];
+    const { height } = this;
+    const keys = this.validators.keysAt(height);
+    const missing = keys.map((_, i) => lastCommit.signers[i] !== true);
+    if (law.rulesVersion >= 2) this.late = this.late.with({ height, missing }, latePrecommits);
+    const late = latePrecommits.flatMap(({ height: at, validatorIndex }) => {
+      const key = this.validators.keysAt(at)[validatorIndex];
+      return key === undefined ? [] : [{ key, height: at }];
+    });
+    return [...keys.filter((_, i) => !missing[i]).map((key) => ({ key, height })), ...late];
+  }
+
+  /** Creates the `index`th payout of the next block, and returns its outpoint. */
+  #pay(pay: Pay, index: number): string {
+    const key = payKey(pay, this.height + 1, index);
+    this.coins.set(key, newCoin(key, pay[1], Buffer.from(pay[0], "hex"), this.height + 1));
+    return key;
+  }
+
+  /** Removes a coin if it is unspent, and returns its value. */
+  #absorb(key: string): bigint {
+    const value = this.coins.get(key)?.value ?? 0n;
+    this.coins.delete(key);
+    return value;
   }
 
   /** Locked by validators. */
@@ -239,6 +289,9 @@ export class NaiveLedger {
     other.minted = this.minted;
     other.#rewards = this.#rewards.copy();
     other.validators = this.validators.copy();
+    other.law = this.law.copy();
+    other.late = this.late;
+    other.lastRewards = this.lastRewards;
     other.height = this.height;
     other.tip = this.tip;
     return other;
@@ -246,16 +299,21 @@ export class NaiveLedger {
 
   /** Applies the block if it is valid. Otherwise returns why not. */
   apply(block: Block): string | undefined {
-    const fault = this.#headerFault(block) ?? this.#bodyFault(block) ?? this.#evidenceFault(block);
+    const law = this.law.next();
+    const fault =
+      this.#headerFault(block, law) ??
+      this.#bodyFault(block, law) ??
+      this.#evidenceFault(block, law) ??
+      this.#lateFault(block);
     if (fault !== undefined) return fault;
     const next = this.copy();
     const before = next.#coinsNow();
     for (const tx of block.transactions) {
-      const txFault = next.#transactionFault(tx);
+      const txFault = next.#transactionFault(tx, law);
       if (txFault !== undefined) return txFault;
       next.#applyWithoutRules([tx]);
     }
-    const wishFault = next.validators.wishFault(block, (key) => this.#rewards.lastSigned(key));
+    const wishFault = this.#wishFault(block, law);
     if (wishFault !== undefined) return wishFault;
     next.#advance(block, before);
     if (!next.stateRoot().equals(block.header.stateRoot)) return "state root";
@@ -264,6 +322,9 @@ export class NaiveLedger {
     this.feePot = next.feePot;
     this.minted = next.minted;
     this.#rewards = next.#rewards;
+    this.law = next.law;
+    this.late = next.late;
+    this.lastRewards = next.lastRewards;
     this.height += 1;
     this.timestampMs = block.header.timestampMs;
     this.tip = hexOf(headerHash(block.header));
@@ -272,8 +333,32 @@ export class NaiveLedger {
     return undefined;
   }
 
-  #headerFault({ header, lastCommit }: Block): string | undefined {
-    if (header.version !== 2) return "version";
+  #wishFault(block: Block, law: Law): string | undefined {
+    for (const { key, change, claim } of wishesIn(block)) {
+      const fault =
+        (change && this.law.fault(key, change, this.validators.keysAt(this.height + 2))) ??
+        (claim && this.validators.claimFault(claim, law, this.timestampMs));
+      if (fault !== undefined) return fault;
+    }
+    return this.validators.wishFault(block, law, (key) => this.#rewards.lastSigned(key));
+  }
+
+  #lateFault({ header, latePrecommits }: Block): string | undefined {
+    if (latePrecommits === undefined) return undefined;
+    const fault = this.late.fault(latePrecommits, header.height);
+    if (fault !== undefined) return fault;
+    const isSound = (one: LatePrecommit): boolean => {
+      const blockHash = Buffer.from(this.validators.hashes[one.height] ?? "", "hex");
+      const message = precommitBytes(this.#params.genesisHash, one, blockHash);
+      const signer = this.validators.setAt(one.height)[one.validatorIndex];
+      return signer !== undefined && this.#verify(one.signature, message, signer.publicKey);
+    };
+    return latePrecommits.every(isSound) ? undefined : "late signature";
+  }
+
+  #headerFault({ header, lastCommit }: Block, { rulesVersion }: Law): string | undefined {
+    if (rulesVersion > 2) return "unknown rules";
+    if (header.version !== (rulesVersion === 2 ? 3 : 2)) return "version";
     if (header.height !== this.height + 1) return "height";
     if (hexOf(header.parentHash) !== this.tip) return "parent";
     if (header.timestampMs <= this.timestampMs) return "time";
@@ -293,26 +378,27 @@ export class NaiveLedger {
     return named === hexOf(hash) ? undefined : "commit hash";
   }
 
-  #bodyFault({ header, transactions }: Block): string | undefined {
+  #bodyFault({ header, transactions }: Block, law: Law): string | undefined {
     if (transactions.length > this.#params.maxBlockTxs) return "count";
     const size = transactions.reduce((sum, tx) => sum + txBytes(tx).length, 0);
-    let limit = this.#params.maxBlockBytes;
+    let limit = law.maxBlockBytes;
     for (let i = 0; i < header.round && limit > 1; i++) limit = Math.floor(limit / 2);
     if (size > Math.max(limit, 65536)) return "size";
     return naiveTxRoot(transactions).equals(header.txRoot) ? undefined : "tx root";
   }
 
-  #evidenceFault({ header, evidence }: Block): string | undefined {
-    if (!naiveEvidenceRoot(evidence).equals(header.evidenceRoot)) return "evidence root";
-    return this.validators.fault(evidence, { ...this.#params, verify: this.#verify });
+  #evidenceFault({ header, evidence, latePrecommits }: Block, law: Law): string | undefined {
+    if (!naiveEvidenceRoot(evidence, latePrecommits).equals(header.evidenceRoot))
+      return "evidence root";
+    return this.validators.fault(evidence, { ...law, verify: this.#verify });
   }
 
-  #transactionFault(tx: Transaction): string | undefined {
+  #transactionFault(tx: Transaction, law: Law): string | undefined {
     const { version, inputs, outputs, payload } = tx.body;
     const wish = wishIn(payload);
     if (version !== 1) return "tx version";
     if (payload.length !== 0) {
-      const rules = { ...this.#params, verify: this.#verify };
+      const rules = { ...law, verify: this.#verify };
       if (wish === undefined || !isSigned(wish, tx.body, rules)) return "tx payload";
     }
     if (inputs.length < 1 || inputs.length > 512) return "tx inputs";
@@ -336,15 +422,23 @@ export class NaiveLedger {
       if (!hexOf(sha(witness.publicKey)).startsWith(coin.address)) return "witness key";
       if (!this.#verify(witness.signature, message, witness.publicKey)) return "signature";
     }
-    let paid = 0n;
-    for (const { value } of outputs) {
-      if (value < this.#params.dust) return "dust";
-      paid += value;
-    }
-    // In whole numbers: 1,000 × fee ≥ permille × outputs is the same as rounding the share up.
+    const paid = paidBy(tx);
     if (paid >= 2n ** 64n || available >= 2n ** 64n) return "amounts";
-    const fee = available - paid - this.#bondOf(tx);
-    if (fee < this.#params.minFee) return "fee";
-    return fee * 1000n < paid * BigInt(this.#params.feePermille) ? "fee share" : undefined;
+    return priceFault(tx, available - paid - this.#bondOf(tx), law);
   }
+}
+
+const paidBy = ({ body }: Transaction): bigint =>
+  body.outputs.reduce((sum, { value }) => sum + value, 0n);
+
+/** Why the law does not allow a transaction's outputs, or this fee for it. */
+export function priceFault(tx: Transaction, fee: bigint, law: Law): string | undefined {
+  const { inputs, outputs } = tx.body;
+  if (outputs.some(({ value }) => value < law.dust)) return "dust";
+  if (fee < law.minFee) return "fee";
+  // In whole numbers: 1,000 × fee ≥ x is the same as rounding x / 1,000 up.
+  if (law.rulesVersion < 2)
+    return fee * 1000n < paidBy(tx) * BigInt(law.feePermille) ? "fee share" : undefined;
+  const weight = txBytes(tx).length + 1000 * (outputs.length - inputs.length - 1);
+  return fee * 1000n < law.minFee * BigInt(weight) ? "fee by weight" : undefined;
 }

@@ -4,6 +4,7 @@
 import type { LedgerParams } from "../../src/ledger/params.ts";
 import type { Validator, ValidatorSet } from "../../src/types/chain.ts";
 import { hexOf, little, sha, tag } from "./naive-bytes.ts";
+import type { Law } from "./naive-law.ts";
 import { newKeysIn, type Wish } from "./naive-wishes.ts";
 
 /** Where a number of the state has no value yet. */
@@ -15,7 +16,7 @@ export interface Person {
   old?: { readonly key: string; readonly until: number };
   readonly node: string;
   readonly power: number;
-  readonly owner: string;
+  owner: string;
   readonly registered: number;
   /** The block in which its key came. */
   keyed: number;
@@ -25,8 +26,8 @@ export interface Person {
   joins: number;
   leaves: number;
   guilty: number;
-  /** It had to leave since it signed nothing. */
-  isSilent?: boolean;
+  /** The block of its exit request. */
+  exited?: number;
 }
 
 /** Its keys, the present one first. */
@@ -36,21 +37,23 @@ export const keysOf = ({ key, old }: Person): string[] =>
 const keyAt = ({ key, old }: Person, height: number): string =>
   old !== undefined && height < old.until ? old.key : key;
 
-interface Deed {
+export interface Deed {
   readonly height: number;
+  readonly law: Law;
   readonly convicted: readonly string[];
   readonly wishes: readonly Wish[];
   readonly silent?: string | undefined;
 }
 
-export type MemberRules = Pick<
-  LedgerParams,
-  | "validatorBond"
-  | "minValidators"
-  | "setChangesPerEpoch"
-  | "maxEvidenceAgeBlocks"
-  | "maxSilentBlocks"
->;
+export type MemberRules = Pick<LedgerParams, "validatorBond">;
+
+const addressOf = (key: string): string => hexOf(sha(Buffer.from(key, "hex"))).slice(0, 40);
+
+function convict(person: Person, height: number): void {
+  person.guilty = height;
+  person.leaves = Math.min(person.leaves, height + 2);
+  person.bond -= person.bond / 20n;
+}
 
 /** A validator of the genesis, and who has locked its bond, if anybody has. */
 export interface Founder extends Validator {
@@ -63,6 +66,10 @@ export class NaiveMembers {
   readonly #rules: MemberRules;
   /** Of blocks in which anything happened. */
   readonly #deeds: Deed[] = [];
+  /** By height: the oldest evidence height of that block. */
+  #oldest: number[] = [];
+  /** The result of people(), until the next deed. */
+  #people: readonly Person[] | undefined;
 
   constructor(genesis: readonly Founder[], rules: MemberRules) {
     this.#genesis = genesis;
@@ -72,16 +79,36 @@ export class NaiveMembers {
   copy(): NaiveMembers {
     const other = new NaiveMembers(this.#genesis, this.#rules);
     other.#deeds.push(...this.#deeds);
+    other.#oldest = [...this.#oldest];
+    other.#people = this.#people;
     return other;
   }
 
   add(deed: Deed): void {
     const isQuiet = deed.convicted.length + deed.wishes.length === 0 && deed.silent === undefined;
-    if (!isQuiet) this.#deeds.push(deed);
+    this.#oldest[deed.height] = deed.law.oldest;
+    if (isQuiet && !deed.law.isNew) return;
+    this.#deeds.push(deed);
+    this.#people = undefined;
+  }
+
+  /** Whether no evidence below `until` counts any more in the block of `height`. */
+  #isPast(until: number, height: number): boolean {
+    return (this.#oldest[height] ?? -Infinity) >= until;
+  }
+
+  /** Whether that is so for the first time. */
+  #passes(until: number, height: number): boolean {
+    return this.#isPast(until, height) && !this.#isPast(until, height - 1);
   }
 
   /** Everybody who was ever registered, sorted by key. */
-  people(): Person[] {
+  people(): readonly Person[] {
+    this.#people ??= this.#replay();
+    return this.#people;
+  }
+
+  #replay(): Person[] {
     const people = this.#genesis.map(
       ({ publicKey, nodeKey, power, owner, bonds = 1 }): Person => ({
         key: hexOf(publicKey),
@@ -97,52 +124,69 @@ export class NaiveMembers {
         guilty: 0,
       }),
     );
-    for (const { height, convicted, wishes, silent } of this.#deeds) {
+    for (const deed of this.#deeds) {
+      const { height, convicted, wishes, silent, law } = deed;
+      if (law.isNew) for (const person of people) this.#follow(person, deed);
       const isGuilty = (one: Person) => keysOf(one).some((key) => convicted.includes(key));
-      for (const person of people.filter(isGuilty)) {
-        person.guilty = height;
-        person.leaves = Math.min(person.leaves, height + 2);
-        person.bond -= person.bond / 20n;
-      }
+      for (const person of people.filter(isGuilty)) convict(person, height);
       const quiet = people.find(({ key }) => key === silent);
-      if (quiet !== undefined) Object.assign(quiet, { leaves: height + 2, isSilent: true });
-      for (const { kind, key, rest, bonds } of wishes) {
-        const person = people.find((one) => one.key === key);
-        if (kind === "register") {
-          const [node = "", owner = ""] = rest;
-          const start = { registered: height, keyed: height, joins: NONE, leaves: NONE, guilty: 0 };
-          people.push({ key, node, owner, power: 1, bonds, bond: this.#worthOf(bonds), ...start });
-        } else if (person !== undefined && kind === "rotate") {
-          const old = { key, until: height + 2 };
-          Object.assign(person, { key: rest[0], keyed: height, old });
-        } else if (person !== undefined) person[kind === "ready" ? "joins" : "leaves"] = height + 2;
-      }
+      if (quiet !== undefined) quiet.leaves = height + 2;
+      for (const wish of wishes) this.#grant(wish, people, deed);
     }
     return people.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
+  #grant({ kind, key, rest, bonds }: Wish, people: Person[], deed: Deed): void {
+    const { height } = deed;
+    if (kind === "register") {
+      const [node = "", owner = ""] = rest;
+      const start = { registered: height, keyed: height, joins: NONE, leaves: NONE, guilty: 0 };
+      people.push({ key, node, owner, power: 1, bonds, bond: this.#worthOf(bonds), ...start });
+      return;
+    }
+    const person = people.find((one) => keysOf(one).includes(key));
+    if (person === undefined) return;
+    if (kind === "report") convict(person, height);
+    if (kind === "ready") person.joins = height + 2;
+    if (kind === "exit") Object.assign(person, { leaves: height + 2, exited: height });
+    if (kind !== "rotate") return;
+    Object.assign(person, { key: rest[0], keyed: height, old: { key, until: height + 2 } });
+    this.#follow(person, deed);
+  }
+
+  /** The owner follows the key. */
+  #follow(person: Person, { height, law }: Deed): void {
+    const { old, owner, registered, bond } = person;
+    const isOfOldKey =
+      old !== undefined && !this.#isPast(old.until, height - 1) && owner === addressOf(old.key);
+    const isUnbonded = registered === 0 && bond === 0n && this.#rules.validatorBond > 0n;
+    if (law.rulesVersion >= 2 && (isOfOldKey || isUnbonded)) person.owner = addressOf(person.key);
+  }
+
   /** Who has to leave with this block because it has signed nothing for too long. */
   silentIn(
-    { height, convicted }: Pick<Deed, "height" | "convicted">,
+    { height, convicted, law }: Omit<Deed, "wishes">,
     lastSigned: (key: string) => number,
   ): string | undefined {
-    const { maxSilentBlocks, minValidators } = this.#rules;
+    const { maxSilentBlocks, minValidators, silentBelow } = law;
     if (maxSilentBlocks === 0 || (height - 1) % 60 > 0) return undefined;
     const after = this.copy();
-    after.add({ height, convicted, wishes: [] });
+    after.add({ height, convicted, law, wishes: [] });
     const then = height + 2;
     const voting = after
       .#peopleAt(height - 1)
       .filter(({ joins, leaves }) => joins <= then && then < leaves);
     const quietSince = voting.map((one) => Math.max(one.joins, ...keysOf(one).map(lastSigned)));
     const first = Math.min(...quietSince);
-    const isLong = voting.length > minValidators && height - first > maxSilentBlocks;
-    return isLong ? voting[quietSince.indexOf(first)]?.key : undefined;
+    const isLong = height - first > maxSilentBlocks && first < silentBelow;
+    return isLong && voting.length > minValidators
+      ? voting[quietSince.indexOf(first)]?.key
+      : undefined;
   }
 
   /** Keys that leave a mark with the block of `height`, as nothing they signed can convict any more. */
   markedAt(height: number): string[] {
-    const isOver = (until: number) => until + this.#rules.maxEvidenceAgeBlocks === height;
+    const isOver = (until: number) => this.#passes(until, height);
     return this.people().flatMap(({ key, node, old, leaves }) => [
       ...(isOver(leaves) ? [key, node] : []),
       ...(old !== undefined && isOver(Math.min(old.until, leaves)) ? [old.key] : []),
@@ -152,9 +196,7 @@ export class NaiveMembers {
   /** Everybody after the block of `height`: a replaced key is forgotten once it can convict no more. */
   #peopleAt(height: number): Person[] {
     return this.people().map(({ old, ...one }) =>
-      old !== undefined && old.until + this.#rules.maxEvidenceAgeBlocks > height
-        ? { ...one, old }
-        : one,
+      old !== undefined && !this.#isPast(old.until, height) ? { ...one, old } : one,
     );
   }
 
@@ -167,15 +209,12 @@ export class NaiveMembers {
 
   /** Those that a block of `height` pays off: from then on nothing is left of them but their marks. */
   paidOffAt(height: number): Person[] {
-    return this.people().filter(
-      ({ leaves }) => leaves + this.#rules.maxEvidenceAgeBlocks === height,
-    );
+    return this.people().filter(({ leaves }) => this.#passes(leaves, height));
   }
 
   /** Who is in the registry after the block of `height`. */
   known(height: number): Person[] {
-    const { maxEvidenceAgeBlocks: age } = this.#rules;
-    return this.#peopleAt(height).filter(({ leaves }) => leaves + age > height);
+    return this.#peopleAt(height).filter(({ leaves }) => !this.#isPast(leaves, height));
   }
 
   bonds(height: number): bigint {
@@ -207,12 +246,10 @@ export class NaiveMembers {
   /** Joins and exits of blocks up to `height`, in its epoch. */
   #changes(height: number): number {
     const epochOf = (at: number) => Math.floor((at - 1) / 60);
-    const moves = this.people().flatMap(({ registered, joins, leaves, guilty, isSilent }) => [
+    const moves = this.people().flatMap(({ registered, joins, exited }) => [
       ...(registered > 0 && joins !== NONE ? [joins - 2] : []),
       // Only voluntary exits of members that voted count, including an exit before an ejection.
-      ...(joins !== NONE && leaves !== NONE && leaves !== guilty + 2 && isSilent !== true
-        ? [leaves - 2]
-        : []),
+      ...(joins !== NONE && exited !== undefined ? [exited] : []),
     ]);
     return moves.filter((at) => at <= height && epochOf(at) === epochOf(height)).length;
   }
@@ -252,42 +289,53 @@ export class NaiveMembers {
   /** What is wrong with the wishes of a block; `recent`: hashes of the blocks that may be named. */
   fault(deed: Deed, recent: readonly string[]): string | undefined {
     const { height, wishes } = deed;
-    const after = this.copy();
-    after.add({ ...deed, wishes: [] });
-    const people = after.#peopleAt(height - 1);
-    const of = (kind: Wish["kind"]) => wishes.filter((wish) => wish.kind === kind);
-    const [registers, readies, exits] = [of("register"), of("ready"), of("exit")];
     const newKeys = wishes.flatMap(newKeysIn);
     const usedKeys = this.#used();
     if (new Set([...usedKeys, ...newKeys]).size < new Set(usedKeys).size + newKeys.length)
       return "a key that was used";
-    const asking = wishes.flatMap((one) =>
-      one.kind === "rotate" ? [one.key, ...one.rest] : one.key,
-    );
+    const asking = wishes
+      .filter(({ kind }) => kind !== "report")
+      .flatMap((one) => (one.kind === "rotate" ? [one.key, ...one.rest] : one.key));
     if (new Set(asking).size < asking.length) return "two wishes of a key";
-    const find = (wish: Wish) => people.find(({ key }) => key === wish.key);
-    if (registers.length > 0 && this.known(height - 1).length + registers.length > 1024)
+    const registers = wishes.filter(({ kind }) => kind === "register").length;
+    if (registers > 0 && this.known(height - 1).length + registers > 1024)
       return "too many members";
-    for (const wish of readies) {
-      const person = find(wish);
-      if (person === undefined || person.joins !== NONE || person.leaves !== NONE) return "ready";
+    for (const [i, wish] of wishes.entries()) {
+      const before = this.copy();
+      before.add({ ...deed, wishes: wishes.slice(0, i) });
+      const fault = before.#wishFault(wish, deed, recent);
+      if (fault !== undefined) return fault;
+    }
+    return undefined;
+  }
+
+  /** Judges one wish. The earlier ones of its block are granted already. */
+  #wishFault(wish: Wish, { height, law }: Deed, recent: readonly string[]): string | undefined {
+    const { kind, key } = wish;
+    if (kind === "register" || kind === "approve") return undefined;
+    const people = this.known(height - 1);
+    const stay = people.filter(({ joins, leaves }) => joins < height + 2 && height + 2 < leaves);
+    if (kind === "report") {
+      const person = people.find((one) => keysOf(one).includes(key));
+      if (person === undefined) return "report of no member";
+      if (person.guilty > 0) return "report again";
+      return stay.length === 1 && stay[0] === person ? "report against all" : undefined;
+    }
+    const person = people.find((one) => one.key === key);
+    if (person === undefined || person.leaves !== NONE) return kind;
+    if (kind === "rotate") {
+      if (person.joins === NONE) return "rotate";
+      return person.old === undefined ? undefined : "rotated before";
+    }
+    if (kind === "ready") {
+      if (person.joins !== NONE) return "ready";
       if (!recent.includes(wish.rest[0] ?? "")) return "an old block";
-    }
-    for (const person of of("rotate").map(find)) {
-      if (person === undefined || person.joins === NONE || person.leaves !== NONE) return "rotate";
-      if (person.old !== undefined) return "rotated before";
-    }
-    if (exits.some((wish) => (find(wish)?.leaves ?? 0) !== NONE)) return "exit";
-    const leaving = exits.filter((wish) => find(wish)?.joins !== NONE).length;
-    const size = after.setAt(height + 2).length;
-    if (leaving > 0 && size - leaving < this.#rules.minValidators) return "too few";
-    if (readies.length > 0 && size + readies.length > 256) return "too many";
-    const moves = readies.length + leaving;
-    const most = Math.max(
-      this.#rules.setChangesPerEpoch,
-      Math.floor(this.setAt(height + 1).length / 10),
-    );
-    return moves > 0 && this.#changes(height) + moves > most ? "too many changes" : undefined;
+      const left = people.filter(({ exited, joins }) => exited === height && joins !== NONE);
+      if (this.setAt(height + 2).length + left.length >= 256) return "too many";
+    } else if (person.joins === NONE) return undefined;
+    else if (stay.length <= law.minValidators) return "too few";
+    const most = Math.max(law.setChangesPerEpoch, Math.floor(this.setAt(height + 1).length / 10));
+    return this.#changes(height) >= most ? "too many changes" : undefined;
   }
 }
 

@@ -7,8 +7,9 @@ import { keysOf, type Person } from "./naive-members.ts";
 
 interface PastBlock {
   readonly timeMs: number;
-  /** Keys that signed the certificate in it, which is of the block before. */
-  readonly signers: readonly string[];
+  readonly version: number;
+  /** Those of its certificate, and its late precommits. */
+  readonly signatures: readonly { readonly key: string; readonly height: number }[];
   /** Keys that are registered after it. */
   readonly members: readonly string[];
 }
@@ -17,6 +18,7 @@ interface PastBlock {
 export interface PayDay {
   readonly timeMs: number;
   readonly proposer: string;
+  readonly slotReward: bigint;
   readonly feePot: bigint;
   /** Coins of every kind. */
   readonly all: bigint;
@@ -24,7 +26,7 @@ export interface PayDay {
   readonly people: readonly Person[];
 }
 
-type Pay = readonly [address: string, value: bigint];
+export type Pay = readonly [address: string, value: bigint];
 
 export class NaiveRewards {
   readonly #rules: LedgerParams;
@@ -54,25 +56,33 @@ export class NaiveRewards {
   /** In the last block's slot. */
   #countOf(key: string): number {
     const slot = this.#slotOf(this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs);
-    return this.#blocks.filter(
-      ({ timeMs, signers }) => this.#slotOf(timeMs) === slot && signers.includes(key),
-    ).length;
+    return this.#blocks
+      .filter(({ timeMs }) => this.#slotOf(timeMs) === slot)
+      .flatMap(({ signatures }) => signatures.filter((one) => one.key === key)).length;
   }
 
   /** The last height that a key has signed, as blocks show it; 0 for none. */
   lastSigned(key: string): number {
-    return Math.max(
-      0,
-      this.#blocks.findLastIndex(({ signers }) => signers.includes(key)),
-    );
+    let last = 0;
+    for (const { signatures } of this.#blocks)
+      for (const one of signatures) if (one.key === key) last = Math.max(last, one.height);
+    return last;
   }
 
-  /** Their part of the validators' state. A member that had left the registry when this slot began is forgotten. */
+  /**
+   * Their part of the validators' state. A key that has left the registry is forgotten: at once under version 2, and
+   * otherwise with the next slot.
+   */
   bytes(): Buffer {
     const slot = this.#slotOf(this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs);
     const first = this.#blocks.find(({ timeMs }) => this.#slotOf(timeMs) === slot);
-    const keys = [...new Set(this.#blocks.flatMap(({ signers }) => signers))].sort();
-    const kept = keys.filter((key) => first?.members.includes(key) || this.#countOf(key) > 0);
+    const last = this.#blocks.at(-1);
+    const signers = this.#blocks.flatMap(({ signatures }) => signatures.map(({ key }) => key));
+    const isKept = (key: string): boolean | undefined =>
+      last !== undefined && last.version >= 2
+        ? last.members.includes(key)
+        : first?.members.includes(key) || this.#countOf(key) > 0;
+    const kept = [...new Set(signers)].sort().filter(isKept);
     return Buffer.concat(
       kept.flatMap((key) => [
         Buffer.from(key, "hex"),
@@ -83,14 +93,15 @@ export class NaiveRewards {
   }
 
   /** Who gets what in the next block, and how much of it is new. */
-  due({ timeMs, proposer, feePot, all, people }: PayDay): { pays: Pay[]; minted: bigint } {
+  due(day: PayDay): { pays: Pay[]; minted: bigint } {
+    const { timeMs, proposer, slotReward, feePot, all, people } = day;
     const last = this.#blocks.at(-1)?.timeMs ?? this.#rules.genesisTimeMs;
+    if (this.#slotOf(timeMs) === this.#slotOf(last)) return { pays: [], minted: 0n };
     const earning = people.filter((one) => one.guilty === 0 && this.#partsOf(one) > 0);
     const room = 2n ** 64n - 1n - all;
-    const minted = this.#rules.slotReward > room ? room : this.#rules.slotReward;
+    const minted = slotReward > room ? room : slotReward;
     const total = feePot + minted;
-    if (this.#slotOf(timeMs) === this.#slotOf(last) || earning.length === 0 || total === 0n)
-      return { pays: [], minted: 0n };
+    if (earning.length === 0 || total === 0n) return { pays: [], minted: 0n };
     // Where bonds cost nothing, more of them earn no more.
     const tierOf = (one: Person) => (this.#rules.validatorBond === 0n ? 1 : one.bonds);
     const weightOf = (one: Person) => BigInt(this.#partsOf(one) * one.power * tierOf(one));

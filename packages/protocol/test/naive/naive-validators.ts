@@ -4,9 +4,16 @@
 import type { Block, Validator, ValidatorSet } from "../../src/types/chain.ts";
 import type { Evidence, SignedStatement } from "../../src/types/evidence.ts";
 import type { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
-import { hexOf, little, sha, tag } from "./naive-bytes.ts";
-import { type Founder, keysOf, type MemberRules, NaiveMembers } from "./naive-members.ts";
-import { type Wish, wishIn } from "./naive-wishes.ts";
+import { container, hexOf, little, sha, tag } from "./naive-bytes.ts";
+import type { Law } from "./naive-law.ts";
+import {
+  type Deed,
+  type Founder,
+  keysOf,
+  type MemberRules,
+  NaiveMembers,
+} from "./naive-members.ts";
+import { type Claim, type Wish, wishIn } from "./naive-wishes.ts";
 
 const memberBytes = (v: Validator): Buffer =>
   Buffer.concat([v.publicKey, v.nodeKey, little(v.power, 4)]);
@@ -33,7 +40,7 @@ interface Slot {
   through: number;
 }
 
-const wishesIn = ({ transactions }: Pick<Block, "transactions">): Wish[] =>
+export const wishesIn = ({ transactions }: Pick<Block, "transactions">): Wish[] =>
   transactions.flatMap(({ body }) => wishIn(body.payload) ?? []);
 
 export class NaiveValidators {
@@ -74,13 +81,26 @@ export class NaiveValidators {
   /** Adds a block, whose hash follows once its root is known. */
   advance(
     block: Pick<Block, "lastCommit" | "evidence" | "transactions">,
+    law: Law,
     lastSigned: (key: string) => number,
   ): void {
     this.#orders.push(this.leaders());
-    const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
+    this.#members.add(this.#deedOf(block, law, lastSigned));
     this.#rounds.push(block.lastCommit?.round);
-    const deed = { height: this.#height, convicted, wishes: wishesIn(block) };
-    this.#members.add({ ...deed, silent: this.#members.silentIn(deed, lastSigned) });
+  }
+
+  #deedOf(
+    block: Pick<Block, "evidence" | "transactions">,
+    law: Law,
+    lastSigned: (key: string) => number,
+  ): Deed {
+    const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
+    const deed = { height: this.#height + 1, law, convicted, wishes: wishesIn(block) };
+    return { ...deed, silent: this.#members.silentIn(deed, lastSigned) };
+  }
+
+  keysAt(height: number): string[] {
+    return this.setAt(height).map(({ publicKey }) => hexOf(publicKey));
   }
 
   setAt(height: number): ValidatorSet {
@@ -90,13 +110,20 @@ export class NaiveValidators {
   /** What is wrong with what the next block's transactions ask for. */
   wishFault(
     block: Pick<Block, "evidence" | "transactions">,
+    law: Law,
     lastSigned: (key: string) => number,
   ): string | undefined {
-    const convicted = block.evidence.map(({ publicKey }) => hexOf(publicKey));
-    const recent = this.hashes.slice(-20);
-    const deed = { height: this.#height + 1, convicted, wishes: wishesIn(block) };
-    const silent = this.#members.silentIn(deed, lastSigned);
-    return this.#members.fault({ ...deed, silent }, recent);
+    const recent = [...this.hashes.slice(-20), ...law.checkpoints];
+    return this.#members.fault(this.#deedOf(block, law, lastSigned), recent);
+  }
+
+  /** Why the next block may not convict for this header. `lastMs` is the time of the last block. */
+  claimFault({ height, timeMs, sets }: Claim, law: Law, lastMs: number): string | undefined {
+    if (law.rulesVersion < 2) return "report under version 1";
+    if (height > this.#height + 1) return timeMs > lastMs ? "report of the future" : undefined;
+    if (height < 1 || height < law.oldest) return "report too old";
+    const real = [height, height + 1].map((at) => hexOf(setHash(this.setAt(at))));
+    return sets === real.join("") ? "report of a possible header" : undefined;
   }
 
   /** Keys that lead the next height, in order. */
@@ -143,7 +170,7 @@ export class NaiveValidators {
   }
 
   /** What the state root covers of the validators after the last block, with how often who has signed. */
-  hash(signerCounts: Buffer): Buffer {
+  hash(signerCounts: Buffer, ruleState: Buffer | undefined): Buffer {
     const height = this.#height;
     const last = this.setAt(height);
     const places = (this.#orders[height] ?? []).map((key) =>
@@ -157,37 +184,25 @@ export class NaiveValidators {
     );
     const recent = this.hashes.slice(Math.max(0, height - 19), height).reverse();
     const [members, changes] = this.#members.bytes(height);
-    const lists = [
-      members,
-      Buffer.from(recent.join(""), "hex"),
-      Buffer.concat(places),
-      Buffer.concat(slots),
-      signerCounts,
-    ];
-    const offsets = lists.map((_, i) =>
-      little(86 + lists.slice(0, i).reduce((sum, { length }) => sum + length, 0), 4),
-    );
     const epoch = Math.floor((height - 1) / 60);
-    return sha(
-      tag("TIME/vstate/3"),
-      offsets[0] ?? tag(""),
+    const state = container(
+      [members],
       changes,
-      ...offsets.slice(1),
+      [Buffer.from(recent.join(""), "hex")],
+      [Buffer.concat(places)],
+      [Buffer.concat(slots)],
+      [signerCounts],
       Buffer.from(this.#seedOf(epoch), "hex"),
       Buffer.from(this.#seedOf(epoch + 1), "hex"),
-      ...lists,
+      ...(ruleState === undefined ? [] : [[ruleState] as const]),
     );
+    return sha(tag("TIME/vstate/3"), state);
   }
 
-  /** What is wrong with a block's evidence; the genesis hash and the oldest age that counts are given. */
+  /** What is wrong with a block's evidence. */
   fault(
     evidence: readonly Evidence[],
-    rules: {
-      genesisHash: Uint8Array;
-      maxEvidenceAgeBlocks: number;
-      maxBlockBytes: number;
-      verify: typeof verifyByOpenSsl;
-    },
+    rules: Law & { readonly verify: typeof verifyByOpenSsl },
   ): string | undefined {
     const height = this.#height + 1;
     if (evidence.length * 245 > Math.floor(rules.maxBlockBytes / 10)) return "evidence size";
@@ -205,8 +220,8 @@ export class NaiveValidators {
       if (guilty.has(node)) return "evidence again";
       guilty.add(node);
       if (!this.setAt(e.height).some((v) => hexOf(v.publicKey) === key)) return "evidence key";
-      const age = height - e.height;
-      if (e.height < 1 || age < 1 || age > rules.maxEvidenceAgeBlocks) return "evidence height";
+      if (e.height < 1 || e.height >= height) return "evidence height";
+      if (e.height < rules.oldest) return "evidence too old";
       const isProposal = e.kind === "doubleProposal";
       const sameRound = e.first.validRound === e.second.validRound;
       const sameHash = hexOf(e.first.blockHash) === hexOf(e.second.blockHash);

@@ -4,17 +4,31 @@ import { Point } from "@noble/ed25519";
 import type { LedgerParams } from "../../src/ledger/params.ts";
 import type { Transaction } from "../../src/types/chain.ts";
 import type { verifyByOpenSsl } from "../crypto/verify-openssl.ts";
-import { hexOf, little, tag } from "./naive-bytes.ts";
+import { hexOf, little, precommitBytes, sha, tag } from "./naive-bytes.ts";
+import { type Change, changeBytes, changeIn, NO_KEY } from "./naive-changes.ts";
+
+/** What a reported header states. */
+export interface Claim {
+  readonly height: number;
+  readonly timeMs: number;
+  /** The hashes of its set and of the next one. */
+  readonly sets: string;
+  readonly hash: Buffer;
+  /** Of the precommit. */
+  readonly round: number;
+}
 
 /** A payload cut into its parts, in hex. */
 export interface Wish {
-  readonly kind: "register" | "ready" | "exit" | "rotate";
+  readonly kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
   readonly key: string;
   /** Node key and owner, or the named block, or the new key. */
   readonly rest: readonly string[];
   readonly signatures: readonly string[];
   /** Bonds that it locks: none but where somebody registers. */
   readonly bonds: number;
+  readonly change?: Change;
+  readonly claim?: Claim;
 }
 
 const LAYOUT = {
@@ -24,10 +38,31 @@ const LAYOUT = {
   4: ["rotate", [32], 2, 0],
   5: ["register", [32, 20], 3, 10],
   6: ["register", [32, 20], 3, 100],
+  8: ["report", [278, 4], 1, 0],
 } as const;
+
+function approvalIn(payload: Buffer): Wish | undefined {
+  if (payload.length < 101 || payload.readUInt32LE(97) !== 100) return undefined;
+  const change = changeIn(payload.subarray(101));
+  const [key, signature] = [hexOf(payload.subarray(1, 33)), hexOf(payload.subarray(33, 97))];
+  return change && { kind: "approve", key, rest: [], signatures: [signature], bonds: 0, change };
+}
+
+function claimIn(payload: Buffer): Claim | undefined {
+  const header = payload.subarray(33, 311);
+  const claim = {
+    height: Number(header.readBigUInt64LE(2)),
+    timeMs: Number(header.readBigUInt64LE(270)),
+    sets: hexOf(header.subarray(78, 142)),
+    hash: sha(tag("TIME/header/2"), header),
+    round: payload.readUInt32LE(311),
+  };
+  return [claim.height, claim.timeMs].every(Number.isSafeInteger) ? claim : undefined;
+}
 
 /** Undefined: the payload is no request. */
 export function wishIn(payload: Uint8Array): Wish | undefined {
+  if (payload[0] === 7) return approvalIn(Buffer.from(payload));
   const layout = LAYOUT[payload[0] as keyof typeof LAYOUT];
   if (layout === undefined) return undefined;
   const [kind, sizes, signatures, bonds] = layout;
@@ -36,13 +71,11 @@ export function wishIn(payload: Uint8Array): Wish | undefined {
   let at = 1;
   const parts = cuts.map((size) => hexOf(payload.subarray(at, (at += size))));
   const [key = "", ...others] = parts;
-  return {
-    kind,
-    key,
-    bonds,
-    rest: others.slice(0, sizes.length),
-    signatures: others.slice(sizes.length),
-  };
+  const rest = others.slice(0, sizes.length);
+  const wish = { kind, key, bonds, rest, signatures: others.slice(sizes.length) };
+  if (kind !== "report") return wish;
+  const claim = claimIn(Buffer.from(payload));
+  return claim && { ...wish, claim };
 }
 
 /** Points cost milliseconds, and the same few keys come again. */
@@ -62,7 +95,7 @@ function isSound(key: string): boolean {
 
 /** Whether the keys of a wish have signed it, in a transaction with this first input. */
 export function isSigned(
-  { kind, key, rest, signatures, bonds }: Wish,
+  { kind, key, rest, signatures, bonds, change, claim }: Wish,
   { inputs }: Transaction["body"],
   rules: Pick<LedgerParams, "genesisHash" | "admissionKey"> & {
     readonly verify: typeof verifyByOpenSsl;
@@ -76,8 +109,14 @@ export function isSigned(
     ready: [...place, ...rest.map(bytes)],
     exit: place,
     rotate: [...place, bytes(key), ...rest.map(bytes)],
+    approve: change === undefined ? [] : [...place, changeBytes(change)],
+    report: [],
   };
-  const message = Buffer.concat([tag(`TIME/${kind}/1`), rules.genesisHash, ...parts[kind]]);
+  const message =
+    claim === undefined
+      ? Buffer.concat([tag(`TIME/${kind}/1`), rules.genesisHash, ...parts[kind]])
+      : precommitBytes(rules.genesisHash, claim, claim.hash);
+  if (change?.key !== undefined && change.key !== NO_KEY && !isSound(change.key)) return false;
   const hasTwo = kind === "register" || kind === "rotate";
   const signers = hasTwo ? [key, rest[0] ?? ""] : [key];
   if (kind === "register" && !isSound(key)) return false;

@@ -1,0 +1,58 @@
+// Names what a valid block has done, so that tests of random chains can assert that their plans reach each rule.
+
+import type { Block } from "../src/types/chain.ts";
+import { isSameChange } from "./naive/naive-changes.ts";
+import type { NaiveLedger } from "./naive/naive-ledger.ts";
+import { wishesIn } from "./naive/naive-validators.ts";
+
+/** `before` and `after` are the ledger on the two sides of the block. */
+export function casesOf(block: Block, before: NaiveLedger, after: NaiveLedger): string[] {
+  const { height } = block.header;
+  const law = before.law.next();
+  const next = after.law.next();
+  const wishes = wishesIn(block);
+  const claims = wishes.flatMap(({ claim }) => claim ?? []);
+  const ageLimit = height - law.maxEvidenceAgeBlocks;
+  const { members } = after.validators;
+  const owners = before.validators.members.people();
+  const follows = members
+    .people()
+    .some(({ node, owner }) => owners.some((one) => one.node === node && one.owner !== owner));
+  const spent = block.transactions.flatMap(({ body }) => body.inputs);
+  const isSpent = (key: string): boolean =>
+    spent.some(({ txid, index }) => `${Buffer.from(txid).toString("hex")}/${index}` === key);
+  const replaced = [...before.lastRewards]
+    .filter(([owner, key]) => (after.lastRewards.get(owner) ?? key) !== key)
+    .map(([, key]) => before.coins.has(key) && !isSpent(key));
+  const ended = before.law.approvals.filter(
+    ({ key }) => !after.law.approvals.some((one) => one.key === key),
+  );
+  const { scheduled } = after.law;
+  const isScheduled = scheduled !== undefined && !isSameChange(scheduled, before.law.scheduled);
+  const lapsed = isScheduled || next.isNew ? [] : ended;
+  const cases = {
+    "version 2 is activated": next.rulesVersion > law.rulesVersion,
+    [`parameters change under version ${law.rulesVersion}`]:
+      next.isNew && next.rulesVersion === law.rulesVersion,
+    "a second change is activated": next.isNew && before.law.active.height > 0,
+    "the admission key is set": !law.admissionKey && !!next.admissionKey,
+    "the admission key is removed": !!law.admissionKey && !next.admissionKey,
+    "a scheduled change is replaced": isScheduled && before.law.scheduled !== undefined,
+    "an approval expires": lapsed.some(({ endMs }) => endMs <= block.header.timestampMs),
+    "an approval misses its height": lapsed.some(({ change }) => change.height === height + 1),
+    "a late precommit counts": block.latePrecommits !== undefined,
+    "the oldest late precommit counts": block.latePrecommits?.[0]?.height === height - 20,
+    "a reward absorbs the last": replaced.includes(true),
+    "a reward follows a spent one": replaced.includes(false),
+    "the owner follows a rotation": follows && !law.isNew,
+    "the owner follows at an activation": follows && law.isNew,
+    "a past header is reported": claims.some((claim) => claim.height <= height),
+    "a future header is reported": claims.some((claim) => claim.height > height),
+    "time keeps evidence valid": [...block.evidence, ...claims].some(
+      (one) => one.height < ageLimit,
+    ),
+    "time holds a bond": members.known(height).some(({ leaves }) => leaves <= ageLimit),
+    [`a bond is released under version ${law.rulesVersion}`]: members.paidOffAt(height).length > 0,
+  };
+  return Object.entries(cases).flatMap(([name, isReached]) => (isReached ? [name] : []));
+}
