@@ -18,6 +18,7 @@ import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
+import { RULES_SIM_BENCHMARK } from "./consensus/rules-benchmark.ts";
 import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
@@ -90,6 +91,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,
+  RULES_SIM_BENCHMARK,
   ...MEMBERSHIP_BENCHMARKS,
   ...LEDGER_BENCHMARKS,
   MIGRATION_BENCHMARK,

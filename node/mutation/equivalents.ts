@@ -111,7 +111,7 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     reason: "settle begins again, finds aheadSeen false, and goes on to the other rules",
   },
   {
-    id: `${LEDGER_EVIDENCE} evidenceRootOf: evidence.length === 0 -> false`,
+    id: `${LEDGER_EVIDENCE} evidenceRootOf: evidence.length + latePrecommits.length === 0 -> false`,
     reason: "spares a hash: EMPTY_ROOT is the root of no leaves, made by the same function",
   },
   {

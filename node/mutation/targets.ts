@@ -57,6 +57,12 @@ export const TARGETS: readonly Target[] = [
     "packages/protocol/src/ledger/failed-slots.ts",
     "packages/protocol/src/ledger/failed-slots.test.ts",
   ),
+  ...["rule-changes", "horizons", "late-precommits", "false-header", "end-block"].map((name) =>
+    outside(
+      `packages/protocol/src/ledger/${name}.ts`,
+      "packages/protocol/src/ledger/two-ledgers.test.ts",
+    ),
+  ),
   outside("node/src/adapters/signer/sign-guard.ts", "node/src/adapters/signer/file-signer.test.ts"),
   outside("node/src/driver/safety/sign-hold.ts", "node/src/driver/safety/sign-hold.test.ts"),
   outside("node/src/driver/safety/new-key.ts", "node/src/driver/safety/new-key.test.ts"),

@@ -88,8 +88,9 @@ export class Checks {
     const { chain, history = [] } = options;
     this.#first = history.length;
     const report = (what: string) => this.report(what);
-    this.decisions = new Decisions(options, report);
-    this.payments = new PendingPayments({ chain, coverage: this.coverage, report });
+    this.decisions = new Decisions(options, report, this.coverage);
+    const { laws } = this.decisions;
+    this.payments = new PendingPayments({ chain, laws, coverage: this.coverage, report });
     this.#signatures = new Signatures(chain.set.length, {
       // Computed here, because the product's quorum may be the bug.
       quorumAt: (height) => Math.floor((2 * this.decisions.setAt(height).length) / 3) + 1,
@@ -100,7 +101,7 @@ export class Checks {
     const { genesisHash } = chain;
     const setAt = (height: Height) => this.decisions.setAt(height);
     this.#forks = new SeenForks({ genesisHash, setAt, report });
-    this.#ownMessages = new OwnMessages({ chain, culprits, report });
+    this.#ownMessages = new OwnMessages({ chain, culprits, laws, report });
     const genuine = new Genuine(chain, this.decisions);
     this.#shown = new ShownProofs({ culprits, decisions: this.decisions, genuine, report });
     this.#sentMessages = new SentMessages(genuine, report);

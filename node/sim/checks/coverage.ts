@@ -43,15 +43,43 @@ export const COUNTERS = [
   "largeBlocks",
   /** A validator sent no status between two blocks. */
   "sparedStatuses",
+  /** A decided block carried a late precommit; a reward absorbed the one before it. */
+  "latePrecommits",
+  "mergedRewards",
 ] as const;
-export type Counter = (typeof COUNTERS)[number];
+
+/** Of runs across activations only. */
+const RULE_COUNTERS = [
+  "activations",
+  /** An admitted payment was pending when new rules made it invalid. */
+  "outlawedPayments",
+  /** Runs in which an old peer protocol kept the first vote out, and in which support was assumed. */
+  "votesKeptOut",
+  "assumedSupport",
+  /** Runs that ended before an unknown version, and honest nodes that needed an upgraded peer for the last block. */
+  "unsupportedStops",
+  "strandedNodes",
+  /** A validator was removed for its silence; only its time limit kept one in the set. */
+  "silentRemovals",
+  "sparedByTime",
+] as const;
+
+const ALL_COUNTERS = [...COUNTERS, ...RULE_COUNTERS] as const;
+export type Counter = (typeof ALL_COUNTERS)[number];
+
+/** The counters that runs of this kind can reach. */
+export const countersOf = ({
+  rules,
+}: {
+  readonly rules?: boolean | undefined;
+}): readonly Counter[] => (rules === true ? ALL_COUNTERS : COUNTERS);
 
 export type Counts = Readonly<Record<Counter, number>>;
 
-export const NO_COUNTS = Object.fromEntries(COUNTERS.map((name) => [name, 0])) as Counts;
+export const NO_COUNTS = Object.fromEntries(ALL_COUNTERS.map((name) => [name, 0])) as Counts;
 
 export const addCounts = (a: Counts, b: Counts): Counts =>
-  Object.fromEntries(COUNTERS.map((name) => [name, a[name] + b[name]])) as Counts;
+  Object.fromEntries(ALL_COUNTERS.map((name) => [name, a[name] + b[name]])) as Counts;
 
 export class Coverage {
   readonly #counts: Record<Counter, number> = { ...NO_COUNTS };

@@ -1,12 +1,15 @@
 // Checks the blocks that honest validators decide: one block and one state root per height, each valid on its parent
-// and certified by the set of its height, and no honest validator convicted.
+// and certified by the set of its height, no honest validator convicted, and none removed too early.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { CertifiedBlock, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Block, CertifiedBlock, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 import { commitFault } from "./commit-proof.ts";
+import { Coverage } from "./coverage.ts";
+import { Laws } from "./laws.ts";
+import { Removals } from "./removals.ts";
 import { SecondLedger } from "./second-ledger.ts";
 import { Sets } from "./sets.ts";
 
@@ -21,10 +24,7 @@ export interface ChecksOptions {
   readonly second?: boolean;
 }
 
-interface Decision {
-  readonly blockHash: Uint8Array;
-  readonly stateRoot: Uint8Array;
-}
+type Decision = Pick<ChainHead, "blockHash" | "stateRoot" | "validatorState">;
 
 /** Unspent, in fees, and locked by validators. */
 export const coinsIn = ({ supply, feePot, validatorState }: ChainHead): bigint =>
@@ -33,7 +33,11 @@ export const coinsIn = ({ supply, feePot, validatorState }: ChainHead): bigint =
 export class Decisions {
   /** The first height at which two honest validators were seen to decide differently. */
   forkedAt: Height | undefined;
+  readonly laws: Laws;
   readonly #options: ChecksOptions;
+  readonly #coverage: Coverage;
+  /** Undefined if the chain removes nobody for silence. */
+  readonly #removals: Removals | undefined;
   readonly #report: (what: string) => void;
   readonly #second: SecondLedger | undefined;
   /** By height. */
@@ -45,13 +49,24 @@ export class Decisions {
   readonly #spent = new Set<string>();
   #checked: CertifiedBlock["certificate"] | undefined;
 
-  constructor(options: ChecksOptions, report: (what: string) => void) {
+  constructor(
+    options: ChecksOptions,
+    report: (what: string) => void,
+    coverage: Coverage = new Coverage(),
+  ) {
+    this.#coverage = coverage;
     this.#options = options;
     this.#report = report;
     const { chain, history = [], second = false } = options;
     this.#second = second ? new SecondLedger(chain, history) : undefined;
     this.#decided = [chain.state.head, ...history.map(({ head }) => head)];
     this.#sets = new Sets(chain);
+    this.laws = new Laws(chain);
+    const { timeMs: genesisMs, parameters } = chain.genesis;
+    const setAt = (height: Height) => this.setAt(height);
+    if (parameters.maxSilentBlocks > 0)
+      this.#removals = new Removals({ genesisMs, setAt, coverage, report });
+    for (const { certified, head } of history) this.#move(certified.block, head);
   }
 
   get isForked(): boolean {
@@ -87,7 +102,8 @@ export class Decisions {
       // On the other side of a fork it is on another parent.
       if (!this.isForked) this.#judge(place, certified, head);
       this.#convict(block);
-      this.#sets.move(block);
+      this.#count(block, head);
+      this.#move(block, head);
     } else if (!equalBytes(known.blockHash, head.blockHash)) {
       this.forkedAt ??= height;
       if (this.#options.mayFork !== true) {
@@ -97,6 +113,22 @@ export class Decisions {
       this.#report(`state: ${place} reaches another state than others`);
     }
     return known === undefined;
+  }
+
+  #move(block: Block, { validatorState }: ChainHead): void {
+    const { height } = block.header;
+    const silent = this.#removals?.decided(block, validatorState.members, this.laws.at(height));
+    this.#sets.move(block, silent?.map(({ validator }) => validator.publicKey) ?? []);
+    this.laws.move(block, this.setAt(height + 1));
+  }
+
+  #count({ latePrecommits = [] }: Block, { height, validatorState }: ChainHead): void {
+    this.#coverage.count("latePrecommits", latePrecommits.length);
+    const before = this.#decided[height - 1]?.validatorState.rules?.rewardOutputs ?? [];
+    const after = validatorState.rules?.rewardOutputs ?? before;
+    // Nobody spends a reward in a run.
+    const merged = before.filter(({ txid }) => !after.some((one) => equalBytes(one.txid, txid)));
+    this.#coverage.count("mergedRewards", merged.length);
   }
 
   /** Checks the block's parent, limits, state root and spends. */
@@ -141,10 +173,10 @@ export class Decisions {
   /** Nobody is ever convicted who was not faulty, and nobody twice. */
   #convict({ header, evidence }: CertifiedBlock["block"]): void {
     const { chain, culprits } = this.#options;
-    const { maxEvidenceAgeBlocks } = chain.genesis.parameters;
+    const { oldest } = this.laws.at(header.height);
     for (const { publicKey, height } of evidence) {
       const age = header.height - height;
-      if (age < 1 || age > maxEvidenceAgeBlocks) this.#report(`evidence: convicts after ${age}`);
+      if (age < 1 || height < oldest) this.#report(`evidence: convicts after ${age}`);
       const index = indexOfKey(chain, publicKey);
       if (!culprits.has(index)) this.#report(`evidence: convicts honest validator ${index}`);
       if (this.#convictions.has(index)) this.#report(`evidence: convicts ${index} once more`);

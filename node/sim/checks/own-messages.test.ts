@@ -5,6 +5,7 @@ import type { Block } from "@timecoin/protocol/types/chain";
 import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { expect, it } from "vitest";
 import { chainOf, keyOf } from "../world/chain.ts";
+import { Laws } from "./laws.ts";
 import { OwnMessages } from "./own-messages.ts";
 
 const chain = chainOf(4);
@@ -30,7 +31,7 @@ const blockOf = (proposer: number, height: number, convicted: readonly number[] 
 function judge(act: (words: OwnMessages) => void): readonly string[] {
   const reported: string[] = [];
   const report = (what: string) => reported.push(what);
-  act(new OwnMessages({ chain, culprits: new Set([CULPRIT]), report }));
+  act(new OwnMessages({ laws: new Laws(chain), chain, culprits: new Set([CULPRIT]), report }));
   return reported;
 }
 

@@ -8,6 +8,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Block, Height, Round } from "@timecoin/protocol/types/chain";
 import type { SignRequest } from "../../src/ports.ts";
 import { type Chain, indexOfKey } from "../world/chain.ts";
+import type { Laws } from "./laws.ts";
 
 /**
  * A key whose sign state was lost waits ten heights from the last block that it caught up on. That block is one or
@@ -22,6 +23,7 @@ const UNTIMELY = "stamped ";
 export interface OwnMessagesOptions {
   readonly chain: Chain;
   readonly culprits: ReadonlySet<number>;
+  readonly laws: Pick<Laws, "at">;
   readonly report: (what: string) => void;
 }
 
@@ -170,10 +172,9 @@ export class OwnMessages {
   #carries(machine: Judged, { header, evidence }: Block): void {
     const known = this.#known.get(machine);
     if (known?.place !== placeOf(header.height, header.round)) return;
-    const { maxEvidenceAgeBlocks } = this.#options.chain.genesis.parameters;
+    const { oldest } = this.#options.laws.at(header.height);
     for (const { publicKey, height } of known.accused) {
-      const age = header.height - height;
-      const isFit = age >= 1 && age <= maxEvidenceAgeBlocks && !this.#convicted.has(publicKey);
+      const isFit = height >= oldest && height < header.height && !this.#convicted.has(publicKey);
       if (!isFit || evidence.some((piece) => toHex(piece.publicKey) === publicKey)) continue;
       const { index } = machine.options;
       this.#options.report(

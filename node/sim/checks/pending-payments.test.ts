@@ -7,6 +7,7 @@ import { chainOf, keyOf, payment, paymentAfter } from "../world/chain.ts";
 import { BUSY_CHAIN } from "../world/flood-payments.ts";
 import type { Machine } from "../world/machine.ts";
 import { Coverage } from "./coverage.ts";
+import { Laws } from "./laws.ts";
 import { PendingPayments } from "./pending-payments.ts";
 
 const chain = chainOf(4, BUSY_CHAIN);
@@ -17,7 +18,12 @@ const BLOCK_MS = 200;
 function scene() {
   const subjects = new Set<string>();
   const report = (what: string) => subjects.add(what.split(":")[0] ?? "");
-  const payments = new PendingPayments({ chain, coverage: new Coverage(), report });
+  const payments = new PendingPayments({
+    laws: new Laws(chain),
+    chain,
+    coverage: new Coverage(),
+    report,
+  });
   const mempool = { sizeBytes: 0 };
   const peers = chain.nodeIds.slice(1).map((id) => ({ id, version: 4 }));
   const machine = { options: { index: 0 }, peers, node: { mempool } } as unknown as Machine;

@@ -1,5 +1,5 @@
 // Follows each payment that an honest node admits from a client, for as long as that process runs.
-// - It becomes final, unless a conflicting payment does. A run does not end before that.
+// - It becomes final, unless a conflicting payment does, or new rules forbid it. A run does not end before that.
 // - If blocks leave it out, the node forwards it again, and later announces it by gossip. Either would make up for the
 //   lack of the other, so each is checked by the frames that the node sends.
 // - A node admits no more than its window from clients, and its mempool stays within a few blocks.
@@ -9,10 +9,12 @@ import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import { priceFault } from "@timecoin/protocol/test/naive/naive-ledger";
 import type { Block, Height, Transaction } from "@timecoin/protocol/types/chain";
 import type { Chain } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Coverage } from "./coverage.ts";
+import type { Laws } from "./laws.ts";
 
 /** A node that takes part in this many heights in a row must forward its oldest payment in one of them, or lead one. */
 const FORWARD_BLOCKS = 3;
@@ -45,6 +47,7 @@ interface Admitted {
 export interface PendingPaymentsOptions {
   readonly chain: Chain;
   readonly coverage: Coverage;
+  readonly laws: Pick<Laws, "at" | "activations">;
   readonly report: (what: string) => void;
 }
 
@@ -56,6 +59,10 @@ export class PendingPayments {
   readonly #overdue = new Map<string, { readonly payment: Admitted; readonly dueMs: number }>();
   /** By txid: the coins that each submitted payment spends, as "txid/index". */
   readonly #inputs = new Map<string, readonly string[]>();
+  /** By txid. */
+  readonly #submitted = new Map<string, Transaction>();
+  /** The txids of those that a change of the rules has removed from a mempool. */
+  readonly #outlawed = new Set<string>();
   /** By coin: the txid of the final payment that spent it. */
   readonly #spentBy = new Map<string, string>();
   readonly #signedHeights = new Map<Machine, Height>();
@@ -73,13 +80,17 @@ export class PendingPayments {
 
   /** Any payment that a client offers, whether it is admitted or not. */
   submitted(tx: Transaction): void {
-    this.#inputs.set(toHex(txidOf(tx.body)), coinsOf(tx));
+    const txid = toHex(txidOf(tx.body));
+    this.#inputs.set(txid, coinsOf(tx));
+    this.#submitted.set(txid, tx);
     this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
   }
 
   admitted(machine: Machine, tx: Transaction, isInWindow: boolean): void {
     const [txid, witnessId] = [toHex(txidOf(tx.body)), toHex(witnessIdOf(tx))];
-    // A node that lags admits what the chain has settled already.
+    // A node that lags admits what the chain has settled or forbidden already.
+    for (const height of this.#options.laws.activations)
+      if (height > machine.height + 1) this.#outlaw(txid, height);
     if (this.#isSettled(txid)) return;
     const usedBytes = this.#of(machine).reduce((sum, { windowBytes }) => sum + windowBytes, 0);
     if (isInWindow && usedBytes >= this.#windowBytes)
@@ -124,13 +135,35 @@ export class PendingPayments {
   /** The first honest node has made this block durable. */
   decided({ header, transactions }: Block): void {
     this.#decidedHeight = header.height;
-    if (transactions.length === 0) return;
+    const { isNew } = this.#options.laws.at(header.height + 1);
+    if (transactions.length === 0 && !isNew) return;
     for (const tx of transactions) {
       const txid = toHex(txidOf(tx.body));
       for (const coin of coinsOf(tx)) this.#spentBy.set(coin, txid);
+      // A node sizes its window by the last block, which may hold what no client has offered.
+      this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
     }
-    for (const { txid, witnessId } of this.#pending.values())
-      if (this.#isSettled(txid)) this.#pending.delete(witnessId);
+    for (const { txid, witnessId } of this.#pending.values()) {
+      if (isNew && !this.#isSettled(txid)) this.#outlaw(txid, header.height + 1);
+      if (!this.#isSettled(txid)) continue;
+      this.#pending.delete(witnessId);
+      if (this.#hasLost(txid)) this.#overdue.delete(witnessId);
+    }
+  }
+
+  /** Notes whether the rules of `height` forbid a payment. */
+  #outlaw(txid: string, height: Height): void {
+    const tx = this.#submitted.get(txid);
+    if (tx === undefined || this.#outlawed.has(txid)) return;
+    const { chain, laws, coverage } = this.#options;
+    let fee = tx.body.outputs.reduce((sum, { value }) => sum - value, 0n);
+    for (const { txid: parent, index } of tx.body.inputs) {
+      const outputs = this.#submitted.get(toHex(parent))?.body.outputs ?? chain.state.utxos;
+      fee += outputs[index]?.value ?? 0n;
+    }
+    if (priceFault(tx, fee, laws.at(height)) === undefined) return;
+    this.#outlawed.add(txid);
+    coverage.count("outlawedPayments");
   }
 
   /** Follows `decided`, for each honest node. */
@@ -198,8 +231,9 @@ export class PendingPayments {
     return inputs.some((coin) => this.#spentBy.has(coin)) || this.#hasLost(txid);
   }
 
-  /** Whether another payment has spent one of its coins, or one of an ancestor's. */
+  /** Whether it or an ancestor is outlawed, or has lost a coin to another payment. */
   #hasLost(txid: string): boolean {
+    if (this.#outlawed.has(txid)) return true;
     return (this.#inputs.get(txid) ?? []).some((coin) => {
       const spender = this.#spentBy.get(coin);
       const [parent = ""] = coin.split("/");

@@ -37,16 +37,18 @@ export class Sets {
     return voters;
   }
 
-  /** A block is decided. */
-  move({ header, evidence, transactions }: Block): void {
+  /** A block is decided. `silent`: the keys that it removes for their silence. */
+  move({ header, evidence, transactions }: Block, silent: readonly Uint8Array[]): void {
     const change = (key: Uint8Array, what: keyof Times): void => {
       const times = this.#times[indexOfKey(this.#chain, key)];
       if (times !== undefined) times[what] = Math.min(times[what], header.height + 2);
       this.#known.clear();
     };
     for (const { kind, key } of transactions.flatMap(({ body }) => wishIn(body.payload) ?? []))
-      if (kind !== "register") change(Buffer.from(key, "hex"), kind);
-    for (const { publicKey } of evidence) change(publicKey, "exit");
+      if (kind !== "register" && kind !== "approve")
+        change(Buffer.from(key, "hex"), kind === "report" ? "exit" : kind);
+    for (const key of [...evidence.map(({ publicKey }) => publicKey), ...silent])
+      change(key, "exit");
   }
 
   #read(height: Height): Voters {

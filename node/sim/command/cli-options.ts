@@ -48,6 +48,7 @@ const OPTIONS = {
   trace: flag,
   twins: flag,
   members: flag,
+  rules: flag,
   idle: flag,
   whole: flag,
   deep: flag,
@@ -61,7 +62,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 
 export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
-  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members]
+  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules]
   [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
@@ -69,7 +70,7 @@ export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--hei
 /** @throws RangeError or TypeError with the reason if an option is wrong. */
 export function readOptions(args: readonly string[], nowMs: number): CliOptions {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
-  const { faulty, covers, json, trace, twins, members, idle } = values;
+  const { faulty, covers, json, trace, twins, members, rules, idle } = values;
   // The bug must be planted before the simulator is loaded, which main.ts does.
   if (values.plant !== plantedName()) {
     throw new RangeError(`--plant is one of: ${PLANTED_BUGS.map(({ name }) => name).join("; ")}`);
@@ -87,6 +88,9 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   }
   if ((twins || members) && args.some((arg) => /^--(nodes|heights)\b/.test(arg))) {
     throw new RangeError("--twins and --members have sizes of their own: no --nodes, no --heights");
+  }
+  if (rules && (twins || members || faulty !== "f")) {
+    throw new RangeError("--rules is a fixed set with f faulty: no f+1, no --twins, no --members");
   }
   const only = values["only-faults"];
   return {
@@ -106,6 +110,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     mode,
     twins,
     members,
+    rules,
     idle,
   };
 }
@@ -166,5 +171,7 @@ function changeOf(json: string): PlanChange {
     const kind = kindOf(drawn.get(part));
     if (kindOf(value) !== kind) throw new RangeError(`--plan: "${part}" is a ${kind}`);
   }
+  if ("rulesVersion" in change && change.rulesVersion !== 1 && change.rulesVersion !== 2)
+    throw new RangeError('--plan: "rulesVersion" is 1 or 2');
   return change;
 }

@@ -167,6 +167,8 @@ describe("simCli", () => {
     [["--without", "deaths,rain"], '--without knows no "rain"'],
     [["--mode", "half"], "--mode is one of: fast, whole"],
     [["--members", "--nodes", "7"], "sizes of their own"],
+    [["--rules", "--members"], "--rules is a fixed set"],
+    [["--plan", '{"rulesVersion":3}'], "is 1 or 2"],
     [["--twins", "--mode", "whole"], "--twins is four fast nodes"],
     [["--dance"], "dance"],
   ])("returns 2 to %j", async (args, message) => {

@@ -3,7 +3,7 @@
 // line. Exit code: 0 if all runs are safe and live, 1 on a failure, 2 on a wrong option.
 
 import { setPriority } from "node:os";
-import { COUNTERS } from "../checks/coverage.ts";
+import { countersOf } from "../checks/coverage.ts";
 import { addResults, type Batch, type BatchResult, type Failure, NO_RUNS } from "./batch.ts";
 import { type CliOptions, DEPRECATED_FLAGS, readOptions, USAGE } from "./cli-options.ts";
 import { runJobs } from "./jobs.ts";
@@ -44,9 +44,11 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   const startedAtMs = performance.now();
   const { result, lastSeed } = await runAll(options, out);
   const seconds = (performance.now() - startedAtMs) / 1000;
-  const { runs, outcomes, failures, coverage, virtualMs, heights } = result;
+  const { runs, outcomes, failures, virtualMs, heights } = result;
+  const counters = countersOf(options);
+  const coverage = Object.fromEntries(counters.map((name) => [name, result.coverage[name]]));
   const { unsafe, stuck, forked, halted } = outcomes;
-  const missing = options.covers ? COUNTERS.filter((name) => coverage[name] === 0) : [];
+  const missing = options.covers ? counters.filter((name) => coverage[name] === 0) : [];
   const isFine = unsafe === 0 && (stuck === 0 || options.faulty === "f+1") && missing.length === 0;
   const runsPerSecond = Number((runs / seconds).toPrecision(3));
   failures.forEach((failure, place) => {
@@ -57,11 +59,11 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
     const sizes = options.sizes.map((size) => (size === MIXED_SIZES ? "mixed" : size)).join(", ");
     const what = options.members
       ? "sets that change"
-      : `${sizes} nodes to height ${options.heights}`;
+      : `${sizes} nodes ${options.rules === true ? "across activations" : `to height ${options.heights}`}`;
     out.log(
       `${runs} runs of ${what}: ${unsafe} unsafe, ${stuck} stuck, ${beyond}${runsPerSecond} runs/s, seeds ${options.seed} to ${lastSeed}`,
     );
-    out.log(`met: ${COUNTERS.map((name) => `${name} ${coverage[name]}`).join(", ")}`);
+    out.log(`met: ${counters.map((name) => `${name} ${coverage[name]}`).join(", ")}`);
   }
   for (const name of missing) out.error(`not met in these runs: ${name}`);
   const summary = { runs, unsafe, stuck, forked, halted, runsPerSecond };
@@ -111,8 +113,8 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, faulty, only, without, change } = options;
-  return { seed, nodes, heights, mode, twins, members, faulty, only, without, change };
+  const { seed, heights, mode, twins, members, rules, faulty, only, without, change } = options;
+  return { seed, nodes, heights, mode, twins, members, rules, faulty, only, without, change };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

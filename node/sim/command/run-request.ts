@@ -3,6 +3,7 @@
 import { NO_COUNTS } from "../checks/coverage.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
 import { simulateMembers } from "../modes/members.ts";
+import { simulateRules } from "../modes/rules.ts";
 import { simulate } from "../modes/simulation.ts";
 import { simulateTwins } from "../modes/twins.ts";
 import { plantedName } from "../planted/plant.ts";
@@ -26,6 +27,8 @@ export interface RunRequest {
   readonly twins: boolean;
   /** Validators come and go (modes/members.ts); nothing else counts. */
   readonly members: boolean;
+  /** The validators change the rules (modes/rules.ts). */
+  readonly rules?: boolean | undefined;
   readonly faulty: "f" | "f+1";
   /** These faults in every run, and no other. */
   readonly only: readonly FaultName[] | undefined;
@@ -45,7 +48,7 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
   try {
     if (twins) return simulateTwins({ seed, trace });
     if (members) return simulateMembers({ seed, trace });
-    return simulate({ ...request, trace });
+    return (request.rules === true ? simulateRules : simulate)({ ...request, trace });
   } catch (cause) {
     const reason = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
     const nothing = { events: 0, virtualMs: 0, heights: 0, byzantine: "unknown", maxRound: 0 };
@@ -60,6 +63,7 @@ export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): strin
   const scene = twins ? "--twins" : "--members";
   const size = twins || members ? scene : `--nodes ${nodes} --heights ${heights}`;
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
+  if (rest.rules === true) parts.push("--rules");
   if (mode !== DEFAULT_MODE) parts.push(`--mode ${mode}`);
   if (faulty !== "f") parts.push(`--faulty ${faulty}`);
   const plant = plantedName();

@@ -3,8 +3,9 @@
 // events.
 
 import { drawFaults } from "../faults/draw.ts";
-import type { FaultName, PlanChange } from "../faults/plan.ts";
+import type { FaultName, FaultPlan, PlanChange } from "../faults/plan.ts";
 import { FAULT_NAMES } from "../faults/weights.ts";
+import { planOfRules } from "../modes/rules.ts";
 import type { RunReport } from "./run-report.ts";
 import { type RunRequest, runRequest } from "./run-request.ts";
 
@@ -50,22 +51,25 @@ function simpler(request: RunRequest): readonly RunRequest[] {
   ].filter((candidate) => candidate.change === change || isChanged(candidate, request));
 }
 
+const planOf = (request: RunRequest): FaultPlan =>
+  request.rules === true ? planOfRules(request) : drawFaults(request);
+
 /** Removing a culprit also removes its amnesia events. */
 function fitted(request: RunRequest, smaller: PlanChange): PlanChange {
   const change = { ...request.change, ...smaller };
   if (change.forgets === undefined) return change;
-  return { ...change, forgets: drawFaults({ ...request, change }).forgets };
+  return { ...change, forgets: planOf({ ...request, change }).forgets };
 }
 
 const isChanged = (a: RunRequest, b: RunRequest): boolean =>
-  JSON.stringify(drawFaults(a)) !== JSON.stringify(drawFaults(b));
+  JSON.stringify(planOf(a)) !== JSON.stringify(planOf(b));
 
 /** Parts that can be removed only as a whole: a missing clock or link is a perfect one. */
 const BY_PLACE: ReadonlySet<FaultName> = new Set<FaultName>(["clocks", "unevenLinks", "slowWays"]);
 
 /** Every reduction of one part of the plan: a number becomes 0, and a list loses one or all of its entries. */
 function lesser(request: RunRequest): readonly PlanChange[] {
-  const plan = drawFaults(request);
+  const plan = planOf(request);
   return FAULT_NAMES.flatMap((name) => {
     const held: unknown = plan[name];
     const values = Array.isArray(held) ? fewer(held, BY_PLACE.has(name)) : held === 0 ? [] : [0];

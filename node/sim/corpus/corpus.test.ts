@@ -16,9 +16,13 @@ const corpus = JSON.parse(
   readFileSync(new URL("corpus.json", import.meta.url), "utf8"),
 ) as readonly Entry[];
 
-describe.each(["fast", "whole", "timed"] as const)("%s runs that found something", (mode) => {
+describe.each([
+  ["fast", 1],
+  ["whole", 2],
+  ["timed", 2],
+] as const)("%s runs of rules version %i that found something", (mode, rulesVersion) => {
   it.each(corpus)("$why", ({ nodes, plan }) => {
-    const report = simulate({ seed: 1, mode, nodes, only: [], change: plan });
+    const report = simulate({ seed: 1, mode, nodes, only: [], change: { rulesVersion, ...plan } });
     expect([report.outcome, report.reason]).toEqual(["ok", ""]);
   });
 });

@@ -3,22 +3,28 @@
 
 import { certificateHashOf } from "@timecoin/protocol/crypto/ids";
 import { txRootOf } from "@timecoin/protocol/ledger/apply-block";
+import { evidenceRootOf } from "@timecoin/protocol/ledger/evidence";
 import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { Block, BlockHeader } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { chainOf, payment } from "../world/chain.ts";
 import type { Rng } from "../world/rng.ts";
 import { type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
+import { underWrongRules } from "./wrong-rules.ts";
 
 const MINUTE_MS = 60_000;
 /** The share of prevotes that come with a proposal out of turn. */
 const OFTEN = 0.5;
+/** The share of bad blocks that break a rule of the version. */
+const WRONG_RULES = 0.4;
 /** Above the chain's limit of 100 transactions. */
 const TOO_MANY_TXS = 101;
 
 /** A block that is invalid, untimely or not its header's. */
 export function badBlock(culprit: CulpritAdapter, message: ProposalMessage): ProposalMessage {
   const { block } = message;
+  if (culprit.rng.chance(WRONG_RULES))
+    return culprit.propose(message, underWrongRules(culprit, block));
   const { header } = block;
   const other = (change: Partial<BlockHeader>): Block => ({
     ...block,
@@ -33,11 +39,26 @@ export function badBlock(culprit: CulpritAdapter, message: ProposalMessage): Pro
     () => other({ timestampMs: Math.max(0, header.timestampMs - MINUTE_MS) }),
     () => other({ round: header.round + 1 }),
     () => other({ proposer: wrong }),
+    () => other({ version: header.version === 2 ? 3 : 2 }),
+    () => repeatedPrecommit(block),
     () => badCommit(block, culprit.rng),
     () => overfull(block, 1),
     () => overfull(block, TOO_MANY_TXS),
   ]);
   return culprit.propose(message, bad());
+}
+
+/** With a precommit of its own certificate among the late ones. */
+function repeatedPrecommit(block: Block): Block {
+  const { header, evidence, lastCommit, latePrecommits: real = [] } = block;
+  const { height = 0, round = 0, signers = [true], signatures = [] } = lastCommit ?? {};
+  const [signature = new Uint8Array(64)] = signatures;
+  const latePrecommits = [
+    ...real,
+    { height, round, validatorIndex: signers.indexOf(true), signature },
+  ];
+  const evidenceRoot = evidenceRootOf(evidence, latePrecommits);
+  return { ...block, latePrecommits, header: { ...header, evidenceRoot } };
 }
 
 /** With a certificate of the parent that lacks signers, or one whose signature is wrong. */

@@ -8,7 +8,7 @@ import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import type { Block } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { around } from "../../src/faults/around.ts";
-import type { Transport, TransportEvents } from "../../src/ports.ts";
+import type { Store, Transport, TransportEvents } from "../../src/ports.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
@@ -44,6 +44,8 @@ export interface CulpritWorld {
   readonly time: VirtualClock;
   readonly reader: FrameReader;
   readonly rng: Rng;
+  /** That of its node. */
+  readonly store: () => Pick<Store, "head" | "utxo">;
   /** What all plotters of the run share, and all colluders. */
   readonly plot: Behaviour;
   readonly collusion: Behaviour;

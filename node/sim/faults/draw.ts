@@ -26,6 +26,8 @@ export interface FaultOptions {
   /** These faults in every run, and no other. */
   readonly only?: readonly FaultName[] | undefined;
   readonly without?: readonly FaultName[] | undefined;
+  /** These faults in every run, unless `only` or `without` leaves them out. */
+  readonly always?: readonly FaultName[] | undefined;
   readonly change?: PlanChange | undefined;
 }
 
@@ -63,11 +65,14 @@ const AGAIN = 0.5;
 const BAD_PAYMENTS = 0.4;
 /** How often clients flood a run whose Byzantine validators abuse forwarding. */
 const ABUSED_FLOODS = 0.7;
+/** How often a chain has version 1 of the rules. The others have version 2, as new chains do. */
+const OLD_RULES = 0.25;
 const LAST_WALLET = WALLETS - 1;
 
 const NOTHING: FaultPlan = {
   delayMs: 1,
   healAtMs: 0,
+  rulesVersion: 2,
   clockErrorMs: 20,
   inRegions: false,
   spread: 0,
@@ -109,19 +114,24 @@ const NOTHING: FaultPlan = {
 /** Parts that every plan has: what follows from others, or does no harm by itself. */
 const ALWAYS: ReadonlySet<FaultName> = new Set<FaultName>(["forgets"]);
 
+export const drawRulesVersion = (seed: number): number =>
+  newRng(seed, "rulesVersion").chance(OLD_RULES) ? 1 : 2;
+
 /** The plan of a run; parts in `change` replace what was drawn. */
 export function drawFaults(options: FaultOptions): FaultPlan {
-  const { seed, nodes, only, without = [], faulty, kind } = options;
+  const { seed, nodes, only, without = [], always = [], faulty, kind } = options;
   const plan: { -readonly [K in keyof FaultPlan]: FaultPlan[K] } = { ...NOTHING };
   const pace = newRng(seed, "pace");
   const { delayMs, healMs } = pace.pick(PACES);
   plan.delayMs = delayMs;
   plan.healAtMs = LEAST_HEAL_MS + pace.int(healMs);
+  plan.rulesVersion = drawRulesVersion(seed);
   const isCalm = newRng(seed, "calm").chance(CALM);
   const chanceOf = (name: FaultName): number => {
     if (ALWAYS.has(name)) return 1;
     if (only !== undefined) return only.includes(name) ? 1 : 0;
     if (without.includes(name)) return 0;
+    if (always.includes(name)) return 1;
     if (name === "wipes" && plan.startHeight > 0) return WIPED_LATE;
     if (name === "lateStarts" && oldCopyIn(plan) !== undefined) return LATE_COPY;
     if (name === "floods" && abusesForwarding(plan)) return ABUSED_FLOODS;

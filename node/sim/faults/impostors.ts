@@ -70,7 +70,7 @@ function withOtherBody({ rng }: CulpritAdapter, message: ProposalMessage): Propo
   const { lastCommit } = block;
   const body = rng.pick<() => Partial<Block>>([
     () => ({ transactions: [...block.transactions, alienPayment()] }),
-    () => ({ transactions: block.transactions.slice(1) }),
+    () => ({ transactions: block.transactions.slice(1), latePrecommits: undefined }),
     () => ({ lastCommit: lastCommit && { ...lastCommit, round: lastCommit.round + 1 } }),
   ])();
   return { ...message, block: { ...block, ...body } };

@@ -96,11 +96,13 @@ export interface Culprit {
   readonly afterHeight?: number;
 }
 
-/** The parts of a plan that are not faults. A seed draws the first two; timed tables set all. */
+/** The parts of a plan that are not faults. A seed draws the first three; timed tables set all. */
 interface Conditions {
   /** One-way delay of a frame. */
   readonly delayMs: number;
   readonly healAtMs: number;
+  /** Of the genesis. */
+  readonly rulesVersion: number;
   /** How far wall clocks are off at most after healing. */
   readonly clockErrorMs: number;
   /** The validators are in the 13 regions, and links have their delays in place of `delayMs`. */

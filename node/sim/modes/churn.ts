@@ -17,6 +17,7 @@ const PARAMETERS = {
   emptyBlockIntervalMs: BLOCK_MS,
   setChangesPerEpoch: 1,
   maxEvidenceAgeBlocks: 100,
+  maxEvidenceAgeMs: 80 * BLOCK_MS,
   rewardSlotMs: 600_000,
 };
 

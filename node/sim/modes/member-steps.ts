@@ -69,7 +69,7 @@ export function joinSteps(chain: Chain, index: number, tier: Tier): Step[] {
       kind: "register",
       index,
       isDone: (member) => member !== undefined,
-      tx: () => requesting(chain, wallet, register, bond),
+      tx: () => requesting(chain, wallet, register, { locked: bond }),
     },
     {
       kind: "ready",

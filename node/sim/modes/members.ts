@@ -13,6 +13,7 @@ import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import type { RunReport } from "../command/run-report.ts";
+import { drawRulesVersion } from "../faults/draw.ts";
 import { type Chain, chainOf, paymentAfter, WALLETS } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
 import { drawLosses, type Losses, type Machine } from "../world/machine.ts";
@@ -72,7 +73,7 @@ class SeededRun extends MembersRun {
 
   constructor(options: SeedOptions) {
     const rng = newRng(options.seed, "members");
-    const parameters = { validatorBond: BOND };
+    const parameters = { validatorBond: BOND, rulesVersion: drawRulesVersion(options.seed) };
     const founders = isLarge(options.seed) ? MANY_FOUNDERS : FOUNDERS;
     const chain = chainOf(founders, { joiners: JOINERS, parameters });
     const silent = rng.int(founders);

@@ -74,15 +74,17 @@ const FORK_MS = 300;
 const DOWN_MS = [5, 100, 1_500, 1_500] as const;
 /** In one run of so many, evidence is soon too old. */
 const RUNS_PER_SHORT_AGE = 3;
-const SHORT_AGE = { maxEvidenceAgeBlocks: 3 };
+export const SHORT_AGE = { maxEvidenceAgeBlocks: 3, maxEvidenceAgeMs: 400 };
 
 export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "nodes"> {
   /** Default fast. */
   readonly mode?: DisksMode | "timed" | undefined;
   readonly nodes?: number | undefined;
   readonly heights?: number | undefined;
-  /** The rest is for runs that measure. By default the seed chooses chain and configuration. */
+  /** The rest is for runs that measure or change the rules. By default the seed chooses chain and configuration. */
   readonly chain?: Chain;
+  readonly history?: CheckedRunOptions["history"];
+  readonly second?: boolean;
   readonly config?: MachineOptions["config"];
   readonly processors?: Processors;
   readonly judges?: CheckedRunOptions["judges"];
@@ -97,8 +99,9 @@ export const simulate = (options: SimulationOptions): RunReport => new Simulatio
 /** The chain that the seed and its plan call for. */
 function chainFor({ seed, nodes = 4, faulty }: SimulationOptions, plan: FaultPlan): Chain {
   const age = faulty !== "f+1" && seed % RUNS_PER_SHORT_AGE === 0 ? SHORT_AGE : {};
-  if (!isBusy(plan)) return chainOf(nodes, { parameters: age });
-  return chainOf(nodes, { ...BUSY_CHAIN, parameters: { ...BUSY_CHAIN.parameters, ...age } });
+  const parameters = { ...age, rulesVersion: plan.rulesVersion };
+  if (!isBusy(plan)) return chainOf(nodes, { parameters });
+  return chainOf(nodes, { ...BUSY_CHAIN, parameters: { ...BUSY_CHAIN.parameters, ...parameters } });
 }
 
 export class Simulation extends CheckedRun {
@@ -138,8 +141,8 @@ export class Simulation extends CheckedRun {
       mayFork,
       judges,
       isUnordered: plan.isUnordered,
-      second: judges === "all" && !mayFork && isJudgedTwice(seed, plan),
-      history: historyOf(chain, plan.startHeight, EPOCH_MS),
+      second: options.second ?? (judges === "all" && !mayFork && isJudgedTwice(seed, plan)),
+      history: options.history ?? historyOf(chain, plan.startHeight, EPOCH_MS),
     });
     this.#options = options;
     this.#rng = newRng(seed);
@@ -232,7 +235,7 @@ export class Simulation extends CheckedRun {
       machines: this.machines,
       troubled: this.#troubled,
       wiped: (machine, isOld) => this.#wiped(machine, isOld),
-      submit: (machine, tx) => this.#submit(machine, tx, false),
+      submit: (machine, tx) => this.submit(machine, tx, false),
       heal: () => this.#heal(),
     });
   }
@@ -241,18 +244,21 @@ export class Simulation extends CheckedRun {
     const { chain, time, checks } = this;
     const machine = this.machines[flood.machine];
     if (machine === undefined || !checks.isHonest(machine)) return;
-    const submit = (tx: Transaction, isInWindow: boolean) => this.#submit(machine, tx, isInWindow);
+    const submit = (tx: Transaction, isInWindow: boolean) => this.submit(machine, tx, isInWindow);
     const { coverage } = checks;
     this.#clients.push(new FloodClient(flood, { chain, time, machine, coverage, submit }));
   }
 
-  #submit(machine: Machine, tx: Transaction, isInWindow: boolean): void {
+  /** Returns whether the node admits the payment. */
+  protected submit(machine: Machine, tx: Transaction, isInWindow: boolean): boolean {
     const { faulty, judges = "all" } = this.#options;
     const { payments } = this.checks;
     const isFollowed = judges === "all" && faulty !== "f+1";
     if (isFollowed) payments.submitted(tx);
-    if (machine.submit(tx) && isFollowed && this.checks.isHonest(machine))
+    const isAdmitted = machine.submit(tx);
+    if (isAdmitted && isFollowed && this.checks.isHonest(machine))
       payments.admitted(machine, tx, isInWindow);
+    return isAdmitted;
   }
 
   protected override start(machine: Machine): void {
@@ -268,7 +274,7 @@ export class Simulation extends CheckedRun {
     const drawn = this.#plan.culprits.find((culprit) => culprit.index === index);
     const kind = drawn?.kind;
     const hasAdapter = drawn !== undefined && kind !== "twins" && kind !== "amnesia";
-    const culprit = hasAdapter ? this.#newCulprit(drawn) : undefined;
+    const culprit = hasAdapter ? this.#newCulprit(drawn, place) : undefined;
     this.addMachine(index, {
       clock: new MachineClock(this.time, this.#plan.clocks[place] ?? { rate: 1, skewMs: 0 }),
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
@@ -294,7 +300,7 @@ export class Simulation extends CheckedRun {
     return links.open(place === index ? 0 : 1);
   }
 
-  #newCulprit({ kind, index, also = [] }: Culprit): CulpritAdapter {
+  #newCulprit({ kind, index, also = [] }: Culprit, place: number): CulpritAdapter {
     const behaviours = [...also, kind].map((name) => BEHAVIOURS[name]);
     return new CulpritAdapter(behaviours, {
       chain: this.chain,
@@ -302,6 +308,7 @@ export class Simulation extends CheckedRun {
       time: this.time,
       reader: this.reader,
       rng: this.#rng,
+      store: () => (this.machines[place] as Machine).store,
       plot: (culprit) => splitting(culprit, this.#plot),
       collusion: this.#collusion,
       dueMs: (other) => this.machines[other]?.clock.dueMs ?? 0,
@@ -314,7 +321,7 @@ export class Simulation extends CheckedRun {
     if (isOld && !isWitnessed(machine, this.honest)) return false;
     machine.loseDisk(isOld);
     this.checks.wiped(machine);
-    this.#raiseTarget(HEIGHTS_AFTER_WIPE);
+    this.raiseTarget(HEIGHTS_AFTER_WIPE);
     return true;
   }
 
@@ -329,10 +336,20 @@ export class Simulation extends CheckedRun {
       machine.disks.trouble = undefined;
       machine.clock.discipline(this.#rng.int(2 * clockErrorMs + 1) - clockErrorMs);
     }
-    this.#raiseTarget(HEIGHTS_AFTER_HEAL);
+    this.raiseTarget(HEIGHTS_AFTER_HEAL);
   }
 
-  #raiseTarget(heights: number): void {
+  protected get isHealed(): boolean {
+    return this.#isHealed;
+  }
+
+  /** Allows as much time from now on as after healing. */
+  protected extendDeadline(): void {
+    const boundMs = isSlow(this.#plan) ? SLOW_BOUND_MS : LIVENESS_BOUND_MS;
+    this.#deadlineMs = Math.max(this.#deadlineMs, this.time.monotonicMs() + boundMs);
+  }
+
+  protected raiseTarget(heights: number): void {
     const highest = Math.max(...this.honest.map(({ height }) => height));
     this.#target = Math.max(this.#target, highest + heights);
     this.#moved = true;
@@ -363,9 +380,7 @@ export class Simulation extends CheckedRun {
     if (!this.#moved) return false;
     this.#moved = false;
     const lowest = Math.min(...this.honest.map(({ height }) => height));
-    if (lowest > this.#lowest && isSlow(this.#plan)) {
-      this.#deadlineMs = Math.max(this.#deadlineMs, this.time.monotonicMs() + SLOW_BOUND_MS);
-    }
+    if (lowest > this.#lowest && isSlow(this.#plan)) this.extendDeadline();
     this.#lowest = lowest;
     return this.isDone() && this.#unfinishedPayments === 0;
   }

@@ -19,6 +19,8 @@ export interface PlantedBug {
   readonly faulty?: "f+1";
   /** Shows only if validators come and go. */
   readonly members?: true;
+  /** Shows only if the rules change. */
+  readonly rules?: true;
 }
 
 export const edit = (file: string, find: string, replace: string): Edit => ({
@@ -34,6 +36,9 @@ export const beyondF = (planted: PlantedBug): PlantedBug => ({ ...planted, fault
 
 /** A bug that shows only if the validator set changes. */
 export const ofMembers = (planted: PlantedBug): PlantedBug => ({ ...planted, members: true });
+
+/** A bug that shows only in runs across activations. */
+export const ofRules = (planted: PlantedBug): PlantedBug => ({ ...planted, rules: true });
 
 /** The source with the edit made. */
 export function editSource(source: string, { file, find, replace }: Edit): string {

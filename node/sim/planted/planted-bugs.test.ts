@@ -47,7 +47,12 @@ describe("the table of planted bugs", () => {
 });
 
 describe("a planted bug", () => {
-  const found = ["a commit needs q - 1", "the lock is not looked at", "blocks are not asked for"];
+  const found = [
+    "a commit needs q - 1",
+    "the lock is not looked at",
+    "blocks are not asked for",
+    "a change is activated a block late",
+  ];
 
   it.each(found)("is found, and not without it: %s", (name) => {
     const from = { seed: 1, runs: 0 };

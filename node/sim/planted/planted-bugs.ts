@@ -7,6 +7,7 @@ import { GATE_BUGS } from "./bugs/gate-bugs.ts";
 import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
 import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
+import { RULE_BUGS } from "./bugs/rule-bugs.ts";
 import { VOTING_BUGS } from "./bugs/voting-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -18,6 +19,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...PAYMENT_BUGS,
   ...LEDGER_BUGS,
   ...MEMBER_BUGS,
+  ...RULE_BUGS,
 ];
 
 export const bugNamed = (name: string): PlantedBug | undefined =>

@@ -40,7 +40,7 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   place: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members">,
+  bug: Pick<PlantedBug, "faulty" | "members" | "rules">,
 ): Generator<RunRequest, never> {
   const { seed } = place;
   for (let { runs } = place; ; runs++) {
@@ -53,6 +53,7 @@ export function* runsFrom(
       mode: rng.pick(members ? (["fast"] as const) : MODES),
       twins: false,
       members,
+      rules: bug.rules,
       faulty: bug.faulty ?? "f",
       only: undefined,
       without: [],

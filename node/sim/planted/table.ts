@@ -53,8 +53,8 @@ function rowOf({ name, runs, cpuSeconds, found }: Search): string {
   return `| ${name} | ${seconds(cpuSeconds)} | ${runs} | ${where} | ${what} |`;
 }
 
-const placeOf = ({ request: { seed, nodes, mode, members } }: Finding): string =>
-  members ? `${seed}, members` : `${seed}, ${nodes}, ${mode}`;
+const placeOf = ({ request: { seed, nodes, mode, members, rules } }: Finding): string =>
+  members ? `${seed}, members` : `${seed}, ${nodes}, ${mode}${rules === true ? ", rules" : ""}`;
 
 /** Without what would break the table. */
 const reportOf = ({ outcome, reason }: Finding): string =>

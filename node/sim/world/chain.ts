@@ -27,6 +27,20 @@ const FEE = 20_000n;
 export const REQUESTS = 3;
 /** An output of a payment that is cut into many. */
 const SMALL = 1_000n;
+/** What each such output adds to the usual fee. */
+const OUTPUT_FEE = 1_100n;
+
+/** Payments that some rules of a run allow, and others do not. */
+export const BORDERLINE_SPENDS = [
+  // Less than the share of version 1, and than the minFee of the genesis.
+  { outputs: 1, fee: 1_000n },
+  { outputs: 1, fee: 500n },
+  // Enough for that share, but not for a raised minFee, nor for 20 outputs under version 2.
+  { outputs: 1, fee: 11_000n },
+  { outputs: 20, fee: 11_000n },
+  // Only a raised dust limit forbids it.
+  { outputs: 3, fee: 200_000n },
+] as const;
 
 export interface Spend {
   readonly from: number;
@@ -107,7 +121,13 @@ export function chainOf(validators: number, options: ChainOptions = {}): Chain {
 
 /** A payment of wallet `from`'s genesis allocation to wallet `to`, split into `outputs` outputs. */
 export function payment({ genesisHash, state }: Chain, spend: Spend): Transaction {
-  const { from, to, outputs: count, fault, fee: usual = FEE } = spend;
+  const {
+    from,
+    to,
+    outputs: count,
+    fault,
+    fee: usual = FEE + OUTPUT_FEE * BigInt(count - 1),
+  } = spend;
   const utxo = state.utxos[from];
   invariant(utxo !== undefined, "a wallet has its allocation");
   const address = keyHashOf(walletKey(to).publicKey);
@@ -126,17 +146,24 @@ export function payment({ genesisHash, state }: Chain, spend: Spend): Transactio
   return { body, witnesses: [{ publicKey: key.publicKey, signature }] };
 }
 
-/** Spends the genesis allocation of a wallet to itself, with a request in the payload. */
+interface Funding {
+  /** What the request locks. */
+  readonly locked?: bigint;
+  /** In place of the wallet's genesis allocation. */
+  readonly coin?: { readonly outPoint: OutPoint; readonly value: bigint } | undefined;
+}
+
+/** Spends the coin of a wallet to itself, with a request in the payload. */
 export function requesting(
   { genesisHash, state }: Chain,
   wallet: number,
   payloadFor: (firstInput: OutPoint) => Uint8Array,
-  locked = 0n,
+  { locked = 0n, coin }: Funding = {},
 ): Transaction {
   const utxo = state.utxos[wallet];
   invariant(utxo !== undefined, "a wallet has its allocation");
-  const { outPoint, address } = utxo;
-  const outputs = [{ value: utxo.value - FEE - locked, address }];
+  const { outPoint, value } = coin ?? utxo;
+  const outputs = [{ value: value - FEE - locked, address: utxo.address }];
   const body = { version: 1, inputs: [outPoint], outputs, payload: payloadFor(outPoint) };
   const key = walletKey(wallet);
   const signature = key.sign(txSignBytes(genesisHash, txidOf(body)));
@@ -178,8 +205,12 @@ interface Joiner {
   readonly node: SigningKey;
 }
 
-const soundKey = (kind: number, index: number): SigningKey =>
+/** A key that is a valid point. */
+export const soundKey = (kind: number, index: number): SigningKey =>
   fakeKey(publicKeyOf(keyBytes(kind, index)));
+
+/** For a vote that closes the network. */
+export const ADMISSION_KEY: Uint8Array = soundKey(7, 0).publicKey;
 
 const newJoiner = (index: number): Joiner => ({
   vote: soundKey(4, index),
@@ -193,6 +224,7 @@ const joinersOf = (count: number): readonly Joiner[] =>
   );
 
 const PARAMETERS: Genesis["parameters"] = {
+  rulesVersion: 2,
   minBlockMs: 5,
   emptyBlockIntervalMs: 20,
   maxBlockBytes: 64 * 1024,

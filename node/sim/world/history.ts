@@ -1,29 +1,45 @@
 // The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are empty, one
-// second apart and decided in round 0 by all validators. The production ledger builds them, once per size and height.
+// second apart and decided in round 0 by all validators, unless one is to be silent. The production ledger builds them, once per size and height.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { buildBlock } from "@timecoin/protocol/ledger/build-block";
-import { type Certificate, type Height, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import {
+  type BlockHeader,
+  type Certificate,
+  type Height,
+  PRECOMMIT,
+} from "@timecoin/protocol/types/chain";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
 import { MemoryStore } from "../../test/memory/memory-store.ts";
 import { type Chain, keyOf } from "./chain.ts";
 import { fakeVerify } from "./keyring.ts";
 
-const INTERVAL_MS = 1_000;
-
 const histories = new Map<string, readonly BlockCommit[]>();
 
-/** The first `height` blocks of the chain, the last one INTERVAL_MS before `endMs`. */
-export function historyOf(chain: Chain, height: Height, endMs: number): readonly BlockCommit[] {
+/** A history in which validator 0 stops signing. */
+interface Silence {
+  readonly lastSigned: Height;
+  readonly intervalMs: number;
+}
+
+const USUAL: Silence = { lastSigned: Infinity, intervalMs: 1_000 };
+
+/** The first `height` blocks of the chain, the last one an interval before `endMs`. */
+export function historyOf(
+  chain: Chain,
+  height: Height,
+  endMs: number,
+  silence: Silence = USUAL,
+): readonly BlockCommit[] {
   if (height === 0) return [];
-  const key = `${toHex(chain.genesisHash)}/${height}/${endMs}`;
+  const key = `${toHex(chain.genesisHash)}/${height}/${endMs}/${silence.lastSigned}/${silence.intervalMs}`;
   const known = histories.get(key);
   if (known !== undefined) return known;
-  const made = newHistory(chain, height, endMs);
+  const made = newHistory(chain, height, endMs, silence);
   histories.set(key, made);
   return made;
 }
@@ -34,14 +50,21 @@ export function lastSigned(
   genesisHash: Uint8Array,
   index: number,
 ): LastSignature | undefined {
-  const certificate = history.at(-1)?.certified.certificate;
-  const signature = certificate?.signatures[index];
+  const certificate = history.findLast(({ certified }) => certified.certificate.signers[index])
+    ?.certified.certificate;
+  const signature =
+    certificate?.signatures[certificate.signers.slice(0, index).filter(Boolean).length];
   if (certificate === undefined || signature === undefined) return undefined;
   const signBytes = voteSignBytes(genesisHash, certificate);
   return { height: certificate.height, round: 0, step: 3, signBytes, signature };
 }
 
-function newHistory(chain: Chain, height: Height, endMs: number): readonly BlockCommit[] {
+function newHistory(
+  chain: Chain,
+  height: Height,
+  endMs: number,
+  silence: Silence,
+): readonly BlockCommit[] {
   const { genesis, genesisHash, state } = chain;
   const rules = { params: ledgerParamsOf(genesis, genesisHash), verify: fakeVerify };
   const store = new MemoryStore((run) => run());
@@ -56,13 +79,13 @@ function newHistory(chain: Chain, height: Height, endMs: number): readonly Block
         lastCommit: commits.at(-1)?.certified.certificate,
         round: 0,
         proposer: keyOf(chain, made % chain.founders).publicKey,
-        timestampMs: endMs - (height - made + 1) * INTERVAL_MS,
+        timestampMs: endMs - (height - made + 1) * silence.intervalMs,
         candidates: [],
         evidence: [],
       },
       rules,
     );
-    const certificate = certificateOf(chain, made, blockHashOf(block.header));
+    const certificate = certificateOf(chain, block.header, made > silence.lastSigned);
     const commit = { ...applied, certified: { block, certificate } };
     store.commit([commit], () => undefined);
     commits.push(commit);
@@ -70,14 +93,14 @@ function newHistory(chain: Chain, height: Height, endMs: number): readonly Block
   return commits;
 }
 
-/** Of all validators, in round 0. */
-function certificateOf(chain: Chain, height: Height, blockHash: Uint8Array): Certificate {
-  const vote = { type: PRECOMMIT, height, round: 0, blockHash } as const;
+/** Of round 0. */
+function certificateOf(chain: Chain, header: BlockHeader, lacksFirst: boolean): Certificate {
+  const { height } = header;
+  const vote = { type: PRECOMMIT, height, round: 0, blockHash: blockHashOf(header) } as const;
   const bytes = voteSignBytes(chain.genesisHash, vote);
-  const founders = chain.set.slice(0, chain.founders);
-  return {
-    ...vote,
-    signers: founders.map(() => true),
-    signatures: founders.map((_, index) => keyOf(chain, index).sign(bytes)),
-  };
+  const signers = chain.set.slice(0, chain.founders).map((_, index) => index > 0 || !lacksFirst);
+  const signatures = signers.flatMap((signs, index) =>
+    signs ? [keyOf(chain, index).sign(bytes)] : [],
+  );
+  return { ...vote, signers, signatures };
 }

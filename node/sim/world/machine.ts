@@ -122,12 +122,17 @@ export class Machine {
   trace: PointKind[] | undefined;
   /** It has a next key beside its own. */
   hasNextKey = false;
+  /** What the next process gets in place of the options of these names. */
+  config: MachineOptions["config"];
+  version: number | undefined;
   #key: SigningKey;
   #running: Running | undefined;
   #starts = 0n;
 
   constructor(options: MachineOptions) {
     this.options = options;
+    this.config = options.config;
+    this.version = options.version;
     const { chain, index, time } = options;
     this.clock = options.clock ?? new MachineClock(time, { rate: 1, skewMs: 0 });
     this.#key = keyOf(chain, index);
@@ -214,7 +219,8 @@ export class Machine {
   }
 
   #start(gate: ProcessGate): void {
-    const { chain, config, events, corrupt, reader } = this.options;
+    const { chain, events, corrupt, reader } = this.options;
+    const { config, version } = this;
     const { genesis, genesisHash } = chain;
     const power: Power = { on: true };
     const processClock = this.clock.forProcess(power);
@@ -223,7 +229,7 @@ export class Machine {
     const { wal, signer, nextSigner } = this.disks.open(gate, (log, publicKey) =>
       seenSigning({ publicKey, genesisHash, store, wal: log, lastBlocks }),
     );
-    const links = this.options.openLinks?.() ?? newTransport(this.options);
+    const links = this.options.openLinks?.() ?? newTransport({ ...this.options, version });
     const ports: NodePorts = {
       clock: processClock,
       store: gatedStore(store, gate, { disks: this.disks, clock: processClock }),

@@ -136,10 +136,26 @@ export const LEDGER_BUGS: readonly PlantedBug[] = [
     ),
   ),
   bug(
+    "evidence grows too old by blocks alone",
+    edit(
+      "packages/protocol/src/ledger/horizons.ts",
+      "return Math.min(byBlocks, rules.evidenceHorizon.height);",
+      "return byBlocks;",
+    ),
+  ),
+  bug(
+    "the signature of a late precommit is not verified",
+    edit(
+      "packages/protocol/src/ledger/late-precommits.ts",
+      "  return rules.verify(",
+      "  return true || rules.verify(",
+    ),
+  ),
+  bug(
     "evidence convicts at any age",
     edit(
       "packages/protocol/src/ledger/evidence.ts",
-      "if (height - evidence.height > params.maxEvidenceAgeBlocks) {",
+      "if (evidence.height < oldestEvidenceHeight(state, height, params)) {",
       "if (height < 0) {",
     ),
     edit("mempool/evidence-pool.ts", " || evidence.height < oldest", ""),

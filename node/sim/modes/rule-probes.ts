@@ -1,0 +1,64 @@
+// Transactions for the last blocks before an activation (rules.ts): those that the rules on only one side of it allow.
+// Each spends a wallet of its own, so only the rules decide whether a node admits it.
+
+import { registerPayload } from "@timecoin/protocol/crypto/member-request";
+import type { Law } from "@timecoin/protocol/test/naive/naive-law";
+import { priceFault } from "@timecoin/protocol/test/naive/naive-ledger";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { BORDERLINE_SPENDS, type Chain, payment, requesting, soundKey } from "../world/chain.ts";
+import { type Wallets, walletsIn } from "../world/flood-payments.ts";
+import type { Rng } from "../world/rng.ts";
+
+/** Five such payments are more than 64 KiB. */
+const HEAVY = { outputs: 512, fee: 600_000n };
+const HEAVY_PAYMENTS = 5;
+
+export interface Probe {
+  readonly tx: Transaction;
+  readonly isAllowed: (law: Law) => boolean;
+}
+
+export class RuleProbes {
+  readonly #chain: Chain;
+  readonly #wallets: number[];
+
+  constructor(chain: Chain, wallets: Wallets) {
+    this.#chain = chain;
+    this.#wallets = walletsIn(wallets);
+  }
+
+  /** Undefined if both laws allow the same, or no wallet is left. */
+  between(laws: readonly [Law, Law], rng: Rng): Probe | undefined {
+    const [from] = this.#wallets;
+    if (from === undefined) return undefined;
+    const payments = BORDERLINE_SPENDS.map((spend): Probe => {
+      const tx = payment(this.#chain, { ...spend, from, to: from });
+      return { tx, isAllowed: (law) => priceFault(tx, spend.fee, law) === undefined };
+    });
+    const closes = laws[0].admissionKey === undefined && laws[1].admissionKey !== undefined;
+    const probes = [...payments, ...(closes ? [this.#registration(from)] : [])].filter(
+      ({ isAllowed }) => isAllowed(laws[0]) !== isAllowed(laws[1]),
+    );
+    if (probes.length === 0) return undefined;
+    this.#wallets.shift();
+    return rng.pick(probes);
+  }
+
+  /** Payments that together overfill a block of 64 KiB. */
+  heavy(): readonly Transaction[] {
+    return this.#wallets
+      .splice(0, HEAVY_PAYMENTS)
+      .map((from) => payment(this.#chain, { ...HEAVY, from, to: from }));
+  }
+
+  /** Of a validator that has no admission, and never becomes ready. */
+  #registration(wallet: number): Probe {
+    const { genesisHash, genesis } = this.#chain;
+    const owner = new Uint8Array(20);
+    const payload = (firstInput: OutPoint) =>
+      registerPayload(soundKey(8, wallet), soundKey(9, wallet), { genesisHash, firstInput, owner });
+    const locked = genesis.parameters.validatorBond;
+    const tx = requesting(this.#chain, wallet, payload, { locked });
+    return { tx, isAllowed: ({ admissionKey }) => admissionKey === undefined };
+  }
+}

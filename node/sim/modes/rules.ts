@@ -1,0 +1,311 @@
+// A run by seed in which the validators change the rules (rules-scene.ts), always with Byzantine validators, crashes
+// and the second ledger. Beside the usual checks:
+// - No approval is decided while a validator has an old peer protocol, although culprits propose approvals.
+// - Around an activation, a node admits exactly what the rules of its next block allow.
+// - Before a version that they lack, nodes end with RULES_UNSUPPORTED, also when started again, and sign nothing more.
+// A run is stuck if the vote takes more than MOST_BLOCKS after healing.
+
+import type { Law } from "@timecoin/protocol/test/naive/naive-law";
+import { wishesIn } from "@timecoin/protocol/test/naive/naive-validators";
+import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { SignRequest } from "../../src/ports.ts";
+import type { RunReport } from "../command/run-report.ts";
+import { drawFaults, type FaultOptions } from "../faults/draw.ts";
+import { type Culprit, type FaultName, type FaultPlan, isBusy } from "../faults/plan.ts";
+import { startArchivePeer } from "../world/archive-peer.ts";
+import { chainOf, WALLETS } from "../world/chain.ts";
+import { BUSY_CHAIN } from "../world/flood-payments.ts";
+import { historyOf } from "../world/history.ts";
+import type { Machine } from "../world/machine.ts";
+import { EPOCH_MS } from "../world/machine-clock.ts";
+import { newRng, type Rng } from "../world/rng.ts";
+import { type End, OK } from "./checked-run.ts";
+import { RuleProbes } from "./rule-probes.ts";
+import { RIVAL_MIN_FEE, RuleVoters } from "./rule-voters.ts";
+import { drawScene, type Scene } from "./rules-scene.ts";
+import { SHORT_AGE, Simulation, type SimulationOptions } from "./simulation.ts";
+
+/** The newest version that nodes must execute. Stated here, because the product's may be the bug. */
+const KNOWN_VERSION = 2;
+const PROBE_WALLETS = 12;
+const MOST_BLOCKS = 200;
+/** Blocks under the last rules. */
+const LAST_BLOCKS = 3;
+/** Blocks of the vote after which the old validator is upgraded. */
+const OLD_BLOCKS = 4;
+/** Blocks of the vote after which a missing link makes the owners set consensus.assumeRuleSupport. */
+const PATIENT_BLOCKS = 8;
+/** Nodes that exit cannot serve their last block. An upgraded peer does, this long after the block was decided. */
+const UPGRADED_PEER_MS = 2_000;
+/** A node must refuse to go on this often: with its last block, and when it is started again. */
+const REFUSALS = 2;
+/** How often a node dies around an activation, for each of its last two blocks before. */
+const DIES = 0.15;
+const DIES_WITHIN_POINTS = 25;
+/** How often the culprits also propose bad blocks. */
+const BAD_PROPOSALS = 0.5;
+/** A run with a silent validator begins shortly before the second epoch. The limit is 50 blocks and 10 s. */
+const SILENCE = { height: 56, parameters: { maxSilentBlocks: 50, emptyBlockIntervalMs: 200 } };
+
+export interface RulesOptions extends SimulationOptions {
+  /** Parts of the scene that replace the drawn ones. */
+  readonly scene?: Partial<Scene> | undefined;
+}
+
+/** Runs a seed until its last change is active. */
+export function simulateRules(options: RulesOptions): RunReport {
+  const scene = { ...drawScene(options.seed), ...options.scene };
+  return new RulesRun(settingOf(options, scene), scene).run();
+}
+
+/** The fault plan that such a run has. */
+export const planOfRules = (options: RulesOptions): FaultPlan =>
+  drawFaults(faultsOf(options, drawScene(options.seed)));
+
+function faultsOf(options: RulesOptions, { from, silence }: Scene): RulesOptions & FaultOptions {
+  const { seed, nodes = 4, without = [] } = options;
+  // The silent validator is the faulty one.
+  const clashing: FaultName[] = silence === undefined ? [] : ["wipes", "deadLinks"];
+  const always: FaultName[] = ["culprits", "deaths"];
+  const faults = {
+    ...options,
+    nodes,
+    always,
+    without: [...without, ...clashing, "oldNodes" as const],
+  };
+  const culprits = culpritsOf(drawFaults(faults), silence !== undefined, newRng(seed, "rivals"));
+  const change = {
+    culprits,
+    rulesVersion: from,
+    ...(silence && { startHeight: SILENCE.height }),
+    ...options.change,
+  };
+  return { ...faults, change };
+}
+
+/** The faults, chain and history of a scene. */
+function settingOf(options: RulesOptions, scene: Scene): SimulationOptions {
+  const faults = faultsOf(options, scene);
+  const { seed, nodes } = faults;
+  const { silence } = scene;
+  const plan = drawFaults(faults);
+  const usual = isBusy(plan) ? BUSY_CHAIN : { wallets: WALLETS, parameters: {} };
+  const chain = chainOf(nodes, {
+    wallets: usual.wallets + nodes + PROBE_WALLETS,
+    parameters: {
+      ...usual.parameters,
+      ...(seed % 3 === 0 && silence === undefined && SHORT_AGE),
+      ...(silence && { ...SILENCE.parameters, minValidators: nodes - 1 }),
+      rulesVersion: plan.rulesVersion,
+      maxBlockBytes: 128 * 1024,
+    },
+  });
+  const history = historyOf(chain, plan.startHeight, EPOCH_MS, silence);
+  return { ...faults, chain, history, second: true };
+}
+
+function culpritsOf({ culprits }: FaultPlan, hasSilent: boolean, rng: Rng): readonly Culprit[] {
+  const bolder = culprits.map((culprit): Culprit => {
+    const { kind, also = [] } = culprit;
+    const isBolder = kind !== "silent" && rng.chance(BAD_PROPOSALS);
+    return isBolder ? { ...culprit, also: [...also, "badProposer"] } : culprit;
+  });
+  if (!hasSilent || culprits.length === 0) return bolder;
+  const others = bolder.filter(({ index }) => index !== 0).slice(0, culprits.length - 1);
+  return [{ index: 0, kind: "silent" }, ...others];
+}
+
+class RulesRun extends Simulation {
+  readonly #scene: Scene;
+  readonly #rng: Rng;
+  readonly #voters: RuleVoters;
+  readonly #probes: RuleProbes;
+  /** The last block before the first vote. */
+  readonly #quietHeight: Height;
+  /** How often each machine has ended before an unknown version. */
+  readonly #refusals = new Map<Machine, number>();
+  #old: Machine | undefined;
+  #isAssumed = false;
+  #isHeavy: boolean;
+  #height: Height = 0;
+  #healedBlocks = 0;
+
+  constructor(options: SimulationOptions, scene: Scene) {
+    super(options);
+    const { chain, machines, honest } = this;
+    this.#scene = scene;
+    this.#rng = newRng(options.seed, "rules run");
+    this.#isHeavy = scene.isHeavy;
+    this.#quietHeight = (options.history?.length ?? 0) + scene.quietBlocks;
+    const first = chain.state.utxos.length - PROBE_WALLETS;
+    const byzantine = machines.filter((machine) => !honest.includes(machine));
+    const culprits = new Set(byzantine.map((machine) => machine.options.index));
+    this.#voters = new RuleVoters({ chain, culprits, firstWallet: first - chain.founders });
+    this.#probes = new RuleProbes(chain, { first, count: PROBE_WALLETS });
+    byzantine.forEach(assumeSupport);
+    if (scene.isAssumed) this.#assume();
+    if (scene.oldProtocol === 0) return;
+    this.#old = this.#rng.pick(honest);
+    this.#old.version = scene.oldProtocol;
+  }
+
+  override committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
+    super.committed(machine, certified, head);
+    if (!this.checks.isHonest(machine)) return;
+    // Outside the commit callback, as a user's action would be.
+    this.time.startTimer(0, () => this.#probe(machine, head.height));
+    this.#catchUp(machine);
+  }
+
+  /** Reads the blocks that are new to the run. A process may have died between writing one and reporting it. */
+  #catchUp(machine: Machine): void {
+    const { laws } = this.checks.decisions;
+    for (; this.#height < laws.votes.height; this.#height++) {
+      const block = machine.store.block(this.#height + 1)?.block;
+      if (block === undefined) return;
+      this.#voters.decided(block);
+      if (this.#old !== undefined && wishesIn(block).some(({ kind }) => kind === "approve"))
+        this.checks.report(`support: block ${block.header.height} has an approval too early`);
+      if (this.#height + 1 === laws.votes.height) this.#goOn(machine);
+    }
+  }
+
+  protected override start(machine: Machine): void {
+    super.start(machine);
+    if (this.checks.isHonest(machine)) this.#catchUp(machine);
+  }
+
+  /** The chain has a new height, and this machine has its block. */
+  #goOn({ options, store }: Machine): void {
+    const { laws } = this.checks.decisions;
+    const next = laws.at(Infinity);
+    this.extendDeadline();
+    if (this.isHealed) this.#healedBlocks++;
+    if (next.minFee === RIVAL_MIN_FEE) this.checks.report("vote: the culprits' change is active");
+    if (next.isNew) this.checks.coverage.count("activations");
+    if (next.rulesVersion <= KNOWN_VERSION) return void this.time.startTimer(1, () => this.#vote());
+    this.time.startTimer(UPGRADED_PEER_MS, () => {
+      const behind = this.honest.filter(({ height }) => height < this.#height);
+      this.checks.coverage.count("strandedNodes", behind.length);
+      startArchivePeer(options, store);
+    });
+  }
+
+  #vote(): void {
+    const { votes, activations } = this.checks.decisions.laws;
+    const { ballots, eagerness } = this.#scene;
+    const ballot = ballots[activations.length];
+    if (ballot === undefined || votes.height < this.#quietHeight) return;
+    if (!votes.hasState) this.#prepare(votes.height - this.#quietHeight);
+    const culprits = this.machines.filter((machine) => !this.honest.includes(machine));
+    const sent = this.#voters.missing(ballot, votes).filter(() => this.#rng.chance(eagerness));
+    for (const tx of sent)
+      for (const machine of [this.#rng.pick(this.honest), ...culprits]) machine.submit(tx);
+  }
+
+  /** Removes what keeps the first approval out, as the owners would after so many blocks. */
+  #prepare(blocks: number): void {
+    const old = this.#old;
+    if (old !== undefined) {
+      if (blocks < OLD_BLOCKS) return;
+      this.checks.coverage.once("votesKeptOut");
+      this.#old = undefined;
+      old.version = undefined;
+      old.crash();
+      return;
+    }
+    if (this.#isAssumed || blocks < PATIENT_BLOCKS) return;
+    const lacksLink = ({ id, peers, isUp }: Machine): boolean =>
+      isUp &&
+      this.chain.nodeIds.some((other) => other !== id && !peers.some((to) => to.id === other));
+    if (this.honest.some(lacksLink)) this.#assume();
+  }
+
+  #assume(): void {
+    this.#isAssumed = true;
+    this.checks.coverage.once("assumedSupport");
+    this.honest.forEach(assumeSupport);
+  }
+
+  /** The laws on the two sides of an activation at one of the two heights after `height`. */
+  #lawsAround(height: Height): readonly [Law, Law] | undefined {
+    const { laws } = this.checks.decisions;
+    const { votes, activations } = laws;
+    const done = activations.find((at) => at === height + 1 || at === height + 2);
+    if (done !== undefined) return [laws.at(done - 1), laws.at(done)];
+    const isComing = votes.scheduled?.height === height + 2;
+    return isComing ? [laws.at(height + 1), votes.coming()] : undefined;
+  }
+
+  /** `machine` has committed the block of `height`. */
+  #probe(machine: Machine, height: Height): void {
+    const laws = machine.isUp && machine.height === height ? this.#lawsAround(height) : undefined;
+    if (laws === undefined) return;
+    if (this.#rng.chance(DIES))
+      machine.gate.dieAt(machine.gate.passed + this.#rng.int(DIES_WITHIN_POINTS));
+    if (laws[1].rulesVersion > KNOWN_VERSION) return;
+    this.raiseTarget(LAST_BLOCKS + 1);
+    if (this.#isHeavy && laws[1].maxBlockBytes < laws[0].maxBlockBytes) {
+      this.#isHeavy = false;
+      for (const tx of this.#probes.heavy()) for (const one of this.machines) one.submit(tx);
+    }
+    const probe = this.#probes.between(laws, this.#rng);
+    if (probe === undefined || !machine.isUp) return;
+    const isAllowed = probe.isAllowed(this.checks.decisions.laws.at(height + 1));
+    // The check of pending payments knows no requests.
+    const isPayment = probe.tx.body.payload.length === 0;
+    const isAdmitted = isPayment ? this.submit(machine, probe.tx, false) : machine.submit(probe.tx);
+    if (isAdmitted === isAllowed || !machine.isUp) return;
+    const what = isAdmitted ? "admits what its rules forbid" : "refuses what its rules allow";
+    this.checks.report(`mempool: validator ${machine.options.index} ${what} after ${height}`);
+  }
+
+  #isUnknown(height: Height): boolean {
+    return this.checks.decisions.laws.at(height).rulesVersion > KNOWN_VERSION;
+  }
+
+  override signed(machine: Machine, request: SignRequest): void {
+    super.signed(machine, request);
+    if (!this.checks.isHonest(machine) || !this.#isUnknown(request.height)) return;
+    const { index } = machine.options;
+    this.checks.report(`unsupported: validator ${index} signs at ${request.height}`);
+  }
+
+  override stopped(machine: Machine, error: unknown): void {
+    const isRefusal =
+      error instanceof CodedError &&
+      error.code === "RULES_UNSUPPORTED" &&
+      this.#isUnknown(machine.height + 1);
+    if (isRefusal) this.#refusals.set(machine, (this.#refusals.get(machine) ?? 0) + 1);
+    super.stopped(machine, isRefusal ? undefined : error);
+  }
+
+  protected override end(isDrained: boolean): End | undefined {
+    const hasEnded = (machine: Machine) => (this.#refusals.get(machine) ?? 0) >= REFUSALS;
+    if (this.honest.every(hasEnded)) {
+      this.checks.coverage.once("unsupportedStops");
+      return OK;
+    }
+    if (this.#healedBlocks <= MOST_BLOCKS || !this.#isVoting) return super.end(isDrained);
+    return { outcome: "stuck", reason: `the vote has not ended at ${this.heightsText}` };
+  }
+
+  get #isVoting(): boolean {
+    return this.checks.decisions.laws.activations.length < this.#scene.ballots.length;
+  }
+
+  protected override isDone(): boolean {
+    const last = this.checks.decisions.laws.activations.at(-1) ?? Infinity;
+    const hasLastBlocks = this.honest.every(({ height }) => height >= last - 1 + LAST_BLOCKS);
+    return !this.#isVoting && hasLastBlocks && super.isDone();
+  }
+}
+
+/** It takes a restart. */
+function assumeSupport(machine: Machine): void {
+  const { config } = machine;
+  machine.config = { ...config, consensus: { ...config.consensus, assumeRuleSupport: true } };
+  machine.crash();
+}
