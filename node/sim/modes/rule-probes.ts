@@ -1,4 +1,4 @@
-// Transactions for the last blocks before an activation (rules.ts): those that the rules on only one side of it allow.
+// Transactions for the blocks around an activation (rules.ts): those that the rules on only one side of it allow.
 // Each spends a wallet of its own, so only the rules decide whether a node admits it.
 
 import { registerPayload } from "@timecoin/protocol/crypto/member-request";

@@ -29,7 +29,7 @@ import { SHORT_AGE, Simulation, type SimulationOptions } from "./simulation.ts";
 
 /** The newest version that nodes must execute. Stated here, because the product's may be the bug. */
 const KNOWN_VERSION = 2;
-const PROBE_WALLETS = 12;
+const PROBE_WALLETS = 20;
 const MOST_BLOCKS = 200;
 /** Blocks under the last rules. */
 const LAST_BLOCKS = 3;
@@ -41,8 +41,8 @@ const PATIENT_BLOCKS = 8;
 const UPGRADED_PEER_MS = 2_000;
 /** A node must refuse to go on this often: with its last block, and when it is started again. */
 const REFUSALS = 2;
-/** How often a node dies around an activation, for each of its last two blocks before. */
-const DIES = 0.15;
+/** How often a node dies around an activation, for each of four blocks. */
+const DIES = 0.08;
 const DIES_WITHIN_POINTS = 25;
 /** How often the culprits also propose bad blocks. */
 const BAD_PROPOSALS = 0.5;
@@ -229,11 +229,11 @@ class RulesRun extends Simulation {
     this.honest.forEach(assumeSupport);
   }
 
-  /** The laws on the two sides of an activation at one of the two heights after `height`. */
+  /** The laws on the two sides of an activation, if `height` is one of the two blocks before it or the two after. */
   #lawsAround(height: Height): readonly [Law, Law] | undefined {
     const { laws } = this.checks.decisions;
     const { votes, activations } = laws;
-    const done = activations.find((at) => at === height + 1 || at === height + 2);
+    const done = activations.findLast((at) => Math.abs(at - 0.5 - height) < 2);
     if (done !== undefined) return [laws.at(done - 1), laws.at(done)];
     const isComing = votes.scheduled?.height === height + 2;
     return isComing ? [laws.at(height + 1), votes.coming()] : undefined;
@@ -246,7 +246,7 @@ class RulesRun extends Simulation {
     if (this.#rng.chance(DIES))
       machine.gate.dieAt(machine.gate.passed + this.#rng.int(DIES_WITHIN_POINTS));
     if (laws[1].rulesVersion > KNOWN_VERSION) return;
-    this.raiseTarget(LAST_BLOCKS + 1);
+    this.raiseTarget(1);
     if (this.#isHeavy && laws[1].maxBlockBytes < laws[0].maxBlockBytes) {
       this.#isHeavy = false;
       for (const tx of this.#probes.heavy()) for (const one of this.machines) one.submit(tx);
