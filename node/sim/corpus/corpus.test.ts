@@ -3,6 +3,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { PlanChange } from "../faults/plan.ts";
+import { simulateRules } from "../modes/rules.ts";
+import type { Scene } from "../modes/rules-scene.ts";
 import { simulate } from "../modes/simulation.ts";
 
 interface Entry {
@@ -10,6 +12,8 @@ interface Entry {
   readonly why: string;
   readonly nodes: number;
   readonly plan: PlanChange;
+  /** Of a run across activations. */
+  readonly scene?: Scene;
 }
 
 const corpus = JSON.parse(
@@ -21,8 +25,12 @@ describe.each([
   ["whole", 2],
   ["timed", 2],
 ] as const)("%s runs of rules version %i that found something", (mode, rulesVersion) => {
-  it.each(corpus)("$why", ({ nodes, plan }) => {
-    const report = simulate({ seed: 1, mode, nodes, only: [], change: { rulesVersion, ...plan } });
+  it.each(corpus)("$why", ({ nodes, plan, scene }) => {
+    const run = { seed: 1, mode, nodes, only: [] };
+    const report =
+      scene === undefined
+        ? simulate({ ...run, change: { rulesVersion, ...plan } })
+        : simulateRules({ ...run, change: plan, scene });
     expect([report.outcome, report.reason]).toEqual(["ok", ""]);
   });
 });

@@ -40,7 +40,7 @@ export interface Scene {
   /** Whether more is pending at an activation than a small block holds. */
   readonly isHeavy: boolean;
   /** Validator 0 signs nothing after this block of the history, whose blocks are so far apart. */
-  readonly silence: { readonly lastSigned: number; readonly intervalMs: number } | undefined;
+  readonly silence?: { readonly lastSigned: number; readonly intervalMs: number } | undefined;
 }
 
 const FROM_VERSION_1 = 0.75;

@@ -13,7 +13,6 @@ const UPGRADE: Scene = {
   isAssumed: false,
   oldProtocol: 0,
   isHeavy: false,
-  silence: undefined,
 };
 
 /** The coverage of a scene without faults, apart from one culprit that proposes bad blocks. */

@@ -50,13 +50,13 @@ const BAD_PROPOSALS = 0.5;
 const SILENCE = { height: 56, parameters: { maxSilentBlocks: 50, emptyBlockIntervalMs: 200 } };
 
 export interface RulesOptions extends SimulationOptions {
-  /** Parts of the scene that replace the drawn ones. */
-  readonly scene?: Partial<Scene> | undefined;
+  /** In place of the drawn one. */
+  readonly scene?: Scene | undefined;
 }
 
 /** Runs a seed until its last change is active. */
 export function simulateRules(options: RulesOptions): RunReport {
-  const scene = { ...drawScene(options.seed), ...options.scene };
+  const scene = options.scene ?? drawScene(options.seed);
   return new RulesRun(settingOf(options, scene), scene).run();
 }
 

@@ -105,6 +105,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
     support: { refuse: () => undefined, areRulesSettled: true },
+    chain: { head: { height: 0 } },
     core: { proposeMs: options.proposeMs ?? 300 },
     clock,
     transport: { queuedBytes: () => 0 },
@@ -133,6 +134,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
     );
   return {
     clock,
+    peers,
     all,
     sent,
     held,
@@ -427,6 +429,19 @@ describe("TxRelay", () => {
     relay.announced(first(all), [witnessIdOf(txOf(0))]);
     receive(first(all), [txOf(0)]);
     expect(penalized).toEqual(["p0"]);
+  });
+
+  it.each([
+    ["an untrusted peer at its height", false, 0, ["p0"]],
+    ["no peer that is ahead", false, 1, []],
+    ["no validator", true, 0, []],
+  ])("blames %s for a fee that other rules may allow", (_case, areValidators, height, blamed) => {
+    const refuse = () => "TX_FEE_TOO_LOW" as const;
+    const { relay, receive, all, peers, penalized } = world(2, { refuse, areValidators });
+    Object.assign(peers.get("p0") ?? {}, { height });
+    relay.announced(first(all), [witnessIdOf(txOf(0))]);
+    receive(first(all), [txOf(0)]);
+    expect(penalized).toEqual(blamed);
   });
 
   it("closes no link for what only the chain's state refuses", () => {

@@ -12,6 +12,7 @@ import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { type IdentifiedTx, identify } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { MAX_SYNC_ANSWER_BYTES, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../mempool/early-transactions.ts";
@@ -62,6 +63,7 @@ const FAULTS_BY_RULES: ReadonlySet<string> = new Set(["TX_PAYLOAD", "TX_DUST", "
 
 export interface TxRelayOptions {
   readonly support: Pick<RuleSupport, "refuse" | "areRulesSettled">;
+  readonly chain: { readonly head: Pick<ChainHead, "height"> };
   readonly clock: Clock;
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly outbound: Pick<Outbound, "to">;
@@ -275,7 +277,7 @@ export class TxRelay implements Feature<TxType> {
     const taken = this.#take(identified, { by: "forwarding", peerId: peer.id });
     if (taken.ok) return true;
     flow.refusedForwarded(peer.id);
-    if (this.#isFault(taken.code)) {
+    if (this.#isFault(peer, taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
     }
@@ -307,7 +309,7 @@ export class TxRelay implements Feature<TxType> {
     }
     const taken = this.#take(identified, { by: "gossip", peerId: peer.id });
     if (taken.ok || taken.code === "TX_KNOWN") this.#undelivered.set(peer.id, -FORGIVEN_IDS);
-    else if (this.#isFault(taken.code)) {
+    else if (this.#isFault(peer, taken.code)) {
       this.#relayedInvalid(peer, taken.code);
       return false;
     } else if (taken.code === "TX_INPUT_MISSING") {
@@ -322,10 +324,15 @@ export class TxRelay implements Feature<TxType> {
     return true;
   }
 
-  /** A node that is behind, or near a change of the rules, cannot know which rules an honest peer has applied. */
-  #isFault(code: string): boolean {
+  /**
+   * A node that is behind, or near a change of the rules, cannot know which rules an honest peer has applied. Two
+   * blocks are enough for a whole vote, and a validator need not report each of its heights.
+   */
+  #isFault({ id }: Peer, code: string): boolean {
     if (!FAULTS_BY_RULES.has(code)) return FAULTS.has(code);
-    return this.#options.isHeadRecent() && this.#options.support.areRulesSettled;
+    const { chain, peers, support, isHeadRecent } = this.#options;
+    const mayBeAhead = this.#isValidator(id) || (peers.get(id)?.height ?? 0) > chain.head.height;
+    return !mayBeAhead && isHeadRecent() && support.areRulesSettled;
   }
 
   #relayedInvalid(peer: Peer, code: string): void {
@@ -359,7 +366,7 @@ export class TxRelay implements Feature<TxType> {
       if (taken.ok) continue;
       if (taken.code === "TX_INPUT_MISSING")
         this.#early.keep({ ...early, tx, peerId }, this.#options.clock.monotonicMs());
-      else if (this.#isFault(taken.code) && peer !== undefined)
+      else if (peer !== undefined && this.#isFault(peer, taken.code))
         this.#relayedInvalid(peer, taken.code);
     }
   }
