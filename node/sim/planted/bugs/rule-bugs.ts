@@ -5,7 +5,7 @@ import { bug, edit, ofRules, type PlantedBug } from "../planted-bug.ts";
 
 const CHANGES = "packages/protocol/src/ledger/rule-changes.ts";
 const POOL = "driver/transactions/waiting-transactions.ts";
-const SUPPORT = "driver/safety/rule-support.ts";
+const SUPPORT = "driver/peers/rule-support.ts";
 
 const NEXT_HEIGHT = "const nextHeight = block.head.height + 2;";
 const POOL_FOLLOWS = "this.params = paramsAfter(validatorState, params);";
@@ -70,7 +70,11 @@ export const RULE_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "a peer is banned for a payment of the other side of an activation",
-    edit("driver/transactions/tx-relay.ts", " && this.#options.support.areRulesSettled", ""),
+    edit(
+      "driver/transactions/tx-relay.ts",
+      "return !mayBeAhead && isHeadRecent() && support.areRulesSettled;",
+      "return true;",
+    ),
   ),
   bug(
     "a silent validator is removed by blocks alone",
