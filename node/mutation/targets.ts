@@ -60,6 +60,7 @@ export const TARGETS: readonly Target[] = [
   ...["rule-changes", "horizons", "late-precommits", "false-header", "end-block"].map((name) =>
     outside(
       `packages/protocol/src/ledger/${name}.ts`,
+      "packages/protocol/src/ledger/rule-versions.test.ts",
       "packages/protocol/src/ledger/two-ledgers.test.ts",
     ),
   ),

@@ -24,13 +24,15 @@ export interface DevnetOptions {
 /** As production has them; other runs have smaller blocks and pools, and closer clocks. */
 const LIMITS = { maxBlockBytes: 1024 * 1024, maxBlockTxs: 5_000 };
 const TIMES = { precisionMs: 500, messageDelayMs: 2_000 };
+/** The costs were measured under this version, and include no late precommits. */
+const RULES = { rulesVersion: 1 };
 const MEMPOOL = { maxTxs: 20_000, maxBytes: 64 * 1024 * 1024, ttlBlocks: 600 };
 /** A dial takes TCP's, TLS's and our own handshake: two round trips. */
 const CONDITIONS = { healAtMs: 0, clockErrorMs: 0, spread: 0.2, dialDelays: 4 };
 
 export function devnetChain(options: Omit<DevnetOptions, "delayMs">): Chain {
   const { nodes, minBlockMs = 50, emptyBlockIntervalMs = 1_000, paysAtMs = [] } = options;
-  const parameters = { ...LIMITS, ...TIMES, minBlockMs, emptyBlockIntervalMs };
+  const parameters = { ...LIMITS, ...TIMES, ...RULES, minBlockMs, emptyBlockIntervalMs };
   return chainOf(nodes, { parameters, wallets: Math.max(WALLETS, paysAtMs.length) });
 }
 
