@@ -95,10 +95,17 @@ function rotationOf({ facts, findings, subject }: ProposalInput): Proposal {
   };
 }
 
-/** Bronze founders of a Devnet have no owner, so they earn for the address of their first key. */
-function rewardRisks({ network }: Facts, { member: { name, group } }: MemberFacts): string[] {
+/** Bronze founders of a Devnet have no owner, so they earn for the address of a key: under rules version 1, the first. */
+function rewardRisks(
+  { network, chain: state }: Facts,
+  { member: { name, group } }: MemberFacts,
+): string[] {
   const { chain, validators } = network.spec;
   if (chain.profile !== "Devnet" || tierOfGroup(validators, group) !== "Bronze") return [];
+  if ((state?.rules?.active.version ?? 1) >= 2)
+    return [
+      `Future rewards of ${name} go to the address of its new key. What it has earned stays with the old key: whoever has that can spend it, and without it the coins are lost.`,
+    ];
   return [
     `The rewards of ${name} keep going to the address of its first key, in Secret ${keysName(network.name, { name })}. Whoever has that key can spend them, and without it they are lost.`,
   ];
