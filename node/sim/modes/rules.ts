@@ -249,7 +249,10 @@ class RulesRun extends Simulation {
     this.raiseTarget(1);
     if (this.#isHeavy && laws[1].maxBlockBytes < laws[0].maxBlockBytes) {
       this.#isHeavy = false;
-      for (const tx of this.#probes.heavy()) for (const one of this.machines) one.submit(tx);
+      for (const tx of this.#probes.heavy()) {
+        this.checks.payments.submitted(tx);
+        for (const one of this.machines) one.submit(tx);
+      }
     }
     const probe = this.#probes.between(laws, this.#rng);
     if (probe === undefined || !machine.isUp) return;
