@@ -26,7 +26,8 @@ function scene() {
   });
   const mempool = { sizeBytes: 0 };
   const peers = chain.nodeIds.slice(1).map((id) => ({ id, version: 4 }));
-  const machine = { options: { index: 0 }, peers, node: { mempool } } as unknown as Machine;
+  const node = { mempool, chain: { nextContext: () => ({ leaderOrder: [0, 1, 2, 3] }) } };
+  const machine = { options: { index: 0 }, peers, node } as unknown as Machine;
   let height = 0;
   const admit = (tx: Transaction) => {
     payments.submitted(tx);

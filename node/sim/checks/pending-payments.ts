@@ -66,6 +66,7 @@ export class PendingPayments {
   /** By coin: the txid of the final payment that spent it. */
   readonly #spentBy = new Map<string, string>();
   readonly #signedHeights = new Map<Machine, Height>();
+  readonly #leaderOrders = new Map<Machine, string | undefined>();
   #decidedHeight: Height = 0;
   #largestBytes = PAYMENT_BYTES;
 
@@ -171,7 +172,12 @@ export class PendingPayments {
     if (!this.isWatching) return;
     const { chain } = this.#options;
     const ownKey = chain.set[machine.options.index]?.publicKey ?? new Uint8Array(0);
+    // A node forecasts the coming leader. If the order changes, it may wait for a turn of its own that does not come.
+    const order = machine.node?.chain.nextContext().leaderOrder.join();
+    const isSteady = (this.#leaderOrders.get(machine) ?? order) === order;
+    this.#leaderOrders.set(machine, order);
     const couldForward =
+      isSteady &&
       this.#decidedHeight === header.height &&
       this.#signedHeights.get(machine) === header.height &&
       toHex(header.proposer) !== toHex(ownKey) &&
