@@ -143,6 +143,7 @@ describe("pure modules", () => {
       "packages/protocol",
       "packages/sdk/src/node",
       "packages/sdk/src/coin-ladder",
+      "packages/sdk/src/rules",
     ];
     const impure = productImports.filter(
       ({ from, name, to }) =>

@@ -4,6 +4,7 @@ import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
 import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
+import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
@@ -12,13 +13,11 @@ import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
-import { RULES_UPGRADE_ON_KIND } from "./clusters/rules-upgrade.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
-import { RULES_SIM_BENCHMARK } from "./consensus/rules-benchmark.ts";
 import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
@@ -63,7 +62,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...GITOPS_BENCHMARKS,
   CLUSTER_VERSIONS,
   CLUSTER_UPGRADE,
-  RULES_UPGRADE_ON_KIND,
+  RULES_UPGRADE_BENCHMARK,
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...OPERATOR_PLANNER_BENCHMARKS,
@@ -91,7 +90,6 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,
-  RULES_SIM_BENCHMARK,
   ...MEMBERSHIP_BENCHMARKS,
   ...LEDGER_BENCHMARKS,
   MIGRATION_BENCHMARK,

@@ -1,4 +1,4 @@
-// chain.rules-upgrade.kind: a network of the oldest supported release gets this checkout's image and then rules
+// Half of chain.rules-upgrade: a network of the oldest supported release gets this checkout's image and then rules
 // version 2, by two edits of its spec and under load. Two new full nodes then sync across the activation.
 
 import { mkdtempSync, rmSync } from "node:fs";
@@ -13,7 +13,7 @@ import { fromRoot } from "../../tools/network/product-images.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { type Measurement, type Say, seconds } from "../benchmark.ts";
 import { RELEASE } from "../earlier-checkout.ts";
 import { CHANGE_MS, changeUnderLoad } from "../operator/under-load.ts";
 import { settleUnder } from "../operator/upgrade-benchmarks.ts";
@@ -110,7 +110,7 @@ async function upgrade(kube: KubeAccess, old: InstalledProduct, say: Say): Promi
   };
 }
 
-async function measure(say: Say): Promise<Measurement> {
+export async function measureUpgradeOnKind(say: Say): Promise<Measurement> {
   const progress = new Progress();
   const name = process.env["TIMECOIN_CLUSTER_NAME"];
   const cluster = await ensureCluster({ name, yes: true, progress });
@@ -129,10 +129,3 @@ async function measure(say: Say): Promise<Measurement> {
     await kube.run(["delete", "namespace", NAME, "--ignore-not-found"], { timeoutMs: SETTLED_MS });
   }
 }
-
-export const RULES_UPGRADE_ON_KIND: Benchmark = {
-  name: "chain.rules-upgrade.kind",
-  target: "no payment lost, no gap above 3 s, and new nodes sync from the genesis and by snapshot",
-  what: `a network of ${RELEASE} gets this image and then rules version 2 by two edits of its spec, under ${TX_PER_SEC} payments a second`,
-  measure,
-};

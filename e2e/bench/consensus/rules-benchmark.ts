@@ -1,7 +1,7 @@
-// chain.rules-upgrade-sim: simulated runs across activations, and the planted bugs that only such runs can show.
+// Half of chain.rules-upgrade: simulated runs across activations, and the planted bugs that only such runs can show.
 
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import { type Measurement, type Say, seconds } from "../benchmark.ts";
 import { runProgram } from "../own-program.ts";
 import { runSimulator, summaryOf } from "./simulations.ts";
 
@@ -46,10 +46,3 @@ export async function measureSimulatedUpgrades(say: Say, scale: number): Promise
     detail: `${reached.join(", ")}; the runs took ${seconds(tookMs)} on all cores`,
   };
 }
-
-export const RULES_SIM_BENCHMARK: Benchmark = {
-  name: "chain.rules-upgrade-sim",
-  target: "5,000 runs: 0 unsafe, 0 stuck; every planted bug found",
-  what: "simulated votes and activations among 4, 5 and 7 validators, with crashes and f faulty",
-  measure: measureSimulatedUpgrades,
-};

@@ -10,8 +10,9 @@ import {
 } from "@timecoin/protocol/crypto/members-digest";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_MEMBERS } from "@timecoin/protocol/types/limits";
+import { getRules } from "@timecoin/sdk/get-rules";
 import { ask, boundedArray, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { getRules, type Rules } from "@timecoin/sdk/rules";
+import type { Rules } from "@timecoin/sdk/rules";
 import { z } from "zod";
 import { SIGNING_WINDOW } from "../plan/facts.ts";
 import { toleratedFaults } from "../plan/health/quorum.ts";

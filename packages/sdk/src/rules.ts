@@ -10,7 +10,6 @@ import {
   type RuleChange,
 } from "@timecoin/protocol/types/rules";
 import * as z from "zod";
-import { ask, type RpcClient } from "./rpc-client.ts";
 
 const hash = (what: string) =>
   z
@@ -74,9 +73,6 @@ export const RulesSchema = z.object({
   ),
 });
 export type Rules = z.infer<typeof RulesSchema>;
-
-export const getRules = (client: RpcClient): Promise<Rules> =>
-  ask(client, "getrules", {}, RulesSchema);
 
 /** The values that `values` has, by name. */
 function mapValues<From, To>(

@@ -13,12 +13,12 @@ import {
 } from "@timecoin/protocol/types/rules";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { getRules } from "@timecoin/sdk/get-rules";
 import {
   type ChangeView,
   CLOSED_ADMISSION,
   changeOf,
   changeView,
-  getRules,
   isAdmissionClosed,
   NO_ADMISSION_KEY,
   type Rules,

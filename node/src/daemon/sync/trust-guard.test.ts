@@ -132,6 +132,10 @@ it("is documented with the figures of a busy chain", () => {
   const minutesOf = (blocks: number) => Math.floor((blocks * defaults.minBlockMs) / 60_000);
   const page = new URL("../../../../docs/operations/joining-a-network.md", import.meta.url);
   const text = readFileSync(page, "utf8");
-  expect(text).toContain(`released after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`);
+  expect(text).toContain(
+    `releases a bond after ${minutesOf(defaults.maxEvidenceAgeBlocks)} minutes`,
+  );
   expect(text).toContain(`is ${Math.floor(trustPeriodOf(defaults).ms / 60_000)} minutes`);
+  const hours = trustPeriodOf({ ...defaults, rulesVersion: 2 }).ms / 3_600_000;
+  expect(text).toContain(`is ${Math.floor(hours / 24)} days and ${hours % 24} hours`);
 });
