@@ -79,6 +79,10 @@ it("leads to version 2, under which a new user's first payment costs the minimum
 
   const printed = await as(1, `{ ${propose}} 2>&1`);
   const [, id = ""] = /proposal (\w+): rules version 2, slotReward 50 TIME/.exec(printed) ?? [];
+  expect(printed).toContain("it has 1 of the 3 approvals");
+  expect(await as(1, `{ ${propose}} 2>&1 || true`)).toMatch(
+    /VOTE_REFUSED.*approved this change already\n/,
+  );
   expect((await rules()).proposals).toMatchObject([{ id, power: 1 }]);
   for (const validator of [2, 3]) await as(validator, `PROPOSAL=${id}\n${approve}`);
   await expect

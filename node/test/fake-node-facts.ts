@@ -80,7 +80,7 @@ export class FakeNode {
     version: "0.0.0-test",
     nodeId: nodeIdOf(NODE.publicKey),
     uptimeMs: () => 90_500,
-    missingRuleSupport: () => 0,
+    missingRuleSupport: () => [],
     isCaughtUp: () => true,
     stopping: this.stopping.signal,
     head: () => this.head(),

@@ -1,4 +1,4 @@
-// A bounded sample; the benchmark chain.rules-upgrade-sim has 5,000 runs.
+// A bounded sample; the benchmark chain.rules-upgrade has 5,000 runs.
 
 import { describe, expect, it } from "vitest";
 import type { RunReport } from "../command/run-report.ts";

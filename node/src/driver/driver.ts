@@ -7,7 +7,7 @@
 // state make the next start safe.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Transaction, Validator } from "@timecoin/protocol/types/chain";
 import type { Result } from "@timecoin/protocol/types/errors";
 import type { Effect, HeightContext, Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
@@ -59,7 +59,7 @@ export class Driver implements DriverCallbacks {
   }
 
   /** The validators whose announcement the chain's first vote on the rules waits for. */
-  get missingRuleSupport(): number {
+  get missingRuleSupport(): readonly Validator[] {
     return this.#parts.support.missingValidators;
   }
 

@@ -119,7 +119,7 @@ export interface NodeFacts {
   readonly paymentQueue: PaymentQueue;
   head(): ChainHead;
   /** The validators whose announcement the chain's first vote on the rules waits for. */
-  missingRuleSupport(): number;
+  missingRuleSupport(): ValidatorSet;
   isCaughtUp(): boolean;
   /** Validates, admits and passes on a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;

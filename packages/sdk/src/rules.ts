@@ -71,6 +71,15 @@ export const RulesSchema = z.object({
   missingSupport: whole(
     "Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0",
   ),
+  missingValidators: z
+    .array(
+      z.object({
+        publicKey: hash("Validator key"),
+        connected: z.boolean().describe("True if its release is the cause"),
+      }),
+    )
+    .optional()
+    .describe("Those validators"),
 });
 export type Rules = z.infer<typeof RulesSchema>;
 

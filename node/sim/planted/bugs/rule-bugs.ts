@@ -4,7 +4,7 @@
 import { bug, edit, ofRules, type PlantedBug } from "../planted-bug.ts";
 
 const CHANGES = "packages/protocol/src/ledger/rule-changes.ts";
-const POOL = "driver/transactions/waiting-transactions.ts";
+const POOL = "driver/transactions/pool-rules.ts";
 const SUPPORT = "driver/peers/rule-support.ts";
 
 const NEXT_HEIGHT = "const nextHeight = block.head.height + 2;";

@@ -2,6 +2,7 @@
 // approval of a change, so both commands send the same kind of request.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { closest } from "@timecoin/protocol/types/errors/closest";
@@ -13,7 +14,9 @@ import {
 } from "@timecoin/protocol/types/rules";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
 import {
   type ChangeView,
   CLOSED_ADMISSION,
@@ -26,7 +29,7 @@ import {
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { amountOf, clientOf, isJson, show } from "./command-tools.ts";
+import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import {
   hexOption,
   type RequestOptions,
@@ -90,6 +93,8 @@ async function propose(io: CliIo, options: ProposeOptions, command: Command): Pr
   const key = admissionKey === undefined ? {} : { admissionKey: admissionKeyOf(admissionKey) };
   const rules = await getRules(clientOf(io, command));
   const version = rulesVersion ?? rules.active.version;
+  if (version === 0)
+    throw usage("a chain of rules version 0 can change only with --rules-version 2");
   const change = { version, activationHeight: atHeight, parameters, ...key };
   await vote(io, { change, rules }, options, command);
 }
@@ -123,12 +128,43 @@ async function vote(
       "RULES_UNSUPPORTED",
       `this node has the rules up to version ${rules.newestVersion}. If version ${change.version} wins the vote, every such node exits before its first block. Add --force to vote for it anyway`,
     );
+  if (rules.scheduled !== undefined)
+    warn(
+      io,
+      command,
+      `if this change wins, it cancels the scheduled one: ${describe(rules.scheduled)}`,
+    );
+  if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
+    warn(io, command, "with this minFee, small payments and further votes need --max-fee");
+  const validator = signerIn(options.validatorKey);
   const proposal = changeView(change);
-  const asking = askToApprove(signerIn(options.validatorKey), change);
-  io.err(
-    `${isJson(command) ? JSON.stringify({ proposal }) : `proposal ${proposal.id}: ${describe(proposal)}`}\n`,
-  );
-  await request(io, asking, options, command);
+  try {
+    await request(io, askToApprove(validator, change), options, command);
+  } catch (error) {
+    if (!(error instanceof RemoteError) || error.code !== "TX_MEMBERSHIP") throw error;
+    const [reason] = error.message.split("; this node does not know");
+    const message = `${options.validatorKey} (${toHex(validator.publicKey)}) cannot approve ${describe(proposal)}: ${reason}`;
+    throw new CodedError("VOTE_REFUSED", message, { cause: error });
+  }
+  const isFinal = options.wait && !options.dryRun;
+  // The approval is final, so a node that has stopped since is no failure.
+  const after = isFinal ? await getRules(clientOf(io, command)).catch(() => undefined) : undefined;
+  const state = after === undefined ? "" : `${stateOf(proposal, rules, after)}\n`;
+  const text = `proposal ${proposal.id}: ${describe(proposal)}\n${state}`;
+  io.err(isJson(command) ? `${JSON.stringify({ proposal })}\n` : text);
+}
+
+function stateOf(
+  { id }: ChangeView,
+  before: Rules,
+  { proposals, scheduled, active, quorum }: Rules,
+): string {
+  const open = proposals.find((one) => one.id === id);
+  if (open !== undefined) return `it has ${open.power} of the ${quorum} approvals that it needs`;
+  if (scheduled !== undefined) return `scheduled: ${describe(scheduled)}`;
+  return active.since > before.active.since
+    ? `changed rules are active since block ${active.since}`
+    : "its approvals have ended";
 }
 
 function valuesOf(parameters: ChangeView["parameters"]): string[] {
@@ -154,7 +190,7 @@ function describe({ version, parameters, admissionKey, activationHeight }: Chang
 }
 
 function statusText(rules: Rules): string {
-  const { height, active, scheduled, proposals, quorum, missingSupport } = rules;
+  const { height, active, scheduled, proposals, quorum, missingValidators = [] } = rules;
   const since = active.since === 0 ? "the genesis" : `block ${active.since}`;
   const lines = [
     `block ${height}: rules version ${active.version} since ${since}; this node has the versions up to ${rules.newestVersion}`,
@@ -172,10 +208,12 @@ function statusText(rules: Rules): string {
     ]),
     ...(proposals.length === 0 ? ["no open proposal"] : []),
   ];
-  if (missingSupport > 0)
-    lines.push(
-      `this node refuses the first vote. Validators that are not connected to it, or run a release without rule changes: ${missingSupport}`,
-    );
+  for (const { publicKey, connected } of missingValidators) {
+    const cause = connected
+      ? "runs a release without rule changes"
+      : "is not connected to this node";
+    lines.push(`the first vote waits for validator ${publicKey}, which ${cause}`);
+  }
   return `${lines.join("\n")}\n`;
 }
 

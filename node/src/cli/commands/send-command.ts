@@ -245,7 +245,11 @@ function lost(unclear: Unclear, txid: string): CodedError {
 export const addPayOptions = (command: Command): Command =>
   command
     .requiredOption("--key <file>", "key file that pays")
-    .option("--fee <amount>", "pay at least this fee, in TIME", "0")
+    .option(
+      "--fee <amount>",
+      "pay at least this fee, in TIME. Up to 0.0001 more is added at random, within --max-fee, so that two equal payments differ",
+      "0",
+    )
     .option(
       "--max-fee <amount>",
       "pay at most this fee, in TIME; without it at most 1 % of the amount, or 0.1 if that is more",

@@ -5,7 +5,7 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { isApproval } from "@timecoin/protocol/codec/member-request";
-import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { Transaction, Validator } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import {
   type ActiveRules,
@@ -43,16 +43,18 @@ export class RuleSupport {
   }
 
   /** The validators that keep the first approval out of the chain. */
-  get missingValidators(): number {
+  get missingValidators(): readonly Validator[] {
     const { chain, peers, identity, assumeRuleSupport } = this.#options;
-    if (assumeRuleSupport === true || !isBeforeVotes(chain.head.validatorState)) return 0;
+    if (assumeRuleSupport === true || !isBeforeVotes(chain.head.validatorState)) return [];
     const announced = peers.all().filter(({ peer }) => peer.version >= VOTING_PROTOCOL);
     const known = [identity.nodeKey, ...announced.map(({ peer }) => peer.nodeKey)];
-    const missingIn = (height: number): number =>
-      chain
-        .validatorsAt(height)
-        .filter(({ nodeKey }) => !known.some((key) => equalBytes(key, nodeKey))).length;
-    return Math.max(missingIn(chain.head.height + 1), missingIn(chain.head.height + 2));
+    const missing: Validator[] = [];
+    for (const validator of [...chain.validators, ...chain.validatorsAt(chain.head.height + 2)]) {
+      if (known.some((key) => equalBytes(key, validator.nodeKey))) continue;
+      known.push(validator.nodeKey);
+      missing.push(validator);
+    }
+    return missing;
   }
 
   /** False from the first approval of a change until peers have had time to activate it. */
@@ -66,7 +68,7 @@ export class RuleSupport {
 
   /** Why this transaction may not go into a block yet. */
   refuse({ body }: Transaction): string | undefined {
-    const missing = isApproval(body.payload) ? this.missingValidators : 0;
+    const missing = isApproval(body.payload) ? this.missingValidators.length : 0;
     if (missing === 0) return undefined;
     const total = this.#options.chain.validators.length;
     return `the first vote on the rules needs every validator's support: ${missing} of ${total} are not connected to this node, or run a release without rule changes`;

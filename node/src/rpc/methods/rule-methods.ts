@@ -1,5 +1,6 @@
 // The RPC method about the chain's rules and the vote on them. A vote is a transaction (`time-cli governance`).
 
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { proposalsOf } from "@timecoin/protocol/ledger/rule-changes";
@@ -17,6 +18,7 @@ const getRules = defineMethod({
     const { height, validatorState } = facts.head();
     const { rules, nextValidators } = validatorState;
     const params = currentParams(facts);
+    const missing = facts.missingRuleSupport();
     const values = PARAMETER_NAMES.map((name) => [name, String(params[name])]);
     return {
       height,
@@ -37,7 +39,11 @@ const getRules = defineMethod({
       })),
       quorum: quorumPower(totalPowerOf(nextValidators)),
       newestVersion: NEWEST_RULES,
-      missingSupport: facts.missingRuleSupport(),
+      missingSupport: missing.length,
+      missingValidators: missing.map(({ publicKey, nodeKey }) => ({
+        publicKey: toHex(publicKey),
+        connected: facts.peers().some(({ peer }) => equalBytes(peer.nodeKey, nodeKey)),
+      })),
     };
   },
 });

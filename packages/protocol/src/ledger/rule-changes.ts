@@ -41,16 +41,18 @@ export function refuseApproval(
 ): string | undefined {
   const { validatorState: state, height } = head;
   const isOfKey = (one: { readonly publicKey: Uint8Array }) => equalBytes(one.publicKey, publicKey);
-  if (!state.nextValidators.some(isOfKey)) return "its key has no vote";
+  if (!state.nextValidators.some(isOfKey)) return "its key is not that of a current validator";
   const version = rulesVersionOf(state);
   const lowest = version === 0 ? 2 : version;
   if (change.version < lowest)
     return `the chain has rules version ${version}, so a change must name ${lowest} or more`;
   if (isTooLate(change, height + 1))
     return `activation height ${change.activationHeight} is too soon: the chain is at ${height}`;
-  if (change.version === version && !changesValues(change, params))
+  const scheduled = state.rules?.scheduled;
+  // A vote for the active rules cancels a scheduled change.
+  if (scheduled === undefined && change.version === version && !changesValues(change, params))
     return "these rules are active already";
-  if (isSame(change, state.rules?.scheduled)) return "this change is scheduled already";
+  if (isSame(change, scheduled)) return "this change is scheduled already";
   if (isSame(change, state.rules?.approvals.find(isOfKey)?.change))
     return "its key has approved this change already";
   return undefined;

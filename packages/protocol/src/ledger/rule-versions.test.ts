@@ -163,6 +163,14 @@ describe("a change of the rules", () => {
     expect(ledger.state.rules?.approvals).toEqual([]);
   });
 
+  it("is cancelled by a vote for the active rules", () => {
+    const ledger = new Ledger();
+    ledger.vote(changeOf({ activationHeight: 8 }));
+    ledger.vote(changeOf({ version: 1 }));
+    while (ledger.head.height < 10) ledger.next();
+    expect(ledger.state.rules).toMatchObject({ active: { version: 1 }, scheduled: undefined });
+  });
+
   it("is refused if it cannot or need not happen", () => {
     const ledger = new Ledger({ rulesVersion: 2 });
     const change = changeOf({ parameters: { dust: 5n } });
@@ -175,7 +183,7 @@ describe("a change of the rules", () => {
       approve(0, change),
     ].map((request) => ledger.refusal(request));
     expect(refusals).toEqual([
-      "its key has no vote",
+      "its key is not that of a current validator",
       expect.stringContaining("must name 2 or more"),
       expect.stringContaining("too soon"),
       "these rules are active already",

@@ -125,8 +125,9 @@ export class NaiveLaw {
       return value !== undefined && value !== BigInt(law[name]);
     });
     const admitting = hexOf(law.admissionKey ?? Buffer.alloc(32));
-    if (change.version === law.rulesVersion && !differs && (change.key ?? admitting) === admitting)
-      return "approval of no change";
+    const isSame =
+      change.version === law.rulesVersion && !differs && (change.key ?? admitting) === admitting;
+    if (isSame && this.scheduled === undefined) return "approval of no change";
     if (isSameChange(change, this.scheduled)) return "approval of the scheduled change";
     const own = this.approvals.find((one) => one.key === key);
     return isSameChange(change, own?.change) ? "approval again" : undefined;

@@ -160,6 +160,10 @@ export const API_ERRORS = {
     "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee.",
     "Accept the fee with --max-fee. Under rules version 1, paying from smaller coins costs less (list-unspent shows them).",
   ),
+  VOTE_REFUSED: entry(
+    "The chain does not accept this approval now. Nothing was paid.",
+    "`time-cli governance status` shows the active rules, the open proposals and what a first vote waits for (docs/operations/rules.md).",
+  ),
   PROPOSAL_UNKNOWN: entry(
     "No open proposal has this id. It may have won the vote, or its approvals may have ended.",
     "`time-cli governance status` shows the active rules and the open proposals.",
