@@ -89,7 +89,7 @@ async function judge(network: LocalNetwork, kinds: readonly Kind[], say: Say, sc
 
 async function measure(say: Say, scale: number): Promise<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-release-"));
-  const network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 300 });
+  const network = await LocalNetwork.create(4, { rulesVersion: 1, emptyBlockIntervalMs: 300 });
   const program = { entry: join(folder, "node/src/timed.ts") };
   const oldNode = (i: number) => new LocalNode(network.node(i).plan, network.directory, program);
   const current = { name: "this checkout", entry: network.node(0), restarted: network.node(1) };

@@ -58,7 +58,7 @@ async function runMixed(network: LocalNetwork, entry: string, say: Say) {
 
 async function measureVersions(say: Say): Promise<Measurement> {
   const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
-  const network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 300 });
+  const network = await LocalNetwork.create(4, { rulesVersion: 1, emptyBlockIntervalMs: 300 });
   try {
     const change = ["-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"];
     const commit = await checkOutBefore(folder, ...change);
