@@ -16,12 +16,12 @@ if (existsSync(archive)) throw new Error(`${archive} exists, and a fixture is ne
 const network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 200, rewardSlotMs: 3_000 });
 const program = (...args: readonly string[]) => run(process.execPath, args, { timeoutMs: WAIT_MS });
 
-const propose = (validator: number, value: string) =>
-  program(
-    ...[TIME_CLI, "-r", rpcUrlOf(network.node(0).plan), "governance", "propose", "--set", value],
-    ...["--key", network.paths.accountKey("account-1")],
-    ...["--validator-key", network.paths.validatorKey(`node-${validator}`)],
-  );
+function propose(validator: number, value: string) {
+  const payer = ["--key", network.paths.accountKey("account-1")];
+  const voter = ["--validator-key", network.paths.validatorKey(`node-${validator}`)];
+  const url = rpcUrlOf(network.node(0).plan);
+  return program(TIME_CLI, "-r", url, "governance", "propose", "--set", value, ...payer, ...voter);
+}
 
 try {
   await network.startAndReach(2, WAIT_MS);

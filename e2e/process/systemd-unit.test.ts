@@ -125,6 +125,7 @@ describe("the unit's node", () => {
     const old = { ...genesis, profile: "Testnet", timeMs: Date.UTC(2020, 0) };
     writeFileSync(own("old.json"), JSON.stringify(old));
     const untrusting = await exitCodeWith("--profile Testnet --genesis-file old.json");
-    expect([usage, halted, untrusting]).toEqual(noRestart);
+    // rules-guide.test.ts gets a node to exit with the last one.
+    expect([usage, halted, untrusting, DAEMON_EXITS.outdated.number]).toEqual(noRestart);
   });
 });

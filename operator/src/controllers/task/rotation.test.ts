@@ -37,7 +37,10 @@ function expectNewKeyVotes(): void {
   expect(bench.object("TimeCoinNetwork", "demo")?.status?.["quorum"]).toMatchObject({ total: 4 });
 }
 
-it("the plan says if the rewards stay with the first key", async () => {
+it.each([
+  [1, "its first key, in Secret demo-val-2-keys."],
+  [2, "Future rewards of val-2 go to the address of its new key"],
+])("the plan says where a founder's rewards go under rules version %i", async (version, risk) => {
   const risksOf = async (of: TaskBench) => {
     await of.until(() => of.status().plan !== undefined);
     return of.status().plan?.risks.join();
@@ -45,11 +48,11 @@ it("the plan says if the rewards stay with the first key", async () => {
   expect(await risksOf(tasks)).not.toContain("rewards");
   await bench.close();
   bench = await OperatorBench.start();
-  bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Devnet" } } });
+  bench.applyNetwork({ spec: { chain: { id: "demo-1", profile: "Devnet" }, rules: { version } } });
   await bench.converge();
   const onDevnet = new TaskBench(bench);
   onDevnet.apply(ROTATE);
-  expect(await risksOf(onDevnet)).toContain("its first key, in Secret demo-val-2-keys.");
+  expect(await risksOf(onDevnet)).toContain(risk);
 });
 
 it("the member keeps its old key until its own node has the block with the change", async () => {
