@@ -23,7 +23,8 @@ const folder = mkdtempSync(join(tmpdir(), "timecoin-alerts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function complaintsOf(name: MonitoringProgram, args: string[], input?: string) {
-  const options = { input, timeoutMs: 240_000, allowFailure: true };
+  // By default, promtool spends two fifths of its time collecting garbage.
+  const options = { input, env: { GOGC: "1000" }, timeoutMs: 240_000, allowFailure: true };
   const { exitCode, stdout, stderr } = await run(await monitoringProgram(name), args, options);
   return exitCode === 0 ? "" : `exit code ${exitCode}\n${stdout}${stderr}`;
 }
