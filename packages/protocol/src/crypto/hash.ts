@@ -1,19 +1,27 @@
-// Native hash functions: SHA-256 for all ids, SHAKE128 for the state accumulator. Callers prepend their domain. Parts
-// are concatenated without a separator, so every part but the last must have a fixed length.
+// Hash functions: SHA-256 for all ids, SHAKE128 for the state accumulator. Callers prepend their domain. Parts are
+// concatenated without a separator, so every part but the last must have a fixed length. Node computes them natively.
+// A browser has no synchronous SHA-256, so it takes the one of @noble/hashes.
 
-import { hash } from "node:crypto";
+import { sha256 as sha256Pure } from "@noble/hashes/sha2.js";
+import { invariant } from "../types/errors.ts";
+import { pooledConcat } from "./pooled-bytes.ts";
 
 const SHA256_BYTES = 32;
 
+const nativeHash = globalThis.process?.getBuiltinModule?.("node:crypto").hash;
+
 /** SHA-256 (FIPS 180-4) of the concatenated parts: 32 bytes. */
 export const sha256 = (...parts: readonly Uint8Array[]): Uint8Array =>
-  digestOf(sha256Text(Buffer.concat(parts)));
+  digestOf(sha256Text(pooledConcat(...parts)));
 
 /**
  * SHA-256 as 32 characters, one for each byte. This form takes 1.0 µs; a Hash object and a Buffer both allocate outside
  * the heap, and take 4.6 µs (docs/adr/0036). For a digest that is not kept, it takes half the time of sha256.
  */
-export const sha256Text = (input: Uint8Array): string => hash("sha256", input, "binary");
+export const sha256Text = (input: Uint8Array): string =>
+  nativeHash === undefined
+    ? String.fromCharCode(...sha256Pure(input))
+    : nativeHash("sha256", input, "binary");
 
 /** The bytes of what sha256Text returned. */
 export function digestOf(text: string): Uint8Array {
@@ -24,7 +32,8 @@ export function digestOf(text: string): Uint8Array {
 
 /** Fills `output` with SHAKE128 (FIPS 202) of `input`. */
 export function shake128(output: Buffer, input: Uint8Array): Buffer {
+  invariant(nativeHash !== undefined, "the state accumulator runs in Node");
   const options = { outputLength: output.length, outputEncoding: "binary" } as const;
-  output.write(hash("shake128", input, options), "binary");
+  output.write(nativeHash("shake128", input, options), "binary");
   return output;
 }

@@ -4,6 +4,7 @@
 import { equalBytes } from "../codec/bytes.ts";
 import { invariant } from "../types/errors.ts";
 import { digestOf, sha256, sha256Text } from "./hash.ts";
+import { pooledBytes, pooledConcat } from "./pooled-bytes.ts";
 
 const LEAF_PREFIX = Uint8Array.of(0);
 const NODE_PREFIX = 1;
@@ -13,13 +14,15 @@ const HASH_BYTES = 32;
 const MAX_MERKLE_LEAVES = 2 ** 30;
 
 // Hashes inside the tree stay in the text form of sha256Text.
-const leafHash = (leaf: Uint8Array): string => sha256Text(Buffer.concat([LEAF_PREFIX, leaf]));
+const leafHash = (leaf: Uint8Array): string => sha256Text(pooledConcat(LEAF_PREFIX, leaf));
 
 /** `node` is a buffer for the prefix and both hashes. */
-function nodeHash(left: string, right: string, node: Buffer): string {
+function nodeHash(left: string, right: string, node: Uint8Array): string {
   node[0] = NODE_PREFIX;
-  node.write(left, 1, "latin1");
-  node.write(right, 1 + HASH_BYTES, "latin1");
+  for (let i = 0; i < HASH_BYTES; i++) {
+    node[1 + i] = left.charCodeAt(i);
+    node[1 + HASH_BYTES + i] = right.charCodeAt(i);
+  }
   return sha256Text(node);
 }
 
@@ -30,7 +33,7 @@ const splitOf = (size: number): number => 2 ** (31 - Math.clz32(size - 1));
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   invariant(leaves.length <= MAX_MERKLE_LEAVES, "a Merkle list is within its bound");
   if (leaves.length === 0) return sha256();
-  const node = Buffer.allocUnsafe(1 + 2 * HASH_BYTES);
+  const node = pooledBytes(1 + 2 * HASH_BYTES);
   return digestOf(subtreeHash(leaves.map(leafHash), 0, leaves.length, node));
 }
 
@@ -55,7 +58,12 @@ function areEqual(known: readonly Uint8Array[], leaves: readonly Uint8Array[]): 
   });
 }
 
-function subtreeHash(hashes: readonly string[], start: number, end: number, node: Buffer): string {
+function subtreeHash(
+  hashes: readonly string[],
+  start: number,
+  end: number,
+  node: Uint8Array,
+): string {
   const size = end - start;
   const only = hashes[start];
   if (size === 1 && only !== undefined) return only;

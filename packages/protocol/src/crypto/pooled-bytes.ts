@@ -2,20 +2,25 @@
 // and garbage collection, and one payment needs dozens (docs/adr/0036). These come from Node's buffer pool, which never
 // hands out a byte twice.
 //
-// Do not keep them for long: each keeps its whole slab of the pool in memory.
+// Do not keep them for long: each keeps its whole slab of the pool in memory. A browser has no pool, and gets arrays.
 
 import type { Type } from "@chainsafe/ssz";
+import { concatBytes } from "../codec/bytes.ts";
+
+const hasPool = typeof Buffer !== "undefined";
 
 export type Encoder<T> = Pick<Type<T>, "value_serializedSize" | "value_serializeToBytes">;
 
 /** Zero-filled. */
 export function pooledBytes(sizeBytes: number): Uint8Array {
+  if (!hasPool) return new Uint8Array(sizeBytes);
   const { buffer, byteOffset } = Buffer.allocUnsafe(sizeBytes);
   return new Uint8Array(buffer, byteOffset, sizeBytes).fill(0);
 }
 
 /** Like concatBytes. */
-export const pooledConcat = (...parts: readonly Uint8Array[]): Uint8Array => Buffer.concat(parts);
+export const pooledConcat = (...parts: readonly Uint8Array[]): Uint8Array =>
+  hasPool ? Buffer.concat(parts) : concatBytes(...parts);
 
 /** The SSZ encoding of `value`, after `offset` zeros. */
 export function pooledEncoding<T>(schema: Encoder<T>, value: T, offset = 0): Uint8Array {
