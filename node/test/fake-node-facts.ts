@@ -157,6 +157,12 @@ export class FakeNode {
 
   private mempool(): NodeFacts["mempool"] {
     const { pending } = this;
+    const spenderOf: NodeFacts["mempool"]["spenderOf"] = (outPoint) => {
+      const found = [...pending].find(([, { body }]) =>
+        body.inputs.some((input) => outPointKey(input) === outPointKey(outPoint)),
+      );
+      return found && { txidHex: found[0], tx: found[1] };
+    };
     return {
       get size() {
         return pending.size;
@@ -168,10 +174,8 @@ export class FakeNode {
         return tx === undefined ? undefined : { tx };
       },
       entries: () => [...pending.keys()].map((txidHex) => ({ txidHex })),
-      isSpent: (outPoint) =>
-        [...pending.values()].some(({ body }) =>
-          body.inputs.some((input) => outPointKey(input) === outPointKey(outPoint)),
-        ),
+      isSpent: (outPoint) => spenderOf(outPoint) !== undefined,
+      spenderOf,
     };
   }
 

@@ -140,6 +140,11 @@ export class Mempool {
     return this.#spenders.has(outPointKey(outPoint));
   }
 
+  /** The waiting transaction that spends this output. */
+  spenderOf(outPoint: OutPoint): MempoolEntry | undefined {
+    return this.#spenders.get(outPointKey(outPoint));
+  }
+
   /** All entries, in the order of arrival. */
   entries(): IterableIterator<MempoolEntry> {
     return this.#entries.values();

@@ -30,6 +30,9 @@ interface PendingTransactions {
   /** In the order of arrival. */
   entries(): Iterable<{ readonly txidHex: HashHex }>;
   isSpent(outPoint: OutPoint): boolean;
+  spenderOf(
+    outPoint: OutPoint,
+  ): { readonly tx: Transaction; readonly txidHex: HashHex } | undefined;
 }
 
 /** How many bytes of payments the node lets wait for a block. `submit` does not enforce it. */

@@ -1,6 +1,7 @@
 // RPC methods about addresses and their coins. They need no key.
 
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
@@ -42,6 +43,29 @@ function utxosOf(
   });
 }
 
+/** What pending payments from these coins, and from their change, pay back to the owner. At most MAX_UNSPENT. */
+function pendingChangeOf(
+  { mempool }: NodeFacts,
+  owner: Uint8Array,
+  utxos: readonly Utxo[],
+): Utxo[] {
+  const coins = [...utxos];
+  const seen = new Set<string>();
+  // The loop also visits the coins that it appends.
+  for (const { outPoint } of coins) {
+    const spender = mempool.spenderOf(outPoint);
+    if (spender === undefined || seen.has(spender.txidHex)) continue;
+    seen.add(spender.txidHex);
+    const txid = fromHex(spender.txidHex);
+    for (const [index, { address, value }] of spender.tx.body.outputs.entries()) {
+      if (!equalBytes(address, owner)) continue;
+      if (coins.length - utxos.length === MAX_UNSPENT) return coins.slice(utxos.length);
+      coins.push({ outPoint: { txid, index }, address, value, height: 0 });
+    }
+  }
+  return coins.slice(utxos.length);
+}
+
 const listUnspent = defineMethod({
   name: "listunspent",
   summary: "Unspent outputs of an address, the largest first.",
@@ -54,6 +78,12 @@ const listUnspent = defineMethod({
       .default(1000)
       .describe(
         "Maximum outputs to return. A list of this length may be truncated; getbalance has the total",
+      ),
+    pendingChange: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Append the unspent change of pending payments from the listed outputs, with height 0 and 0 confirmations",
       ),
   }),
   result: z.array(
@@ -69,7 +99,7 @@ const listUnspent = defineMethod({
         .describe("A pending transaction, or a newer block, already spends it"),
     }),
   ),
-  async handle(facts, { address, limit }) {
+  async handle(facts, { address, limit, pendingChange }) {
     const head = facts.head().height;
     const owner = keyHashOf(facts, address);
     const utxos = await utxosOf(facts, owner, limit);
@@ -78,16 +108,27 @@ const listUnspent = defineMethod({
     const isOld = (): boolean => facts.head().height !== head;
     const isSpent = (outPoint: OutPoint): boolean =>
       facts.mempool.isSpent(outPoint) || (isOld() && facts.store.utxo(outPoint) === undefined);
-    const rows = await mapInSlices(utxos, ({ outPoint, value, height }) => ({
+    const rowOf = ({ outPoint, value, height }: Utxo) => ({
       txid: toHex(outPoint.txid),
       vout: outPoint.index,
       address: shown,
       ...amounts(value),
       height,
-      confirmations: head - height + 1,
-      spentByPending: isSpent(outPoint),
+    });
+    const change = (pendingChange ? pendingChangeOf(facts, owner, utxos) : []).filter(
+      ({ outPoint }) => !facts.mempool.isSpent(outPoint),
+    );
+    const rows = await mapInSlices(utxos, (utxo) => ({
+      ...rowOf(utxo),
+      confirmations: head - utxo.height + 1,
+      spentByPending: isSpent(utxo.outPoint),
     }));
-    return [...rows];
+    const pendingRows = await mapInSlices(change, (utxo) => ({
+      ...rowOf(utxo),
+      confirmations: 0,
+      spentByPending: false,
+    }));
+    return [...rows, ...pendingRows];
   },
 });
 
