@@ -10,6 +10,7 @@ import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
 import { rpcReference } from "./generators/rpc-reference.ts";
+import { SDK_METHODS_PATH, sdkMethods } from "./generators/sdk-methods.ts";
 
 export interface GeneratedFile {
   /** From the repository's root. */
@@ -26,6 +27,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/metrics.md", render: metricsReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
+  { path: SDK_METHODS_PATH, render: sdkMethods },
   ...operatorFiles().map(({ path, text }) => ({ path, render: () => text })),
 ];
 

@@ -4,20 +4,30 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
-import { minimumFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
-import type { Height, OutPoint, Satoshi, TransactionBody } from "@timecoin/protocol/types/chain";
+import { minimumFee, requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
+import type {
+  Height,
+  OutPoint,
+  Satoshi,
+  TransactionBody,
+  TxOutput,
+} from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
-import { MAX_TX_BYTES, MAX_TX_INPUTS } from "@timecoin/protocol/types/limits";
+import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
 
 /** Encoded size of an input with its witness, and of everything else of a payment at most. */
 const INPUT_BYTES = 36 + 96;
 const REST_BYTES = 512;
+const OUTPUT_BYTES = 28;
 
 /** Most coins that one payment can spend: by count, and by the size of the transaction. */
 export const MAX_COINS = Math.min(
   MAX_TX_INPUTS,
   Math.floor((MAX_TX_BYTES - REST_BYTES) / INPUT_BYTES),
 );
+
+/** Most receivers of one payment. The change takes the last output. */
+export const MAX_RECEIVERS = MAX_TX_OUTPUTS - 1;
 
 export interface Coin {
   readonly outPoint: OutPoint;
@@ -32,6 +42,8 @@ export interface TransferRequest {
   readonly to: Uint8Array;
   readonly changeTo: Uint8Array;
   readonly amount: Satoshi;
+  /** Further receivers. */
+  readonly others?: readonly TxOutput[];
   /** What the transaction locks besides: a new validator's bond. */
   readonly locked?: Satoshi;
   /** Pay at least this much, above the rules' own minimum. */
@@ -40,7 +52,7 @@ export interface TransferRequest {
   readonly salt?: Satoshi;
   /** Refuse a fee above this; the usual limit if absent. */
   readonly maxFee?: Satoshi | undefined;
-  readonly rules: Pick<LedgerParams, "minFee" | "feePermille" | "dust">;
+  readonly rules: Pick<LedgerParams, "minFee" | "feePermille" | "dust" | "rulesVersion">;
 }
 
 export interface Transfer {
@@ -55,6 +67,7 @@ export interface Transfer {
 export type TransferErrorCode =
   | "AMOUNT_INVALID"
   | "TX_DUST"
+  | "TX_STRUCTURE"
   | "FUNDS_INSUFFICIENT"
   | "FUNDS_FRAGMENTED"
   | "FEE_TOO_HIGH";
@@ -63,9 +76,10 @@ export type TransferErrorCode =
 const SMALL_FEE: Satoshi = 10_000_000n;
 
 const max = (a: Satoshi, b: Satoshi): Satoshi => (a > b ? a : b);
-const sumOf = (coins: readonly Coin[]): Satoshi =>
+const sumOf = (coins: readonly { readonly value: Satoshi }[]): Satoshi =>
   coins.reduce((sum, { value }) => sum + value, 0n);
-const byValue = (a: Coin, b: Coin): number => (a.value < b.value ? -1 : a.value > b.value ? 1 : 0);
+export const byValue = (a: Coin, b: Coin): number =>
+  a.value < b.value ? -1 : a.value > b.value ? 1 : 0;
 
 /**
  * The least fee when inputs of `total` are spent entirely: the least f with
@@ -87,13 +101,17 @@ function prune(coins: readonly Coin[], need: Satoshi): readonly Coin[] {
   return kept.toReversed();
 }
 
-/** Coins of at least `need` with a small sum, or undefined if MAX_COINS of them do not suffice. */
-function selectCoins(rising: readonly Coin[], need: Satoshi): readonly Coin[] | undefined {
+/** Coins of at least `need` with a small sum, or undefined if `mostCoins` of them do not suffice. */
+function selectCoins(
+  rising: readonly Coin[],
+  need: Satoshi,
+  mostCoins: number,
+): readonly Coin[] | undefined {
   let sum = 0n;
   let start = 0;
   for (const [end, { value }] of rising.entries()) {
     sum += value;
-    if (end - start >= MAX_COINS) sum -= rising[start++]?.value ?? 0n;
+    if (end - start >= mostCoins) sum -= rising[start++]?.value ?? 0n;
     if (sum < need) continue;
     const several = prune(rising.slice(start, end + 1), need);
     const single = rising.find((coin) => coin.value >= need);
@@ -110,7 +128,11 @@ export const usualFeeLimit = ({
 }: Pick<TransferRequest, "amount" | "locked" | "leastFee">): Satoshi =>
   max(max((amount + locked) / 100n, SMALL_FEE), leastFee);
 
-const feeLimit = (request: TransferRequest): Satoshi => request.maxFee ?? usualFeeLimit(request);
+/** What all receivers get. */
+const paidBy = ({ amount, others = [] }: TransferRequest): Satoshi => amount + sumOf(others);
+
+const feeLimit = (request: TransferRequest): Satoshi =>
+  request.maxFee ?? usualFeeLimit({ ...request, amount: paidBy(request) });
 
 /** Subtracts the salt from the change, unless that would leave dust or exceed the fee limit. */
 function salted(left: Satoshi, spare: Satoshi, request: TransferRequest): Satoshi {
@@ -119,49 +141,96 @@ function salted(left: Satoshi, spare: Satoshi, request: TransferRequest): Satosh
 }
 
 function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) {
-  const { amount, rules } = request;
+  const [amount, { rules }] = [paidBy(request), request];
   const limit = feeLimit(request);
   if (fee <= limit) return undefined;
   const excess = `the fee would be ${formatTime(fee)} TIME for a payment of ${formatTime(amount)} TIME, above the limit of ${formatTime(limit)}`;
-  if (rules.feePermille === 0) return fail("FEE_TOO_HIGH", excess);
+  if (rules.feePermille === 0 || change === 0n) return fail("FEE_TOO_HIGH", excess);
   const reason =
     `${excess}. The network asks for ${rules.feePermille / 10} % of all outputs, and the change ` +
     `is one of them: ${formatTime(change)} TIME, from ${coins.length} coin${coins.length === 1 ? "" : "s"}`;
   return fail("FEE_TOO_HIGH", reason);
 }
 
+function receiversFault(receivers: readonly TxOutput[], { dust }: TransferRequest["rules"]) {
+  if (receivers.length > MAX_RECEIVERS) {
+    const reason = `a payment has at most ${MAX_RECEIVERS} receivers, and this one has ${receivers.length}`;
+    return fail("TX_STRUCTURE", reason);
+  }
+  const small = receivers.find(({ value }) => value === 0n || value < dust)?.value;
+  if (small === undefined) return undefined;
+  if (small === 0n) return fail("AMOUNT_INVALID", "a payment must be of more than 0 TIME");
+  const least = formatTime(dust);
+  return fail("TX_DUST", `${formatTime(small)} TIME is too little: the least is ${least} TIME`);
+}
+
 /** The payment, or why there is none. */
 export function buildTransfer(request: TransferRequest): Result<Transfer, TransferErrorCode> {
-  const { amount, locked = 0n, rules, changeTo, to, leastFee } = request;
-  if (amount === 0n) return fail("AMOUNT_INVALID", "a payment must be of more than 0 TIME");
-  if (amount < rules.dust) {
-    const least = formatTime(rules.dust);
-    return fail("TX_DUST", `${formatTime(amount)} TIME is too little: the least is ${least} TIME`);
-  }
-  const need = amount + locked + max(leastFee, minimumFee(amount, rules));
+  const { locked = 0n, others = [], rules, changeTo, to } = request;
+  const outputs = [{ value: request.amount, address: to }, ...others];
+  const fault = receiversFault(outputs, rules);
+  if (fault !== undefined) return fault;
+  const amount = paidBy(request);
+  // More inputs never cost more, so the fee for one is enough for any choice of coins.
+  const feeFor = (inputs: number): Satoshi =>
+    max(
+      request.leastFee,
+      requiredFee({ inputs, outputs: outputs.length + 1, outputsSum: 0n }, rules),
+    );
+  const need = amount + locked + max(feeFor(1), minimumFee(amount, rules));
   const rising = request.coins.toSorted(byValue);
   const available = sumOf(rising);
   if (available < need) {
     const [has, wants] = [formatTime(available), formatTime(need)];
     return fail("FUNDS_INSUFFICIENT", `${has} TIME can be spent, ${wants} with the fee are needed`);
   }
-  const coins = selectCoins(rising, need);
+  const mostCoins = MAX_COINS - Math.ceil((others.length * OUTPUT_BYTES) / INPUT_BYTES);
+  const coins = selectCoins(rising, need, mostCoins);
   if (coins === undefined) {
-    const reason = `the ${MAX_COINS} largest outputs hold less than ${formatTime(need)} TIME`;
+    const reason = `the ${mostCoins} largest outputs hold less than ${formatTime(need)} TIME`;
     return fail("FUNDS_FRAGMENTED", reason);
   }
   const total = sumOf(coins) - locked;
   const left = salted(
-    total - amount - max(leastFee, feeOfAll(total, rules)),
+    total - amount - max(feeFor(coins.length), feeOfAll(total, rules)),
     total - amount,
     request,
   );
   // Change below the dust limit goes to the fee.
   const change = left >= rules.dust ? left : 0n;
-  const outputs = [{ value: amount, address: to }];
   if (change > 0n) outputs.push({ value: change, address: changeTo });
-  const inputs = coins.map(({ outPoint }) => outPoint);
-  const body = { version: TX_VERSION, inputs, outputs, payload: new Uint8Array() };
-  const transfer = { body, coins, fee: total - amount - change, change };
+  const transfer = { body: bodyOf(coins, outputs), coins, fee: total - amount - change, change };
   return feeTooHigh(request, transfer) ?? ok(transfer);
+}
+
+const bodyOf = (coins: readonly Coin[], outputs: readonly TxOutput[]): TransactionBody => ({
+  version: TX_VERSION,
+  inputs: coins.map(({ outPoint }) => outPoint),
+  outputs,
+  payload: new Uint8Array(),
+});
+
+export type SweepRequest = Pick<TransferRequest, "coins" | "to" | "leastFee" | "maxFee" | "rules">;
+
+/** A payment of all these coins, less the fee, as one output. */
+export function buildSweep(request: SweepRequest): Result<Transfer, TransferErrorCode> {
+  const { coins, to, leastFee, rules } = request;
+  if (coins.length > MAX_COINS) {
+    const reason = `one payment spends at most ${MAX_COINS} coins, and there are ${coins.length}`;
+    return fail("FUNDS_FRAGMENTED", reason);
+  }
+  const total = sumOf(coins);
+  const fee = max(leastFee, feeOfAll(total, rules));
+  const amount = total - fee;
+  if (amount < max(rules.dust, 1n)) {
+    const [has, wants] = [formatTime(total), formatTime(fee + rules.dust)];
+    return fail("FUNDS_INSUFFICIENT", `${has} TIME can be spent, ${wants} with the fee are needed`);
+  }
+  const transfer = {
+    body: bodyOf(coins, [{ value: amount, address: to }]),
+    coins,
+    fee,
+    change: 0n,
+  };
+  return feeTooHigh({ ...request, amount, changeTo: to }, transfer) ?? ok(transfer);
 }

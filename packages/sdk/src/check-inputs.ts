@@ -8,7 +8,7 @@ import { decodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import type { Genesis } from "@timecoin/protocol/genesis";
-import type { Satoshi } from "@timecoin/protocol/types/chain";
+import type { Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import type { Coin } from "./build-transfer.ts";
@@ -39,33 +39,46 @@ async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Pro
   }
 }
 
+/** Undefined if the transaction did not create the coin. */
+export const valueIn = (
+  { body }: Transaction,
+  { txid, index }: Coin["outPoint"],
+): Satoshi | undefined => (equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined);
+
 async function realValue(
   { outPoint, value, height = 0 }: Coin,
   trust: InputTrust,
-): Promise<Satoshi | undefined> {
+): Promise<{ readonly value: Satoshi | undefined; readonly maker?: string }> {
   const { txid, index } = outPoint;
   if (equalBytes(txid, trust.genesisHash)) {
-    return trust.genesis === undefined ? value : trust.genesis.allocations[index]?.amount;
+    return {
+      value: trust.genesis === undefined ? value : trust.genesis.allocations[index]?.amount,
+    };
   }
   const payoutId = payoutIdOf({ height, value, address: trust.address });
-  if (equalBytes(txid, payoutId)) return value;
+  if (equalBytes(txid, payoutId)) return { value };
   const result = await makerOf(toHex(txid), trust);
-  if (result === undefined) return value;
-  const parsed = Found.safeParse(result);
-  if (!parsed.success) return undefined;
-  const { body } = decodeTransaction(fromHex(parsed.data.hex));
-  return equalBytes(txidOf(body), txid) ? body.outputs[index]?.value : undefined;
+  if (result === undefined) return { value };
+  const maker = Found.safeParse(result).data?.hex;
+  if (maker === undefined) return { value: undefined };
+  return { value: valueIn(decodeTransaction(fromHex(maker)), outPoint), maker };
 }
 
-/** @throws CodedError RPC_BAD_ANSWER if an output's value differs from what the node reported. */
+/**
+ * Returns the transaction that created the coin, as hex, if that is its proof.
+ * @throws CodedError RPC_BAD_ANSWER if the coin's value differs from what the node reported.
+ */
+export async function checkInput(coin: Coin, trust: InputTrust): Promise<string | undefined> {
+  const { value, maker } = await realValue(coin, trust);
+  if (value === coin.value) return maker;
+  const name = `${toHex(coin.outPoint.txid)}:${coin.outPoint.index}`;
+  throw new CodedError(
+    "RPC_BAD_ANSWER",
+    `${trust.client.url}: output ${name} does not have the value that the node reports; do not trust this node`,
+  );
+}
+
+/** @public checkInput for several coins of one address. */
 export async function checkInputs(coins: readonly Coin[], trust: InputTrust): Promise<void> {
-  for (const coin of coins) {
-    const value = await realValue(coin, trust);
-    if (value === coin.value) continue;
-    const name = `${toHex(coin.outPoint.txid)}:${coin.outPoint.index}`;
-    throw new CodedError(
-      "RPC_BAD_ANSWER",
-      `${trust.client.url}: output ${name} does not have the value that the node reports; do not trust this node`,
-    );
-  }
+  for (const coin of coins) await checkInput(coin, trust);
 }

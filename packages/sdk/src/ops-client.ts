@@ -1,7 +1,7 @@
 // A client of a node's operations port. A missing, late, oversized or malformed response yields undefined: for whoever
 // watches a node, that is an observation and not an error.
 
-import { type HttpOptions, type HttpResponse, parseJson, send } from "./http.ts";
+import { type HttpOptions, type HttpResponse, parseJson, send } from "./http-request.ts";
 import { type NodeStatus, NodeStatusSchema } from "./node/status-schema.ts";
 
 const MAX_RESPONSE_BYTES = 256 * 1024;

@@ -1,8 +1,8 @@
 // Repeats a payment that the node refused with RPC_BUSY. The refusal admitted nothing, and each
 // attempt sends the same bytes, so this cannot pay twice.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
+import { pause } from "./pause.ts";
 
 const MIN_DELAY_MS = 50;
 /** The node is not trusted, so its time to retry is bounded. */
@@ -32,7 +32,7 @@ export function retryFor(timeoutMs: number, signal?: AbortSignal): BusyRetry {
   return {
     leftMs: () => (signal?.aborted === true ? 0 : deadlineMs - performance.now()),
     // An abort only ends the pause; leftMs then ends the attempts.
-    pause: (delayMs) => sleep(delayMs, undefined, { signal }).catch(() => undefined),
+    pause: (delayMs) => pause(delayMs, signal),
   };
 }
 

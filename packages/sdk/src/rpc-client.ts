@@ -4,10 +4,10 @@
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { type HttpOptions, parseJson, send } from "./http.ts";
+import { type HttpOptions, parseJson, send } from "./http-request.ts";
 import { type BusyRetry, pauseWhileBusy, RetryAfterMs, retryFor } from "./retry-busy.ts";
 
-export { boundedText, type Fetch } from "./http.ts";
+export { boundedText, type Fetch } from "./http-request.ts";
 
 /** An error that the node returned. */
 export class RemoteError extends Error {

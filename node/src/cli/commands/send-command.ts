@@ -6,16 +6,17 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import { followTransfer } from "@timecoin/sdk/follow-transfer";
 import type { BusyRetry } from "@timecoin/sdk/retry-busy";
-import { RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import {
   type PreparedTransfer,
   prepareTransfer,
   type SendRequest,
 } from "@timecoin/sdk/send-transfer";
+import { saltOf, submitNew, type Unclear } from "@timecoin/sdk/submit-transfer";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { followTransfer } from "../follow-transfer.ts";
 import { readGenesisFor } from "../genesis-source.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 
@@ -28,41 +29,6 @@ export interface SendOptions {
   readonly dryRun: boolean;
   readonly trustNode: boolean;
   readonly timeout: number;
-}
-
-/** The node neither accepted nor rejected the payment. */
-type Unclear = CodedError | RemoteError;
-
-/** These errors leave open whether the node accepted the transaction. Any other one is a rejection. */
-const isUnclear = (error: unknown): error is Unclear =>
-  error instanceof CodedError ||
-  (error instanceof RemoteError && /^RPC (?!-26$)|^RPC_INTERNAL$|^RPC_STOPPING$/.test(error.code));
-
-/** An equal payment of another `send` must not count as this one, even if it is final by now. */
-async function sendOnlyNew(client: RpcClient, hex: string): Promise<void> {
-  try {
-    await client.call("sendrawtransaction", { hex, onlyNew: true });
-  } catch (error) {
-    // An older node lacks the parameter, and refuses a final transaction anyway.
-    if (!(error instanceof RemoteError) || error.code !== "RPC_INVALID_PARAMS") throw error;
-    await client.call("sendrawtransaction", { hex });
-  }
-}
-
-/**
- * Resolves with undefined if the node accepted the payment, or with the error that leaves the outcome unknown.
- * @throws RemoteError if the node rejects it; CodedError PAYMENT_KNOWN if it already has an identical payment, in which
- * case this command has paid nothing.
- */
-async function submit(client: RpcClient, prepared: PreparedTransfer): Promise<Unclear | undefined> {
-  try {
-    await sendOnlyNew(client, prepared.hex);
-    return undefined;
-  } catch (error) {
-    if (error instanceof RemoteError && error.code === "TX_KNOWN") throw madeBefore(prepared);
-    if (isUnclear(error)) return error;
-    throw error;
-  }
 }
 
 /** Repeats the payment while the network is busy, and says so once. That time counts against --timeout. */
@@ -111,48 +77,19 @@ export async function pay(
     amount,
     ...(asking === undefined ? {} : { asking }),
     leastFee: amountOf(options.fee),
-    salt: saltOf(io),
+    salt: saltOf(io.randomBytes(2)),
     maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
     genesis:
       options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis),
     isNodeTrusted: options.trustNode,
+    spendsPendingChange: true,
   };
   if (options.dryRun) {
     return show(io, command, { ...(await prepareTransfer(request)), submitted: false });
   }
-  const { prepared, unclear } = await payFrom(request, io);
+  const { prepared, unclear } = await submitNew(client, () => prepareTransfer(request), io.pause);
   key.seed.fill(0);
   return await finish({ io, command, client, prepared, options, busy }, unclear);
-}
-
-/** Payments from one key that are made at the same time choose the same coins. */
-const MAX_TRIES = 20;
-const BETWEEN_TRIES_MS = 100;
-
-/** Another payment has spent a coin: it is pending or final. */
-const isTaken = (error: unknown): boolean =>
-  error instanceof RemoteError && ["TX_CONFLICT", "TX_INPUT_MISSING"].includes(error.code);
-
-/** Builds and submits. Retries with other coins if another payment spent one first. */
-async function payFrom(
-  request: SendRequest,
-  io: CliIo,
-): Promise<{ prepared: PreparedTransfer; unclear: Unclear | undefined }> {
-  for (let tries = 1; ; tries++) {
-    const prepared = await prepareTransfer(request);
-    try {
-      return { prepared, unclear: await submit(request.client, prepared) };
-    } catch (error) {
-      if (!isTaken(error) || tries === MAX_TRIES) throw error;
-    }
-    await io.pause(BETWEEN_TRIES_MS);
-  }
-}
-
-/** Below 0.0001 TIME. */
-function saltOf(io: CliIo): bigint {
-  const [high = 0, low = 0] = io.randomBytes(2);
-  return BigInt((256 * high + low) % 10_000);
 }
 
 interface Sent {
@@ -227,13 +164,6 @@ function announce({ io, command, prepared }: Sent, unclear: Unclear | undefined)
   show(io, command, facts, formatForPeople(facts, WIDTH));
   if (!isTaken) io.err(`${printable(unclear.message)}; looking for the payment at the node\n`);
 }
-
-/** Two payments of one amount from the same coins are one transaction, and this one was not sent before. */
-const madeBefore = ({ txid, amount, to }: PreparedTransfer): CodedError =>
-  new CodedError(
-    "PAYMENT_KNOWN",
-    `payment ${txid} of ${amount} TIME to ${to} is pending or final already; it is not made a second time`,
-  );
 
 /** A lost response says nothing about the payment: the user must check, not pay again. */
 function lost(unclear: Unclear, txid: string): CodedError {

@@ -8,12 +8,18 @@ import { API_ERRORS } from "./errors/api-errors.ts";
 import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
 import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
 import type { ErrorEntry } from "./errors/error-entry.ts";
+import { FAUCET_ERRORS } from "./errors/faucet-errors.ts";
+import { HISTORY_ERRORS } from "./errors/history-errors.ts";
 import { LINK_ERRORS } from "./errors/link-errors.ts";
+import { WALLET_ERRORS } from "./errors/wallet-errors.ts";
 import { shortened } from "./user-text.ts";
 
 export const ERRORS = {
   ...CHAIN_ERRORS,
   ...API_ERRORS,
+  ...HISTORY_ERRORS,
+  ...WALLET_ERRORS,
+  ...FAUCET_ERRORS,
   ...LINK_ERRORS,
   ...CHAOS_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;

@@ -42,6 +42,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   ADMIN_IDENTITY: "unreachable",
   ADMIN_UNREACHABLE: "unreachable",
   ADMIN_NOT_FOUND: "notFound",
+  FAUCET_UNREACHABLE: "unreachable",
   RPC_UNREACHABLE: "unreachable",
   RPC_BAD_ANSWER: "unreachable",
   RPC_NOT_FOUND: "notFound",

@@ -4,6 +4,7 @@
 // from it. It never holds a secret: keys and tokens are referenced by file path.
 
 import { parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
+import { ORIGIN_HINT, originOf } from "@timecoin/runtime/pure/cors";
 import * as z from "zod";
 
 export type Profile = "Mainnet" | "Testnet" | "Devnet";
@@ -184,6 +185,28 @@ const Rpc = z.strictObject({
     .describe(
       "Names allowed in a request's Host header, besides IP addresses and localhost. If empty, no other name is allowed when rpc.host is a loopback address, and any name otherwise",
     ),
+  corsOrigins: z
+    .array(
+      z
+        .string()
+        .max(300)
+        .overwrite((text) => originOf(text) ?? text)
+        .refine((text) => originOf(text) !== undefined, ORIGIN_HINT),
+    )
+    .max(64)
+    .default([])
+    .describe(
+      "Origins of the web pages that may call the RPC and subscribe, such as https://shop.example, or * for all. If empty, no page may",
+    ),
+});
+
+const History = z.strictObject({
+  enabled: z
+    .boolean()
+    .default(true)
+    .describe(
+      "Index the payments of each address, for listpayments and for subscriptions to an address",
+    ),
 });
 
 const Ops = z.strictObject({
@@ -363,6 +386,7 @@ const RawNodeConfigSchema = z.strictObject({
   keys: Keys,
   p2p: P2p.prefault({}),
   rpc: Rpc.prefault({}),
+  history: History.prefault({}),
   ops: Ops.prefault({}),
   admin: Admin.prefault({}),
   consensus: Consensus.prefault({}),

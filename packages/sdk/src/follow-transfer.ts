@@ -2,9 +2,8 @@
 // payment, so requests are retried until the timeout. A failed request never means a failed payment.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
-import type { CliIo } from "./cli-io.ts";
+import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const Finality = z.object({ height: z.int(), blockhash: hash });
@@ -28,7 +27,9 @@ export interface Followed {
   readonly silence?: string | undefined;
 }
 
-export interface FollowOptions extends Pick<CliIo, "monotonicMs" | "pause"> {
+export interface FollowOptions {
+  readonly monotonicMs: () => number;
+  readonly pause: (delayMs: number) => Promise<void>;
   /** Called with a reason when the node stops responding, and with undefined when it responds again. */
   readonly onSilence: (reason: string | undefined) => void;
   /**

@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { expect, it, onTestFinished } from "vitest";
 import { followTransfer } from "./follow-transfer.ts";
+import { createRpcClient } from "./rpc-client.ts";
 
 const finality = { height: 7, blockhash: "ab".repeat(32) };
 

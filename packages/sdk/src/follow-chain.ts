@@ -13,8 +13,8 @@ import {
 } from "@timecoin/protocol/ledger/light-client";
 import type { Block, BlockHeader, Height, LightBlock } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
+import { ask, RemoteError, type RpcClient } from "./rpc-client.ts";
 
 const Encoded = z.object({ hex: z.string() });
 

@@ -1,0 +1,75 @@
+// Checks what an application passes to the SDK. Many callers are JavaScript, so the types guarantee nothing. No message
+// quotes a value that could be a key.
+
+import { formatTime, MAX_SATOSHI, parseTime } from "@timecoin/protocol/codec/amount";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import * as z from "zod";
+
+/** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
+export type Amount = string | bigint;
+
+/** @throws CodedError AMOUNT_INVALID */
+export function satoshiOf(amount: Amount): Satoshi {
+  if (typeof amount === "string")
+    return orThrow(parseTime(amount), `amount ${JSON.stringify(amount)} `);
+  if (typeof amount === "bigint" && amount >= 0n && amount <= MAX_SATOSHI) return amount;
+  throw new CodedError(
+    "AMOUNT_INVALID",
+    'an amount is TIME as a string, such as "1.5", or satoshi as a bigint that is not negative. A number could be rounded',
+  );
+}
+
+/** An amount in TIME, also a negative one. */
+export const timeOf = (satoshi: bigint): string =>
+  satoshi < 0n ? `-${formatTime(-satoshi)}` : formatTime(satoshi);
+
+const isBytes32 = (value: unknown): boolean => value instanceof Uint8Array && value.length === 32;
+
+/** It is passed on as it is: a copy would lose a seed that is not enumerable. */
+export const KeyArgument = z.custom<KeyPair>((value) => {
+  const { seed, publicKey } = (value ?? {}) as Partial<KeyPair>;
+  return isBytes32(seed) && isBytes32(publicKey);
+}, "expected a key from generateKey() or parseKey()");
+
+export const AmountArgument = z
+  .custom<Amount>((value) => value !== undefined, "an amount is missing")
+  .transform(satoshiOf);
+
+export const HashArgument = z
+  .string()
+  .overwrite(plainHex)
+  .regex(/^[0-9a-f]{64}$/, "expected 64 hex digits");
+
+export const UrlArgument = z
+  .string()
+  .trim()
+  .refine((text) => /^https?:\/\//i.test(text) && URL.canParse(text), {
+    error: "expected an http:// or https:// URL",
+    abort: true,
+  })
+  .refine((text) => {
+    const { username, password } = new URL(text);
+    return username === "" && password === "";
+  }, "must not hold a user name or password");
+
+export const TimeoutArgument = z.union(
+  [z.number().min(0), z.literal(Infinity)],
+  "expected milliseconds",
+);
+
+export const WAIT_FIELDS = {
+  timeoutMs: TimeoutArgument.optional(),
+  signal: z
+    .custom<AbortSignal>((value) => value instanceof AbortSignal, "expected an AbortSignal")
+    .optional(),
+};
+
+/** @throws CodedError SDK_USAGE, or AMOUNT_INVALID. */
+export function checked<T>(what: string, schema: z.ZodType<T>, value: unknown): T {
+  const parsed = schema.safeParse(value);
+  if (parsed.success) return parsed.data;
+  throw new CodedError("SDK_USAGE", `${what}: ${faultsOf(parsed.error)}`);
+}

@@ -1,0 +1,220 @@
+// Drafts a payment: fetches the chain, fee rules and coins from the node, builds the transaction and verifies its coins.
+// It needs addresses only, so the keys may be on another machine.
+
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import type { OutPoint, Satoshi, TransactionBody } from "@timecoin/protocol/types/chain";
+import { CodedError, fail, invariant, orThrow, type Result } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import {
+  buildSweep,
+  buildTransfer,
+  byValue,
+  MAX_COINS,
+  type Transfer,
+  type TransferRequest,
+} from "./build-transfer.ts";
+import { checkInput } from "./check-inputs.ts";
+import { type CoinList, listCoins, type OwnedCoin } from "./list-coins.ts";
+import { ask, type RpcClient } from "./rpc-client.ts";
+
+const hash = z.string().regex(/^[0-9a-f]{64}$/);
+const satoshi = z
+  .string()
+  .regex(/^\d{1,20}$/)
+  .transform(BigInt);
+
+const ChainInfo = z.object({
+  chainId: z.string(),
+  genesisHash: hash,
+  profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
+  blocks: z.int(),
+  bestblockhash: hash,
+  readyblockhash: hash.optional(),
+  caughtUp: z.boolean(),
+});
+const MempoolInfo = z.object({
+  minFeeSatoshi: satoshi,
+  feePermille: z.int().min(0).max(1000),
+  dustSatoshi: satoshi,
+  rulesVersion: z.int().min(0).default(1),
+});
+
+/** A validator request that a payment carries, and the bond that it locks. */
+export interface Asking {
+  readonly locked: Satoshi;
+  readonly payloadFor: (context: {
+    readonly genesisHash: Uint8Array;
+    /** A recent block, for a ready request. */
+    readonly headHash: Uint8Array;
+    readonly firstInput: OutPoint;
+  }) => Uint8Array;
+}
+
+export interface Receiver {
+  readonly to: string;
+  readonly amount: Satoshi;
+}
+
+/** What a payment does. */
+export type Spending =
+  /** Pays each receiver, and the change to the first paying address. */
+  | { readonly kind: "pay"; readonly receivers: readonly [Receiver, ...Receiver[]] }
+  /** Pays all coins, less the fee. */
+  | { readonly kind: "all"; readonly to: string }
+  /** Turns the smallest coins into one, at the first paying address. Default: from 2 to as many as fit. */
+  | {
+      readonly kind: "merge";
+      readonly minCoins?: number | undefined;
+      readonly maxCoins?: number | undefined;
+    };
+
+export interface DraftTerms {
+  readonly client: RpcClient;
+  readonly leastFee: Satoshi;
+  /** Refuse to pay more; undefined for the usual limit (build-transfer.ts). */
+  readonly maxFee: Satoshi | undefined;
+  /** An extra fee, taken from the change, so that two equal payments become two transactions. */
+  readonly salt: Satoshi;
+  /** Pins the network, and the values of genesis outputs. */
+  readonly genesis: Genesis | undefined;
+  readonly asking?: Asking;
+  /** Only this many of the largest coins are considered. Default: 10,000. */
+  readonly mostCoins?: number;
+  /** Trust the node's values for coins whose transactions it has pruned. */
+  readonly isNodeTrusted: boolean;
+  /** If the final coins do not suffice, spend the change of pending payments too. */
+  readonly spendsPendingChange?: boolean;
+}
+
+export interface DraftRequest extends DraftTerms {
+  /** The paying addresses on the node's network. */
+  readonly from: (network: AddressNetwork) => readonly string[];
+  readonly spending: Spending;
+}
+
+export interface DraftInput extends OwnedCoin {
+  /** The transaction that created it, as hex. Absent for a reward, a bond, a genesis coin, and one taken on trust. */
+  readonly maker: string | undefined;
+}
+
+/** A transaction without its signatures. */
+export interface Draft {
+  readonly genesisHash: Uint8Array;
+  readonly network: AddressNetwork;
+  readonly body: TransactionBody;
+  /** In the order of the body's inputs. */
+  readonly inputs: readonly DraftInput[];
+  readonly fee: Satoshi;
+  /** The value of the last output if that is change, otherwise 0. */
+  readonly change: Satoshi;
+  /** The bond that it locks. */
+  readonly locked: Satoshi;
+}
+
+/** A block can commit a pending payment between the node's reads of its coins and of its change. */
+const PENDING_LOOKS = 2;
+
+const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
+  orThrow(decodeAddress(address, network), `address ${address} `);
+
+async function chainOf({ client, genesis }: DraftTerms): Promise<z.output<typeof ChainInfo>> {
+  const chain = await ask(client, "getblockchaininfo", {}, ChainInfo);
+  if (genesis !== undefined && toHex(genesisHashOf(genesis)) !== chain.genesisHash) {
+    throw new CodedError(
+      "CLI_CHAIN_MISMATCH",
+      `${client.url} serves ${chain.chainId} with genesis ${chain.genesisHash}, not ${genesis.chainId}`,
+    );
+  }
+  if (chain.caughtUp) return chain;
+  throw new CodedError(
+    "NODE_BEHIND",
+    `${client.url} is still catching up at block ${chain.blocks}`,
+  );
+}
+
+type Builder = (coins: readonly Coin[], rules: TransferRequest["rules"]) => Result<Transfer>;
+type Coin = TransferRequest["coins"][number];
+
+/** @throws CodedError ADDRESS_… */
+function builderOf(request: DraftRequest, changeTo: Uint8Array, network: AddressNetwork): Builder {
+  const { spending, asking, leastFee, maxFee, salt } = request;
+  if (spending.kind === "all") {
+    const to = keyHashIn(spending.to, network);
+    return (coins, rules) => buildSweep({ coins, to, leastFee, maxFee, rules });
+  }
+  if (spending.kind === "merge") {
+    const { minCoins = 2, maxCoins = MAX_COINS } = spending;
+    return (all, rules) => {
+      if (all.length < minCoins)
+        return fail(
+          "NOTHING_TO_MERGE",
+          `a merge needs ${minCoins} coins, and ${all.length} can be spent`,
+        );
+      const coins = all.toSorted(byValue).slice(0, Math.min(maxCoins, MAX_COINS));
+      return buildSweep({ coins, to: changeTo, leastFee, maxFee, rules });
+    };
+  }
+  const outputOf = ({ to, amount }: Receiver) => ({
+    address: keyHashIn(to, network),
+    value: amount,
+  });
+  const { address: to, value } = outputOf(spending.receivers[0]);
+  const others = spending.receivers.slice(1).map(outputOf);
+  const terms = { to, others, changeTo, locked: asking?.locked ?? 0n, leastFee, maxFee, salt };
+  return (coins, rules) => {
+    // A request pays its sender, so any amount will do that the rules allow.
+    const amount = asking !== undefined && value < rules.dust ? rules.dust : value;
+    return buildTransfer({ ...terms, coins, amount, rules });
+  };
+}
+
+/** Final coins come first: a payment that spends pending change is lost if the earlier one is. */
+async function choose(
+  request: DraftRequest,
+  addresses: readonly string[],
+  build: Builder,
+): Promise<Transfer & { readonly list: CoinList }> {
+  const { client, mostCoins: limit, spending, spendsPendingChange = false } = request;
+  const info = await ask(client, "getmempoolinfo", {}, MempoolInfo);
+  const { minFeeSatoshi: minFee, dustSatoshi: dust, feePermille, rulesVersion } = info;
+  const rules = { minFee, dust, feePermille, rulesVersion };
+  for (let look = 0; ; look++) {
+    const list = await listCoins({ client, addresses, limit, pendingChange: look > 0 });
+    const built = build(list.coins, rules);
+    const wantsMore = built.ok
+      ? spending.kind === "all" && look === 0
+      : built.code === "FUNDS_INSUFFICIENT";
+    if (!(wantsMore && spendsPendingChange && list.isAnyHeld && look < PENDING_LOOKS)) {
+      const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
+      return { ...orThrow(built, `from ${payer}${list.note}: `), list };
+    }
+  }
+}
+
+/** Nothing is signed or submitted. */
+export async function draftTransfer(request: DraftRequest): Promise<Draft> {
+  const { asking } = request;
+  const chain = await chainOf(request);
+  const genesisHash = fromHex(chain.genesisHash, 32);
+  const network = addressNetworkOf(chain.profile);
+  const addresses = [...new Set(request.from(network))];
+  if (addresses[0] === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
+  const build = builderOf(request, keyHashIn(addresses[0], network), network);
+  const { fee, change, coins, list, ...made } = await choose(request, addresses, build);
+  const headHash = fromHex(chain.readyblockhash ?? chain.bestblockhash, 32);
+  const [firstInput] = made.body.inputs;
+  invariant(firstInput !== undefined, "a payment spends something");
+  const payload = asking?.payloadFor({ genesisHash, headHash, firstInput });
+  const body = payload === undefined ? made.body : { ...made.body, payload };
+  const owners = new Map<Coin, string>(list.coins.map((coin) => [coin, coin.address]));
+  const inputs: DraftInput[] = [];
+  for (const coin of coins) {
+    const address = owners.get(coin);
+    invariant(address !== undefined, "a payment spends listed coins");
+    const trust = { ...request, genesisHash, address: keyHashIn(address, network) };
+    inputs.push({ ...coin, address, maker: await checkInput(coin, trust) });
+  }
+  return { genesisHash, network, body, inputs, fee, change, locked: asking?.locked ?? 0n };
+}

@@ -1,0 +1,57 @@
+// The client of a faucet. A request is never repeated: one whose response was lost may have been paid.
+
+import { CodedError } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { type HttpOptions, parseJson, send } from "./http-request.ts";
+import { RetryAfterMs } from "./retry-busy.ts";
+import { RemoteError } from "./rpc-client.ts";
+
+const MAX_RESPONSE_BYTES = 16 * 1024;
+
+const FundingSchema = z.object({
+  txid: z.string().regex(/^[0-9a-f]{64}$/),
+  address: z.string(),
+  /** In TIME. */
+  amount: z.string(),
+  height: z.int().min(1),
+});
+/** A final payment from a faucet. */
+export type Funding = z.output<typeof FundingSchema>;
+
+const Refusal = z.object({
+  error: z.object({
+    code: z.string(),
+    message: z.string(),
+    action: z.string(),
+    retryAfterMs: RetryAfterMs,
+  }),
+});
+
+/**
+ * Resolves when the faucet's payment is final.
+ * @param request its amount is in TIME; without one, the faucet chooses.
+ * @throws RemoteError if the faucet refuses; CodedError FAUCET_UNREACHABLE.
+ */
+export async function requestFunds(
+  url: string,
+  request: { readonly address: string; readonly amount?: string | undefined },
+  options: HttpOptions,
+): Promise<Funding> {
+  const bounded = { maxAnswerBytes: MAX_RESPONSE_BYTES, ...options };
+  const { status, text } = await send(url, bounded, JSON.stringify(request)).catch(
+    (cause: unknown) => {
+      if (!(cause instanceof CodedError)) throw cause;
+      throw new CodedError("FAUCET_UNREACHABLE", cause.message, { cause });
+    },
+  );
+  const json = parseJson(text);
+  const funding = FundingSchema.safeParse(json);
+  if (funding.success) return funding.data;
+  const error = Refusal.safeParse(json).data?.error;
+  if (error === undefined)
+    throw new CodedError(
+      "FAUCET_UNREACHABLE",
+      `${url} is not a faucet: it responds with HTTP ${status}`,
+    );
+  throw new RemoteError(error.code, error.message, error.action, error.retryAfterMs);
+}

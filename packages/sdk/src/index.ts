@@ -1,0 +1,24 @@
+// The main entry of @timecoin/sdk, for Node and browsers (docs/develop/sdk.md). Nothing that it imports may need a
+// module of Node or a native addon.
+
+export type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+export { CodedError } from "@timecoin/protocol/types/errors";
+export { type Amount, satoshiOf, timeOf } from "./arguments.ts";
+export type { Funding } from "./faucet-client.ts";
+export { formatKey, generateKey, parseKey } from "./keys.ts";
+export type { Methods } from "./methods.ts";
+export {
+  type BlocksOptions,
+  type ConnectOptions,
+  connect,
+  type Network,
+  type PaymentsOptions,
+  type VerifyOptions,
+} from "./network.ts";
+export type { Payment } from "./node/payment-schema.ts";
+export type { EventOf } from "./node/subscription-schema.ts";
+export type { Receipt } from "./payer.ts";
+export type { MergeOrder, PaymentOrder, Wait } from "./payment-order.ts";
+export type { FinalityProof, TrustedBlock } from "./prove-finality.ts";
+export { RemoteError } from "./rpc-client.ts";
+export type { PreparedTransfer } from "./send-transfer.ts";

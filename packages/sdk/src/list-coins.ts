@@ -1,0 +1,78 @@
+// The coins that some addresses can spend, as a node reports them. check-inputs.ts verifies their values.
+
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { fromHex } from "@timecoin/protocol/codec/hex";
+import * as z from "zod";
+import type { Coin } from "./build-transfer.ts";
+import { ask, boundedArray, RemoteError, type RpcClient } from "./rpc-client.ts";
+
+const MAX_UNSPENT = 10_000;
+/** Final outputs, and as many pending ones. */
+const Unspent = boundedArray(
+  z.object({
+    txid: z.string().regex(/^[0-9a-f]{64}$/),
+    vout: z.int().min(0),
+    satoshi: z
+      .string()
+      .regex(/^\d{1,20}$/)
+      .transform(BigInt),
+    height: z.int().min(0),
+    spentByPending: z.boolean(),
+  }),
+  2 * MAX_UNSPENT,
+);
+
+export interface OwnedCoin extends Coin {
+  readonly address: string;
+}
+
+export interface CoinQuery {
+  readonly client: RpcClient;
+  readonly addresses: readonly string[];
+  /** Only this many of each address's largest coins are considered. */
+  readonly limit: number | undefined;
+  /** Also the change of pending payments. */
+  readonly pendingChange: boolean;
+}
+
+export interface CoinList {
+  readonly coins: readonly OwnedCoin[];
+  /** True if pending payments spend further coins. */
+  readonly isAnyHeld: boolean;
+  /** What an error about funds should add; "" if the list is all that the addresses own. */
+  readonly note: string;
+}
+
+async function unspentOf(address: string, limit: number, { client, pendingChange }: CoinQuery) {
+  if (pendingChange) {
+    try {
+      return await ask(client, "listunspent", { address, limit, pendingChange }, Unspent);
+    } catch (error) {
+      // An older node lacks the parameter.
+      if (!(error instanceof RemoteError) || error.code !== "RPC_INVALID_PARAMS") throw error;
+    }
+  }
+  return await ask(client, "listunspent", { address, limit }, Unspent);
+}
+
+export async function listCoins(query: CoinQuery): Promise<CoinList> {
+  const { limit = MAX_UNSPENT } = query;
+  const coins: OwnedCoin[] = [];
+  const notes = new Set<string>();
+  let held = 0n;
+  for (const address of query.addresses) {
+    const unspent = await unspentOf(address, limit, query);
+    if (unspent.length >= limit)
+      notes.add(`only the largest ${limit} of its outputs are considered: merge small ones first`);
+    for (const { txid, vout: index, satoshi: value, height, spentByPending } of unspent) {
+      if (spentByPending) held += value;
+      else coins.push({ outPoint: { txid: fromHex(txid, 32), index }, value, height, address });
+    }
+  }
+  if (held > 0n) notes.add(`pending payments spend coins of ${formatTime(held)} TIME`);
+  return {
+    coins,
+    isAnyHeld: held > 0n,
+    note: notes.size === 0 ? "" : ` (${[...notes].join("; ")})`,
+  };
+}

@@ -1,0 +1,755 @@
+// The parameters and results of every RPC method. Generated from node/src/rpc/method-table.ts by `npm run gen`.
+// Do not edit.
+
+export interface Methods {
+  /** The chain's identity and its newest block. */
+  getblockchaininfo: {
+    params: Record<string, never>;
+    result: {
+      chain: "main" | "test";
+      chainId: string;
+      profile: "Mainnet" | "Testnet" | "Devnet";
+      /** Identity of the network */
+      genesisHash: string;
+      /** Height of the newest block */
+      blocks: number;
+      /** Lowest height whose block this node keeps; 1 if it keeps all */
+      baseHeight: number;
+      /** Hash of the newest block; the genesis hash at height 0 */
+      bestblockhash: string;
+      /** The recent block that a ready request should name */
+      readyblockhash: string;
+      /** Version of the rules of the next block */
+      rulesVersion: number;
+      /** State root after the newest block */
+      stateroot: string;
+      /** Time of the newest block */
+      timeMs: number;
+      /** False while the node is catching up */
+      caughtUp: boolean;
+      consensus: "BFT";
+      instant_finality: true;
+      /** Sum of all unspent outputs */
+      supply: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      /** Fees collected and not yet paid out */
+      feePot: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+    };
+  };
+  /** Height of the newest block. */
+  getblockcount: {
+    params: Record<string, never>;
+    /** Height */
+    result: number;
+  };
+  /** A block by height or hash. */
+  getblock: {
+    params: {
+      /** Height or block hash */
+      block: number | string;
+      /** 0: SSZ as hex; 1: with txids; 2: with whole transactions */
+      verbosity?: number;
+    };
+    result:
+      | string
+      | {
+          /** Block hash */
+          hash: string;
+          /** Height */
+          height: number;
+          /** 1 for the newest block; every block is final */
+          confirmations: number;
+          /** Round of its first proposal */
+          round: number;
+          /** Milliseconds since the Unix epoch */
+          timeMs: number;
+          /** Parent */
+          previousblockhash: string;
+          /** Child */
+          nextblockhash?: string;
+          /** Merkle root of the transactions */
+          txroot: string;
+          /** State after the block */
+          stateroot: string;
+          /** Validators that the block ejects, and why */
+          evidence: {
+            kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
+            /** Validator key that signed both */
+            publicKey: string;
+            /** Height that it signed twice */
+            height: number;
+            round: number;
+          }[];
+          /** Validator key of the original proposer */
+          proposer: string;
+          /** The quorum that made it final */
+          certificate: {
+            round: number;
+            signers: number;
+            validators: number;
+          };
+          /** Bytes */
+          size: number;
+          nTx: number;
+          /** txids, or whole at verbosity 2 */
+          tx: (
+            | string
+            | {
+                /** Transaction id */
+                txid: string;
+                version: number;
+                /** Bytes */
+                size: number;
+                vin: {
+                  /** Transaction whose output is spent */
+                  txid: string;
+                  vout: number;
+                }[];
+                vout: {
+                  n: number;
+                  address: string;
+                  /** TIME, decimal */
+                  amount: string;
+                  /** The same in satoshi (1 TIME = 100000000) */
+                  satoshi: string;
+                }[];
+              }
+          )[];
+        };
+  };
+  /** Hash of the block at a height; the genesis hash at height 0. */
+  getblockhash: {
+    params: {
+      /** Height */
+      height: number;
+    };
+    /** Block hash */
+    result: string;
+  };
+  /** Sum of the unspent outputs of an address. */
+  getbalance: {
+    params: {
+      /** TIME0… on testnets, TIME1… on mainnet */
+      address: string;
+    };
+    result: {
+      address: string;
+      /** TIME, decimal */
+      amount: string;
+      /** The same in satoshi (1 TIME = 100000000) */
+      satoshi: string;
+    };
+  };
+  /** Unspent outputs of an address, the largest first. */
+  listunspent: {
+    params: {
+      /** TIME0… on testnets, TIME1… on mainnet */
+      address: string;
+      /** Maximum outputs to return. A list of this length may be truncated; getbalance has the total */
+      limit?: number;
+      /** Append the unspent change of pending payments from the listed outputs, with height 0 and 0 confirmations */
+      pendingChange?: boolean;
+    };
+    result: {
+      /** Transaction that created it */
+      txid: string;
+      vout: number;
+      address: string;
+      /** TIME, decimal */
+      amount: string;
+      /** The same in satoshi (1 TIME = 100000000) */
+      satoshi: string;
+      /** Block that created it; 0 is genesis */
+      height: number;
+      confirmations: number;
+      /** A pending transaction, or a newer block, already spends it */
+      spentByPending: boolean;
+    }[];
+  };
+  /** Whether a string is a valid address on this network, and if not, why. */
+  validateaddress: {
+    params: {
+      /** The text */
+      address: string;
+    };
+    result: {
+      isvalid: boolean;
+      address: string;
+      /** 40 hex digits: what outputs hold */
+      keyHash?: string;
+      /** Error code */
+      code?: string;
+      reason?: string;
+    };
+  };
+  /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../operations/busy-network.md). */
+  sendrawtransaction: {
+    params: {
+      /** SSZ of the transaction as hex */
+      hex: string;
+      /** Return TX_KNOWN for a final transaction too, to distinguish two identical payments */
+      onlyNew?: boolean;
+    };
+    /** Transaction id */
+    result: string;
+  };
+  /** A transaction, pending or final, with its finality. */
+  gettransaction: {
+    params: {
+      /** Transaction id */
+      txid: string;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      version: number;
+      /** Bytes */
+      size: number;
+      vin: {
+        /** Transaction whose output is spent */
+        txid: string;
+        vout: number;
+      }[];
+      vout: {
+        n: number;
+        address: string;
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      }[];
+      status: "pending" | "final";
+      /** 0 while pending */
+      confirmations: number;
+      finality: {
+        final: boolean;
+        height?: number;
+        /** Block that holds it */
+        blockhash?: string;
+        /** Validators in the certificate */
+        signers?: number;
+        /** Validators of that height */
+        validators?: number;
+      };
+      /** Time of its block */
+      timeMs?: number;
+      /** SSZ as hex */
+      hex: string;
+    };
+  };
+  /** Waits until a transaction is final. Fails with -11 on timeout, and with -28 if the node stops. */
+  waitfortransaction: {
+    params: {
+      /** Transaction id */
+      txid: string;
+      /** Maximum wait */
+      timeoutMs?: number;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      version: number;
+      /** Bytes */
+      size: number;
+      vin: {
+        /** Transaction whose output is spent */
+        txid: string;
+        vout: number;
+      }[];
+      vout: {
+        n: number;
+        address: string;
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      }[];
+      status: "pending" | "final";
+      /** 0 while pending */
+      confirmations: number;
+      finality: {
+        final: boolean;
+        height?: number;
+        /** Block that holds it */
+        blockhash?: string;
+        /** Validators in the certificate */
+        signers?: number;
+        /** Validators of that height */
+        validators?: number;
+      };
+      /** Time of its block */
+      timeMs?: number;
+      /** SSZ as hex */
+      hex: string;
+    };
+  };
+  /** Ids of pending transactions. */
+  getrawmempool: {
+    params: {
+      /** Maximum ids to return. A list of this length may be truncated; getmempoolinfo has the count */
+      limit?: number;
+    };
+    /** Items: txid */
+    result: string[];
+  };
+  /** Size of the mempool, its bounds, the admission window, and the fee rules. */
+  getmempoolinfo: {
+    params: Record<string, never>;
+    result: {
+      /** Pending transactions */
+      size: number;
+      bytes: number;
+      maxTxs: number;
+      maxBytes: number;
+      /** Minimum fee of a transaction */
+      minFeeSatoshi: string;
+      /** Minimum fee in thousandths of its outputs; 0 from rules version 2 on */
+      feePermille: number;
+      /** From 2 on, many bytes or further outputs cost more than minFeeSatoshi */
+      rulesVersion: number;
+      /** Minimum value of an output */
+      dustSatoshi: string;
+      /** The admission window: bytes of payments that may be pending */
+      windowBytes: number;
+      /** Bytes that count against the window */
+      pendingBytes: number;
+      /** Calls that wait for the window; a batch counts once */
+      waitingCalls: number;
+      /** Payments refused with RPC_BUSY since the node started */
+      refusedCalls: number;
+    };
+  };
+  /** The peers this node is connected to. */
+  getpeerinfo: {
+    params: Record<string, never>;
+    result: {
+      /** Node id */
+      id: string;
+      /** The address that was dialled, or that the peer advertises */
+      addr: string;
+      /** Remote IP address of the link, which address bans apply to */
+      linkIp?: string;
+      role: "validator" | "full";
+      inbound: boolean;
+      /** When the link opened */
+      conntimeMs: number;
+      /** As reported by the peer; not verified */
+      height?: number;
+      pingMs?: number;
+    }[];
+  };
+  /** Banned node ids and addresses. Only the admin API can change bans. */
+  listbanned: {
+    params: Record<string, never>;
+    result: {
+      /** Node id, or an address range */
+      target: string;
+      /** Who banned it */
+      by: "node" | "operator";
+      sinceMs: number;
+      untilMs: number;
+      reason: string;
+    }[];
+  };
+  /** This node's version, id and number of links. */
+  getnetworkinfo: {
+    params: Record<string, never>;
+    result: {
+      version: string;
+      nodeId: string;
+      chainId: string;
+      connections: number;
+      connections_in: number;
+      connections_out: number;
+    };
+  };
+  /** The current consensus height, round and step, and the validators. */
+  getconsensusinfo: {
+    params: Record<string, never>;
+    result: {
+      type: "BFT";
+      /** Height being decided */
+      height: number;
+      round: number;
+      step: string;
+      totalPower: number;
+      /** Minimum power to decide */
+      quorumPower: number;
+      /** Power that may be faulty or Byzantine; 0 with fewer than 4 validators */
+      toleratedPower: number;
+      /** Validator key of this round's leader */
+      leader: string;
+      /** This node's validator key */
+      self?: string;
+      /** This node's next validator key, if it has one */
+      nextKey?: string;
+      /** The node's validator key, whether or not it votes; null if it has none */
+      signer: {
+        /** Validator key */
+        publicKey: string;
+        /** True if the key's past signatures are unknown, so it waits */
+        isStateLost: boolean;
+        /** First height that it may sign */
+        signsFrom: number;
+      } | null;
+      validators: {
+        /** Validator key */
+        publicKey: string;
+        nodeId: string;
+        power: number;
+        /** False if it is convicted, or has failed as leader */
+        mayLead: boolean;
+      }[];
+      /** Validators that signed two conflicting messages */
+      ejected: {
+        /** Validator key */
+        publicKey: string;
+        nodeId: string;
+        /** Height of the block that carries the evidence */
+        height: number;
+        /** First height at which it no longer votes */
+        outFrom: number;
+      }[];
+    };
+  };
+  /** Seconds since the node started. */
+  uptime: {
+    params: Record<string, never>;
+    result: number;
+  };
+  /** Active, joining and leaving validators, and the membership rules. */
+  getvalidators: {
+    params: {
+      /** Only this validator */
+      publicKey?: string;
+    };
+    result: {
+      /** Height of the newest block */
+      height: number;
+      members: {
+        /** Validator key */
+        publicKey: string;
+        /** Its previous key, while evidence against that key can still convict it */
+        formerKey?: string;
+        /** First height at which the current key signs */
+        signsFrom?: number;
+        nodeId: string;
+        /** registered: not yet marked ready. joining: starts voting soon. leaving: stops voting soon. left: can still be convicted */
+        state: "registered" | "joining" | "active" | "leaving" | "left";
+        /** First height at which it votes */
+        from?: number;
+        /** First height at which it no longer votes */
+        until?: number;
+        /** Height of the block with evidence against it */
+        convictedAt?: number;
+        /** Last height whose certificate in a block holds its signature */
+        lastSigned?: number;
+        /** 1, 10 or 100 bonds, and as many shares of the rewards; always one vote */
+        tier: "Bronze" | "Silver" | "Gold";
+        /** Its locked bond */
+        bond: {
+          /** TIME, decimal */
+          amount: string;
+          /** The same in satoshi (1 TIME = 100000000) */
+          satoshi: string;
+        };
+        /** Address that gets the bond back */
+        owner?: string;
+        /** Address that receives its rewards. From rules version 2 on, the address of a replaced key gives way to that of the new one */
+        rewardsTo: string;
+        /** Earliest height of the block that pays the bond back */
+        bondFreeAt?: number;
+        /** From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate */
+        bondFreeAfterMs?: number;
+      }[];
+      /** Bond of a new Bronze validator */
+      validatorBond: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      /** Exits that would leave fewer validators are rejected */
+      minValidators: number;
+      /** Joins and exits in this epoch */
+      setChanges: number;
+      /** Maximum joins and exits per epoch */
+      maxSetChanges: number;
+      /** First height of the next epoch */
+      nextEpoch: number;
+      /** If absent, anyone who locks the bond may join. If all digits are f, nobody may */
+      admissionKey?: string;
+    };
+  };
+  /** The certificate that made a block final: who signed it, with the signatures. */
+  getcommit: {
+    params: {
+      /** Height, at least 1 */
+      height: number;
+    };
+    result: {
+      /** Height */
+      height: number;
+      round: number;
+      /** Block that it commits */
+      blockhash: string;
+      /** Size of the set of that height */
+      validators: number;
+      signers: {
+        /** Validator key */
+        publicKey: string;
+        signature: string;
+      }[];
+    };
+  };
+  /** A block's header, its certificate and its validators: what a light client checks. */
+  getlightblock: {
+    params: {
+      /** Height, at least 1 */
+      height: number;
+    };
+    result: {
+      /** SSZ of header, certificate and validators */
+      hex: string;
+    };
+  };
+  /** Validators' locked bonds. They are not included in any address's balance. */
+  getbonds: {
+    params: {
+      /** Only bonds owned by this address */
+      address?: string;
+    };
+    result: {
+      total: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      bonds: {
+        /** Validator key */
+        publicKey: string;
+        /** Address that the bond is returned to */
+        owner: string;
+        /** It has locked 1, 10 or 100 bonds */
+        tier: "Bronze" | "Silver" | "Gold";
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+        /** Absent if its validator has not left */
+        freeAt?: number;
+        /** From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate */
+        freeAfterMs?: number;
+      }[];
+    };
+  };
+  /** Validators convicted of double signing or of a false header, with the proof. An entry is removed once the bond is released. */
+  getevidence: {
+    params: {
+      /** Only this validator */
+      publicKey?: string;
+    };
+    result: {
+      /** Validator key that signed both */
+      publicKey: string;
+      /** Height of the block that carries the proof */
+      convictedAt: number;
+      /** Absent if this node no longer keeps that block, or if a report convicted it */
+      proof?: {
+        kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
+        /** Height that it signed twice */
+        height: number;
+        round: number;
+        first: {
+          /** The block that it signed; all zeros for a nil vote */
+          blockhash: string;
+          /** A proposal's valid round; -1 if it has none, and for a vote */
+          validRound: number;
+          signature: string;
+        };
+        second: {
+          /** The block that it signed; all zeros for a nil vote */
+          blockhash: string;
+          /** A proposal's valid round; -1 if it has none, and for a vote */
+          validRound: number;
+          signature: string;
+        };
+      };
+      /** The transaction that reported its false header */
+      report?: string;
+    }[];
+  };
+  /** The active rules, a scheduled change, and the proposals with their approvals. */
+  getrules: {
+    params: Record<string, never>;
+    result: {
+      /** Height of the newest block */
+      height: number;
+      /** The rules of the next block */
+      active: {
+        /** Version of the rules */
+        version: number;
+        /** Their first block; 0 if they are those of the genesis */
+        since: number;
+        /** The parameters that a vote can change */
+        parameters: {
+          /** Satoshi */
+          minFee: string;
+          /** Satoshi */
+          dust: string;
+          /** Satoshi */
+          slotReward: string;
+          /** Validators */
+          minValidators: string;
+          /** Joins and exits */
+          setChangesPerEpoch: string;
+          /** Blocks; 0 if silent validators stay */
+          maxSilentBlocks: string;
+          /** Bytes */
+          maxBlockBytes: string;
+        };
+        /** Absent if anyone who locks the bond may join; all f if nobody may */
+        admissionKey?: string;
+      };
+      /** A change that a quorum has approved */
+      scheduled?: {
+        /** Hash of the change */
+        id: string;
+        /** Version of the rules */
+        version: number;
+        /** Their first block; 0 for two blocks after the deciding approval */
+        activationHeight: number;
+        /** The new values */
+        parameters: {
+          /** Satoshi */
+          minFee?: string;
+          /** Satoshi */
+          dust?: string;
+          /** Satoshi */
+          slotReward?: string;
+          /** Validators */
+          minValidators?: string;
+          /** Joins and exits */
+          setChangesPerEpoch?: string;
+          /** Blocks; 0 if silent validators stay */
+          maxSilentBlocks?: string;
+          /** Bytes */
+          maxBlockBytes?: string;
+        };
+        /** The new admission key; zeros remove it */
+        admissionKey?: string;
+      };
+      proposals: {
+        /** Hash of the change */
+        id: string;
+        /** Version of the rules */
+        version: number;
+        /** Their first block; 0 for two blocks after the deciding approval */
+        activationHeight: number;
+        /** The new values */
+        parameters: {
+          /** Satoshi */
+          minFee?: string;
+          /** Satoshi */
+          dust?: string;
+          /** Satoshi */
+          slotReward?: string;
+          /** Validators */
+          minValidators?: string;
+          /** Joins and exits */
+          setChangesPerEpoch?: string;
+          /** Blocks; 0 if silent validators stay */
+          maxSilentBlocks?: string;
+          /** Bytes */
+          maxBlockBytes?: string;
+        };
+        /** The new admission key; zeros remove it */
+        admissionKey?: string;
+        /** Voting power that approves it */
+        power: number;
+        approvals: {
+          /** Validator key */
+          publicKey: string;
+          /** Block time at which the approval ends */
+          expiresAtMs: number;
+        }[];
+      }[];
+      /** Voting power that schedules a change */
+      quorum: number;
+      /** Newest version that this node can execute */
+      newestVersion: number;
+      /** Validators that are not connected to this node, or run a release without rule changes. The chain's first vote is refused unless it is 0 */
+      missingSupport: number;
+      /** Those validators */
+      missingValidators?: {
+        /** Validator key */
+        publicKey: string;
+        /** True if its release is the cause */
+        connected: boolean;
+      }[];
+    };
+  };
+  /** Locks the bond for this node's validator key. Needs the admin token. */
+  registervalidator: {
+    params: {
+      /** Locks 1, 10 or 100 bonds */
+      tier?: "Bronze" | "Silver" | "Gold";
+      /** Address that receives the rewards and the returned bond. Default: the wallet's */
+      owner?: string;
+      /** Output of `time-cli validator admit`, if the network requires admission */
+      admission?: string;
+      /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
+      maxFee?: string;
+    };
+    result: {
+      /** The validator key of this node */
+      publicKey: string;
+      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
+      status: "sent" | "pending" | "done";
+      /** Set if the status is sent or pending */
+      txid?: string;
+    };
+  };
+  /** Lets this node's registered validator vote. Needs the admin token. */
+  readyvalidator: {
+    params: {
+      /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
+      maxFee?: string;
+    };
+    result: {
+      /** The validator key of this node */
+      publicKey: string;
+      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
+      status: "sent" | "pending" | "done";
+      /** Set if the status is sent or pending */
+      txid?: string;
+    };
+  };
+  /** Lets this node's validator leave. Needs the admin token. */
+  exitvalidator: {
+    params: {
+      /** Maximum fee in TIME, like time-cli's --max-fee. Default: 0.1 */
+      maxFee?: string;
+      /** Exit even if too few of the remaining validators are signing */
+      force?: boolean;
+    };
+    result: {
+      /** The validator key of this node */
+      publicKey: string;
+      /** sent: this call sent the request. pending: an earlier request is waiting for a block. done: it is already on chain. Only sent pays a fee */
+      status: "sent" | "pending" | "done";
+      /** Set if the status is sent or pending */
+      txid?: string;
+    };
+  };
+}

@@ -1,0 +1,336 @@
+// A network as an application uses it (docs/develop/sdk.md). Every method checks its arguments, retries and fails over
+// between nodes until its time is over.
+
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import {
+  addressNetworkOf,
+  type Genesis,
+  genesisHashOf,
+  parseGenesisFor,
+} from "@timecoin/protocol/genesis";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import * as z from "zod";
+import {
+  type Amount,
+  checked,
+  HashArgument,
+  KeyArgument,
+  satoshiOf,
+  TimeoutArgument,
+  UrlArgument,
+  WAIT_FIELDS,
+} from "./arguments.ts";
+import { type Funding, requestFunds } from "./faucet-client.ts";
+import type { FinalTransfer } from "./follow-transfer.ts";
+import type { Methods } from "./methods.ts";
+import { Cursor, type Payment } from "./node/payment-schema.ts";
+import type { EventOf, Topic } from "./node/subscription-schema.ts";
+import { type Budget, type Chain, NodePool } from "./node-pool.ts";
+import { Payer, type Receipt } from "./payer.ts";
+import {
+  checkMerge,
+  checkOrder,
+  type MergeOrder,
+  type PaymentOrder,
+  type Wait,
+} from "./payment-order.ts";
+import {
+  type Anchor,
+  anchorOfGenesis,
+  type FinalityProof,
+  proveFinality,
+  type TrustedBlock,
+} from "./prove-finality.ts";
+import { retryFor } from "./retry-busy.ts";
+import { ask } from "./rpc-client.ts";
+import type { PreparedTransfer } from "./send-transfer.ts";
+import { blocksFrom, type Position, paymentsFrom, ROUNDS, subscribe } from "./subscribe.ts";
+
+export interface ConnectOptions {
+  /** The URL of the network's faucet, for fund(). */
+  readonly faucet?: string | undefined;
+  /** Nodes of another network are not used. Default: that of the first node that responds. */
+  readonly genesisHash?: string | undefined;
+  /** genesis.json, as text or parsed. It sets genesisHash, proves the values of genesis coins, and anchors verify(). */
+  readonly genesis?: string | object | undefined;
+  /** How long an operation keeps trying. Default: 60,000. */
+  readonly timeoutMs?: number | undefined;
+  /** How long one node may take to respond, before the next is tried. Default: 10,000. */
+  readonly requestTimeoutMs?: number | undefined;
+  /** Believe a node about the value of a coin whose transaction it has pruned. */
+  readonly trustNode?: boolean | undefined;
+}
+
+export interface BlocksOptions extends Wait {
+  /** Default: the next block. */
+  readonly fromHeight?: number | undefined;
+}
+
+export interface PaymentsOptions extends BlocksOptions {
+  /** Continue behind the payment with this cursor. */
+  readonly after?: string | undefined;
+}
+
+export interface VerifyOptions extends Wait {
+  /** Proves that this transaction is final. */
+  readonly txid?: string | undefined;
+  /** Without a txid, proves this block. Default: the newest. */
+  readonly height?: number | undefined;
+  /** Default: the genesis that connect() got. */
+  readonly trust?: TrustedBlock | undefined;
+  /** How old the trusted block may be. Default: what the genesis allows, and without it one hour. */
+  readonly trustPeriodMs?: number | undefined;
+}
+
+type CallArguments<M extends keyof Methods> =
+  Record<string, never> extends Methods[M]["params"]
+    ? [params?: Methods[M]["params"], wait?: Wait]
+    : [params: Methods[M]["params"], wait?: Wait];
+
+const HOUR_MS = 3_600_000;
+/** The longest delay that a timer takes. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
+const Settings = z.strictObject({
+  faucet: UrlArgument.optional(),
+  genesisHash: HashArgument.optional(),
+  genesis: z.unknown().optional(),
+  timeoutMs: TimeoutArgument.default(60_000),
+  requestTimeoutMs: z.number().min(1).max(HOUR_MS).default(10_000),
+  trustNode: z.boolean().default(false),
+});
+const Waiting = z.strictObject(WAIT_FIELDS);
+const Blocks = Waiting.extend({ fromHeight: z.int().min(0).optional() });
+const Payments = Blocks.extend({ after: Cursor.optional() }).refine(
+  ({ fromHeight, after }) => fromHeight === undefined || after === undefined,
+  "give fromHeight or after, not both",
+);
+const Verify = Waiting.extend({
+  txid: HashArgument.optional(),
+  height: z.int().min(1).optional(),
+  trust: z.object({ height: z.int().min(1), hash: HashArgument }).optional(),
+  trustPeriodMs: TimeoutArgument.optional(),
+});
+
+const budgetOf = (timeoutMs: number, signal?: AbortSignal): Budget => ({
+  ...retryFor(timeoutMs, signal),
+  signal,
+});
+
+/**
+ * Connects to a network. Each node is tried once, so a wrong URL fails at once.
+ * @param urls the RPC of one or more of its nodes.
+ * @throws CodedError SDK_USAGE, GENESIS_INVALID, RPC_UNREACHABLE, CLI_CHAIN_MISMATCH or NODE_BEHIND.
+ */
+export async function connect(
+  urls: string | readonly string[],
+  options: ConnectOptions = {},
+): Promise<Network> {
+  const list = checked("the URLs of nodes", z.array(UrlArgument).min(1), [urls].flat());
+  const { genesis: file, ...settings } = checked("the options", Settings, options);
+  const text = typeof file === "string" ? file.trim() : file;
+  const genesis =
+    text === undefined ? undefined : orThrow(parseGenesisFor(settings.genesisHash, text));
+  const genesisHash = genesis === undefined ? settings.genesisHash : toHex(genesisHashOf(genesis));
+  if (genesisHash !== (settings.genesisHash ?? genesisHash))
+    throw new CodedError(
+      "SDK_USAGE",
+      `genesisHash is not the hash of genesis, which is ${genesisHash}`,
+    );
+  const pool = new NodePool({ ...settings, urls: [...new Set(list)], genesisHash });
+  const chain = await pool.run((node) => Promise.resolve(node.chain), budgetOf(0));
+  return new Network({ ...settings, pool, chain, genesis });
+}
+
+interface Parts {
+  readonly pool: NodePool;
+  readonly chain: Chain;
+  readonly genesis: Genesis | undefined;
+  readonly faucet?: string | undefined;
+  readonly timeoutMs: number;
+  readonly trustNode: boolean;
+}
+
+export class Network {
+  readonly chainId: string;
+  readonly genesisHash: string;
+  readonly profile: Chain["profile"];
+  readonly #parts: Parts;
+  readonly #payer: Payer;
+  /** Settles when all iterators know their first height. Payments wait for it, so that those iterators see them. */
+  #started: Promise<unknown> = Promise.resolve();
+
+  /** Use connect(). */
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#payer = new Payer(parts.pool, { genesis: parts.genesis, isNodeTrusted: parts.trustNode });
+    this.chainId = parts.chain.chainId;
+    this.genesisHash = parts.chain.genesisHash;
+    this.profile = parts.chain.profile;
+  }
+
+  #budget({ timeoutMs = this.#parts.timeoutMs, signal }: Wait): Budget {
+    return budgetOf(timeoutMs, signal);
+  }
+
+  #address(text: string): string {
+    const address = checked(
+      "the address",
+      z.string("expected an address; addressOf() gives that of a key").trim(),
+      text,
+    );
+    orThrow(decodeAddress(address, addressNetworkOf(this.profile)), "the address ");
+    return address;
+  }
+
+  /** The address of a key on this network. */
+  addressOf(key: KeyPair): string {
+    return addressOf(
+      checked("the key", KeyArgument, key).publicKey,
+      addressNetworkOf(this.profile),
+    );
+  }
+
+  /** Calls a method of the RPC, with parameters by name. The result is what the node returned. */
+  async call<M extends keyof Methods>(
+    method: M,
+    ...[params, wait = {}]: CallArguments<M>
+  ): Promise<Methods[M]["result"]> {
+    const client = this.#parts.pool.client(this.#budget(checked("the options", Waiting, wait)));
+    return (await client.call(method, params ?? {})) as Methods[M]["result"];
+  }
+
+  /** The final balance, in TIME. */
+  async balance(address: string, wait?: Wait): Promise<string> {
+    return (await this.call("getbalance", { address: this.#address(address) }, wait)).amount;
+  }
+
+  /** Gets coins from the faucet, and resolves when they can be spent. */
+  async fund(address: string, amount?: Amount, wait: Wait = {}): Promise<Funding> {
+    const { faucet } = this.#parts;
+    if (faucet === undefined)
+      throw new CodedError("SDK_USAGE", "fund() needs the option faucet of connect()");
+    const request = {
+      address: this.#address(address),
+      amount: amount === undefined ? undefined : formatTime(satoshiOf(amount)),
+    };
+    const { timeoutMs = this.#parts.timeoutMs, signal } = checked("the options", Waiting, wait);
+    await this.#started;
+    const funding = await requestFunds(faucet, request, {
+      timeoutMs: Math.min(timeoutMs, MAX_TIMER_MS),
+      signal,
+    });
+    // The faucet's node may be a block ahead of this one.
+    await this.call("waitfortransaction", { txid: funding.txid }, wait);
+    return funding;
+  }
+
+  /**
+   * Pays, and resolves when the payment is final.
+   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final: pass `details.hex` to
+   * submit(), and do not send again. After any other error nothing was paid.
+   */
+  async send(order: PaymentOrder): Promise<Receipt> {
+    const payment = checkOrder(order);
+    await this.#started;
+    return await this.#payer.send(payment, this.#budget(payment));
+  }
+
+  /** Turns the smallest coins of the keys into one. Resolves and fails as send() does. */
+  async merge(order: MergeOrder): Promise<Receipt> {
+    const merge = checkMerge(order);
+    await this.#started;
+    return await this.#payer.send(merge, this.#budget(merge));
+  }
+
+  /** Builds and signs a payment without sending it. Store it before submit(), and a crash cannot make you pay twice. */
+  async prepare(order: PaymentOrder): Promise<PreparedTransfer> {
+    const payment = checkOrder(order);
+    return await this.#payer.prepare(payment, this.#budget(payment));
+  }
+
+  /** Sends a signed transaction, and resolves when it is final. It is safe to repeat. */
+  async submit(
+    signed: string | { readonly hex: string },
+    wait: Wait = {},
+  ): Promise<FinalTransfer & { readonly txid: string }> {
+    const Signed = z.union(
+      [z.string(), z.object({ hex: z.string() }).transform(({ hex }) => hex)],
+      "expected its hex, or the result of prepare()",
+    );
+    const hex = plainHex(checked("the transaction", Signed, signed));
+    const budget = this.#budget(checked("the options", Waiting, wait));
+    await this.#started;
+    return await this.#payer.submit(hex, budget);
+  }
+
+  /** Asked at once, not at the first read of the iterator. */
+  #nextHeight(wait: Wait): Promise<number> {
+    const client = this.#parts.pool.client(this.#budget(wait));
+    const next = ask(client, "getblockcount", {}, z.int().min(0)).then((height) => height + 1);
+    // The iterator reports the error.
+    this.#started = Promise.allSettled([this.#started, next]).then(() => undefined);
+    return next;
+  }
+
+  #follow<T extends Topic>(options: BlocksOptions, from: (height: number) => Position<T>) {
+    const start = options.fromHeight ?? this.#nextHeight(options);
+    const following = { pool: this.#parts.pool, newBudget: () => this.#budget(options) };
+    return (async function* (): AsyncGenerator<EventOf<T>, void> {
+      const height = await Promise.resolve(start).catch((error: unknown) => {
+        if (options.signal?.aborted !== true) throw error;
+      });
+      if (height !== undefined) yield* subscribe(from(height), following);
+    })();
+  }
+
+  /** Every block, in order. Ends with `break` or the signal; fails if no node serves it for `timeoutMs`. */
+  blocks(options: BlocksOptions = {}): AsyncGenerator<EventOf<"blocks">, void> {
+    return this.#follow(checked("the options", Blocks, options), blocksFrom);
+  }
+
+  /** Every final payment to or from an address, in order. It ends and fails as blocks() does. */
+  payments(address: string, options: PaymentsOptions = {}): AsyncGenerator<Payment, void> {
+    const { after, ...rest } = checked("the options", Payments, options);
+    const own = this.#address(address);
+    return after === undefined
+      ? this.#follow(rest, (fromHeight) => paymentsFrom(own, { fromHeight }))
+      : this.#follow({ ...rest, fromHeight: 0 }, () => paymentsFrom(own, { after }));
+  }
+
+  /** The consensus steps of one node as they happen. Some are skipped. */
+  rounds(wait: Wait = {}): AsyncGenerator<EventOf<"rounds">, void> {
+    return this.#follow({ ...checked("the options", Waiting, wait), fromHeight: 0 }, () => ROUNDS);
+  }
+
+  /**
+   * Proves a block or a transaction final by the validators' signatures, without trusting the node.
+   * @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD or PAYMENT_PENDING.
+   */
+  async verify(options: VerifyOptions = {}): Promise<FinalityProof> {
+    const { txid, height, trust, trustPeriodMs, ...wait } = checked("the options", Verify, options);
+    const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
+    const client = this.#parts.pool.client(this.#budget(wait));
+    return await proveFinality(client, { ...request, nowMs: Date.now() });
+  }
+
+  #anchor(trust: TrustedBlock | undefined, periodMs: number | undefined): Anchor {
+    const { genesis } = this.#parts;
+    const periodOf = () => ({ blocks: Infinity, ms: periodMs ?? HOUR_MS });
+    if (genesis !== undefined)
+      return {
+        ...anchorOfGenesis(genesis, trust),
+        ...(periodMs === undefined ? {} : { periodOf }),
+      };
+    if (trust === undefined)
+      throw new CodedError(
+        "SDK_USAGE",
+        "verify() needs a trusted block, or the option genesis of connect()",
+      );
+    return { genesisHash: fromHex(this.genesisHash, 32), start: trust, periodOf, precisionMs: 0 };
+  }
+}

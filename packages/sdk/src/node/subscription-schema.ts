@@ -1,0 +1,76 @@
+// The messages of subscriptions, which are JSON-RPC 2.0 over a WebSocket on the RPC port
+// (docs/reference/subscriptions.md).
+
+import * as z from "zod";
+import { Cursor, PaymentSchema } from "./payment-schema.ts";
+
+/** A node sends a heartbeat this often, because a browser cannot see pings. */
+export const HEARTBEAT_MS = 5_000;
+
+const hash = z.string().regex(/^[0-9a-f]{64}$/);
+const height = z.int().min(0);
+
+/** The parameters of `subscribe`. Without a start, events begin with the next block. */
+export const SubscribeParams = z.discriminatedUnion("topic", [
+  z.strictObject({ topic: z.literal("blocks"), fromHeight: height.optional() }),
+  z.strictObject({
+    topic: z.literal("address"),
+    address: z.string().trim().max(64),
+    fromHeight: height.optional(),
+    after: Cursor.optional(),
+  }),
+  z.strictObject({ topic: z.literal("transaction"), txid: z.string().max(80) }),
+  z.strictObject({ topic: z.literal("rounds") }),
+]);
+export type SubscribeParams = z.output<typeof SubscribeParams>;
+
+/** The `data` of an event, by topic. */
+export const EVENTS = {
+  blocks: z.object({
+    height,
+    hash,
+    previousblockhash: hash,
+    timeMs: z.int(),
+    proposer: hash.describe("Validator key of the original proposer"),
+    nTx: z.int(),
+    size: z.int().describe("Bytes"),
+    round: z.int().describe("Round of the certificate"),
+    signed: z
+      .string()
+      .regex(/^[01]{1,1024}$/)
+      .describe("1 for each validator in this node's certificate, in the order of getcommit"),
+    validatorsHash: hash.describe("Changes with the validator set"),
+  }),
+  address: PaymentSchema,
+  transaction: z.object({ txid: hash, height, blockhash: hash }),
+  rounds: z.object({ height, round: z.int(), step: z.string(), leader: hash }),
+} as const;
+
+export type Topic = keyof typeof EVENTS;
+export type EventOf<T extends Topic> = z.output<(typeof EVENTS)[T]>;
+
+const Failure = z.object({
+  code: z.number(),
+  message: z.string(),
+  data: z.object({ code: z.string(), action: z.string() }),
+});
+
+/** What a node sends. Each message also has `"jsonrpc": "2.0"`. */
+export const ServerMessage = z.union([
+  z.object({
+    method: z.literal("event"),
+    params: z.object({ subscription: z.int(), data: z.unknown() }),
+  }),
+  z.object({ method: z.literal("heartbeat"), params: z.object({ height, caughtUp: z.boolean() }) }),
+  /** The subscription is over: by an error, or after the one event of a transaction. */
+  z.object({
+    method: z.literal("ended"),
+    params: z.object({ subscription: z.int(), error: Failure.optional() }),
+  }),
+  z.object({ id: z.unknown(), error: Failure }),
+  /** The response to `subscribe`, which comes before its first event, or `true` for `unsubscribe`. */
+  z.object({
+    id: z.unknown(),
+    result: z.union([z.object({ subscription: z.int() }), z.literal(true)]),
+  }),
+]);
