@@ -351,8 +351,15 @@ describe("send", () => {
       final: false,
     });
     expect(node.pending.size).toBe(1);
-    // Its only coin is on the way: there is nothing left to spend.
-    const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
+    // Its only coin is on the way, so the next payments spend the change.
+    for (const size of [2, 3]) {
+      await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait`);
+      const [earlier, later] = [...node.pending].slice(-2);
+      expect(node.pending.size).toBe(size);
+      expect(later?.[1].body.inputs.map(({ txid }) => toHex(txid))).toEqual([earlier?.[0]]);
+    }
+    const send = `send ${OTHER_ADDRESS} 1000000 --key ${path("rich.json")}`;
+    expect((await run(send)).err).toContain("pending payments spend coins of");
     expect(await failure(send)).toEqual([5, "FUNDS_INSUFFICIENT"]);
     expect((await run(send)).err).not.toContain("merge small ones");
     for (let n = 0; n < 10_000; n++) node.fund(100 + n, 546n);
@@ -684,7 +691,7 @@ describe("queries", () => {
       expect(
         args.map((argument) => argument.slice(1, -1)),
         method,
-      ).toEqual(names.filter((name) => name !== "onlyNew"));
+      ).toEqual(names.filter((name) => !["onlyNew", "pendingChange"].includes(name)));
     }
   });
 
