@@ -30,15 +30,35 @@ export function compileModules(compilation: Compilation): Record<string, string>
     .flatMap((each) => globSync(join(each, "src/**/*.ts"), { cwd: CHECKOUT }))
     .filter((file) => !file.endsWith(".test.ts"));
   const exported = exports.map(({ source }) => source).filter((file) => !file.includes("*"));
-  // tsc does not emit a file that it happens to reach through node_modules first.
-  const paths = Object.fromEntries(
-    included.map((each) => [`@timecoin/${basename(each)}/*`, [join(CHECKOUT, each, "src/*.ts")]]),
-  );
-  compile([...sources, ...exported], { rootDir, outDir, paths });
+  compile([...sources, ...exported], { rootDir, outDir, paths: pathsOf(included) });
   if (included.length > 0) importLibrariesByPath(outDir);
   const compiled = (source: string): string =>
     `./${join(basename(outDir), relative(rootDir, source)).replace(/\.ts$/, ".js")}`;
   return Object.fromEntries(exports.map(({ path, source }) => [path, compiled(source)]));
+}
+
+/** tsc does not emit a file that it happens to reach through node_modules first. */
+const pathsOf = (libraries: readonly string[]): object =>
+  Object.fromEntries(
+    libraries.flatMap((each) => [
+      [`@timecoin/${basename(each)}`, [join(CHECKOUT, each, "src/index.ts")]],
+      [`@timecoin/${basename(each)}/*`, [join(CHECKOUT, each, "src/*.ts")]],
+    ]),
+  );
+
+/** The declarations of these files, and of what they import from `libraries`. */
+export function compileDeclarations(
+  files: readonly string[],
+  libraries: readonly string[],
+  outDir: string,
+): void {
+  compile(files, {
+    rootDir: CHECKOUT,
+    outDir,
+    paths: pathsOf(libraries),
+    emitDeclarationOnly: true,
+  });
+  importLibrariesByPath(outDir);
 }
 
 /** Emits JavaScript and declarations. `npm run types` does the checking. */
@@ -62,8 +82,8 @@ function importLibrariesByPath(outDir: string): void {
   for (const name of globSync("**/*.{js,d.ts}", { cwd: outDir })) {
     const file = join(outDir, name);
     const text = readFileSync(file, "utf8").replaceAll(
-      /(?<=(?:from |import |import\()")@timecoin\/(\w+)\/([^"]+)/g,
-      (_, library: string, module: string) =>
+      /(?<=(?:from |import |import\()")@timecoin\/(\w+)(?:\/([^"]+))?/g,
+      (_, library: string, module: string = "index") =>
         `./${relative(dirname(file), join(outDir, "packages", library, "src", module))}.js`,
     );
     writeFileSync(file, text);

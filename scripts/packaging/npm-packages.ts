@@ -9,6 +9,7 @@ import { copyAddons } from "./addons.ts";
 import { bundlePlugin, bundlePrograms } from "./bundle-programs.ts";
 import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
 import { compileModules } from "./compile-modules.ts";
+import { makeSdkStandalone, SDK } from "./standalone-sdk.ts";
 
 export const LIB = "lib";
 export const LIBRARIES = ["protocol", "runtime", "sdk", "chaos"].map((name) => `packages/${name}`);
@@ -68,6 +69,7 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
     exports: compileModules({ workspace, included, exports: published, outDir: lib }),
     dependencies,
   };
+  if (workspace === SDK) return await makeSdkStandalone(lib, manifest);
   if (programs === undefined) return manifest;
   writeBundledPackages(lib, { name, version }, await programs.bundle(lib));
   const needed = [workspace, ...included]

@@ -20,6 +20,7 @@ import { bundlePlugin } from "./bundle-programs.ts";
 import { CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
 import { compile } from "./compile-modules.ts";
 import { buildWorkspacePackage, LIBRARIES } from "./npm-packages.ts";
+import { SDK } from "./standalone-sdk.ts";
 import { tarArchive } from "./tar-archive.ts";
 
 const here = (path: string): string => join(CHECKOUT, "operator", path);
@@ -131,6 +132,10 @@ program
   .command("node")
   .description("the npm package @timecoin/node, with timed and time-cli")
   .action(() => packWorkspace("node"));
+program
+  .command("sdk")
+  .description("the npm package @timecoin/sdk")
+  .action(() => packWorkspace(SDK));
 program
   .command("workspaces")
   .description("the npm packages of the node, the operator and the four libraries")

@@ -3,7 +3,7 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressOf, decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import {
   addressNetworkOf,
@@ -78,6 +78,8 @@ export interface PaymentsOptions extends BlocksOptions {
 export interface VerifyOptions extends Wait {
   /** Proves that this transaction is final. */
   readonly txid?: string | undefined;
+  /** Also proves what the transaction pays to this address. */
+  readonly address?: string | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: number | undefined;
   /** Default: the genesis that connect() got. */
@@ -111,6 +113,7 @@ const Payments = Blocks.extend({ after: Cursor.optional() }).refine(
 );
 const Verify = Waiting.extend({
   txid: HashArgument.optional(),
+  address: z.string().optional(),
   height: z.int().min(1).optional(),
   trust: z.object({ height: z.int().min(1), hash: HashArgument }).optional(),
   trustPeriodMs: TimeoutArgument.optional(),
@@ -177,14 +180,14 @@ export class Network {
     return budgetOf(timeoutMs, signal);
   }
 
+  #keyHashOf(text: string): Uint8Array {
+    const Text = z.string("expected an address; addressOf() gives that of a key").trim();
+    const address = checked("the address", Text, text);
+    return orThrow(decodeAddress(address, addressNetworkOf(this.profile)), "the address ");
+  }
+
   #address(text: string): string {
-    const address = checked(
-      "the address",
-      z.string("expected an address; addressOf() gives that of a key").trim(),
-      text,
-    );
-    orThrow(decodeAddress(address, addressNetworkOf(this.profile)), "the address ");
-    return address;
+    return encodeAddress(this.#keyHashOf(text), addressNetworkOf(this.profile));
   }
 
   /** The address of a key on this network. */
@@ -312,10 +315,15 @@ export class Network {
    * @throws CodedError CHAIN_UNPROVEN, TRUST_MISMATCH, TRUST_OLD or PAYMENT_PENDING.
    */
   async verify(options: VerifyOptions = {}): Promise<FinalityProof> {
-    const { txid, height, trust, trustPeriodMs, ...wait } = checked("the options", Verify, options);
+    const { txid, address, height, trust, trustPeriodMs, ...wait } = checked(
+      "the options",
+      Verify,
+      options,
+    );
+    const receiver = address === undefined ? undefined : this.#keyHashOf(address);
     const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
     const client = this.#parts.pool.client(this.#budget(wait));
-    return await proveFinality(client, { ...request, nowMs: Date.now() });
+    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() });
   }
 
   #anchor(trust: TrustedBlock | undefined, periodMs: number | undefined): Anchor {

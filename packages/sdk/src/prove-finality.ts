@@ -1,6 +1,7 @@
 // Proves a block, or that a transaction is final, without trusting the node. It trusts only an anchor: the genesis, or
 // one block (docs/reference/protocol.md#light-clients).
 
+import { formatTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifyCertificate } from "@timecoin/protocol/crypto/certificate";
@@ -13,7 +14,7 @@ import {
   type TrustedHeader,
   trustPeriodOf,
 } from "@timecoin/protocol/ledger/light-client";
-import type { BlockHeader, Height, UnixMs } from "@timecoin/protocol/types/chain";
+import type { BlockHeader, Height, TransactionBody, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
@@ -54,6 +55,8 @@ export interface ProofRequest {
   readonly anchor: Anchor;
   /** Proves the block of this transaction, and that it holds it. */
   readonly txid: string | undefined;
+  /** Also proves what the transaction pays to this key hash. */
+  readonly receiver?: Uint8Array | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: Height | undefined;
   /** Accepts an anchor whose period is over. */
@@ -63,6 +66,8 @@ export interface ProofRequest {
 
 export interface FinalityProof {
   readonly txid?: string;
+  /** The sum of its outputs to the given address, in TIME. */
+  readonly received?: string;
   readonly final: true;
   readonly height: Height;
   readonly hash: string;
@@ -130,14 +135,28 @@ async function targetOf(client: RpcClient, { txid, height }: ProofRequest): Prom
 }
 
 /** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
-async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<void> {
+async function findIn(
+  client: RpcClient,
+  header: BlockHeader,
+  txid: string,
+): Promise<TransactionBody> {
   const { transactions, ...block } = await blockAt(client, header.height);
   const isWhole =
     equalBytes(blockHashOf(block.header), blockHashOf(header)) &&
     equalBytes(merkleRoot(transactions.map(witnessIdOf)), header.txRoot);
-  if (isWhole && transactions.some(({ body }) => toHex(txidOf(body)) === txid)) return;
+  const found = transactions.find(({ body }) => toHex(txidOf(body)) === txid);
+  if (isWhole && found !== undefined) return found.body;
   throw new CodedError("CHAIN_UNPROVEN", `${client.url}: block ${header.height} lacks ${txid}`);
 }
+
+/** In TIME. Change counts too, because the values of the inputs are not proven. */
+const paidTo = (receiver: Uint8Array, { outputs }: TransactionBody): string =>
+  formatTime(
+    outputs.reduce(
+      (sum, { address, value }) => (equalBytes(address, receiver) ? sum + value : sum),
+      0n,
+    ),
+  );
 
 interface Proof {
   readonly header: BlockHeader;
@@ -178,16 +197,17 @@ export async function proveFinality(
   client: RpcClient,
   request: ProofRequest,
 ): Promise<FinalityProof> {
-  const { anchor, txid, nowMs } = request;
+  const { anchor, txid, receiver, nowMs } = request;
   const trust = "hash" in anchor.start ? anchor.start : undefined;
   const height = await targetOf(client, request);
   const { header, signedBy, blocksChecked } =
     trust !== undefined && height > 0 && height <= trust.height
       ? await proveEarlier(client, trust, height)
       : await proveLater(client, height, request);
-  if (txid !== undefined) await findIn(client, header, txid);
+  const body = txid === undefined ? undefined : await findIn(client, header, txid);
   return {
     ...(txid === undefined ? {} : { txid }),
+    ...(body === undefined || receiver === undefined ? {} : { received: paidTo(receiver, body) }),
     final: true,
     height,
     hash: toHex(blockHashOf(header)),

@@ -1,0 +1,165 @@
+// docs/develop/tutorial.md and the example test of sdk.md, outside the checkout, with the packed SDK as the only package.
+
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { basename, dirname, join } from "node:path";
+import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
+import { execa } from "execa";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { launchBrowser } from "../tools/browser.ts";
+import { blocksOf, installPrograms } from "../tools/network/guides.ts";
+import { fromRoot } from "../tools/network/product-images.ts";
+
+const TUTORIAL = "develop/tutorial.md";
+const scratch = mkdtempSync(join(tmpdir(), "timecoin-sdk-"));
+const [project, programs] = [join(scratch, "my shop"), join(scratch, "bin")];
+const env = {
+  PATH: `${programs}:${dirname(process.execPath)}:${process.env["PATH"]}`,
+  TARBALLS: join(scratch, "tarballs"),
+  npm_config_prefer_offline: "true",
+  npm_config_audit: "false",
+  npm_config_local_prefix: undefined,
+};
+const web = createServer((request, response) => {
+  const name = basename(request.url ?? "") || "index.html";
+  if (!readdirSync(join(project, "site")).includes(name)) return void response.writeHead(404).end();
+  response.setHeader("content-type", name.endsWith(".js") ? "text/javascript" : "text/html");
+  response.end(readFileSync(join(project, "site", name)));
+});
+let devnet: TestDevnet;
+let port: number;
+
+/** Beside other tests, the devnet and the web server cannot have the usual ports. */
+const local = (text: string): string =>
+  text
+    .replaceAll("http://127.0.0.1:24101", `${devnet.nodes[0]?.rpcUrl}`)
+    .replaceAll("http://127.0.0.1:24105", `${devnet.faucetUrl}`);
+
+const bash = (commands: string) => execa("bash", ["-euc", commands], { cwd: project, env });
+const type = (commands: string) =>
+  bash(local(`${blocksOf(TUTORIAL, "Start a network", 2)[1]}${commands}`));
+
+function listingOf(page: string, heading: string): string {
+  const [, section = ""] = readFileSync(fromRoot("docs", page), "utf8").split(`## ${heading}\n`);
+  return /^```(?:js|html)\n(.*?)^```$/ms.exec(section)?.[1] ?? expect.unreachable(heading);
+}
+
+beforeAll(async () => {
+  for (const folder of [project, programs]) mkdirSync(folder);
+  installPrograms(programs);
+  await once(web.listen(0, "127.0.0.1"), "listening");
+  port = (web.address() as AddressInfo).port;
+  await execa(process.execPath, [
+    fromRoot("scripts/packaging/pack.ts"),
+    "sdk",
+    "--out",
+    env.TARBALLS,
+  ]);
+  // npm-install.test.ts installs the programs from their tarball.
+  await bash(`${blocksOf(TUTORIAL, "Install", 2)[0]}`);
+  const [, , ...args] = `${blocksOf(TUTORIAL, "Start a network", 2)[0]}`
+    .replace("8000", `${port}`)
+    .trim()
+    .split(" ");
+  devnet = await startDevnet({ timed: [join(programs, "timed")], args });
+});
+
+afterAll(async () => {
+  web.close();
+  await devnet.stop();
+  rmSync(scratch, { recursive: true, force: true });
+});
+
+it("installs no native addon, and no other package of the project", () => {
+  const files = readdirSync(join(project, "node_modules"), { recursive: true, encoding: "utf8" });
+  expect(files.filter((file) => file.endsWith(".node"))).toEqual([]);
+  expect(readdirSync(join(project, "node_modules/@timecoin"))).toEqual(["sdk"]);
+});
+
+it("gets coins, pays and sees the payment, in at most 20 lines", async () => {
+  const program = listingOf(TUTORIAL, "Pay from a program");
+  expect(program.trim().split("\n").length).toBeLessThanOrEqual(20);
+  writeFileSync(join(project, "pay.mjs"), program);
+  const { stdout } = await type(blocksOf(TUTORIAL, "Pay from a program").join(""));
+  expect(stdout).toMatch(/^final in block \d+\nreceived 1\.5 TIME from TIME0\w+$/);
+});
+
+it("runs a shop that records each payment once, also across its restart", async () => {
+  const made = await type(`${blocksOf(TUTORIAL, "Make a key and get coins").join("")}echo "$SHOP"`);
+  const shop = `SHOP=${made.stdout.split("\n").at(-1)}\n`;
+  writeFileSync(join(project, "shop.mjs"), listingOf(TUTORIAL, "Run a shop"));
+  const [start = "", pay = ""] = blocksOf(TUTORIAL, "Run a shop", 2);
+  const open = () => {
+    const child = type(`${shop}exec ${start.replace("&", "")}`);
+    const sold: string[] = [];
+    child.stdout.on("data", (text: Buffer) =>
+      sold.push(...(`${text}`.match(/[\d.]+(?= TIME to)/g) ?? [])),
+    );
+    const stop = () => (child.kill(), child.catch(() => undefined));
+    onTestFinished(async () => void (await stop()));
+    return { sold, stop };
+  };
+  const first = open();
+  await type(shop + pay);
+  await expect.poll(() => first.sold).toEqual(["2.5", "0.75"]);
+  await first.stop();
+  await type(shop + pay.replace("0.75", "0.5"));
+  const second = open();
+  await expect.poll(() => second.sold).toEqual(["0.5"]);
+});
+
+it("does the same from a page in Chromium, verifies there, and serves no other origin", async () => {
+  writeFileSync(join(project, "index.html"), local(listingOf(TUTORIAL, "Pay from a web page")));
+  await bash(blocksOf(TUTORIAL, "Pay from a web page").join(""));
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  const errors: string[] = [];
+  page.on("pageerror", ({ message }) => errors.push(message));
+  await page.goto(`http://localhost:${port}`);
+  const outcome = async () => errors[0] ?? (await page.textContent("output"));
+  await expect.poll(outcome).not.toBe("paying");
+  expect(await outcome()).toBe("received 1.5 TIME");
+
+  const [payer, payee] = devnet.accounts;
+  if (payer === undefined || payee === undefined) throw new Error("the devnet has no accounts");
+  const { txid } = await devnet.network.send({ from: payer.key, to: payee.address, amount: "3" });
+  const genesis = readFileSync(devnet.genesisFile, "utf8");
+  const proof = await page.evaluate(`import("./timecoin-sdk.js")
+    .then(({ connect }) => connect(${JSON.stringify(devnet.nodes[0]?.rpcUrl)}, ${JSON.stringify({ genesis })}))
+    .then((network) => network.verify(${JSON.stringify({ txid, address: payee.address })}))`);
+  expect(proof).toMatchObject({ txid, final: true, received: "3" });
+
+  await page.goto(`http://127.0.0.1:${port}`);
+  await expect.poll(() => errors).toEqual([expect.stringContaining("Failed to fetch")]);
+});
+
+it("starts a devnet for a test in one call", async () => {
+  writeFileSync(
+    join(project, "pay.test.mjs"),
+    listingOf("develop/sdk.md", "Test against a devnet"),
+  );
+  expect((await bash("node --test --test-reporter=tap pay.test.mjs")).stdout).toContain("# pass 1");
+});
+
+it("types the calls", async () => {
+  writeFileSync(
+    join(project, "typed.mts"),
+    `import { CodedError, connect, generateKey } from "@timecoin/sdk";
+    const network = await connect("http://127.0.0.1:1");
+    const height: number = (await network.call("getblockchaininfo")).blocks;
+    const hash: string = await network.call("getblockhash", { height });
+    await network.call("getblockhash", { height: hash });
+    const seed: string = generateKey().seed;
+    const code: number = new CodedError("SDK_USAGE", seed).code;`,
+  );
+  const flags = ["--noEmit", "--strict", "--skipLibCheck", "--module", "nodenext", "typed.mts"];
+  const { stdout } = await execa(fromRoot("node_modules/.bin/tsc"), flags, {
+    cwd: project,
+    reject: false,
+  });
+  expect(stdout.match(/^typed\.mts\(\d+/gm)).toEqual([5, 6, 7].map((line) => `typed.mts(${line}`));
+});
