@@ -1,6 +1,8 @@
 // Starts a devnet for a test (docs/develop/sdk.md#test-against-a-devnet). It needs Node, and the program `timed`. The
 // devnet stops with the process that started it, also if that is killed.
 
+/// <reference lib="esnext.disposable" preserve="true" />
+
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
