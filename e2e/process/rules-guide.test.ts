@@ -88,7 +88,9 @@ it("leads to version 2, under which a new user's first payment costs the minimum
   await expect
     .poll(async () => (await rules()).active)
     .toMatchObject({ version: 2, parameters: { slotReward: "5000000000" } });
-  expect(await as(4, `PROPOSAL=${id}\n{ ${approve}} 2>&1 || true`)).toContain("PROPOSAL_UNKNOWN");
+  expect(await as(4, `PROPOSAL=${id}\n{ ${approve}} 2>&1 || true`)).toMatch(
+    /PROPOSAL_UNKNOWN.*needs no more approvals/,
+  );
 
   const { fee, txid } = await json<{ fee: string; txid: string }>(pay);
   expect(Number(fee)).toBeLessThan(0.00011);

@@ -113,8 +113,20 @@ async function approve(
   // The id is computed here, so that the node cannot slip in another change.
   const change = rules.proposals.map(changeOf).find((one) => changeView(one).id.startsWith(id));
   if (change === undefined)
-    throw new CodedError("PROPOSAL_UNKNOWN", `${client.url} has no open proposal ${id}`);
+    throw new CodedError(
+      "PROPOSAL_UNKNOWN",
+      `${client.url} has no open proposal ${id}${fateOf(id, rules)}`,
+    );
   await vote(io, { change, rules }, options, command);
+}
+
+/** What may have become of a proposal that is not open. The chain does not keep the ids of active changes. */
+function fateOf(id: string, { scheduled, active }: Rules): string {
+  if (scheduled?.id.startsWith(id) === true)
+    return `: it has won the vote and needs no more approvals. Scheduled: ${describe(scheduled)}`;
+  if (active.since === 0)
+    return ": no vote has changed the rules, so its approvals have ended or the id is wrong";
+  return `: if it has won the vote, it needs no more approvals. The last change is active since block ${active.since}, with rules version ${active.version}`;
 }
 
 async function vote(

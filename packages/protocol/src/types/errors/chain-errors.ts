@@ -53,8 +53,8 @@ export const CHAIN_ERRORS = {
   ),
   // ledger
   GENESIS_INVALID: entry(
-    "The genesis file is invalid. The message names the field and the reason.",
-    "Correct that field and distribute the same file to every node. If the configuration has a different profile, correct the configuration.",
+    "The genesis file cannot be read, or is invalid. The message names the file or the field, and the reason.",
+    "If it cannot be read, check its path and permissions. Otherwise correct that field and distribute the same file to every node. If the configuration has a different profile, correct the configuration.",
   ),
   AMOUNT_INVALID: entry(
     "The text is not an amount of TIME.",
