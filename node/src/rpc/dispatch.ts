@@ -310,10 +310,12 @@ async function respondToBody(
   if (!Array.isArray(value)) return await respond(readRequest(value), context, options);
   const refused = batchRefusal(value.length, options.maxBatch);
   if (refused === undefined) return await batch(value, context, options);
-  return context.readsBatchesAsVersion1 === true
-    ? `[${textOf("1", null, refused)}]`
-    : textOf("2", null, refused);
+  return refusedBatch(refused, context);
 }
+
+/** The response to a batch that is refused as a whole. */
+const refusedBatch = (outcome: Outcome, { readsBatchesAsVersion1 }: RequestContext): string =>
+  readsBatchesAsVersion1 === true ? `[${textOf("1", null, outcome)}]` : textOf("2", null, outcome);
 
 /** The response to a request body, or undefined if it holds only notifications. */
 export async function dispatch(
@@ -326,7 +328,10 @@ export async function dispatch(
   const read = isSmall
     ? readBody(body)
     : await turns.run(context.client, () => readBody(body), false);
-  if ("refused" in read) return textOf("2", null, REFUSED_BODIES[read.refused]);
+  if ("refused" in read) {
+    const outcome = REFUSED_BODIES[read.refused];
+    return body.startsWith("[") ? refusedBatch(outcome, context) : textOf("2", null, outcome);
+  }
   const ticket = {
     address: context.client,
     connection: context.signal,

@@ -149,6 +149,7 @@ it("formats batch responses for python-bitcoinrpc, and only for it", async () =>
   expect((await post(`[${Array(11).fill(CALL).join()}]`, python)).reply).toMatchObject([
     { error: { data: { code: "RPC_BATCH_TOO_LARGE" } } },
   ]);
+  expect((await post(`[${CALL}`, python)).reply).toMatchObject([{ error: { code: -32700 } }]);
   expect((await post(`[${CALL}]`)).reply).toEqual([{ jsonrpc: "2.0", id: 1, result: 0 }]);
 });
 
