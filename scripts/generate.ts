@@ -9,7 +9,7 @@ import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
 import { errorsReference } from "./generators/errors-reference.ts";
 import { metricsReference, statusReference } from "./generators/ops-reference.ts";
-import { rpcReference } from "./generators/rpc-reference.ts";
+import { openRpcReference, rpcReference } from "./generators/rpc-reference.ts";
 import { SDK_METHODS_PATH, sdkMethods } from "./generators/sdk-methods.ts";
 
 export interface GeneratedFile {
@@ -25,6 +25,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/errors.md", render: errorsReference },
   { path: "docs/reference/kubectl-timecoin.md", render: pluginReference },
   { path: "docs/reference/metrics.md", render: metricsReference },
+  { path: "docs/reference/openrpc.json", render: openRpcReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
   { path: SDK_METHODS_PATH, render: sdkMethods },

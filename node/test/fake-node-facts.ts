@@ -2,6 +2,7 @@
 // validator, blocks that are well formed though signed by nobody, a mempool that admits everything.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
+import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
@@ -19,7 +20,7 @@ import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import { CommitListeners } from "../src/rpc/commit-listeners.ts";
-import type { NodeFacts, SignerFacts } from "../src/rpc/node-facts.ts";
+import type { NodeFacts, PendingEntry, SignerFacts } from "../src/rpc/node-facts.ts";
 import { PaymentQueue } from "../src/rpc/payment-queue.ts";
 
 export const VALIDATOR = generateKeyPair(new Uint8Array(32).fill(1));
@@ -50,6 +51,16 @@ export const outPointKey = ({ txid, index }: OutPoint): string => `${toHex(txid)
 export const fakeHash = (n: number): Uint8Array => new Uint8Array(32).fill(n);
 
 const ignore = (): void => {};
+
+const FEE = 1_000n;
+
+const entryOf = (txidHex: string, tx: Transaction): PendingEntry => ({
+  tx,
+  txidHex,
+  fee: FEE,
+  sizeBytes: transactionSizeBytes(tx),
+  admittedHeight: 0,
+});
 
 export class FakeNode {
   readonly genesis = fakeGenesis();
@@ -84,6 +95,8 @@ export class FakeNode {
     isCaughtUp: () => true,
     stopping: this.stopping.signal,
     head: () => this.head(),
+    utxoCount: () => this.utxos.length,
+    check: () => ok(FEE),
     store: this.store(),
     mempool: this.mempool(),
     admission: {
@@ -92,6 +105,7 @@ export class FakeNode {
       isOpen: () => this.pending.size < this.windowTxs,
       skipsQueue: (transaction) => this.skipsQueue(transaction),
       retryAfterMs: () => 1_500,
+      outbidRate: () => 20,
     },
     paymentQueue: new PaymentQueue({
       isOpen: () => this.pending.size < this.windowTxs,
@@ -171,9 +185,9 @@ export class FakeNode {
       limits: { maxTxs: 20_000, maxBytes: 1 << 26 },
       getByTxid: (txid) => {
         const tx = pending.get(txid);
-        return tx === undefined ? undefined : { tx };
+        return tx === undefined ? undefined : entryOf(txid, tx);
       },
-      entries: () => [...pending.keys()].map((txidHex) => ({ txidHex })),
+      entries: () => [...pending].map(([txidHex, tx]) => entryOf(txidHex, tx)),
       isSpent: (outPoint) => spenderOf(outPoint) !== undefined,
       spenderOf,
     };

@@ -154,7 +154,7 @@ function cliSections(program: Command): readonly string[] {
     }),
     `## RPC commands\n\n${table(["command", "meaning"], queries.map(rowOf))}\n`,
     "## Admin commands\n",
-    `These call the [admin API](admin.md). Only \`list-banned\` also works without the token, and \`log-level --devnet\` finds the tokens itself.\n${optionTable(admin)}`,
+    `These call the [admin API](admin.md). \`list-banned\` also works without the token, as do \`get-balance\` and \`list-unspent\` with an address, and \`log-level --devnet\` finds the tokens itself.\n${optionTable(admin)}`,
     `${table(["command", "meaning"], admins.map(rowOf))}\n`,
   ];
 }

@@ -5,6 +5,7 @@ import { PAUSE_LIMITS } from "@timecoin/node/internal/adapters/http/paused-conne
 import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
+import { openRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
 import { SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/payment-queue";
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
@@ -16,7 +17,9 @@ const { maxConnections, maxPerAddress, maxHeaders, maxHeaderBytes } = HTTP_LIMIT
 const SECOND_MS = 1000;
 const MIB = 1024 * 1024;
 
-const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Methods that spend coins are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final.
+const INTRO = `JSON-RPC 2.0 by HTTP POST to \`/\` on the RPC port (24001, testnets 24101), with single requests or batches, and parameters by position or by name. This port has no authentication. Calls that use the node's wallet or stop the node are served only at \`/rpc\` of the [admin API](admin.md), which requires a token and also changes a running node. Hashes are 64 lowercase hex digits. Amounts are strings: \`amount\` in TIME, \`satoshi\` in 10^-8 TIME. Every committed block is final. A null in a position stands for an omitted parameter.
+
+The method \`rpc.discover\` and [openrpc.json](openrpc.json) describe the same methods for programs. [Coming from the original node](../develop/original-node.md) lists what differs from it.
 
 A request whose \`jsonrpc\` is missing, 1.0 or 1.1 gets a JSON-RPC 1.x response, with both \`result\` and \`error\` and one of them null. So do batches from python-bitcoinrpc (User-Agent \`AuthServiceProxy/\`), which reads no other form. An id is returned digit for digit, however large.
 
@@ -61,7 +64,7 @@ Limits that name a key can be [configured](config.md). The others are fixed.
 | a client that does not read its response | ${HTTP_LIMITS.responseTimeoutMs / SECOND_MS} s |
 | size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
 | all unread responses | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, else \`RPC_BUSY\` |
-| calls that wait in \`waitfortransaction\` | 256, else \`RPC_BUSY\` |
+| calls that wait for a transaction | 256, else \`RPC_BUSY\` |
 | time that a request's payments wait for the admission window | \`rpc.admissionWaitMs\`, then \`RPC_BUSY\` |
 | requests that wait for the window, in total and per IP address | a quarter of \`rpc.maxConnections\`, half of \`rpc.maxPerAddress\`, else \`RPC_BUSY\`. Each started ${SLOT_CHARACTERS / 1024} KiB of a body counts as one |
 | a connection whose payments were refused without a wait is not read for | ${PAUSE_LIMITS.requestMs} ms plus ${PAUSE_LIMITS.callMs} ms a payment, after the pauses of other connections; at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s |
@@ -96,9 +99,25 @@ function resultOf(method: RpcMethod): string {
   return `Result: ${what}\n\n${table(["field", "type", "meaning"], cells)}\n`;
 }
 
+function originalFormOf({ name, originalForm }: RpcMethod): string {
+  if (originalForm === undefined) return "";
+  const { params, summary } = originalForm;
+  const items = schemaTable(params, "input")
+    .rows.map(({ path, type, fallback, description }) => {
+      const shown = fallback === "" ? type : `${type}, default ${code(fallback)}`;
+      return `- ${code(path)} (${shown}): ${description}\n`;
+    })
+    .join("");
+  const usage = code(`${name} (${Object.keys(params.shape).join(", ")})`);
+  return `\n**The original node's form**, ${usage}. ${summary}\n\n${items}`;
+}
+
+export const openRpcReference = (): string =>
+  `${JSON.stringify(openRpcDocument(RPC_METHODS), undefined, 2)}\n`;
+
 const methodSection = (method: RpcMethod): string => {
   const names = Object.keys(method.params.shape).join(", ");
-  return `## ${method.name} (${names})\n\n${method.summary}\n\n${paramsOf(method)}${resultOf(method)}`;
+  return `## ${method.name} (${names})\n\n${method.summary}\n\n${paramsOf(method)}${resultOf(method)}${originalFormOf(method)}`;
 };
 
 export function rpcReference(): string {

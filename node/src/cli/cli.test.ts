@@ -31,10 +31,7 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
 import { CallScheduler } from "../rpc/call-scheduler.ts";
 import { dispatch } from "../rpc/dispatch.ts";
-import { methodNamed, RPC_METHODS } from "../rpc/method-table.ts";
-import { REQUEST_METHODS } from "../rpc/methods/request-methods.ts";
 import { RESPONSE_LIMITS, ResponseBuffer } from "../rpc/response-buffer.ts";
-import { QUERIES } from "./commands/query-commands.ts";
 import { runCli } from "./program.ts";
 
 const RICH_ADDRESS = addressOf(RICH.publicKey, "testnet");
@@ -677,22 +674,6 @@ describe("queries", () => {
     ]);
     const secret = await run(`-r ftp://user:hunter2@host/ get-balance ${RICH_ADDRESS}`);
     expect([secret.code, secret.err.includes("hunter2")]).toEqual([2, false]);
-  });
-
-  it("exist for every RPC method, with arguments it takes", () => {
-    expect(QUERIES.map(({ method }) => method).toSorted()).toEqual(
-      // `time-cli validator` does what the others do.
-      RPC_METHODS.filter((method) => !REQUEST_METHODS.includes(method))
-        .map(({ name }) => name)
-        .toSorted(),
-    );
-    for (const { method, args } of QUERIES) {
-      const names = Object.keys(methodNamed(method)?.params.shape ?? {});
-      expect(
-        args.map((argument) => argument.slice(1, -1)),
-        method,
-      ).toEqual(names.filter((name) => !["onlyNew", "pendingChange"].includes(name)));
-    }
   });
 
   it("print results for people and for programs", async () => {

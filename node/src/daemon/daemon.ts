@@ -69,6 +69,8 @@ export interface DaemonOptions {
   readonly readConfig: () => Result<NodeConfig>;
   /** Aborted on a stop request, even during startup. */
   readonly stopRequested: AbortSignal;
+  /** An administrator asks for a stop by RPC; the caller acts as on SIGTERM. */
+  readonly requestStop: () => void;
   /** The process cannot continue; the caller exits with an error code. */
   readonly onFatal: (error: unknown) => void;
   /** The node should have joined by snapshot but still has no block; the caller restarts it. */

@@ -108,12 +108,12 @@ async function openAdmin(
   facts: AdminFacts,
   token: () => BearerToken,
 ): Promise<HttpListener> {
-  const { config, log, identity, faults, rpc } = options;
+  const { config, log, identity, faults, rpc, requestStop } = options;
   // Loaded lazily: express is 1.2 MB of code that a node without an admin token does not need.
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
   const app = createAdminApp({
-    rpc: rpcAppOf({ ...rpc, facts: { ...rpc.facts, wallet: nodeWallet(rpc) } }),
+    rpc: rpcAppOf({ ...rpc, facts: { ...rpc.facts, wallet: nodeWallet(rpc), requestStop } }),
     facts,
     token,
     log: log.child({ part: "admin" }),
@@ -127,6 +127,7 @@ interface ControlOptions {
   readonly config: NodeConfig;
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
+  readonly requestStop: () => void;
   readonly levels: LevelControl;
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;

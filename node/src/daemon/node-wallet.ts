@@ -7,7 +7,7 @@ import { parseTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
-import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
@@ -49,6 +49,11 @@ type Keys = Readonly<Record<"payer" | "validator" | "node", KeyPair>>;
 export function nodeWallet(options: NodeWalletOptions): NodeWallet {
   let last: Promise<unknown> = Promise.resolve();
   return {
+    keyHash() {
+      const { seed, publicKey } = keyIn(options.config.admin.walletKeyFile, "admin.walletKeyFile");
+      seed.fill(0);
+      return keyHashOf(publicKey);
+    },
     request(request) {
       const result = last.then(() => requestOnce(request, options));
       // The caller gets the error; the next request only waits for this one to settle.

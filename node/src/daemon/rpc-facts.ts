@@ -17,7 +17,8 @@ import { RecentBlocks } from "../rpc/recent-blocks.ts";
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 
 export interface RpcFactsOptions
-  extends Pick<NodeFacts, About | "store" | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
+  extends Pick<NodeFacts, About | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
+  readonly store: NodeFacts["store"] & Pick<NodeFacts, "utxoCount">;
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly signer: Pick<LastingSigner, "publicKey" | "isLost"> | undefined;
@@ -53,6 +54,8 @@ export function rpcFacts({
     }),
     uptimeMs: () => systemClock.monotonicMs() - startedAtMs,
     head: () => chain.head,
+    utxoCount: () => options.store.utxoCount(),
+    check: (transaction) => driver.check(transaction),
     missingRuleSupport: () => driver.missingRuleSupport,
     submit: (transaction) => driver.submit(transaction),
     peers: () => driver.peers.all(),

@@ -83,7 +83,8 @@ async function runNode(command: Command): Promise<void> {
   const { config, warnings } = orThrow(loadConfig(requestOf(command)));
   const log = createLog(config.log);
   for (const warning of warnings) log.warn({}, warning);
-  const stopRequested = waitForStopSignal(log);
+  const stopCall = Promise.withResolvers<string>();
+  const stopRequested = Promise.race([waitForStopSignal(log), stopCall.promise]);
   const stopping = new AbortController();
   void stopRequested.then(() => stopping.abort());
   let daemon: Daemon | undefined;
@@ -101,6 +102,8 @@ async function runNode(command: Command): Promise<void> {
       isFirstStart: command.opts<RunOptions>().init,
       readConfig: () => configNow(command),
       stopRequested: stopping.signal,
+      // In the next turn of the event loop, so that the response is written first.
+      requestStop: () => void setImmediate(() => stopCall.resolve("the RPC method stop")),
       onFatal: (error) => exitFatally(log, error),
       onNoBlocks: () => noBlocks.resolve(undefined),
     });

@@ -7,8 +7,13 @@
 // state make the next start safe.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { CertifiedBlock, Transaction, Validator } from "@timecoin/protocol/types/chain";
-import type { Result } from "@timecoin/protocol/types/errors";
+import type {
+  CertifiedBlock,
+  Satoshi,
+  Transaction,
+  Validator,
+} from "@timecoin/protocol/types/chain";
+import { fail, type Result } from "@timecoin/protocol/types/errors";
 import type { Effect, HeightContext, Input } from "../consensus/api.ts";
 import type { CoreView } from "../consensus/core-view.ts";
 import type { Peer, Timer } from "../ports.ts";
@@ -101,6 +106,12 @@ export class Driver implements DriverCallbacks {
   /** Admits a transaction, even if the admission window is closed. Returns its txid, or why it was refused. */
   submit(tx: Transaction): Result<Uint8Array> {
     return this.#parts.transactions.submit(tx);
+  }
+
+  /** The fee of a transaction that submit() would admit, or why it would be refused. It changes nothing. */
+  check(tx: Transaction): Result<Satoshi> {
+    const refusal = this.#parts.support.refuse(tx);
+    return refusal === undefined ? this.#parts.pool.check(tx) : fail("TX_MEMBERSHIP", refusal);
   }
 
   // Entries from the transport and the clock.

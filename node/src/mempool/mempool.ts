@@ -29,7 +29,13 @@ import {
   type TxErrorCode,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { HashHex, Height, OutPoint, TransactionIds } from "@timecoin/protocol/types/chain";
+import type {
+  HashHex,
+  Height,
+  OutPoint,
+  Satoshi,
+  TransactionIds,
+} from "@timecoin/protocol/types/chain";
 import { fail, invariant, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 import {
@@ -178,6 +184,17 @@ export class Mempool {
     for (const victim of evicted) this.#delete(victim);
     this.#insert(entry);
     return ok({ entry, evicted });
+  }
+
+  /** The fee of a transaction that admit() would keep, or why it would be refused. It changes nothing. */
+  check(named: IdentifiedTx, view: UtxoView, height: Height): Result<Satoshi, AdmitErrorCode> {
+    const candidate = this.#price(named, view, height);
+    if (!candidate.ok) return candidate;
+    const { priced, ancestors, rate } = candidate.value;
+    if (this.#evictionsFor({ rate, sizeBytes: priced.sizeBytes }, ancestors) === undefined)
+      return fail("MEMPOOL_FULL", `pays ${rate} satoshi a byte, too little`);
+    const verified = checkWitnesses(priced, this.#rules);
+    return verified.ok ? ok(priced.fee) : verified;
   }
 
   /**

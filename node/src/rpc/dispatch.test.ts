@@ -243,7 +243,7 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("knows unknown methods, also those of every object", async () => {
-    for (const name of ["stop", "constructor", "__proto__", "toString", "x".repeat(10_000)]) {
+    for (const name of ["shutdown", "constructor", "__proto__", "toString", "x".repeat(10_000)]) {
       expect(await error(name)).toEqual([-32601, "RPC_METHOD_UNKNOWN"]);
     }
     const reply = await call("getblockcont");
@@ -576,7 +576,7 @@ describe("waitfortransaction", () => {
 
 it("describes every method", () => {
   for (const { name, summary, params } of RPC_METHODS) {
-    expect(name).toMatch(/^[a-z]+$/);
+    expect(name).toMatch(/^(rpc\.)?[a-z]+$/);
     expect(summary).toMatch(/\.$/);
     for (const schema of Object.values(params.shape)) {
       expect((schema as { description?: string }).description, name).toBeTruthy();

@@ -30,6 +30,7 @@ const NUMBERS: Readonly<Partial<Record<ErrorCode, number>>> = {
   FEE_TOO_HIGH: -6,
   NODE_BEHIND: -10,
   WALLET_NEEDS_TOKEN: -13,
+  ADMIN_UNAUTHORIZED: -13,
   RPC_TIMEOUT: -11,
   RPC_BUSY: -12,
   RPC_STOPPING: -28,

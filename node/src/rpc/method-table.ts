@@ -2,20 +2,28 @@
 
 import type { RpcMethod } from "./method.ts";
 import { CHAIN_METHODS } from "./methods/chain-methods.ts";
+import { helpMethods } from "./methods/help-methods.ts";
+import { MASTERNODE_METHODS } from "./methods/masternode-methods.ts";
 import { NODE_METHODS } from "./methods/node-methods.ts";
+import { RAW_TRANSACTION_METHODS } from "./methods/raw-transaction-methods.ts";
 import { REQUEST_METHODS } from "./methods/request-methods.ts";
 import { RULE_METHODS } from "./methods/rule-methods.ts";
 import { STAKE_METHODS } from "./methods/stake-methods.ts";
 import { TRANSACTION_METHODS } from "./methods/transaction-methods.ts";
+import { UNSPENT_METHODS } from "./methods/unspent-methods.ts";
 import { VALIDATOR_METHODS } from "./methods/validator-methods.ts";
 import { WALLET_METHODS } from "./methods/wallet-methods.ts";
 
 export const RPC_METHODS: readonly RpcMethod[] = [
   ...CHAIN_METHODS,
   ...WALLET_METHODS,
+  ...UNSPENT_METHODS,
   ...TRANSACTION_METHODS,
+  ...RAW_TRANSACTION_METHODS,
   ...NODE_METHODS,
+  ...helpMethods(() => RPC_METHODS),
   ...VALIDATOR_METHODS,
+  ...MASTERNODE_METHODS,
   ...STAKE_METHODS,
   ...RULE_METHODS,
   ...REQUEST_METHODS,

@@ -1,5 +1,6 @@
 // An RPC method: name, parameters, result and handler, typed by zod schemas. Parameters are passed
 // by name, or by position in the order of the schema's keys; unknown and extra ones are rejected.
+// A null in a position stands for an omitted parameter.
 // The reference page is generated from these definitions.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
@@ -17,11 +18,16 @@ export interface CallContext {
   takeWaitingSlot(): (() => void) | undefined;
 }
 
-export interface RpcMethod {
-  readonly name: string;
+export interface Signature {
   readonly summary: string;
   readonly params: z.ZodObject;
   readonly result: z.ZodType;
+}
+
+export interface RpcMethod extends Signature {
+  readonly name: string;
+  /** The original node's signature, if the method has another one. The SDK's types leave it out. */
+  readonly originalForm?: Signature;
   /** True if the call mostly waits, so that other calls may run meanwhile. */
   readonly waits: boolean;
   /**
@@ -50,18 +56,18 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   ) => z.input<R> | Promise<z.input<R>>;
 }
 
-function namedParams(names: readonly string[], params: unknown): unknown {
+function namedParams(method: string, names: readonly string[], params: unknown): unknown {
   if (params === undefined) return {};
   if (!Array.isArray(params)) return params;
   if (params.length > names.length) {
     throw new CodedError(
       "RPC_INVALID_PARAMS",
-      `takes at most ${names.length} parameters (${names.join(", ")}), got ${params.length}`,
+      `${method} takes at most ${names.length} parameters (${names.join(", ")}), got ${params.length}`,
     );
   }
   const named: Record<string, unknown> = {};
   for (const [index, name] of names.entries())
-    if (index < params.length) named[name] = params[index];
+    if (index < params.length && params[index] !== null) named[name] = params[index];
   return named;
 }
 
@@ -72,7 +78,7 @@ export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
   const { name, summary, params: schema, result, handle, skipsQueue } = definition;
   const names = Object.keys(schema.shape);
   const parse = (params: unknown): z.output<P> => {
-    const parsed = schema.safeParse(namedParams(names, params));
+    const parsed = schema.safeParse(namedParams(name, names, params));
     if (parsed.success) return parsed.data;
     throw new CodedError("RPC_INVALID_PARAMS", `${name}: ${faultsOf(parsed.error)}`);
   };
@@ -84,6 +90,33 @@ export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
     waits: definition.waits ?? false,
     skipsQueue: skipsQueue && ((facts, params) => skipsQueue(facts, parse(params))),
     call: async (facts, params, context) => await handle(facts, parse(params), context),
+  };
+}
+
+/**
+ * A method with a second signature. A call by position is in that form if `isOriginal` holds for its first parameter,
+ * and a call by name if it has a name that only that form knows.
+ */
+export function withOriginalForm(
+  method: RpcMethod,
+  original: RpcMethod,
+  isOriginal: (first: unknown) => boolean,
+): RpcMethod {
+  const ownNames = Object.keys(original.params.shape).filter(
+    (name) => !(name in method.params.shape),
+  );
+  const takes = (params: unknown): boolean => {
+    if (Array.isArray(params)) return isOriginal(params[0] ?? undefined);
+    const names = Object.keys(params ?? {});
+    return names.length === 0
+      ? isOriginal(undefined)
+      : ownNames.some((name) => names.includes(name));
+  };
+  return {
+    ...method,
+    originalForm: original,
+    call: (facts, params, context) =>
+      (takes(params) ? original : method).call(facts, params, context),
   };
 }
 
@@ -104,6 +137,14 @@ export const hashParam = (what: string) =>
     .describe(what);
 
 export const addressParam = z.string().trim().max(64);
+
+/** Bitcoin's clients also send 0 and 1. */
+export const flagParam = (fallback: boolean, what: string) =>
+  z
+    .union([z.boolean(), z.literal([0, 1])], "expected true or false")
+    .default(fallback)
+    .transform(Boolean)
+    .describe(what);
 
 export const height = (what: string) => z.int().min(0).describe(what);
 

@@ -10,6 +10,7 @@ import type {
   Height,
   OutPoint,
   Round,
+  Satoshi,
   Transaction,
   ValidatorSet,
 } from "@timecoin/protocol/types/chain";
@@ -21,14 +22,23 @@ import type { Peer, Store } from "../ports.ts";
 import type { Inclusion } from "./commit-listeners.ts";
 import type { PaymentQueue } from "./payment-queue.ts";
 
+export interface PendingEntry {
+  readonly tx: Transaction;
+  readonly txidHex: HashHex;
+  readonly fee: Satoshi;
+  readonly sizeBytes: number;
+  /** The height of the newest block at its admission. */
+  readonly admittedHeight: Height;
+}
+
 /** The read-only part of the mempool. */
 interface PendingTransactions {
   readonly size: number;
   readonly sizeBytes: number;
   readonly limits: { readonly maxTxs: number; readonly maxBytes: number };
-  getByTxid(txid: HashHex): { readonly tx: Transaction } | undefined;
+  getByTxid(txid: HashHex): PendingEntry | undefined;
   /** In the order of arrival. */
-  entries(): Iterable<{ readonly txidHex: HashHex }>;
+  entries(): Iterable<PendingEntry>;
   isSpent(outPoint: OutPoint): boolean;
   spenderOf(
     outPoint: OutPoint,
@@ -43,6 +53,8 @@ export interface AdmissionWindow {
   /** True if it pays clearly more than those in the window, or if `submit` would not admit it anyway. */
   skipsQueue(transaction: Transaction): boolean;
   retryAfterMs(): number;
+  /** The fee rate that skips the queue, in satoshi per byte; infinite if the window is empty. */
+  outbidRate(): number;
 }
 
 export interface ConsensusFacts {
@@ -96,6 +108,8 @@ export interface WalletResult {
 }
 
 export interface NodeWallet {
+  /** What its coins are paid to. @throws CodedError WALLET_UNUSABLE. */
+  keyHash(): Uint8Array;
   /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   request(request: WalletRequest): Promise<WalletResult>;
 }
@@ -103,6 +117,8 @@ export interface NodeWallet {
 export interface NodeFacts {
   /** Set only for calls authenticated with the admin token. */
   readonly wallet?: NodeWallet;
+  /** Begins a graceful shutdown. Set only for calls authenticated with the admin token. */
+  readonly requestStop?: () => void;
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly version: string;
@@ -121,11 +137,15 @@ export interface NodeFacts {
   /** Shared by the RPC port and the admin port, as the window is. */
   readonly paymentQueue: PaymentQueue;
   head(): ChainHead;
+  /** The number of unspent outputs. The store keeps count, so this reads nothing. */
+  utxoCount(): number;
   /** The validators whose announcement the chain's first vote on the rules waits for. */
   missingRuleSupport(): ValidatorSet;
   isCaughtUp(): boolean;
   /** Validates, admits and passes on a transaction; the value is its txid. */
   submit(transaction: Transaction): Result<Uint8Array>;
+  /** The fee of a transaction that `submit` would admit. It changes nothing. */
+  check(transaction: Transaction): Result<Satoshi>;
   peers(): readonly PeerFacts[];
   bans(): readonly Ban[];
   consensus(): ConsensusFacts;

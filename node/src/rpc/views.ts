@@ -5,17 +5,19 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { blockSizeBytes, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
-import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { ejectedFrom } from "@timecoin/protocol/ledger/validator-state";
 import type {
   CertifiedBlock,
+  OutPoint,
   Satoshi,
   Transaction,
   TxOutput,
 } from "@timecoin/protocol/types/chain";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
 import { mapInSlices } from "./call-scheduler.ts";
@@ -30,6 +32,10 @@ export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } =
 
 export const addressText = (facts: NodeFacts, keyHash: Uint8Array): string =>
   encodeAddress(keyHash, addressNetworkOf(facts.genesis.profile));
+
+/** @throws CodedError ADDRESS_*. */
+export const keyHashIn = (facts: NodeFacts, address: string, name = "address"): Uint8Array =>
+  orThrow(decodeAddress(address, addressNetworkOf(facts.genesis.profile)), `${name} `);
 
 export const FREE_AFTER =
   "From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate";
@@ -48,7 +54,13 @@ export const TransactionView = z.strictObject({
   txid: hash("Transaction id"),
   version: z.int(),
   size: z.int().describe("Bytes"),
-  vin: z.array(z.strictObject({ txid: hash("Transaction whose output is spent"), vout: z.int() })),
+  vin: z.array(
+    z.strictObject({
+      txid: hash("Transaction whose output is spent"),
+      vout: z.int(),
+      address: z.string().optional().describe("The sender; absent if the input is not signed"),
+    }),
+  ),
   vout: z.array(OutputView),
 });
 
@@ -56,7 +68,12 @@ export function transactionView(
   facts: NodeFacts,
   transaction: Transaction,
 ): z.input<typeof TransactionView> {
-  const { body } = transaction;
+  const { body, witnesses } = transaction;
+  const input = ({ txid, index }: OutPoint, n: number) => {
+    const key = witnesses[n]?.publicKey;
+    const sender = key && { address: addressText(facts, keyHashOf(key)) };
+    return { txid: toHex(txid), vout: index, ...sender };
+  };
   const output = ({ value, address }: TxOutput, n: number) => ({
     n,
     address: addressText(facts, address),
@@ -66,7 +83,7 @@ export function transactionView(
     txid: toHex(txidOf(body)),
     version: body.version,
     size: transactionSizeBytes(transaction),
-    vin: body.inputs.map(({ txid, index }) => ({ txid: toHex(txid), vout: index })),
+    vin: body.inputs.map(input),
     vout: body.outputs.map(output),
   };
 }
@@ -100,11 +117,12 @@ export const BlockView = z.strictObject({
   tx: z.array(z.union([hash("txid"), TransactionView])).describe("txids, or whole at verbosity 2"),
 });
 
-export async function blockView(
+export const HeaderView = BlockView.omit({ size: true, tx: true });
+
+export function headerView(
   facts: NodeFacts,
   { block, certificate }: CertifiedBlock,
-  isWhole: boolean,
-): Promise<z.input<typeof BlockView>> {
+): z.input<typeof HeaderView> {
   const { header, evidence, transactions } = block;
   const next = storedBlock(facts, header.height + 1);
   return {
@@ -129,8 +147,19 @@ export async function blockView(
       signers: certificate.signers.filter(Boolean).length,
       validators: certificate.signers.length,
     },
-    size: blockSizeBytes(block),
     nTx: transactions.length,
+  };
+}
+
+export async function blockView(
+  facts: NodeFacts,
+  certified: CertifiedBlock,
+  isWhole: boolean,
+): Promise<z.input<typeof BlockView>> {
+  const { transactions } = certified.block;
+  return {
+    ...headerView(facts, certified),
+    size: blockSizeBytes(certified.block),
     tx: [
       ...(await mapInSlices(transactions, (transaction) =>
         isWhole ? transactionView(facts, transaction) : toHex(txidOf(transaction.body)),

@@ -59,7 +59,8 @@ const RpcResponse = z.union([
   }),
 ]);
 
-function resultOf(text: string, url: string): unknown {
+/** The result in the response to a call with the id 1. @throws RemoteError, or CodedError RPC_BAD_ANSWER. */
+export function resultOf(text: string, url: string): unknown {
   const bad = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
   const json = parseJson(text);
   if (json === undefined)
@@ -94,6 +95,8 @@ const MIN_ATTEMPT_MS = ADMISSION_WAIT_MS + 1_000;
 /** How long the node may wait before it responds. This time is added to the client's timeout. */
 function waitOf(method: string, params: Params): number {
   if (method === "sendrawtransaction") return ADMISSION_WAIT_MS;
+  if ("timeoutSeconds" in params && typeof params["timeoutSeconds"] === "number")
+    return Math.ceil(1_000 * params["timeoutSeconds"]);
   return "timeoutMs" in params && typeof params["timeoutMs"] === "number" ? params["timeoutMs"] : 0;
 }
 

@@ -151,6 +151,10 @@ export class LevelStore implements Store {
     return this.#state?.head;
   }
 
+  utxoCount(): number {
+    return this.#state?.utxoCount ?? 0;
+  }
+
   genesisHash(): Uint8Array | undefined {
     return this.#state?.genesisHash;
   }

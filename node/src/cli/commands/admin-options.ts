@@ -1,7 +1,8 @@
 // The options that select a node's admin API and its token.
 
-import { invariant } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { type AdminCall, type AdminTarget, callAdmin } from "@timecoin/sdk/admin-client";
+import { type RpcClient, resultOf } from "@timecoin/sdk/rpc-client";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { show } from "./command-tools.ts";
@@ -38,6 +39,20 @@ export function addAdminOptions(command: Command, { env }: CliIo, isNeeded: bool
 export function adminTargetOf(command: Command): AdminTarget | undefined {
   const { adminUrl, tokenFile, nodeId } = command.opts<AdminOptions>();
   return tokenFile === undefined ? undefined : { url: adminUrl, tokenFile, nodeId };
+}
+
+/** A client of the RPC behind the admin token. @throws CodedError CLI_USAGE with `advice` if no token was given. */
+export function adminRpcOf(command: Command, advice: string): RpcClient {
+  const target = adminTargetOf(command);
+  if (target === undefined) throw new CodedError("CLI_USAGE", advice);
+  return {
+    url: target.url,
+    async call(method, params) {
+      const body = { jsonrpc: "2.0", id: 1, method, params };
+      const response = await callAdmin(target, { method: "POST", path: "/rpc", body });
+      return resultOf(JSON.stringify(response), target.url);
+    },
+  };
 }
 
 /** A command of the admin API; `calls` builds the request from its arguments and options. */

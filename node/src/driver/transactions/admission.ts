@@ -37,6 +37,8 @@ export interface Admission {
   skipsQueue(tx: Transaction): boolean;
   /** When the window is expected to open. */
   retryAfterMs(): number;
+  /** The fee rate that outbids the window, in satoshi per byte; infinite if the window is empty. */
+  outbidRate(): number;
   readonly windowBytes: number;
   /** Of the clients' transactions. */
   readonly pendingBytes: number;
@@ -81,6 +83,10 @@ export class AdmissionWindow implements Admission {
 
   retryAfterMs(): number {
     return Math.max(MIN_RETRY_MS, Math.ceil(this.#options.target.heightMs));
+  }
+
+  outbidRate(): number {
+    return OUTBID_FACTOR * this.#options.backlog.feeRateOf("clients");
   }
 
   /** Also true if the transaction has no price, because the mempool would refuse it. */

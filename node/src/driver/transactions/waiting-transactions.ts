@@ -11,7 +11,7 @@ import {
   identify,
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
-import type { Block, HashHex, Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { Block, HashHex, Round, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import type { LabelsOf } from "@timecoin/protocol/types/metrics";
 import type { Mempool } from "../../mempool/mempool.ts";
@@ -40,6 +40,8 @@ export interface DriverPool extends TxPool {
   ids(limit: number): readonly HashHex[];
   /** Satoshi per byte, without a signature check; undefined if `admit` would refuse the transaction. */
   feeRateOf(tx: Transaction): number | undefined;
+  /** The fee of a transaction that `admit` would keep, or why it would be refused. It changes nothing. */
+  check(tx: Transaction): Result<Satoshi>;
   /** Candidates for a block of `round` up to about `targetBytes`, best first, parents before children. */
   select(round: Round, targetBytes?: number): readonly CheckedTransaction[];
   /** A block is final: its transactions and all that conflict with them leave. */
@@ -106,6 +108,12 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       evicted("fee", admitted.value.evicted);
       measure();
       return ok(entry);
+    },
+    check(tx: Transaction) {
+      const identified = identify(tx);
+      const refusal = requests.refuse(identified);
+      if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
+      return mempool.check(identified, store, store.head()?.height ?? 0);
     },
     ids: (limit: number) => [...mempool.entries()].slice(0, limit).map(({ id }) => id),
     feeRateOf: (tx: Transaction) =>

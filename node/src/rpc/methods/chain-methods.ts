@@ -1,6 +1,6 @@
 // RPC methods about the chain: its head, blocks, and the network's identity.
 
-import { encodeBlock } from "@timecoin/protocol/codec/chain";
+import { encodeBlock, encodeHeader } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { readyHashOf } from "@timecoin/protocol/ledger/horizons";
@@ -8,10 +8,18 @@ import type { CertifiedBlock } from "@timecoin/protocol/types/chain";
 import { rulesVersionOf } from "@timecoin/protocol/types/rules";
 import * as z from "zod";
 import { notFound } from "../error-numbers.ts";
-import { amountFields, defineMethod, hash, hashParam, height, noParams } from "../method.ts";
+import {
+  amountFields,
+  defineMethod,
+  flagParam,
+  hash,
+  hashParam,
+  height,
+  noParams,
+} from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
-import { amounts, BlockView, blockView } from "../views.ts";
+import { amounts, BlockView, blockView, HeaderView, headerView } from "../views.ts";
 
 const Profile = z.enum(["Mainnet", "Testnet", "Devnet"]);
 
@@ -69,6 +77,14 @@ const getBlockCount = defineMethod({
   handle: (facts) => facts.head().height,
 });
 
+const getBestBlockHash = defineMethod({
+  name: "getbestblockhash",
+  summary: "Hash of the newest block; the genesis hash at height 0.",
+  params: noParams,
+  result: hash("Block hash"),
+  handle: (facts) => toHex(facts.head().blockHash),
+});
+
 const getBlockHash = defineMethod({
   name: "getblockhash",
   summary: "Hash of the block at a height; the genesis hash at height 0.",
@@ -91,21 +107,23 @@ function blockAt(facts: NodeFacts, wanted: number): CertifiedBlock {
 
 function findBlock(facts: NodeFacts, wanted: string | number): CertifiedBlock {
   if (typeof wanted === "number") return blockAt(facts, wanted);
-  const found = facts.store.heightOf(fromHex(wanted, 32));
+  const found = wanted === toHex(facts.genesisHash) ? 0 : facts.store.heightOf(fromHex(wanted, 32));
   if (found === undefined) throw notFound(`no block has the hash ${wanted}${keptFrom(facts)}`);
   return blockAt(facts, found);
 }
+
+const blockParam = z
+  .union(
+    [height("Height"), hashParam("Block hash")],
+    "expected a height as a number, or 64 hex digits",
+  )
+  .describe("Height or block hash");
 
 const getBlock = defineMethod({
   name: "getblock",
   summary: "A block by height or hash.",
   params: z.strictObject({
-    block: z
-      .union(
-        [height("Height"), hashParam("Block hash")],
-        "expected a height as a number, or 64 hex digits",
-      )
-      .describe("Height or block hash"),
+    block: blockParam,
     verbosity: z
       .int()
       .min(0)
@@ -121,4 +139,25 @@ const getBlock = defineMethod({
   },
 });
 
-export const CHAIN_METHODS = [getBlockchainInfo, getBlockCount, getBlock, getBlockHash];
+const getBlockHeader = defineMethod({
+  name: "getblockheader",
+  summary: "A block without its transactions, by height or hash.",
+  params: z.strictObject({
+    block: blockParam,
+    verbose: flagParam(true, "If false, the header's SSZ as hex"),
+  }),
+  result: z.union([z.string().describe("SSZ as hex"), HeaderView]),
+  handle(facts, { block, verbose }) {
+    const certified = findBlock(facts, block);
+    return verbose ? headerView(facts, certified) : toHex(encodeHeader(certified.block.header));
+  },
+});
+
+export const CHAIN_METHODS = [
+  getBlockchainInfo,
+  getBlockCount,
+  getBestBlockHash,
+  getBlock,
+  getBlockHeader,
+  getBlockHash,
+];

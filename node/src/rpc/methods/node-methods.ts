@@ -1,15 +1,20 @@
-// RPC methods about this node: mempool, peers, consensus, uptime.
+// RPC methods about this node: mempool, peers, consensus, uptime, shutdown.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { defineMethod, hash, height, noParams } from "../method.ts";
+import { mapInSlices } from "../call-scheduler.ts";
+import { amountFields, defineMethod, hash, height, noParams, withOriginalForm } from "../method.ts";
 import { currentParams } from "../node-facts.ts";
-import { ejectedView } from "../views.ts";
+import { amounts, ejectedView } from "../views.ts";
 
 const MAX_TXIDS = 10_000;
 
-const getRawMempool = defineMethod({
+/** The default of mempool.maxTxs. */
+const MAX_WHOLE_MEMPOOL = 20_000;
+
+const firstPending = defineMethod({
   name: "getrawmempool",
   summary: "Ids of pending transactions.",
   params: z.strictObject({
@@ -26,6 +31,41 @@ const getRawMempool = defineMethod({
   handle: (facts, { limit }) =>
     [...facts.mempool.entries()].slice(0, limit).map(({ txidHex }) => txidHex),
 });
+
+const PendingView = z.strictObject({
+  size: z.int().describe("Bytes"),
+  fee: z.strictObject(amountFields),
+  height: height("Height of the newest block at its admission"),
+});
+
+const allPending = defineMethod({
+  name: "getrawmempool",
+  summary: `Used if the first parameter is true or false. The list is never cut: with more than ${MAX_WHOLE_MEMPOOL} pending transactions, the call fails with RPC_ANSWER_TOO_LARGE.`,
+  params: z.strictObject({
+    verbose: z.boolean().describe("If true, an object with the size, fee and height of each txid"),
+  }),
+  result: z.union([z.array(hash("txid")), z.record(hash("txid"), PendingView)]),
+  async handle({ mempool }, { verbose }) {
+    if (mempool.size > MAX_WHOLE_MEMPOOL) {
+      const reason = `${mempool.size} transactions are pending, more than ${MAX_WHOLE_MEMPOOL}; getrawmempool(limit) lists the first`;
+      throw new CodedError("RPC_ANSWER_TOO_LARGE", reason);
+    }
+    const entries = [...mempool.entries()];
+    if (!verbose) return entries.map(({ txidHex }) => txidHex);
+    const views = await mapInSlices(
+      entries,
+      ({ txidHex, sizeBytes, fee, admittedHeight }) =>
+        [txidHex, { size: sizeBytes, fee: amounts(fee), height: admittedHeight }] as const,
+    );
+    return Object.fromEntries(views);
+  },
+});
+
+const getRawMempool = withOriginalForm(
+  firstPending,
+  allPending,
+  (first) => typeof first === "boolean",
+);
 
 const getMempoolInfo = defineMethod({
   name: "getmempoolinfo",
@@ -234,6 +274,22 @@ const uptime = defineMethod({
   handle: (facts) => Math.floor(facts.uptimeMs() / 1000),
 });
 
+const stop = defineMethod({
+  name: "stop",
+  summary:
+    "Shuts the node down after the response, as SIGTERM does, with exit code 0. Needs the admin token.",
+  params: noParams,
+  result: z.string(),
+  handle({ requestStop }) {
+    if (requestStop === undefined) {
+      const reason = "this port does not serve stop; send it to /rpc of the admin API";
+      throw new CodedError("ADMIN_UNAUTHORIZED", reason);
+    }
+    requestStop();
+    return "TIME Coin server stopping";
+  },
+});
+
 export const NODE_METHODS = [
   getRawMempool,
   getMempoolInfo,
@@ -242,4 +298,5 @@ export const NODE_METHODS = [
   getNetworkInfo,
   getConsensusInfo,
   uptime,
+  stop,
 ];

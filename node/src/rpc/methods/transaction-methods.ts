@@ -5,18 +5,28 @@ import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/c
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import type { Height, Transaction } from "@timecoin/protocol/types/chain";
-import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import type { Inclusion } from "../commit-listeners.ts";
 import { notFound } from "../error-numbers.ts";
-import { type CallContext, defineMethod, hash, hashParam } from "../method.ts";
+import {
+  amountFields,
+  type CallContext,
+  defineMethod,
+  flagParam,
+  hash,
+  hashParam,
+} from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
+import { feeOf } from "../paid-fee.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
-import { TransactionView, transactionView } from "../views.ts";
+import { amounts, TransactionView, transactionView } from "../views.ts";
 
 const MAX_WAIT_MS = 120_000;
+/** The original node's default. */
+const MAX_WAIT_SECONDS = 300;
 /**
  * How many outputs are probed when only a txid is known. Each costs a read, and a payment has two.
  */
@@ -96,7 +106,7 @@ function findTransaction(
  * The height of a transaction's block. A node without that block can still infer it from an unspent
  * output.
  */
-function finalHeightOf(
+export function finalHeightOf(
   { store }: NodeFacts,
   txid: Uint8Array,
   outputs: number,
@@ -126,28 +136,60 @@ function whyNotShown(facts: NodeFacts, txid: string): string {
     : `transaction ${txid} is final in block ${height}, but cannot be shown${keptFrom(facts)}`;
 }
 
+const PricedTransaction = FoundTransaction.extend({
+  fee: z
+    .strictObject(amountFields)
+    .optional()
+    .describe(
+      "Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read",
+    ),
+});
+
+/** @throws CodedError RPC_NOT_FOUND. */
+function knownTransaction(facts: NodeFacts, txid: string): z.input<typeof FoundTransaction> {
+  const transaction = findTransaction(facts, fromHex(txid, 32));
+  if (transaction === undefined) throw notFound(whyNotShown(facts, txid));
+  return transaction;
+}
+
+function pricedTransaction(facts: NodeFacts, txid: string): z.input<typeof PricedTransaction> {
+  const view = knownTransaction(facts, txid);
+  const fee = facts.mempool.getByTxid(txid)?.fee ?? feeOf(facts, transactionIn(view.hex));
+  return fee === undefined ? view : { ...view, fee: amounts(fee) };
+}
+
 const getTransaction = defineMethod({
   name: "gettransaction",
-  summary: "A transaction, pending or final, with its finality.",
+  summary: "A transaction, pending or final, with its senders, fee and finality.",
   params: z.strictObject({ txid: hashParam("Transaction id") }),
-  result: FoundTransaction,
-  handle(facts, { txid }) {
-    const transaction = findTransaction(facts, fromHex(txid, 32));
-    if (transaction === undefined) throw notFound(whyNotShown(facts, txid));
-    return transaction;
-  },
+  result: PricedTransaction,
+  handle: (facts, { txid }) => pricedTransaction(facts, txid),
 });
+
+const getRawTransaction = defineMethod({
+  name: "getrawtransaction",
+  summary: "A transaction, pending or final, as hex.",
+  params: z.strictObject({
+    txid: hashParam("Transaction id"),
+    verbose: flagParam(false, "If true, the result of gettransaction"),
+  }),
+  result: z.union([z.string().describe("SSZ as hex"), PricedTransaction]),
+  handle: (facts, { txid, verbose }) =>
+    verbose ? pricedTransaction(facts, txid) : knownTransaction(facts, txid).hex,
+});
+
+export const hexParam = z
+  .string()
+  .overwrite(plainHex)
+  .max(2 * MAX_TX_BYTES)
+  .describe("SSZ of the transaction as hex");
 
 const sendRawTransaction = defineMethod({
   name: "sendrawtransaction",
   summary:
     "Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../operations/busy-network.md).",
   params: z.strictObject({
-    hex: z
-      .string()
-      .overwrite(plainHex)
-      .max(2 * MAX_TX_BYTES)
-      .describe("SSZ of the transaction as hex"),
+    hex: hexParam,
     onlyNew: z
       .boolean()
       .default(false)
@@ -180,13 +222,17 @@ const sendRawTransaction = defineMethod({
 });
 
 /** @throws CodedError CODEC_MALFORMED if `hex` is not a transaction. */
-function transactionIn(hex: string): Transaction {
+export function transactionIn(hex: string, name = "hex"): Transaction {
   try {
     return decodeTransaction(fromHex(hex));
   } catch (cause) {
-    throw new CodedError("CODEC_MALFORMED", `hex: not a valid transaction: ${reasonOf(cause)}`, {
-      cause,
-    });
+    throw new CodedError(
+      "CODEC_MALFORMED",
+      `${name}: not a valid transaction: ${reasonOf(cause)}`,
+      {
+        cause,
+      },
+    );
   }
 }
 
@@ -273,4 +319,82 @@ const waitForTransaction = defineMethod({
   handle: waitForFinality,
 });
 
-export const TRANSACTION_METHODS = [sendRawTransaction, getTransaction, waitForTransaction];
+const FinalityState = z.strictObject({
+  txid: hash("Transaction id"),
+  finalized: z.boolean(),
+  status: z.enum(["pending", "final"]),
+  in_mempool: z.boolean(),
+  confirmations: z.int().describe("0 while pending"),
+  height: z.int().optional().describe("Of its block"),
+  finality_type: z.literal("bft").optional().describe("Set if it is final"),
+});
+
+const finalAt = (
+  facts: NodeFacts,
+  txid: string,
+  height: Height,
+): z.input<typeof FinalityState> => ({
+  txid,
+  finalized: true,
+  status: "final",
+  in_mempool: false,
+  confirmations: facts.head().height - height + 1,
+  height,
+  finality_type: "bft",
+});
+
+const getTransactionFinality = defineMethod({
+  name: "gettransactionfinality",
+  summary: "Whether a transaction is pending or final. It reads no block.",
+  params: z.strictObject({ txid: hashParam("Transaction id") }),
+  result: FinalityState,
+  handle(facts, { txid }) {
+    const height = finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS);
+    if (height !== undefined) return finalAt(facts, txid, height);
+    if (facts.mempool.getByTxid(txid) === undefined) throw notFound(whyNotShown(facts, txid));
+    return {
+      txid,
+      finalized: false,
+      status: "pending" as const,
+      in_mempool: true,
+      confirmations: 0,
+    };
+  },
+});
+
+const waitTransactionFinality = defineMethod({
+  name: "waittransactionfinality",
+  summary: "Like `waitfortransaction`, with a timeout in seconds and a shorter result.",
+  params: z.strictObject({
+    txid: hashParam("Transaction id"),
+    timeoutSeconds: z
+      .number()
+      .min(0)
+      .max(MAX_WAIT_SECONDS)
+      .default(MAX_WAIT_SECONDS)
+      .describe("Maximum wait"),
+  }),
+  result: FinalityState.extend({ wait_time_ms: z.int().describe("How long the call waited") }),
+  waits: true,
+  async handle(facts, { txid, timeoutSeconds }, context) {
+    const startMs = facts.uptimeMs();
+    const params = { txid, timeoutMs: Math.round(1_000 * timeoutSeconds) };
+    const height =
+      finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS) ??
+      (await waitForFinality(facts, params, context)).finality.height;
+    invariant(height !== undefined, "a final transaction has a height");
+    return {
+      ...finalAt(facts, txid, height),
+      wait_time_ms: Math.round(facts.uptimeMs() - startMs),
+    };
+  },
+});
+
+export const TRANSACTION_METHODS = [
+  sendRawTransaction,
+  getTransaction,
+  getRawTransaction,
+  waitForTransaction,
+  getTransactionFinality,
+  waitTransactionFinality,
+];

@@ -19,7 +19,7 @@ import { currentParams, type NodeFacts } from "../node-facts.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
 import { addressText, amounts, FREE_AFTER } from "../views.ts";
 
-const STATES = ["registered", "joining", "active", "leaving", "left"] as const;
+export const STATES = ["registered", "joining", "active", "leaving", "left"] as const;
 
 const MemberView = z.strictObject({
   publicKey: hash("Validator key"),
@@ -59,7 +59,7 @@ function stateOf({ from, until }: Member, next: number): (typeof STATES)[number]
   return from > next ? "joining" : "active";
 }
 
-function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView> {
+export function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView> {
   const { validator, from, until, convictedAt, bond, owner } = member;
   const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
   const isBonded = bond > 0n;

@@ -5,29 +5,41 @@ import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { OutPoint } from "@timecoin/protocol/types/chain";
-import { orThrow } from "@timecoin/protocol/types/errors";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
-import { addressParam, amountFields, defineMethod, hash } from "../method.ts";
+import { addressParam, amountFields, defineMethod, hash, withOriginalForm } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
-import { addressText, amounts } from "../views.ts";
+import { addressText, amounts, keyHashIn } from "../views.ts";
 
 const MAX_UNSPENT = 10_000;
+const MAX_ADDRESSES = 100;
+/** What Bitcoin's clients send for "any". With fast blocks, coins get more confirmations than that within weeks. */
+const ANY_CONFIRMATIONS = 9_999_999;
 const ownAddress = addressParam.describe("TIME0… on testnets, TIME1… on mainnet");
 
-const keyHashOf = (facts: NodeFacts, address: string): Uint8Array =>
-  orThrow(decodeAddress(address, addressNetworkOf(facts.genesis.profile)), "address ");
+/** The key hash of the node's wallet. @throws CodedError WALLET_NEEDS_TOKEN or WALLET_UNUSABLE. */
+function walletKeyHash({ wallet }: NodeFacts, missing: string): Uint8Array {
+  if (wallet !== undefined) return wallet.keyHash();
+  const reason = `give ${missing}: without one the call is about the node's wallet, which this port does not serve`;
+  throw new CodedError("WALLET_NEEDS_TOKEN", reason);
+}
 
 const getBalance = defineMethod({
   name: "getbalance",
   summary: "Sum of the unspent outputs of an address.",
-  params: z.strictObject({ address: ownAddress }),
-  result: z.strictObject({ address: z.string(), ...amountFields }),
-  handle: (facts, { address }) => ({
-    address,
-    ...amounts(facts.store.balanceOf(keyHashOf(facts, address))),
+  params: z.strictObject({
+    address: ownAddress
+      .optional()
+      .describe("If absent, that of the node's wallet, which needs the admin token"),
   }),
+  result: z.strictObject({ address: z.string(), ...amountFields }),
+  handle(facts, { address }) {
+    const owner =
+      address === undefined ? walletKeyHash(facts, "an address") : keyHashIn(facts, address);
+    return { address: addressText(facts, owner), ...amounts(facts.store.balanceOf(owner)) };
+  },
 });
 
 function utxosOf(
@@ -66,7 +78,56 @@ function pendingChangeOf(
   return coins.slice(utxos.length);
 }
 
-const listUnspent = defineMethod({
+const Unspent = z.array(
+  z.strictObject({
+    txid: hash("Transaction that created it"),
+    vout: z.int(),
+    address: z.string(),
+    ...amountFields,
+    height: z.int().describe("Block that created it; 0 is genesis"),
+    confirmations: z.int(),
+    spentByPending: z
+      .boolean()
+      .describe("A pending transaction, or a newer block, already spends it"),
+  }),
+);
+
+async function unspentOf(
+  facts: NodeFacts,
+  owner: Uint8Array,
+  { limit, pendingChange }: { readonly limit: number; readonly pendingChange: boolean },
+): Promise<z.input<typeof Unspent>> {
+  const head = facts.head().height;
+  const utxos = await utxosOf(facts, owner, limit);
+  const shown = addressText(facts, owner);
+  // The list reflects `head`; blocks committed during the read may have spent some of it.
+  const isOld = (): boolean => facts.head().height !== head;
+  const isSpent = (outPoint: OutPoint): boolean =>
+    facts.mempool.isSpent(outPoint) || (isOld() && facts.store.utxo(outPoint) === undefined);
+  const rowOf = ({ outPoint, value, height }: Utxo) => ({
+    txid: toHex(outPoint.txid),
+    vout: outPoint.index,
+    address: shown,
+    ...amounts(value),
+    height,
+  });
+  const change = (pendingChange ? pendingChangeOf(facts, owner, utxos) : []).filter(
+    ({ outPoint }) => !facts.mempool.isSpent(outPoint),
+  );
+  const rows = await mapInSlices(utxos, (utxo) => ({
+    ...rowOf(utxo),
+    confirmations: head - utxo.height + 1,
+    spentByPending: isSpent(utxo.outPoint),
+  }));
+  const pendingRows = await mapInSlices(change, (utxo) => ({
+    ...rowOf(utxo),
+    confirmations: 0,
+    spentByPending: false,
+  }));
+  return [...rows, ...pendingRows];
+}
+
+const listOfAddress = defineMethod({
   name: "listunspent",
   summary: "Unspent outputs of an address, the largest first.",
   params: z.strictObject({
@@ -86,51 +147,52 @@ const listUnspent = defineMethod({
         "Append the unspent change of pending payments from the listed outputs, with height 0 and 0 confirmations",
       ),
   }),
-  result: z.array(
-    z.strictObject({
-      txid: hash("Transaction that created it"),
-      vout: z.int(),
-      address: z.string(),
-      ...amountFields,
-      height: z.int().describe("Block that created it; 0 is genesis"),
-      confirmations: z.int(),
-      spentByPending: z
-        .boolean()
-        .describe("A pending transaction, or a newer block, already spends it"),
-    }),
-  ),
-  async handle(facts, { address, limit, pendingChange }) {
-    const head = facts.head().height;
-    const owner = keyHashOf(facts, address);
-    const utxos = await utxosOf(facts, owner, limit);
-    const shown = addressText(facts, owner);
-    // The list reflects `head`; blocks committed during the read may have spent some of it.
-    const isOld = (): boolean => facts.head().height !== head;
-    const isSpent = (outPoint: OutPoint): boolean =>
-      facts.mempool.isSpent(outPoint) || (isOld() && facts.store.utxo(outPoint) === undefined);
-    const rowOf = ({ outPoint, value, height }: Utxo) => ({
-      txid: toHex(outPoint.txid),
-      vout: outPoint.index,
-      address: shown,
-      ...amounts(value),
-      height,
-    });
-    const change = (pendingChange ? pendingChangeOf(facts, owner, utxos) : []).filter(
-      ({ outPoint }) => !facts.mempool.isSpent(outPoint),
-    );
-    const rows = await mapInSlices(utxos, (utxo) => ({
-      ...rowOf(utxo),
-      confirmations: head - utxo.height + 1,
-      spentByPending: isSpent(utxo.outPoint),
-    }));
-    const pendingRows = await mapInSlices(change, (utxo) => ({
-      ...rowOf(utxo),
-      confirmations: 0,
-      spentByPending: false,
-    }));
-    return [...rows, ...pendingRows];
+  result: Unspent,
+  handle: (facts, { address, ...wanted }) => unspentOf(facts, keyHashIn(facts, address), wanted),
+});
+
+const listByConfirmations = defineMethod({
+  name: "listunspent",
+  summary: `Used if the first parameter is a number or absent. It lists all outputs of each address in turn. The list is never cut: if the addresses hold more than ${MAX_UNSPENT}, the call fails with RPC_ANSWER_TOO_LARGE.`,
+  params: z.strictObject({
+    minconf: z
+      .int()
+      .min(0)
+      .default(1)
+      .describe("Fewest confirmations; 0 adds the change of pending payments"),
+    maxconf: z
+      .int()
+      .min(0)
+      .default(ANY_CONFIRMATIONS)
+      .describe(`Most confirmations; ${ANY_CONFIRMATIONS} or more means no limit`),
+    addresses: z
+      .array(addressParam)
+      .max(MAX_ADDRESSES)
+      .default([])
+      .describe("If empty, that of the node's wallet, which needs the admin token"),
+  }),
+  result: Unspent,
+  async handle(facts, { minconf, maxconf, addresses }) {
+    const owners = [...new Set(addresses)].map((one) => keyHashIn(facts, one, `address ${one}`));
+    if (owners.length === 0) owners.push(walletKeyHash(facts, "an address"));
+    const rows: z.input<typeof Unspent> = [];
+    for (const owner of owners) {
+      const limit = MAX_UNSPENT + 1 - rows.length;
+      rows.push(...(await unspentOf(facts, owner, { limit, pendingChange: minconf === 0 })));
+      if (rows.length <= MAX_UNSPENT) continue;
+      const reason = `more than ${MAX_UNSPENT} outputs, counting up to those of ${addressText(facts, owner)}; listunspent(address, limit) lists the largest`;
+      throw new CodedError("RPC_ANSWER_TOO_LARGE", reason);
+    }
+    const most = maxconf < ANY_CONFIRMATIONS ? maxconf : Infinity;
+    return rows.filter(({ confirmations }) => confirmations >= minconf && confirmations <= most);
   },
 });
+
+const listUnspent = withOriginalForm(
+  listOfAddress,
+  listByConfirmations,
+  (first) => first === undefined || typeof first === "number",
+);
 
 const validateAddress = defineMethod({
   name: "validateaddress",

@@ -32,11 +32,11 @@ export const API_ERRORS = {
   ),
   RPC_METHOD_UNKNOWN: entry(
     "The node has no RPC method with this name.",
-    "docs/reference/rpc.md lists the methods; compare the versions of client and node.",
+    "The method `help` and docs/reference/rpc.md list the methods; compare the versions of client and node.",
   ),
   RPC_INVALID_PARAMS: entry(
     "The parameters are invalid for this method.",
-    "Compare them with the method in docs/reference/rpc.md.",
+    "Compare them with `time-cli rpc-help METHOD`, or with docs/reference/rpc.md.",
   ),
   RPC_BODY_TOO_LARGE: entry(
     "The request body exceeds rpc.maxBodyBytes.",
@@ -47,7 +47,7 @@ export const API_ERRORS = {
     "Split the batch, or raise rpc.maxBatch on the node.",
   ),
   RPC_ANSWER_TOO_LARGE: entry(
-    "The response, or all responses of a batch together, would exceed 8 MiB.",
+    "The response, or all responses of a batch together, would exceed 8 MiB. Or a list that is never cut would be too long.",
     "Request less: a smaller limit, a lower verbosity, or a smaller batch.",
   ),
   RPC_NOT_FOUND: entry(
@@ -141,8 +141,8 @@ export const API_ERRORS = {
     "Check the URL, and that client and node have the same version.",
   ),
   WALLET_NEEDS_TOKEN: entry(
-    "The method spends coins, so it needs the admin token, even on loopback.",
-    "Send the call with the token to the admin API's /rpc. Or use `time-cli validator`.",
+    "The call uses the node's wallet, so it needs the admin token, even on loopback.",
+    "Send the call with the token to the admin API's /rpc (`time-cli … --token-file FILE`). Or name an address, or pay from a key file.",
   ),
   WALLET_UNUSABLE: entry(
     "The node lacks a key that the request needs.",

@@ -1,0 +1,108 @@
+// What the methods do at their bounds, which a small real network does not reach.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { encodeMemberRequest } from "@timecoin/protocol/codec/member-request";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
+import { REGISTER } from "@timecoin/protocol/test/sample-messages";
+import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { expect, it } from "vitest";
+import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
+import { methodNamed } from "./method-table.ts";
+import type { NodeFacts } from "./node-facts.ts";
+
+const ADDRESS = addressOf(RICH.publicKey, "testnet");
+
+async function call(facts: NodeFacts, name: string, ...params: unknown[]): Promise<unknown> {
+  const context = { signal: facts.stopping, takeWaitingSlot: () => undefined };
+  return await methodNamed(name)?.call(facts, params, context);
+}
+
+const spending = (inputs: readonly OutPoint[], value: bigint): Transaction => ({
+  body: {
+    version: 1,
+    inputs,
+    outputs: [{ value, address: keyHashOf(RICH.publicKey) }],
+    payload: new Uint8Array(),
+  },
+  witnesses: inputs.map(() => ({ publicKey: RICH.publicKey, signature: new Uint8Array(64) })),
+});
+
+it("shows a fee only if it knows every input, from at most eight blocks", async () => {
+  const node = new FakeNode();
+  const coins = Array.from({ length: 9 }, (_, n) => {
+    const parent = spending([{ txid: fakeHash(n), index: 0 }], 1_000n);
+    node.commit([parent]);
+    return { txid: txidOf(parent.body), index: 0 };
+  });
+  const viewOf = (inputs: readonly OutPoint[]): Promise<unknown> => {
+    const transaction = spending(inputs, 700n);
+    node.commit([transaction]);
+    return call(node.facts, "gettransaction", toHex(txidOf(transaction.body)));
+  };
+  expect(await viewOf(coins.slice(1))).toMatchObject({ fee: { satoshi: "7300" } });
+  expect(await viewOf(coins)).not.toHaveProperty("fee");
+  const reward = { txid: fakeHash(99), index: 0 };
+  expect(await viewOf([...coins.slice(8), reward])).not.toHaveProperty("fee");
+});
+
+it("does not count a registration's bond as a fee", async () => {
+  const node = new FakeNode();
+  const bond = node.genesis.parameters.validatorBond;
+  const parent = spending([{ txid: fakeHash(1), index: 0 }], bond + 1_000n);
+  const { body, witnesses } = spending([{ txid: txidOf(parent.body), index: 0 }], 700n);
+  const payload = encodeMemberRequest({ ...REGISTER, tier: "Bronze" });
+  const registration = { body: { ...body, payload }, witnesses };
+  node.commit([parent, registration]);
+  const view = await call(node.facts, "gettransaction", toHex(txidOf(registration.body)));
+  expect(view).toMatchObject({ fee: { satoshi: "300" } });
+});
+
+it("refuses a list in the original's form instead of cutting it", async () => {
+  const node = new FakeNode();
+  for (let n = 0; n < 10_000; n++) node.fund(n, 1_000n);
+  expect(await call(node.facts, "listunspent", 1, 9_999_999, [ADDRESS])).toHaveLength(10_000);
+  node.fund(0, 1_000n);
+  const tooLarge = { code: "RPC_ANSWER_TOO_LARGE" };
+  await expect(call(node.facts, "listunspent", 1, 9, [ADDRESS])).rejects.toMatchObject(tooLarge);
+  const crowded = { ...node.facts, mempool: { ...node.facts.mempool, size: 20_001 } };
+  await expect(call(crowded, "getrawmempool", false)).rejects.toMatchObject(tooLarge);
+});
+
+it("lists coins with more confirmations than Bitcoin's default maxconf", async () => {
+  const node = new FakeNode();
+  node.fund(1, 1_000n);
+  const old = { ...node.facts, head: () => ({ ...node.facts.head(), height: 20_000_000 }) };
+  expect(await call(old, "listunspent", 1, 9_999_999, [ADDRESS])).toHaveLength(1);
+  expect(await call(old, "listunspent", 1, 9_999_998, [ADDRESS])).toEqual([]);
+});
+
+it.each([
+  { what: "many heights", transactions: 0, base: 1, blocks: 100 },
+  { what: "full blocks", transactions: 5_000, base: 1, blocks: 4 },
+  { what: "a pruned chain", transactions: 0, base: 140, blocks: 10 },
+])("reports where it cut the heartbeats of $what", async ({ transactions, base, blocks }) => {
+  const node = new FakeNode();
+  for (let height = 1; height <= 150; height++) node.commit([]);
+  const full = Array.from<Transaction>({ length: transactions }).fill(spending([], 1n));
+  const block: NodeFacts["store"]["block"] = (height) => {
+    const own = height < base ? undefined : node.blocks[height - 1];
+    const lastCommit = node.blocks[height - 2]?.certificate;
+    return own && { ...own, block: { ...own.block, lastCommit, transactions: full } };
+  };
+  const facts = { ...node.facts, store: { ...node.facts.store, block } };
+  const stats = await call(facts, "getattestationstats", 1_000_000);
+  expect(stats).toMatchObject({ blocks, verified_heartbeats: blocks, truncated: true });
+  expect(await call(facts, "getattestationstats", 3)).toMatchObject({ truncated: false });
+});
+
+it("names the fee that passes a closed admission window", async () => {
+  const node = new FakeNode();
+  expect(await call(node.facts, "estimatefee", "0.001")).not.toHaveProperty("priorityFee");
+  node.windowTxs = 0;
+  expect(await call(node.facts, "estimatefee", "0.001")).toMatchObject({
+    fee: { satoshi: "1000" },
+    priorityFee: { satoshi: String(210 * node.facts.admission.outbidRate()) },
+  });
+});

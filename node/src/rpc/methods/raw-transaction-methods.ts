@@ -1,0 +1,184 @@
+// RPC methods for clients that build their own transactions: create, decode, price and test one. None changes anything.
+
+import { setImmediate } from "node:timers/promises";
+import { MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
+import { encodeTransaction, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
+import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
+import { CodedError, fail } from "@timecoin/protocol/types/errors";
+import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
+import * as z from "zod";
+import { amountParam, satoshiIn } from "../amount-param.ts";
+import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
+import { currentParams, type NodeFacts } from "../node-facts.ts";
+import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
+import { finalHeightOf, hexParam, transactionIn } from "./transaction-methods.ts";
+import { outputIndexParam } from "./unspent-methods.ts";
+
+/** As in bitcoind. */
+const MAX_TESTED = 25;
+
+/** The size of a signed payment. @throws CodedError TX_TOO_LARGE. */
+function signedSizeBytes(inputs: number, outputs: number): number {
+  // Offsets and version, inputs with their witnesses, outputs.
+  const sizeBytes = 22 + 132 * inputs + 28 * outputs;
+  if (sizeBytes <= MAX_TX_BYTES) return sizeBytes;
+  const reason = `signed, ${inputs} inputs and ${outputs} outputs take ${sizeBytes} bytes, at most ${MAX_TX_BYTES}`;
+  throw new CodedError("TX_TOO_LARGE", reason);
+}
+
+const Receivers = z.record(addressParam, amountParam);
+
+/** @throws CodedError ADDRESS_*, AMOUNT_INVALID, TX_STRUCTURE, TX_DUST or TX_AMOUNT_OVERFLOW. */
+function outputsOf(facts: NodeFacts, receivers: readonly z.output<typeof Receivers>[]): TxOutput[] {
+  const entries = receivers.flatMap((some) => Object.entries(some));
+  if (entries.length === 0 || entries.length > MAX_TX_OUTPUTS)
+    throw new CodedError("TX_STRUCTURE", `${entries.length} outputs, not 1 to ${MAX_TX_OUTPUTS}`);
+  const { dust } = currentParams(facts);
+  const outputs = entries.map(([to, amount], n) => {
+    const address = keyHashIn(facts, to, `the address of output ${n}`);
+    const value = satoshiIn(amount, `output ${n}`);
+    if (value < dust) throw new CodedError("TX_DUST", `output ${n} is below ${dust} satoshi`);
+    return { address, value };
+  });
+  if (outputs.reduce((sum, { value }) => sum + value, 0n) <= MAX_SATOSHI) return outputs;
+  throw new CodedError("TX_AMOUNT_OVERFLOW", "the outputs exceed 64 bits");
+}
+
+const createRawTransaction = defineMethod({
+  name: "createrawtransaction",
+  summary:
+    "An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee.",
+  params: z.strictObject({
+    inputs: z
+      .array(z.object({ txid: hashParam("Transaction that created it"), vout: outputIndexParam }))
+      .min(1)
+      .max(MAX_TX_INPUTS)
+      .describe("The outputs to spend. Other fields are ignored, so rows of listunspent fit"),
+    outputs: z
+      .union([Receivers, z.array(Receivers)], 'expected {"ADDRESS": AMOUNT}, or a list of those')
+      .describe(
+        "Amounts in TIME by address, or a list of such objects, which may repeat an address. An amount is a string, or a number below 10000000",
+      ),
+  }),
+  result: z.string().describe("SSZ as hex"),
+  handle(facts, params) {
+    const inputs = params.inputs.map(({ txid, vout }) => ({
+      txid: fromHex(txid, 32),
+      index: vout,
+    }));
+    if (new Set(params.inputs.map(({ txid, vout }) => `${txid}:${vout}`)).size < inputs.length)
+      throw new CodedError("TX_DUPLICATE_INPUT", "inputs: an output is spent twice");
+    const outputs = outputsOf(facts, [params.outputs].flat());
+    signedSizeBytes(inputs.length, outputs.length);
+    const body = { version: TX_VERSION, inputs, outputs, payload: new Uint8Array() };
+    return toHex(encodeTransaction({ body, witnesses: [] }));
+  },
+});
+
+const decodeRawTransaction = defineMethod({
+  name: "decoderawtransaction",
+  summary:
+    "What a signed or unsigned transaction holds. Nothing is verified, not even its senders.",
+  params: z.strictObject({ hex: hexParam }),
+  result: TransactionView.extend({
+    payload: z.string().describe("A validator's request as hex; empty for a payment"),
+  }),
+  handle(facts, { hex }) {
+    const transaction = transactionIn(hex);
+    return { ...transactionView(facts, transaction), payload: toHex(transaction.body.payload) };
+  },
+});
+
+const Verdict = z.strictObject({
+  txid: hash("Transaction id"),
+  allowed: z.boolean(),
+  size: z.int().describe("Bytes"),
+  fee: z.strictObject(amountFields).optional().describe("Set if it is allowed"),
+  "reject-reason": z.string().optional().describe("Error code"),
+  "reject-details": z.string().optional().describe("The error's message"),
+});
+
+function verdictOn(facts: NodeFacts, transaction: Transaction): z.input<typeof Verdict> {
+  const id = txidOf(transaction.body);
+  const about = { txid: toHex(id), size: transactionSizeBytes(transaction) };
+  const height = finalHeightOf(facts, id, transaction.body.outputs.length);
+  const checked =
+    height === undefined
+      ? facts.check(transaction)
+      : fail("TX_KNOWN", `it is final in block ${height}`);
+  return checked.ok
+    ? { ...about, allowed: true, fee: amounts(checked.value) }
+    : { ...about, allowed: false, "reject-reason": checked.code, "reject-details": checked.reason };
+}
+
+const testMempoolAccept = defineMethod({
+  name: "testmempoolaccept",
+  summary:
+    "Whether the mempool would admit signed transactions now. It admits none, so each is judged without the others.",
+  params: z.strictObject({
+    rawtxs: z
+      .array(hexParam)
+      .min(1)
+      .max(MAX_TESTED)
+      .describe(`Up to ${MAX_TESTED} transactions as hex`),
+  }),
+  result: z.array(Verdict),
+  async handle(facts, { rawtxs }) {
+    const verdicts: z.input<typeof Verdict>[] = [];
+    for (const transaction of rawtxs.map((hex, n) => transactionIn(hex, `rawtxs.${n}`))) {
+      // One transaction may have hundreds of signatures.
+      if (verdicts.length > 0) await setImmediate();
+      verdicts.push(verdictOn(facts, transaction));
+    }
+    return verdicts;
+  },
+});
+
+const estimateFee = defineMethod({
+  name: "estimatefee",
+  summary: "The lowest valid fee of a payment in the next block.",
+  params: z.strictObject({
+    total: amountParam
+      .optional()
+      .describe(
+        "Sum of its outputs in TIME, with the change. Needed only under rules version 1, where the fee is a share of it",
+      ),
+    inputs: z.int().min(1).max(MAX_TX_INPUTS).default(1).describe("Coins that it spends"),
+    outputs: z.int().min(1).max(MAX_TX_OUTPUTS).default(2).describe("Its outputs, with the change"),
+  }),
+  result: z.strictObject({
+    fee: z.strictObject(amountFields),
+    priorityFee: z
+      .strictObject(amountFields)
+      .optional()
+      .describe("Set while this node makes payments wait: the fee that would pass them now"),
+    size: z.int().describe("Bytes of the signed transaction"),
+    rulesVersion: z.int(),
+  }),
+  handle(facts, { total, inputs, outputs }) {
+    const rules = currentParams(facts);
+    const { rulesVersion = 1, feePermille } = rules;
+    const size = signedSizeBytes(inputs, outputs);
+    if (total === undefined && rulesVersion < 2 && feePermille > 0) {
+      const reason = `estimatefee: total is required: this network's fee is ${feePermille} thousandths of the outputs, with the change`;
+      throw new CodedError("RPC_INVALID_PARAMS", reason);
+    }
+    const outputsSum = satoshiIn(total ?? 0, "total");
+    const fee = requiredFee({ inputs, outputs, outputsSum }, rules);
+    const estimate = { fee: amounts(fee), size, rulesVersion };
+    const rate = facts.admission.outbidRate();
+    if (facts.admission.isOpen() || !Number.isFinite(rate)) return estimate;
+    const outbidding = BigInt(Math.ceil(rate) * size);
+    return { ...estimate, priorityFee: amounts(outbidding > fee ? outbidding : fee) };
+  },
+});
+
+export const RAW_TRANSACTION_METHODS = [
+  createRawTransaction,
+  decodeRawTransaction,
+  testMempoolAccept,
+  estimateFee,
+];

@@ -1,0 +1,86 @@
+// RPC methods about the set of unspent outputs. None of them walks it.
+
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import * as z from "zod";
+import {
+  amountFields,
+  defineMethod,
+  flagParam,
+  hash,
+  hashParam,
+  height,
+  noParams,
+} from "../method.ts";
+import { addressText, amounts } from "../views.ts";
+
+export const outputIndexParam = z
+  .int()
+  .min(0)
+  .max(2 ** 32 - 1)
+  .describe("Index of the output");
+
+const getTxOut = defineMethod({
+  name: "gettxout",
+  summary: "An unspent output, or null if it is spent or unknown.",
+  params: z.strictObject({
+    txid: hashParam("Transaction that created it"),
+    n: outputIndexParam,
+    includeMempool: flagParam(
+      true,
+      "Count pending transactions: what they create exists, and what they spend does not",
+    ),
+  }),
+  result: z
+    .strictObject({
+      bestblock: hash("Hash of the newest block"),
+      confirmations: z.int().describe("0 if a pending transaction creates it"),
+      address: z.string(),
+      ...amountFields,
+    })
+    .nullable(),
+  handle(facts, { txid, n, includeMempool }) {
+    const { store, mempool } = facts;
+    const outPoint = { txid: fromHex(txid, 32), index: n };
+    if (includeMempool && mempool.isSpent(outPoint)) return null;
+    const utxo = store.utxo(outPoint);
+    const output =
+      utxo ?? (includeMempool ? mempool.getByTxid(txid)?.tx.body.outputs[n] : undefined);
+    if (output === undefined) return null;
+    const head = facts.head();
+    return {
+      bestblock: toHex(head.blockHash),
+      confirmations: utxo === undefined ? 0 : head.height - utxo.height + 1,
+      address: addressText(facts, output.address),
+      ...amounts(output.value),
+    };
+  },
+});
+
+const getTxOutSetInfo = defineMethod({
+  name: "gettxoutsetinfo",
+  summary:
+    "Number and sum of all unspent outputs. The node keeps both, so the cost does not depend on them.",
+  params: noParams,
+  result: z.strictObject({
+    height: height("Height of the newest block"),
+    bestblock: hash("Its hash"),
+    stateroot: hash("State root after it, which commits to every unspent output"),
+    txouts: z.int().describe("Unspent outputs"),
+    total_amount: z.string().describe("Their sum in TIME, decimal"),
+    total_satoshi: z.string().describe("The same in satoshi"),
+  }),
+  handle(facts) {
+    const head = facts.head();
+    const { amount, satoshi } = amounts(head.supply);
+    return {
+      height: head.height,
+      bestblock: toHex(head.blockHash),
+      stateroot: toHex(head.stateRoot),
+      txouts: facts.utxoCount(),
+      total_amount: amount,
+      total_satoshi: satoshi,
+    };
+  },
+});
+
+export const UNSPENT_METHODS = [getTxOut, getTxOutSetInfo];
