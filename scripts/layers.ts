@@ -75,9 +75,10 @@ const NODE: Layers = {
     "rpc",
   ],
 
-  devnet: ["adapters", "daemon"],
+  faucet: ["ports", "adapters", "rpc/read-body.ts"],
+  devnet: ["adapters", "daemon", "faucet"],
   cli: ["version", "devnet"],
-  timed: ["daemon", "devnet"],
+  timed: ["daemon", "devnet", "faucet"],
   "time-cli": ["version", "cli"],
 };
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `migrate`, `devnet`. Prints what was refused
-// as code, reason and next step; everything else is in daemon/ and devnet/. What a command does not need is not
-// loaded: most of the time until a devnet's first block is spent loading code.
+// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `migrate`, `devnet`, `faucet`. Prints what
+// was refused as code, reason and next step; everything else is in daemon/, devnet/ and faucet/. What a command does not
+// need is not loaded: most of the time until a devnet's first block is spent loading code.
 
 import { enableCompileCache } from "node:module";
 import { fileURLToPath } from "node:url";
@@ -16,7 +16,7 @@ import { buildVersion } from "./daemon/build-version.ts";
 import { writeTerminationMessage } from "./daemon/termination-message.ts";
 import { compileCacheDirectory } from "./devnet/compile-cache.ts";
 
-const COMMANDS = ["run", "init", "config", "halt", "chain", "migrate", "devnet", "help"];
+const COMMANDS = ["run", "init", "config", "halt", "chain", "migrate", "devnet", "faucet", "help"];
 
 const program = new Command("timed")
   .description("TimeCoin node: a Byzantine-fault-tolerant blockchain daemon")
@@ -31,7 +31,11 @@ function refuseUnknownCommand(first: string | undefined): void {
   throw new CodedError("CLI_USAGE", `there is no command ${JSON.stringify(first)}${hint}`);
 }
 
+const addFaucet = async (): Promise<void> =>
+  (await import("./faucet/faucet-command.ts")).addFaucetCommand(program);
+
 async function addCommands(first: string | undefined): Promise<void> {
+  if (first === "faucet") return await addFaucet();
   if (first === "migrate")
     return (await import("./daemon/migration/migrate-command.ts")).addMigrateCommand(program);
   if (first === "devnet") enableCompileCache(compileCacheDirectory(process.env));
@@ -39,6 +43,7 @@ async function addCommands(first: string | undefined): Promise<void> {
   if (first === "run") return;
   const { addDevnetCommand } = await import("./devnet/devnet-command.ts");
   addDevnetCommand(program, fileURLToPath(import.meta.url));
+  if (first !== "devnet") await addFaucet();
 }
 
 /** Prints what went wrong and gives the exit code. Commander has printed its own complaint. */
@@ -52,7 +57,7 @@ function report(error: unknown): number {
   if (error instanceof CodedError) {
     process.stderr.write(`error ${error.code}: ${error.message}\nnext: ${error.action}\n`);
     // The pod of a task or of a check reports its whole output instead.
-    if (process.argv[2] === "run") writeTerminationMessage(error.code);
+    if (["run", "faucet"].includes(process.argv[2] ?? "")) writeTerminationMessage(error.code);
     return exitFor(error.code, refused);
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -64,7 +69,7 @@ obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 // A node that runs logs through its own stream, and goes on where nobody reads it.
-if (process.argv[2] !== "run" && process.argv[2] !== "devnet") {
+if (!["run", "devnet", "faucet"].includes(process.argv[2] ?? "")) {
   onOutputLost((reason) => {
     process.exit(report(new CodedError("CLI_FILE", reason)));
   });

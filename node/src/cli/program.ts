@@ -10,6 +10,7 @@ import type { CliIo } from "./cli-io.ts";
 import { CommandEnd } from "./cli-io.ts";
 import { addAdminCommands } from "./commands/admin-commands.ts";
 import { addChaosCommands } from "./commands/chaos-commands.ts";
+import { addFaucetCommand } from "./commands/faucet-command.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
 import { addGenesisCommands } from "./commands/genesis-commands.ts";
 import { addGovernanceCommands } from "./commands/governance-commands.ts";
@@ -46,6 +47,7 @@ export function createProgram(
   addGenesisCommands(program, io);
   addSendCommand(program, io);
   addStatusCommand(program, io);
+  addFaucetCommand(program, io);
   addQueryCommands(program, io);
   addTrustCommand(program, io);
   addVerifyCommand(program, io);

@@ -1,5 +1,6 @@
-// Writes the container's termination message: the error code with which `timed run` exits, or the newest version of
-// the rules after `timed config`. The kubelet copies it into the pod's status, where the operator reads it.
+// Writes the container's termination message: the error code with which `timed run` or `timed faucet` exits, or the
+// newest version of the rules after `timed config`. The kubelet copies it into the pod's status, where the operator
+// reads it.
 
 import { writeFileSync } from "node:fs";
 import type { ErrorCode } from "@timecoin/protocol/types/errors";

@@ -5,6 +5,7 @@ import { millisecondsOption, msOfSeconds, secondsOption } from "@timecoin/runtim
 import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
+import { corsOriginOption } from "../faucet/cors-option.ts";
 import { runDevnet } from "./run-devnet.ts";
 
 interface CommandOptions {
@@ -18,6 +19,9 @@ interface CommandOptions {
   readonly blockInterval?: number;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly firstBlockTimeout: number;
+  readonly corsOrigin?: readonly string[];
+  readonly json: boolean;
+  readonly stopWithStdin: boolean;
 }
 
 const STOP_TIMEOUT_MS = 10_000;
@@ -33,10 +37,21 @@ const FOR_NEW: ReadonlySet<string> = new Set([
   "logLevel",
 ]);
 
+/** Aborts when standard input ends, as a pipe does when the process at its other end is gone. */
+function endOfInput(): AbortSignal {
+  const ended = new AbortController();
+  const end = (): void => ended.abort();
+  process.stdin.on("end", end).on("error", end).resume();
+  return ended.signal;
+}
+
 async function run(command: Command, timedEntry: string): Promise<void> {
   const options = command.opts<CommandOptions>();
   const signals = stopOnSignals();
-  const { blockInterval } = options;
+  const { blockInterval, json, stopWithStdin } = options;
+  const output = json ? process.stderr : process.stdout;
+  // If its reader is gone, the nodes must still be stopped and the directory removed.
+  output.on("error", () => undefined);
   try {
     await runDevnet({
       validators: options.validators,
@@ -50,6 +65,8 @@ async function run(command: Command, timedEntry: string): Promise<void> {
         .map((option) => option.long ?? option.flags),
       accounts: options.accounts,
       amount: options.amount,
+      hasFaucet: true,
+      corsOrigins: options.corsOrigin,
       logLevel: options.logLevel,
       parameters: blockInterval === undefined ? {} : { emptyBlockIntervalMs: blockInterval },
       timedEntry,
@@ -57,12 +74,16 @@ async function run(command: Command, timedEntry: string): Promise<void> {
       firstBlockTimeoutMs: msOfSeconds(options.firstBlockTimeout),
       stopTimeoutMs: STOP_TIMEOUT_MS,
       randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
-      out: (text) => process.stdout.write(text),
-      stop: signals.stop,
+      out: (text) => output.write(text),
+      onRunning: (_plan, _directory, running) => {
+        if (json) process.stdout.write(`${JSON.stringify(running)}\n`);
+      },
+      stop: stopWithStdin ? AbortSignal.any([signals.stop, endOfInput()]) : signals.stop,
       stopNow: signals.now,
     });
   } finally {
     signals.release();
+    if (stopWithStdin) process.stdin.destroy();
   }
 }
 
@@ -89,6 +110,17 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
       "maximum wait for the first block",
       secondsOption(1, 3600),
       60,
+    )
+    .addOption(corsOriginOption("the nodes and the faucet"))
+    .option(
+      "--json",
+      "print one line of JSON when the devnet runs, and all else on standard error",
+      false,
+    )
+    .option(
+      "--stop-with-stdin",
+      "stop when standard input closes, as it does when the parent process ends",
+      false,
     )
     .action((_options: CommandOptions, command: Command) => run(command, timedEntry));
 }

@@ -38,6 +38,9 @@ import {
 
 /** Per account. The ladder for a million TIME has twenty coins. */
 const MAX_COINS = 32;
+/** The faucet's account, in TIME, and its coins. */
+const FAUCET_AMOUNT = "200000";
+const FAUCET_COINS = 12;
 const SECRET_MODE = 0o600;
 const PUBLIC_MODE = 0o644;
 
@@ -52,6 +55,8 @@ export interface DevnetSpec {
   readonly logLevel: "debug" | "info" | "warn" | "error";
   /** Each node gets an admin API and a token. Fault injection implies it. */
   readonly hasAdmin?: boolean;
+  /** The genesis also funds the key of a faucet. */
+  readonly hasFaucet?: boolean;
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: number;
@@ -92,14 +97,28 @@ function writeAccounts({ directory, accounts, amount, randomBytes }: DevnetSpec)
   });
 }
 
-/** Several coins for each account, as many as genesis admits. */
-function allocationsOf(accounts: readonly AccountPlan[]): GenesisFile["allocations"] {
-  const maxCoins = Math.min(MAX_COINS, Math.floor(MAX_ALLOCATIONS / Math.max(1, accounts.length)));
-  return accounts.flatMap(({ address, amount }) => {
-    const satoshi = orThrow(parseTime(amount), `amount ${amount} `);
-    const coins = coinLadder(satoshi, maxCoins);
-    return coins.map((coin) => ({ address, amount: formatTime(coin) }));
-  });
+type Allocations = GenesisFile["allocations"];
+
+function coinsOf(address: string, amount: string, maxCoins: number): Allocations {
+  const satoshi = orThrow(parseTime(amount), `amount ${amount} `);
+  return coinLadder(satoshi, maxCoins).map((coin) => ({ address, amount: formatTime(coin) }));
+}
+
+/** Returns its coins. */
+function writeFaucet({ directory, randomBytes }: DevnetSpec): Allocations {
+  const { seed, publicKey } = generateKeyPair(randomBytes(32));
+  writeNewFile(devnetPaths(directory).faucetKey, formatSeed(seed), SECRET_MODE);
+  return coinsOf(addressOf(publicKey, "testnet"), FAUCET_AMOUNT, FAUCET_COINS);
+}
+
+/** Several coins for each account, as many as genesis admits, and then the faucet's. */
+function allocationsOf(accounts: readonly AccountPlan[], faucet: Allocations): Allocations {
+  const share = (MAX_ALLOCATIONS - faucet.length) / Math.max(1, accounts.length);
+  const maxCoins = Math.min(MAX_COINS, Math.floor(share));
+  return [
+    ...accounts.flatMap(({ address, amount }) => coinsOf(address, amount, maxCoins)),
+    ...faucet,
+  ];
 }
 
 /** Returns the genesis hash. */
@@ -111,7 +130,7 @@ function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Memb
     timeMs: spec.nowMs,
     parameters: { ...parametersFor(spec.nodes.length), ...spec.parameters },
     validators: members.map(({ entry }) => entry),
-    allocations: allocationsOf(plan.accounts),
+    allocations: allocationsOf(plan.accounts, spec.hasFaucet === true ? writeFaucet(spec) : []),
   });
   const genesis = orThrow(parsed);
   writeNewFile(devnetPaths(spec.directory).genesis, formatGenesis(genesis), PUBLIC_MODE);

@@ -12,6 +12,8 @@ const RPC_OFFSET = 1;
 const OPS_OFFSET = 3;
 /** Beside the operations port, as by default. */
 const ADMIN_AFTER_OPS = 1;
+/** Beside the first node's operations port: 24105. */
+const FAUCET_AFTER_OPS = 2;
 /** Between nodes, if all share one address. */
 const PORT_STRIDE = 10;
 /** Peers in each node's configuration; it discovers the others. */
@@ -68,6 +70,10 @@ export const opsUrlOf = ({ host, opsPort }: NodePlan): string => `http://${host}
 export const adminPortOf = ({ opsPort }: NodePlan): number => opsPort + ADMIN_AFTER_OPS;
 export const adminUrlOf = (node: NodePlan): string => `https://${node.host}:${adminPortOf(node)}`;
 
+export const FAUCET_HOST = "127.0.0.1";
+export const faucetPortOf = ([first]: readonly NodePlan[]): number =>
+  (first?.opsPort ?? 0) + FAUCET_AFTER_OPS;
+
 /** The nodes' dataDir, relative to their configuration. */
 export const DATA_FOLDER = "data";
 
@@ -78,6 +84,8 @@ export const devnetPaths = (directory: string) => ({
   /** Only while an experiment with alerts runs. */
   targets: join(directory, "prometheus-targets.json"),
   accountKey: (name: string) => join(directory, "accounts", `${name}.json`),
+  /** Only if the genesis funds a faucet. */
+  faucetKey: join(directory, "faucet-key.json"),
   nodeDirectory: (name: string) => join(directory, name),
   config: (name: string) => join(directory, name, "config.yaml"),
   dataDirectory: (name: string) => join(directory, name, DATA_FOLDER),

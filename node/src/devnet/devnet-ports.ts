@@ -6,7 +6,14 @@
 import { createServer, type Server } from "node:net";
 import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import { listenError } from "../adapters/http/listen-errors.ts";
-import { type AddressScheme, adminPortOf, type NodePlan, planNodes } from "./devnet-plan.ts";
+import {
+  type AddressScheme,
+  adminPortOf,
+  FAUCET_HOST,
+  faucetPortOf,
+  type NodePlan,
+  planNodes,
+} from "./devnet-plan.ts";
 
 const DEFAULT_BASE_PORT = DEFAULT_PORTS.Devnet.p2p;
 const BASE_PORT_STEP = 1000;
@@ -31,6 +38,12 @@ async function firstBusyPort(nodes: readonly NodePlan[]): Promise<Error | undefi
     }
   }
   return undefined;
+}
+
+async function busyFaucetPort(nodes: readonly NodePlan[]): Promise<Error | undefined> {
+  const port = faucetPortOf(nodes);
+  const failure = await listenFailure(FAUCET_HOST, port);
+  return failure && listenError(failure, "the faucet", FAUCET_HOST, port);
 }
 
 export async function addressScheme(): Promise<AddressScheme> {
@@ -60,13 +73,14 @@ function claimRange(basePort: number): Promise<PortClaim | NodeJS.ErrnoException
  * Claims the range of these nodes and checks all their ports.
  * @throws CodedError PORT_IN_USE, PORT_DENIED or HOST_UNAVAILABLE; nothing is claimed then.
  */
-export async function claimPorts(nodes: readonly NodePlan[]): Promise<PortClaim> {
+export async function claimPorts(nodes: readonly NodePlan[], hasFaucet = true): Promise<PortClaim> {
   const basePort = nodes[0]?.p2pPort ?? DEFAULT_BASE_PORT;
   const claim = await claimRange(basePort);
   if (claim instanceof Error) {
     throw listenError(claim, "the devnet", "127.0.0.1", basePort + CLAIM_OFFSET);
   }
-  const failure = await firstBusyPort(nodes);
+  const failure =
+    (await firstBusyPort(nodes)) ?? (hasFaucet ? await busyFaucetPort(nodes) : undefined);
   if (failure === undefined) return claim;
   claim.release();
   throw failure;

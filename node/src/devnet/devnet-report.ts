@@ -2,6 +2,7 @@
 // keys. Pure.
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
+import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
 import { type DevnetPlan, devnetPaths, opsUrlOf, rpcUrlOf } from "./devnet-plan.ts";
 
 export interface ReportOptions {
@@ -9,7 +10,8 @@ export interface ReportOptions {
   readonly directory: string;
   /** How time-cli is called here, e.g. `node node/src/time-cli.ts`. */
   readonly cli: string;
-  readonly firstBlockMs: number;
+  /** Undefined if the devnet has no faucet. */
+  readonly faucetUrl: string | undefined;
   readonly isKept: boolean;
   /** Whether a node that exits is restarted. */
   readonly restarts: boolean;
@@ -27,7 +29,7 @@ function tolerance(validators: number): string {
   return `${who} no fault; the smallest tolerant network has 4`;
 }
 
-function nextSteps({ plan, directory, cli }: ReportOptions): string {
+function nextSteps({ plan, directory, cli, faucetUrl }: ReportOptions): string {
   const paths = devnetPaths(directory);
   const [node] = plan.nodes;
   const [from, to] = plan.accounts;
@@ -38,14 +40,21 @@ function nextSteps({ plan, directory, cli }: ReportOptions): string {
     lines.push(`${command} get-balance ${to.address}`);
     lines.push(`${command} send ${to.address} 12.5 --key ${paths.accountKey(from.name)}`);
   }
+  if (faucetUrl !== undefined)
+    lines.push(`${cli} faucet ${from?.address ?? "ADDRESS"} 10 --faucet-url ${faucetUrl}`);
   lines.push(`${cli} log-level debug --for 10m --devnet ${directory}`);
   lines.push(`curl -s ${opsUrlOf(node)}/status`);
   return `${lines.join("\n")}\n`;
 }
 
-/** The whole report. */
+/** The first lines of the report. */
+export const firstBlockReport = ({ chainId, nodes }: DevnetPlan, firstBlockMs: number): string =>
+  `==> ${chainId} runs: first block on every node after ${(firstBlockMs / 1000).toFixed(1)} s\n` +
+  `    ${tolerance(nodes.length)}\n\n`;
+
+/** The rest of it. */
 export function devnetReport(options: ReportOptions): string {
-  const { plan, directory, firstBlockMs, isKept, restarts } = options;
+  const { plan, directory, faucetUrl, isKept, restarts } = options;
   const paths = devnetPaths(directory);
   const shown = plan.nodes.slice(0, MAX_ROWS);
   const rows = shown.map((node) => ({
@@ -62,17 +71,36 @@ export function devnetReport(options: ReportOptions): string {
     TIME: amount,
     key: paths.accountKey(name),
   }));
-  const seconds = (firstBlockMs / 1000).toFixed(1);
   return [
-    `==> ${plan.chainId} runs: first block on every node after ${seconds} s\n`,
-    `    ${tolerance(plan.nodes.length)}\n\n`,
     indent(formatForPeople(rows)),
     more,
     "\n",
     indent(formatForPeople(accounts)),
+    `\n  faucet: ${faucetUrl ?? "none, because this devnet was created without one"}\n`,
     "\n  next:\n",
     indent(indent(nextSteps(options))),
     `\n  If a node exits, ${restarts ? "it is restarted" : "all are stopped; --restart restarts it instead"}.\n`,
     `  Ctrl-C stops it; ${directory} is then ${isKept ? "kept" : "removed"}.\n`,
   ].join("");
+}
+
+/** The report for programs. */
+export function runningDevnetOf({ plan, directory, faucetUrl }: ReportOptions): RunningDevnet {
+  const paths = devnetPaths(directory);
+  return {
+    chainId: plan.chainId,
+    directory,
+    genesisFile: paths.genesis,
+    nodes: plan.nodes.map((node) => ({
+      name: node.name,
+      rpcUrl: rpcUrlOf(node),
+      opsUrl: opsUrlOf(node),
+    })),
+    accounts: plan.accounts.map(({ name, address }) => ({
+      name,
+      address,
+      keyFile: paths.accountKey(name),
+    })),
+    ...(faucetUrl === undefined ? {} : { faucetUrl }),
+  };
 }

@@ -11,21 +11,25 @@ export interface StarterOptions {
   /** Path of timed.ts or timed.js. */
   readonly timedEntry: string;
   readonly env: Environment;
+  /** Replaces rpc.corsOrigins for this run. */
+  readonly corsOrigins?: readonly string[] | undefined;
 }
 
 /** How to run one node. TIMECOIN_* variables are removed: one that sets a port would set it for every node. */
 export function nodeCommand(
   directory: string,
   name: string,
-  { timedEntry, env }: StarterOptions,
+  { timedEntry, env, corsOrigins }: StarterOptions,
 ): NodeProcessOptions {
   const paths = devnetPaths(directory);
   const kept = Object.entries(env).filter(([variable]) => !variable.startsWith("TIMECOIN_"));
+  const cors =
+    corsOrigins === undefined ? {} : { TIMECOIN_RPC_CORS_ORIGINS: corsOrigins.join(",") };
   return {
     name,
     logPath: paths.log(name),
     args: [...memoryFlags(env), timedEntry, "run", "--config", paths.config(name)],
-    env: { NODE_COMPILE_CACHE: compileCacheDirectory(env), ...Object.fromEntries(kept) },
+    env: { NODE_COMPILE_CACHE: compileCacheDirectory(env), ...Object.fromEntries(kept), ...cors },
   };
 }
 

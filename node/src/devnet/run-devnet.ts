@@ -1,17 +1,20 @@
 // `timed devnet`: a complete network of child processes on loopback. Creates keys, genesis and configuration (or reuses
-// a kept devnet), starts the nodes, waits for the first block and prints a report. Stops everything on a signal or when
-// a node dies. No child outlives it.
+// a kept devnet), starts the nodes, waits for the first block, starts the faucet and prints a report. Stops everything
+// on a signal or when a node dies. No child outlives it.
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
+import type { RunningFaucet } from "../faucet/start-faucet.ts";
 import { awaitFirstBlock } from "./await-first-block.ts";
+import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
 import { choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
-import { devnetReport } from "./devnet-report.ts";
+import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
 import { nodeStarter, stopNodes } from "./node-starter.ts";
 import { restartedNode } from "./restarted-node.ts";
@@ -31,6 +34,10 @@ export interface DevnetOptions {
   readonly accounts: number;
   /** TIME of each account. */
   readonly amount: string;
+  /** A new devnet gets a faucet. */
+  readonly hasFaucet?: boolean;
+  /** The web pages that may use the nodes and the faucet during this run. */
+  readonly corsOrigins?: readonly string[] | undefined;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
   /** Path of timed.ts or timed.js. */
@@ -44,7 +51,7 @@ export interface DevnetOptions {
   readonly stop: AbortSignal;
   readonly stopNow: AbortSignal;
   /** Called once the report is out. */
-  readonly onRunning?: (plan: DevnetPlan, directory: string) => void;
+  readonly onRunning?: (plan: DevnetPlan, directory: string, running: RunningDevnet) => void;
 }
 
 const TAIL_LINES = 15;
@@ -58,7 +65,7 @@ interface Prepared {
 async function preparePlan(options: DevnetOptions, directory: string): Promise<Prepared> {
   const kept = readDevnet(directory);
   if (kept !== undefined) {
-    const claim = await claimPorts(kept.nodes);
+    const claim = await claimPorts(kept.nodes, hasFaucet(directory));
     options.out(`==> ${kept.chainId}: ${kept.nodes.length} nodes kept in ${directory}\n`);
     const ignored = options.forNew?.join(", ") ?? "";
     if (ignored !== "")
@@ -77,7 +84,8 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   const nowMs = Date.now();
   try {
     const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
-    return { plan: writeDevnet({ ...spec, hasAdmin: true }), claim, isNew: true };
+    const plan = writeDevnet({ ...spec, hasAdmin: true, hasFaucet: options.hasFaucet === true });
+    return { plan, claim, isNew: true };
   } catch (error) {
     claim.release();
     throw error;
@@ -127,15 +135,21 @@ async function live(
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);
   const { nodes, death } = startAll(plan, start, { ...options, stop });
+  let starting: Promise<RunningFaucet | undefined> | undefined;
   try {
     const ready = awaitFirstBlock(plan.nodes, options.firstBlockTimeoutMs, stop);
     await Promise.race([ready, death]);
     if (!options.stop.aborted) {
-      const firstBlockMs = performance.now() - startMs;
+      options.out(firstBlockReport(plan, performance.now() - startMs));
+      starting = startDevnetFaucet(directory, plan, { ...options, stop });
+    }
+    const faucetUrl = (await Promise.race([starting, death]))?.url;
+    if (!options.stop.aborted) {
       const restarts = options.restartAfterMs !== undefined;
       const cli = cliCommand(options.timedEntry);
-      options.out(devnetReport({ plan, directory, cli, firstBlockMs, isKept, restarts }));
-      options.onRunning?.(plan, directory);
+      const report = { plan, directory, cli, faucetUrl, isKept, restarts };
+      options.out(devnetReport(report));
+      options.onRunning?.(plan, directory, runningDevnetOf(report));
       await Promise.race([untilAborted(options.stop), death]);
     }
     options.out("==> stopping\n");
@@ -143,6 +157,8 @@ async function live(
     ended.abort();
     // From here on, exits are expected.
     death.catch(() => undefined);
+    // A failure to start is already on its way to the caller.
+    await (await starting?.catch(() => undefined))?.close(0);
     await stopNodes(nodes(), options);
   }
 }

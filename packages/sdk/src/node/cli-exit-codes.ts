@@ -43,6 +43,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   ADMIN_UNREACHABLE: "unreachable",
   ADMIN_NOT_FOUND: "notFound",
   FAUCET_UNREACHABLE: "unreachable",
+  FAUCET_PENDING: "timeout",
   RPC_UNREACHABLE: "unreachable",
   RPC_BAD_ANSWER: "unreachable",
   RPC_NOT_FOUND: "notFound",

@@ -1,0 +1,116 @@
+// The HTTP interface of a faucet (docs/develop/faucet.md). CORS headers only hide a response from a page, so a request
+// from a page that is not listed is refused before anything is paid.
+
+import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { CodedError, type ErrorCode, faultsOf } from "@timecoin/protocol/types/errors";
+import { shortened } from "@timecoin/protocol/types/user-text";
+import { corsHeaders, isOriginAllowed } from "@timecoin/runtime/pure/cors";
+import { parseJson } from "@timecoin/sdk/http-request";
+import * as z from "zod";
+import type { Log } from "../ports.ts";
+import { BodyReader } from "../rpc/read-body.ts";
+import type { Faucet, FundingRequest } from "./faucet.ts";
+
+export interface FaucetAppOptions {
+  readonly faucet: Pick<Faucet, "describe" | "fund">;
+  /** Results of originOf. */
+  readonly corsOrigins: readonly string[];
+  readonly log: Pick<Log, "info" | "warn">;
+}
+
+const MAX_BODY_BYTES = 1024;
+const BODY_LIMITS = { maxBodyBytes: MAX_BODY_BYTES, maxReadingBytes: 1024 * MAX_BODY_BYTES };
+const MAX_ORIGIN_SHOWN = 100;
+const USAGE = 'POST {"address": "TIME0…", "amount": "10"} to /';
+
+const Request = z.strictObject({
+  address: z.string("expected an address"),
+  amount: z.string('expected TIME as a string, such as "1.5"').optional(),
+});
+
+/** Any other code is the client's mistake: 400. */
+const STATUS: Readonly<Partial<Record<ErrorCode, number>>> = {
+  FAUCET_ORIGIN: 403,
+  FAUCET_BUSY: 429,
+  FAUCET_LIMIT: 429,
+  FAUCET_EMPTY: 503,
+  FAUCET_FAILED: 503,
+  FAUCET_PENDING: 504,
+};
+
+function send(response: ServerResponse, status: number, body: object): void {
+  const text = `${JSON.stringify(body)}\n`;
+  response.writeHead(status, {
+    "content-type": "application/json",
+    "content-length": Buffer.byteLength(text),
+    "cache-control": "no-store",
+  });
+  response.end(text);
+}
+
+const statusOf = ({ code, details }: CodedError): number =>
+  Number(details["status"] ?? STATUS[code] ?? 400);
+
+function refuse(response: ServerResponse, error: CodedError): void {
+  const { code, message, action, details } = error;
+  const { retryAfterMs } = details;
+  if (typeof retryAfterMs === "number")
+    response.setHeader("retry-after", Math.ceil(retryAfterMs / 1_000));
+  // The rest of the body is not read.
+  if (!response.req.complete) response.setHeader("connection", "close");
+  send(response, statusOf(error), { error: { code, message, action, retryAfterMs } });
+}
+
+const badRequest = (status: number, reason: string): CodedError =>
+  new CodedError("FAUCET_REQUEST", `${reason}; ${USAGE}`, { details: { status } });
+
+async function readRequest(request: IncomingMessage, bodies: BodyReader): Promise<FundingRequest> {
+  const body = await bodies.read(request);
+  if ("refused" in body)
+    throw body.refused === "tooLarge"
+      ? badRequest(413, `the body is larger than ${MAX_BODY_BYTES} bytes`)
+      : badRequest(400, "the body is not plain UTF-8 text");
+  const json = parseJson(body.text.trim());
+  if (json === undefined) throw badRequest(400, "the body is not JSON");
+  const parsed = Request.safeParse(json);
+  if (!parsed.success) throw badRequest(400, faultsOf(parsed.error));
+  return parsed.data;
+}
+
+/** The faucet's application, for listenHttp. */
+export function createFaucetApp({ faucet, corsOrigins, log }: FaucetAppOptions): RequestListener {
+  const bodies = new BodyReader(BODY_LIMITS);
+
+  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { method, url = "", headers } = request;
+    const [path] = url.split("?");
+    if (path !== "/" && path !== "/health") throw badRequest(404, "there is no such path");
+    if (method === "GET" || method === "HEAD")
+      return send(response, 200, { ok: true, ...faucet.describe() });
+    const { origin } = headers;
+    if (origin !== undefined && !isOriginAllowed(corsOrigins, origin)) {
+      const shown = shortened(origin, MAX_ORIGIN_SHOWN);
+      throw new CodedError("FAUCET_ORIGIN", `pages of ${shown} may not use this faucet`);
+    }
+    if (method === "OPTIONS") return void response.writeHead(204).end();
+    if (method !== "POST" || path !== "/") {
+      response.setHeader("allow", path === "/" ? "GET, HEAD, POST" : "GET, HEAD");
+      throw badRequest(405, `${method} is not supported here`);
+    }
+    const funding = await faucet.fund(await readRequest(request, bodies));
+    log.info(funding, "paid");
+    return send(response, 200, funding);
+  };
+
+  return (request, response) => {
+    response.setHeaders(new Map(Object.entries(corsHeaders(corsOrigins, request.headers.origin))));
+    respond(request, response).catch((cause: unknown) => {
+      const error =
+        cause instanceof CodedError
+          ? cause
+          : new CodedError("FAUCET_PENDING", "the request failed unexpectedly");
+      if (statusOf(error) >= 500) log.warn({ cause }, "a request failed");
+      refuse(response, error);
+    });
+  };
+}

@@ -1,0 +1,119 @@
+// Pays the requests of a faucet: checks each against the limits, and resolves when its payment is final. A payment
+// whose outcome is unknown counts as made.
+
+import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
+import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import type { Funding } from "@timecoin/sdk/faucet-client";
+import type { Network } from "@timecoin/sdk/network";
+import { FAUCET_PAYMENT_MS } from "@timecoin/sdk/node/faucet-settings";
+import { isOperatingError } from "@timecoin/sdk/node-pool";
+import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";
+
+/** Requests that wait for their payment. */
+export const MAX_WAITING = 256;
+const BUSY_RETRY_MS = 1_000;
+
+export interface FaucetParts {
+  readonly network: Pick<Network, "addressOf" | "chainId" | "profile" | "send">;
+  readonly key: KeyPair;
+  readonly limits: FaucetLimits;
+  readonly monotonicMs: () => number;
+  /** Ends the wait for all payments. */
+  readonly stop: AbortSignal;
+}
+
+export interface FundingRequest {
+  readonly address: string;
+  readonly amount?: string | undefined;
+}
+
+export class Faucet {
+  readonly address: string;
+  readonly #parts: FaucetParts;
+  readonly #allowance: Allowance;
+  #waiting = 0;
+
+  /** @throws CodedError FAUCET_MAINNET */
+  constructor(parts: FaucetParts) {
+    const { network, key, limits } = parts;
+    if (network.profile === "Mainnet")
+      throw new CodedError("FAUCET_MAINNET", `${network.chainId} has the profile Mainnet`);
+    this.address = network.addressOf(key);
+    this.#parts = parts;
+    this.#allowance = new Allowance(limits);
+  }
+
+  /** Its chain, address and limits. It calls no node. */
+  describe(): Readonly<Record<string, string | number>> {
+    const { periodMs, ...amounts } = this.#parts.limits;
+    const inTime = Object.entries(amounts).map(([name, value]) => [name, formatTime(value)]);
+    const { chainId } = this.#parts.network;
+    return { chainId, address: this.address, ...Object.fromEntries(inTime), periodMs };
+  }
+
+  /** @throws CodedError ADDRESS_…, AMOUNT_INVALID or FAUCET_…; `details.retryAfterMs` is set if waiting helps. */
+  async fund(request: FundingRequest): Promise<Funding> {
+    const address = request.address.trim();
+    orThrow(decodeAddress(address, "testnet"), "the address ");
+    const amount = this.#amountOf(request);
+    if (this.#waiting >= MAX_WAITING) {
+      const details = { retryAfterMs: BUSY_RETRY_MS };
+      throw new CodedError("FAUCET_BUSY", `${MAX_WAITING} requests are waiting`, { details });
+    }
+    const grant = this.#allowance.take(address, amount, this.#parts.monotonicMs());
+    if ("reason" in grant) {
+      const details = { retryAfterMs: grant.retryAfterMs };
+      throw new CodedError("FAUCET_LIMIT", grant.reason, { details });
+    }
+    this.#waiting++;
+    try {
+      return await this.#pay(grant);
+    } finally {
+      this.#waiting--;
+    }
+  }
+
+  #amountOf({ amount: text }: FundingRequest): Satoshi {
+    const { amount: usual, maxAmount } = this.#parts.limits;
+    if (text === undefined) return usual;
+    const amount = orThrow(parseTime(text.trim()), "the amount ");
+    if (amount <= maxAmount) return amount;
+    const reason = `${formatTime(amount)} TIME is too much: one request gets at most ${formatTime(maxAmount)} TIME`;
+    throw new CodedError("FAUCET_AMOUNT", reason);
+  }
+
+  async #pay(grant: Grant): Promise<Funding> {
+    const { network, key, limits, stop } = this.#parts;
+    const { address, amount } = grant;
+    const signal = AbortSignal.any([stop, AbortSignal.timeout(FAUCET_PAYMENT_MS)]);
+    try {
+      // Under rules version 1 the change pays a share too, so the usual limit on the fee would refuse small amounts.
+      const order = { from: key, to: address, amount, maxFee: limits.totalLimit, signal };
+      const { txid, height, fee } = await network.send(order);
+      grant.fee = orThrow(parseTime(fee));
+      return { txid, address, amount: formatTime(amount), height };
+    } catch (cause) {
+      if (!isOperatingError(cause) && cause !== signal.reason) throw cause;
+      const failure = this.#failureOf(cause);
+      if (failure.code !== "FAUCET_PENDING") this.#allowance.giveBack(grant);
+      throw failure;
+    }
+  }
+
+  #failureOf(cause: unknown): CodedError {
+    const reason = reasonOf(cause);
+    if (!isOperatingError(cause))
+      return new CodedError("FAUCET_FAILED", "no node took the payment in time", { cause });
+    const { code } = cause;
+    if (code === "PAYMENT_PENDING" || code === "PAYMENT_UNKNOWN")
+      return new CodedError("FAUCET_PENDING", reason, { cause });
+    if (code === "AMOUNT_INVALID" || code === "TX_DUST")
+      return new CodedError("FAUCET_AMOUNT", reason, { cause });
+    if (code === "FUNDS_INSUFFICIENT" || code === "FUNDS_FRAGMENTED")
+      return new CodedError("FAUCET_EMPTY", `the faucet cannot pay ${reason}`, { cause });
+    return new CodedError("FAUCET_FAILED", `${code}: ${reason}`, { cause });
+  }
+}

@@ -1,0 +1,87 @@
+// Starts a faucet: connects to its network, and then listens. So a faucet that responds has found its chain.
+
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { connect, type Network } from "@timecoin/sdk/network";
+import { isPassing } from "@timecoin/sdk/node-pool";
+import { pause } from "@timecoin/sdk/pause";
+import { HTTP_LIMITS, listenHttp } from "../adapters/http/http-server.ts";
+import { type FaucetLimits, limitsOf } from "./allowance.ts";
+import { Faucet } from "./faucet.ts";
+import { createFaucetApp, type FaucetAppOptions } from "./faucet-app.ts";
+
+export interface FaucetOptions extends Omit<FaucetAppOptions, "faucet"> {
+  readonly key: KeyPair;
+  readonly rpcUrls: readonly string[];
+  /** Default: that of the first node that responds. */
+  readonly genesisHash?: string | undefined;
+  /** How long to wait for a node that responds and has caught up. With 0, each is tried once. */
+  readonly connectTimeoutMs: number;
+  readonly host: string;
+  readonly port: number;
+  readonly hostNames?: readonly string[];
+  readonly limits: Partial<FaucetLimits>;
+  /** Ends the wait for a node. */
+  readonly stop: AbortSignal;
+}
+
+export interface RunningFaucet {
+  readonly url: string;
+  readonly address: string;
+  /** Waits for open payments for up to `deadlineMs`. The rest get an error. */
+  close(deadlineMs: number): Promise<void>;
+}
+
+const FIRST_RETRY_MS = 50;
+const MAX_RETRY_MS = 2_000;
+/** For the responses to requests whose wait was ended. */
+const RESPOND_MS = 1_000;
+
+/** Undefined if it is stopped first. */
+async function connectInTime(options: FaucetOptions): Promise<Network | undefined> {
+  const { rpcUrls, genesisHash, connectTimeoutMs, stop, log } = options;
+  const endMs = performance.now() + connectTimeoutMs;
+  for (let delayMs = FIRST_RETRY_MS; !stop.aborted; delayMs *= 2) {
+    try {
+      // A node that joined from a snapshot cannot prove the value of an older coin.
+      return await connect(rpcUrls, { genesisHash, trustNode: true });
+    } catch (cause) {
+      if (!isPassing(cause) || performance.now() >= endMs) throw cause;
+      if (delayMs === FIRST_RETRY_MS) log.info({ cause }, "waiting for a node");
+    }
+    await pause(Math.min(delayMs, MAX_RETRY_MS), stop);
+  }
+  return undefined;
+}
+
+/**
+ * Undefined if it is stopped before it has connected.
+ * @throws CodedError FAUCET_MAINNET, or as connect() and listenHttp() do.
+ */
+export async function startFaucet(options: FaucetOptions): Promise<RunningFaucet | undefined> {
+  const { key, host, port, hostNames = [] } = options;
+  const network = await connectInTime(options);
+  if (network === undefined) return undefined;
+  const closing = new AbortController();
+  const faucet = new Faucet({
+    network,
+    key,
+    limits: limitsOf(options.limits),
+    monotonicMs: () => performance.now(),
+    stop: closing.signal,
+  });
+  const listener = await listenHttp(createFaucetApp({ ...options, faucet }), {
+    what: "the faucet",
+    host,
+    port,
+    hostNames,
+    // Behind a proxy, all clients have one address.
+    maxPerAddress: HTTP_LIMITS.maxConnections,
+  });
+  const close = async (deadlineMs: number): Promise<void> => {
+    const timer = setTimeout(() => closing.abort(), deadlineMs);
+    await listener.close(deadlineMs + RESPOND_MS);
+    clearTimeout(timer);
+    closing.abort();
+  };
+  return { url: listener.url, address: faucet.address, close };
+}
