@@ -33,7 +33,7 @@ export function limitsOf(given: Partial<FaucetLimits>): FaucetLimits {
 }
 
 /** In one period. It bounds the memory, however small the amounts are. */
-export const MAX_GRANTS = 10_000;
+const MAX_GRANTS = 10_000;
 
 export interface Grant {
   readonly address: string;
@@ -63,11 +63,13 @@ function lastToExpire(
 
 export class Allowance {
   readonly #limits: FaucetLimits;
+  readonly #maxGrants: number;
   /** Oldest first. */
   #grants: Grant[] = [];
 
-  constructor(limits: FaucetLimits) {
+  constructor(limits: FaucetLimits, maxGrants = MAX_GRANTS) {
     this.#limits = limits;
+    this.#maxGrants = maxGrants;
   }
 
   /** @param amount at most `maxAmount`. */
@@ -85,7 +87,10 @@ export class Allowance {
         blocker: lastToExpire(all, (grant) => grant.amount + grant.fee, totalLimit - amount),
         text: `the faucet pays at most ${formatTime(totalLimit)} TIME`,
       },
-      { blocker: all.at(-MAX_GRANTS), text: `the faucet makes at most ${MAX_GRANTS} payments` },
+      {
+        blocker: all.at(-this.#maxGrants),
+        text: `the faucet makes at most ${this.#maxGrants} payments`,
+      },
     ];
     const [longest] = limits
       .flatMap(({ blocker, text }) => (blocker ? [{ atMs: blocker.atMs, text }] : []))

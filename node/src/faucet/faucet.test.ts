@@ -1,0 +1,57 @@
+// What a running devnet does not show: a Mainnet, and payments that fail or hang. e2e/process/faucet.test.ts has the rest.
+
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { generateKey } from "@timecoin/sdk/keys";
+import { expect, it } from "vitest";
+import { limitsOf } from "./allowance.ts";
+import { Faucet, type FaucetParts, MAX_WAITING } from "./faucet.ts";
+
+const key = generateKey();
+const address = addressOf(key.publicKey, "testnet");
+
+function faucetOf(
+  network: Partial<FaucetParts["network"]>,
+  stop = new AbortController().signal,
+): Faucet {
+  const usual = { chainId: "test-1", profile: "Testnet", addressOf: () => address } as const;
+  return new Faucet({
+    network: { ...usual, send: () => expect.unreachable(), ...network },
+    key,
+    limits: limitsOf({ addressLimit: 100_000_000n }),
+    monotonicMs: () => 0,
+    stop,
+  });
+}
+
+const codeOf = (funding: Promise<unknown>): Promise<unknown> =>
+  funding.catch(({ code }: CodedError) => code);
+
+it("refuses a Mainnet", () => {
+  expect(() => faucetOf({ profile: "Mainnet" })).toThrow(
+    expect.objectContaining({ code: "FAUCET_MAINNET" }),
+  );
+});
+
+it.each([
+  ["FUNDS_INSUFFICIENT", "FAUCET_EMPTY", "FAUCET_EMPTY"],
+  ["RPC_UNREACHABLE", "FAUCET_FAILED", "FAUCET_FAILED"],
+  ["PAYMENT_PENDING", "FAUCET_PENDING", "FAUCET_LIMIT"],
+  ["PAYMENT_UNKNOWN", "FAUCET_PENDING", "FAUCET_LIMIT"],
+] as const)("reports %s as %s, and the next request gets %s", async (code, first, second) => {
+  const faucet = faucetOf({ send: () => Promise.reject(new CodedError(code, "it failed")) });
+  expect(await codeOf(faucet.fund({ address }))).toBe(first);
+  expect(await codeOf(faucet.fund({ address }))).toBe(second);
+});
+
+it("bounds the waiting requests, and ends them when it stops", async () => {
+  const stop = new AbortController();
+  const send: FaucetParts["network"]["send"] = ({ signal }) =>
+    new Promise((_, reject) => signal?.addEventListener("abort", () => reject(signal.reason)));
+  const faucet = faucetOf({ send }, stop.signal);
+  const ask = () => codeOf(faucet.fund({ address, amount: "0.001" }));
+  const waiting = Array.from({ length: MAX_WAITING }, ask);
+  expect(await ask()).toBe("FAUCET_BUSY");
+  stop.abort();
+  expect(new Set(await Promise.all(waiting))).toEqual(new Set(["FAUCET_FAILED"]));
+});
