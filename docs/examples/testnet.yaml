@@ -26,6 +26,8 @@ spec:
     # Deleting the network deletes its keys and, below, its data. Retain keeps them.
     keys:
       deletionPolicy: Delete
+  # Test coins for anyone in the namespace, and for `kubectl timecoin fund`. The treasury refills it.
+  faucet: {}
   template:
     storage:
       size: 10Gi

@@ -262,6 +262,12 @@ describe("an invalid spec", () => {
       { expose: { rpc: { servedBy: "FullNodes" } } },
       "spec.expose.rpc.servedBy",
     ],
+    ["a faucet on Mainnet", { faucet: {}, chain: { id: "x", profile: "Mainnet" } }, "spec.faucet"],
+    [
+      "an origin with a path",
+      { faucet: { corsOrigins: ["https://a.example/shop"] } },
+      "without a path",
+    ],
     ["a ttl on Mainnet", { ttl: "1h", chain: { id: "x", profile: "Mainnet" } }, "spec.ttl"],
     [
       "fences that leave no quorum",

@@ -1,10 +1,12 @@
 // The network of docs/ci.md from creation to deletion. In between: the troubleshooting guide's commands, a full node
-// that joins, a validator that crashes, and the NetworkPolicy on a cluster that enforces it.
+// that joins, a validator that crashes, a faucet, and the NetworkPolicies on a cluster that enforces them.
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ObjectReader, waitForNetwork } from "@timecoin/operator/internal/client/client";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
+import { FAUCET_PORT } from "@timecoin/sdk/node/faucet-settings";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
 import { plainRules, runbookPageOf } from "../tools/monitoring/shipped.ts";
 import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
@@ -124,8 +126,26 @@ describe("the network of a pipeline", () => {
     expect(self.lastSignedHeight).toBeGreaterThan(height + 5);
   });
 
-  /** Starts an idle pod, and returns a function that lists the ports of a member that the pod can reach. */
-  async function startCaller(kube: KubeAccess): Promise<() => Promise<unknown>> {
+  it("gets a faucet without a restart of any member, and pays from it", async () => {
+    const before = await network().lives();
+    const address = encodeAddress(new Uint8Array(20).fill(7), "testnet");
+    const run = {
+      page: "develop/faucet.md",
+      member: "",
+      variables: { ADDRESS: address },
+      timeoutMs: WAIT_MS,
+    };
+    expect(await followGuide(fixture().kube, "In a cluster", run)).toContain(
+      `paid 25 TIME to ${address}`,
+    );
+    await expect.poll(() => network().rpc("getbalance", [address])).toMatchObject({ amount: "25" });
+    expect(await network().lives()).toEqual(before);
+  });
+
+  /** Starts an idle pod, and returns a function that lists the ports of a member, or another host, that the pod can reach. */
+  async function startCaller(
+    kube: KubeAccess,
+  ): Promise<(host?: string, ports?: readonly number[]) => Promise<unknown>> {
     const { repository, tag } = fixture().product;
     const command = ["node", "-e", "setInterval(() => {}, 60_000)"];
     const containers = [{ name: "caller", image: `${repository}:${tag}`, command }];
@@ -134,9 +154,10 @@ describe("the network of a pipeline", () => {
     const ready = ["wait", "--for=condition=Ready", "pod/caller", "--timeout=120s"];
     await kube.run(ready, { timeoutMs: WAIT_MS });
     const member = `demo-val-0-0.demo-p2p.${NAMESPACE}.svc.cluster.local.`;
-    const ports = [P2P_PORT, RPC_PORT, OPS_PORT].map(String);
-    const call = ["exec", "caller", "--", "node", "-e", CALLER, member, ...ports];
-    return async () => JSON.parse((await kube.run(call)).stdout);
+    return async (host = member, ports = [P2P_PORT, RPC_PORT, OPS_PORT]) => {
+      const call = ["exec", "caller", "--", "node", "-e", CALLER, host, ...ports.map(String)];
+      return JSON.parse((await kube.run(call)).stdout);
+    };
   }
 
   it("opens each port only to the pods that its NetworkPolicy names", async () => {
@@ -145,10 +166,13 @@ describe("the network of a pipeline", () => {
     onTestFinished(() => releaseNamespace(elsewhere));
     const [near, far] = await Promise.all([startCaller(kube), startCaller(elsewhere)]);
     // The policy agent learns of a pod, or of its new label, a moment later.
-    await expect.poll(near).toEqual([RPC_PORT]);
-    await expect.poll(far).toEqual([]);
+    await expect.poll(() => near()).toEqual([RPC_PORT]);
+    await expect.poll(() => far()).toEqual([]);
+    const faucet = `demo-faucet.${NAMESPACE}.svc.cluster.local.`;
+    const reached = await Promise.all([near, far].map((caller) => caller(faucet, [FAUCET_PORT])));
+    expect(reached).toEqual([[FAUCET_PORT], []]);
     await elsewhere.run(["label", "pod/caller", "app.kubernetes.io/name=prometheus"]);
-    await expect.poll(far).toEqual([OPS_PORT]);
+    await expect.poll(() => far()).toEqual([OPS_PORT]);
   });
 
   it("leaves no key or claim when it is deleted", async () => {

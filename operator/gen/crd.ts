@@ -11,6 +11,7 @@ import {
   MAX_CHAOS_NAME,
 } from "../src/api/chaos.ts";
 import { SOURCE_NAME_DIFFERS } from "../src/api/external-spec.ts";
+import { NO_FAUCET_ON_MAINNET } from "../src/api/faucet-spec.ts";
 import { GROUP_KIND, GROUP_RULES, GroupSpecSchema, GroupStatusSchema } from "../src/api/group.ts";
 import { GROUP_NAMES_DIFFER } from "../src/api/group-spec.ts";
 import { UNOBSERVED } from "../src/api/kstatus.ts";
@@ -90,6 +91,7 @@ export const DEFINITIONS: readonly Definition[] = [
     rules: [
       fixedWithGenesis("chain", "a different chain needs a new network"),
       NO_TTL_ON_MAINNET,
+      NO_FAUCET_ON_MAINNET,
       SOURCE_NAME_DIFFERS,
       FENCES_LEAVE_A_QUORUM,
       ONE_IMAGE_AT_A_HEIGHT,

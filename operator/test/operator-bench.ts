@@ -41,6 +41,7 @@ const MANAGED_BY = "app.kubernetes.io/managed-by";
 /** What a network may own. */
 export const OWNED = [
   "StatefulSet",
+  "Deployment",
   "TimeCoinNode",
   "TimeCoinGroup",
   "Service",

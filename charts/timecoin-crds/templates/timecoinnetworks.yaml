@@ -3478,6 +3478,19 @@ spec:
                                 || (duration(self.replace(' ', '')) >= duration('1s') &&
                                 duration(self.replace(' ', '')) <= duration('24h'))"
                               message: must be between 1s and 24h
+                        corsOrigins:
+                          description: Origins of the web pages that may call RPC and subscribe, or * for all. If unset, no
+                            page may. A change restarts the members. A node image that lacks the
+                            config key rpc.corsOrigins fails to start if this is set
+                          x-kubernetes-list-type: atomic
+                          maxItems: 64
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 300
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^([*]|https?:\/\/[^/?#@* ]+\/?)$')
+                                message: must be an origin without a path, e.g. https://shop.example, or *
                         ipFamilyPolicy:
                           description: IP family policy of the Service. If unset, a new Service gets the cluster's primary
                             family and an existing one is unchanged. Members restart if they must
@@ -3898,6 +3911,202 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                faucet:
+                  description: Runs a faucet, which gives test coins to whoever can reach it. {} has the defaults. Not
+                    on Mainnet. The node image must have `timed faucet`
+                  type: object
+                  properties:
+                    amount:
+                      description: TIME for a request that names no amount. Defaults to 100
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,9}$')
+                          message: must be a whole number of TIME above 0, e.g. "1000"
+                    maxAmount:
+                      description: Most TIME for one request. Defaults to 1000
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,9}$')
+                          message: must be a whole number of TIME above 0, e.g. "1000"
+                    addressLimit:
+                      description: Most TIME for one address in a period. Defaults to 5000
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,9}$')
+                          message: must be a whole number of TIME above 0, e.g. "1000"
+                    totalLimit:
+                      description: Most TIME for all addresses in a period. If the faucet has less, the treasury pays it
+                        this much, at most once in a period. Defaults to 10000
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,9}$')
+                          message: must be a whole number of TIME above 0, e.g. "1000"
+                    period:
+                      description: The period of the limits. Defaults to 1h
+                      type: string
+                      maxLength: 24
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(0[hms] ?)*([1-9][0-9]{0,9}
+                            ?ms|([1-9][0-9]{0,6}(\.[0-9]{1,3})?|0\.([1-9][0-9]{0,2}|0[1-9][0-9]?|00[1-9]))
+                            ?[hms])( ?[0-9]{1,4}( ?ms|(\.[0-9]{1,3})? ?[ms]))*$')
+                          message: must be a duration such as 500ms, 1.5s, 1m30s or 1h
+                        - rule: "!self.matches(r'^(0[hms] ?)*([1-9][0-9]{0,9}
+                            ?ms|([1-9][0-9]{0,6}(\\.[0-9]{1,3})?|0\\.([1-9][0-9]{0,2}|0[1-9][0-9]?|\
+                            00[1-9])) ?[hms])( ?[0-9]{1,4}( ?ms|(\\.[0-9]{1,3})? ?[ms]))*$') ||
+                            (duration(self.replace(' ', '')) >= duration('1m') &&
+                            duration(self.replace(' ', '')) <= duration('720h'))"
+                          message: must be between 1m and 720h
+                    treasuryReserve:
+                      description: TIME that the treasury keeps for bonds and fees, and does not pay to the faucet.
+                        Defaults to 10000
+                      type: string
+                      maxLength: 10
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^(0|[1-9][0-9]{0,9})$')
+                          message: must be a whole number of TIME, e.g. "10000"
+                    corsOrigins:
+                      description: Origins of the web pages that may ask for coins, or * for all. If unset, no page may
+                      x-kubernetes-list-type: atomic
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 300
+                        x-kubernetes-validations:
+                          - rule: self.matches(r'^([*]|https?:\/\/[^/?#@* ]+\/?)$')
+                            message: must be an origin without a path, e.g. https://shop.example, or *
+                    from:
+                      description: Who may call the faucet, in addition to the pods of this namespace
+                      x-kubernetes-list-type: atomic
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          podSelector:
+                            description: Selects pods by label. Without namespaceSelector, only in the network's namespace
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must match exactly
+                                maxProperties: 16
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                              matchExpressions:
+                                description: Requirements that must all be met
+                                x-kubernetes-list-type: atomic
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label key
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the label is compared with the values
+                                    values:
+                                      description: Values for In, NotIn, Gt and Lt
+                                      x-kubernetes-list-type: atomic
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 253
+                                  required:
+                                    - key
+                                    - operator
+                          namespaceSelector:
+                            description: Selects namespaces by label. {} selects all
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must match exactly
+                                maxProperties: 16
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                              matchExpressions:
+                                description: Requirements that must all be met
+                                x-kubernetes-list-type: atomic
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label key
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the label is compared with the values
+                                    values:
+                                      description: Values for In, NotIn, Gt and Lt
+                                      x-kubernetes-list-type: atomic
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 253
+                                  required:
+                                    - key
+                                    - operator
+                          ipBlock:
+                            description: Addresses outside the cluster
+                            type: object
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 43
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[0-9a-fA-F.:]+\/[0-9]{1,3}$')
+                                    message: must be a CIDR range, e.g. 192.0.2.0/24
+                                description: CIDR range to allow
+                              except:
+                                description: CIDR ranges to exclude
+                                x-kubernetes-list-type: atomic
+                                maxItems: 16
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 43
+                            required:
+                              - cidr
+                        x-kubernetes-validations:
+                          - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                            message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
+                history:
+                  description: The index of each address's payments, for listpayments and for subscriptions to an
+                    address
+                  type: object
+                  properties:
+                    enabled:
+                      description: Whether the members keep the index. Defaults to true. A change restarts them. A node
+                        image that lacks the config key history.enabled fails to start if this is
+                        false
+                      type: boolean
                 platform:
                   description: What the cluster requires of the pods, if the operator cannot detect it
                   type: object
@@ -4255,6 +4464,43 @@ spec:
                       maxLength: 300
                   required:
                     - rpc
+                faucet:
+                  description: The faucet, if spec.faucet is set. No condition of the network depends on it
+                  type: object
+                  properties:
+                    ready:
+                      type: boolean
+                      description: Whether the faucet runs, and has coins for a usual request
+                    reason:
+                      type: string
+                      maxLength: 64
+                      description: "Its state: Ready, WaitingForChain, Suspended, Starting, ImageTooOld, PodFailing,
+                        Refilling, RefillLimit, TreasuryEmpty, TreasuryMissing, Refused"
+                    message:
+                      type: string
+                      maxLength: 1024
+                      description: Its state for people, and the next step
+                    url:
+                      description: URL of the faucet within the cluster
+                      type: string
+                      maxLength: 200
+                    address:
+                      description: Address of its account. Anyone may pay to it
+                      type: string
+                      maxLength: 64
+                    balance:
+                      description: TIME in its account. Up to a minute old
+                      type: string
+                      maxLength: 32
+                    refilledAt:
+                      description: When the treasury last paid it
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                  required:
+                    - ready
+                    - reason
+                    - message
                 expiresAt:
                   description: When spec.ttl expires and the network is deleted
                   type: string
@@ -4744,6 +4990,9 @@ spec:
             - rule: "!has(self.spec.ttl) || self.spec.chain.profile != 'Mainnet'"
               message: a Mainnet must not have a ttl
               fieldPath: .spec.ttl
+            - rule: "!has(self.spec.faucet) || self.spec.chain.profile != 'Mainnet'"
+              message: a Mainnet must not have a faucet
+              fieldPath: .spec.faucet
             - rule: "!has(self.spec.chain.genesis.from) || self.spec.chain.genesis.from.configMapRef.name !=
                 self.metadata.name + '-genesis'"
               message: "the operator keeps its own copy in NETWORK-genesis: give your ConfigMap another name"

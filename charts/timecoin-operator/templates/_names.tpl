@@ -56,15 +56,15 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, create, delete]
-# Only the metadata of a Secret is patched, to protect it from pruning.
+# Only the metadata of a Secret is patched, to protect it from pruning and to record the refill of a faucet.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, patch]
 - apiGroups: [""]
   resources: [configmaps, persistentvolumeclaims]
   verbs: [get, list, watch, create, patch, delete]
-# The operator deletes no Service, ServiceAccount or NetworkPolicy. But OpenShift requires delete to change an
-# object's owner, which the adoption of a restored object does.
+# The operator deletes only a faucet's Service. But OpenShift requires delete to change an object's owner,
+# which the adoption of a restored object does.
 - apiGroups: [""]
   resources: [services, serviceaccounts]
   verbs: [get, list, watch, create, patch, delete]
@@ -79,8 +79,9 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
+# A Deployment runs a faucet.
 - apiGroups: [apps]
-  resources: [statefulsets]
+  resources: [statefulsets, deployments]
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]

@@ -1,7 +1,7 @@
 {{- if .Values.deletionGuard }}
 {{- $name := printf "%s-%s-deletion-guard" .Release.Namespace .Release.Name }}
-# Validator keys and claims and the treasury are irreplaceable. While their network exists, they can be deleted only
-# if an annotation confirms it. Objects owned by an earlier network with the same name are exempt.
+# Validator keys and claims, the treasury and the faucet's key are irreplaceable. While their network exists, they can be
+# deleted only if an annotation confirms it. Objects owned by an earlier network with the same name are exempt.
 # The policy matches names, as the pods do, because a label can be removed.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -27,7 +27,7 @@ spec:
         oldObject.metadata.name == params.spec.?validators.?membership.?treasurySecretRef.?name.orValue('')
     - name: isOfThisNetwork
       expression: >-
-        (oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury)$') ||
+        (oldObject.metadata.name.matches('^' + params.metadata.name + '-(val-[0-9]+-(keys(-[0-9]+)?|data)|treasury|faucet-key)$') ||
         variables.isNamedTreasury) &&
         oldObject.metadata.?ownerReferences.orValue([]).all(o,
         o.kind != 'TimeCoinNetwork' || o.name != params.metadata.name || o.uid == params.metadata.uid)

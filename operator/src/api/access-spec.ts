@@ -1,6 +1,6 @@
 /**
  * External access to the members: the RPC Service, its Ingress, and the peers that the NetworkPolicy allows. Only
- * `rpc.idleTimeout` and `rpc.ipFamilyPolicy` can restart the members.
+ * `rpc.idleTimeout`, `rpc.corsOrigins` and `rpc.ipFamilyPolicy` can restart the members.
  */
 import { z } from "zod";
 import { LabelSelector } from "./affinity.ts";
@@ -38,7 +38,16 @@ const PeerSchema = z
     }),
   );
 
-const peers = z.array(PeerSchema).max(32);
+export const peers = z.array(PeerSchema).max(32);
+
+const Origin = text(
+  300,
+  /^([*]|https?:\/\/[^/?#@* ]+\/?)$/,
+  "must be an origin without a path, e.g. https://shop.example, or *",
+);
+
+export const corsOrigins = (what: string) =>
+  z.array(Origin).max(64).optional().describe(what).meta(atomic);
 
 const annotations = (what: string) =>
   z
@@ -89,6 +98,9 @@ const RpcSchema = z.object({
     .describe(
       "How long a member keeps an idle connection open. Must exceed the load balancer's idle timeout. Defaults to the node's 620s. A change restarts the members. A node image that lacks the config key rpc.idleTimeoutMs fails to start if this is set",
     ),
+  corsOrigins: corsOrigins(
+    "Origins of the web pages that may call RPC and subscribe, or * for all. If unset, no page may. A change restarts the members. A node image that lacks the config key rpc.corsOrigins fails to start if this is set",
+  ),
   ipFamilyPolicy: z
     .enum(["SingleStack", "PreferDualStack", "RequireDualStack"])
     .optional()

@@ -14,6 +14,7 @@ import {
   LastStateRefSchema,
   MembershipModeSchema,
 } from "./external-spec.ts";
+import { FaucetSpecSchema } from "./faucet-spec.ts";
 import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./group-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
@@ -241,6 +242,20 @@ export const NetworkSpecSchema = z
       "Template for the pods and claims of all members",
     ),
     expose: ExposeSchema.prefault({}).describe("External access to the members"),
+    faucet: FaucetSpecSchema,
+    history: z
+      .object({
+        enabled: z
+          .boolean()
+          .optional()
+          .describe(
+            "Whether the members keep the index. Defaults to true. A change restarts them. A node image that lacks the config key history.enabled fails to start if this is false",
+          ),
+      })
+      .optional()
+      .describe(
+        "The index of each address's payments, for listpayments and for subscriptions to an address",
+      ),
     platform: PlatformSchema,
     externalPeers: ExternalPeersSchema,
     latency: LatencySchema,

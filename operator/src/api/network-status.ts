@@ -6,6 +6,7 @@
 import { z } from "zod";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
+import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { RulesStatusSchema } from "./rules-spec.ts";
 import { dateTime } from "./schema-parts.ts";
@@ -79,6 +80,7 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("Addresses for clients. The Ready condition says whether they are served"),
+  faucet: FaucetStatusSchema,
   expiresAt: dateTime.optional().describe("When spec.ttl expires and the network is deleted"),
   quorum: z
     .object({

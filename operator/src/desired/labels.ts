@@ -30,6 +30,8 @@ export const SCHEDULE_LABEL = "timecoin.dev/schedule";
 /** On the pod of a runner: the UID of its experiment, and the name of its network. */
 export const RUNNER_LABEL = "timecoin.dev/runner";
 export const RUNS_ON_LABEL = "timecoin.dev/runs-on";
+/** On the pod of a faucet: the name of its network. */
+export const FAUCET_LABEL = "timecoin.dev/faucet-of";
 
 /** The hash of the last applied intent, by which drift is detected. */
 export const INTENT_ANNOTATION = "timecoin.dev/intent";
@@ -55,6 +57,11 @@ export const SIGNS_FOR_ANNOTATION = "timecoin.dev/signs-for";
 export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";
 /** On the last state of a chain that has ended: `HEIGHT:HASH` of its last block. */
 export const LAST_BLOCK_ANNOTATION = "timecoin.dev/last-block";
+
+/** On the pod of a faucet, so that another key replaces the pod. */
+export const FAUCET_ADDRESS_ANNOTATION = "timecoin.dev/faucet-address";
+/** On the key of a faucet: the last payment of the treasury to it. */
+export const REFILL_ANNOTATION = "timecoin.dev/refill";
 
 /** On a claim or key: confirms its deletion. The chart's admission policy requires it. */
 export const CONFIRMED_ANNOTATION = "timecoin.dev/confirm-deletion";

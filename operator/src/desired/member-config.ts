@@ -56,7 +56,7 @@ export function firstPeersOf(genesis: GenesisFacts, member: Member): GenesisFact
  * "::" accepts both IP families, but fails on a kernel without IPv6. So it is used only if callers come by IPv6:
  * probes and peers use the primary address of a pod, and a dual-stack Service uses both.
  */
-function listenHostOf({ network, operator: { podIps = [] } }: BuildContext): string {
+export function listenHostOf({ network, operator: { podIps = [] } }: BuildContext): string {
   const { ipFamilyPolicy = "SingleStack" } = network.spec.expose.rpc;
   const called = ipFamilyPolicy === "SingleStack" ? podIps.slice(0, 1) : podIps;
   return called.some((address) => address.includes(":")) ? "::" : "0.0.0.0";
@@ -70,9 +70,9 @@ function nodeConfigOf(
 ): NodeConfigInput {
   const { network, operator } = context;
   const listenHost = listenHostOf(context);
-  const { idleTimeout } = network.spec.expose.rpc;
+  const { idleTimeout, corsOrigins = [] } = network.spec.expose.rpc;
   const { p2p } = portsOf(network.spec.chain.profile);
-  const { logLevel, externalPeers = [], platform } = network.spec;
+  const { logLevel, externalPeers = [], platform, history } = network.spec;
   const { clusterDomain } = operator;
   const location = { network: network.name, namespace: network.namespace, clusterDomain };
   const host = (member: string) => hostName({ ...location, member });
@@ -104,7 +104,9 @@ function nodeConfigOf(
     rpc: {
       host: listenHost,
       ...(idleTimeout === undefined ? {} : { idleTimeoutMs: durationMs(idleTimeout) }),
+      ...(corsOrigins.length === 0 ? {} : { corsOrigins }),
     },
+    ...(history?.enabled === false ? { history: { enabled: false } } : {}),
     ops: { host: listenHost },
     ...(hasFaultInjection(network) ? { admin: { host: listenHost, tokenFile: TOKEN_FILE } } : {}),
     ...(logLevel === undefined ? {} : { log: { level: logLevel } }),

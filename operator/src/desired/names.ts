@@ -61,6 +61,9 @@ export const withNextKey = (member: Member) => ({
 export const claimName = (network: string, member: string) => `${network}-${member}-data`;
 /** The Secret of the treasury, unless the spec names another. */
 export const treasuryName = (network: string) => `${network}-treasury`;
+/** The faucet's Deployment, Service and NetworkPolicy. */
+export const faucetName = (network: string) => `${network}-faucet`;
+export const faucetKeyName = (network: string) => `${network}-faucet-key`;
 export const chaosSecretName = (network: string) => `${network}-chaos`;
 
 /** A member's stable host name. The trailing dot skips the search domains: one DNS query instead of five. */

@@ -10,12 +10,29 @@ import { pruneProtected } from "./prune-protection.ts";
 
 export const TREASURY_KEY_FILE = "treasury.json";
 
-/**
- *
- * @param file the contents of the key file (ASCII), in time-cli's format.
- * @param isShared whether the chain has external validators.
- */
-export function treasurySecret(context: BuildContext, file: string, isShared: boolean): Manifest {
+interface Account {
+  /** Of the Secret, and of the file in it. */
+  readonly name: string;
+  readonly key: string;
+  /** The contents of the key file (ASCII), in time-cli's format. */
+  readonly file: string;
+  /** Whether the chain has external validators. */
+  readonly isShared: boolean;
+}
+
+export const treasurySecret = (context: BuildContext, file: string, isShared: boolean): Manifest =>
+  accountSecret(context, {
+    name: treasuryName(context.network.name),
+    key: TREASURY_KEY_FILE,
+    file,
+    isShared,
+  });
+
+/** The Secret of a key that holds coins. */
+export function accountSecret(
+  context: BuildContext,
+  { name, key, file, isShared }: Account,
+): Manifest {
   const { network } = context;
   const { validators, template } = network.spec;
   const policies = [validators.keys.deletionPolicy, template.storage.deletionPolicy];
@@ -24,13 +41,13 @@ export function treasurySecret(context: BuildContext, file: string, isShared: bo
     apiVersion: "v1",
     kind: "Secret",
     metadata: {
-      name: treasuryName(network.name),
+      name,
       namespace: network.namespace,
       labels: networkLabels(network.name),
       ...ownedUnless(retained, context),
     },
     immutable: true,
     type: "timecoin.dev/keys",
-    data: { [TREASURY_KEY_FILE]: btoa(file) },
+    data: { [key]: btoa(file) },
   });
 }

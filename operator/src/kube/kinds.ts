@@ -19,6 +19,7 @@ export const KINDS = Object.freeze({
   PersistentVolumeClaim: kindOf("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"),
   ResourceQuota: kindOf("", "v1", "resourcequotas", "ResourceQuota"),
   StatefulSet: kindOf("apps", "v1", "statefulsets", "StatefulSet"),
+  Deployment: kindOf("apps", "v1", "deployments", "Deployment"),
   Job: kindOf("batch", "v1", "jobs", "Job"),
   PodDisruptionBudget: kindOf("policy", "v1", "poddisruptionbudgets", "PodDisruptionBudget"),
   NetworkPolicy: kindOf("networking.k8s.io", "v1", "networkpolicies", "NetworkPolicy"),

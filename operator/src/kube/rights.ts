@@ -42,6 +42,7 @@ export const RIGHTS: readonly Right[] = [
   { kind: KINDS.Pod, subresource: "log", verbs: ["get"] },
   { kind: KINDS.Pod, subresource: "eviction", verbs: ["create"] },
   { kind: KINDS.StatefulSet, verbs: OWN },
+  { kind: KINDS.Deployment, verbs: OWN },
   { kind: KINDS.PodDisruptionBudget, verbs: OWN },
   { kind: KINDS.NetworkPolicy, verbs: OWN },
   { kind: KINDS.Ingress, verbs: OWN },

@@ -284,6 +284,10 @@ const RIVALS: Readonly<Record<string, readonly Path[]>> = {
     ["spec", "ordinals"],
     ["spec", "updateStrategy", "rollingUpdate"],
   ],
+  Deployment: [
+    ["spec", "paused"],
+    ["spec", "strategy", "rollingUpdate"],
+  ],
   Service: [["spec", "externalName"]],
 };
 

@@ -9,6 +9,7 @@ import { parseChaos, type TimeCoinChaos } from "../api/chaos.ts";
 import { holderOf } from "../api/reservation.ts";
 import { parseTask, type TimeCoinTask } from "../api/task.ts";
 import {
+  FAUCET_LABEL,
   KEY_LABEL,
   MANAGED_BY,
   MANAGED_BY_LABEL,
@@ -37,6 +38,7 @@ export const WATCHED = [
   "ServiceAccount",
   "PersistentVolumeClaim",
   "StatefulSet",
+  "Deployment",
   "Pod",
   "PodDisruptionBudget",
   "NetworkPolicy",
@@ -83,7 +85,7 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
     };
     const keepsOwners = isChildKind(name) || name === "TimeCoinChaos";
     const store = new ObjectStore({
-      labels: [NETWORK_LABEL, RUNNER_LABEL, KEY_LABEL, NEXT_KEY_LABEL],
+      labels: [NETWORK_LABEL, RUNNER_LABEL, FAUCET_LABEL, KEY_LABEL, NEXT_KEY_LABEL],
       keepsOwners,
     });
     return [name, new Reflector({ ...rest, scope, store })] as const;
@@ -117,7 +119,7 @@ export function sourcesOf(reflectors: Reflectors): Source[] {
 const ownKey = ({ metadata }: KubeObject) => [`${metadata.namespace}/${metadata.name}`];
 
 function networkKey({ metadata }: KubeObject): readonly string[] {
-  const network = metadata.labels?.[NETWORK_LABEL];
+  const network = metadata.labels?.[NETWORK_LABEL] ?? metadata.labels?.[FAUCET_LABEL];
   return network === undefined ? [] : [`${metadata.namespace}/${network}`];
 }
 

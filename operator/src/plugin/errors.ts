@@ -38,6 +38,14 @@ export const PLUGIN_ERRORS = {
     "The namespace has no pod of the operator. Nothing was changed.",
     "Pass the operator's namespace with -n. `kubectl get pods -A -l app.kubernetes.io/name=timecoin-operator` shows it.",
   ),
+  PLUGIN_NO_FAUCET: entry(
+    "The network has no faucet. Nothing was paid.",
+    "Set spec.faucet to {}, with the command in the message or where the spec is kept. No member restarts.",
+  ),
+  PLUGIN_FAUCET_NOT_READY: entry(
+    "The network's faucet does not run, or has no coins. Nothing was paid.",
+    "Follow the message. `kubectl wait tcn/NETWORK --for=jsonpath={.status.faucet.ready}=true` waits for the faucet.",
+  ),
 } as const;
 
 /** Matches kubectl's output if a CRD rule or an admission policy rejected a change. */

@@ -20,7 +20,12 @@ export interface Kubectl {
   /** Streams its output to the terminal until it exits. */
   show(args: readonly string[]): Promise<void>;
   /** Calls `work` with a local URL for a pod's port. NetworkPolicies do not apply to a forwarded port. */
-  forward<T>(pod: string, port: number, work: (url: string) => Promise<T>): Promise<T>;
+  forward<T>(
+    pod: string,
+    port: number,
+    work: (url: string) => Promise<T>,
+    timeoutMs?: number,
+  ): Promise<T>;
   /**
    * Calls `work` with a Unix socket that leads to the port forwards of the API server, or with undefined if kubectl
    * opens none. Requests on it have the user's credentials, so it is in a directory that only the user can enter.
@@ -103,9 +108,9 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
       child.stdout.pipe(process.stdout);
       await ended();
     },
-    async forward(pod, port, work) {
+    async forward(pod, port, work, timeoutMs = FORWARD_MS) {
       const args = ["port-forward", "--address=127.0.0.1", `pod/${pod}`, `:${port}`];
-      const { child, ended } = start(args, { timeoutMs: FORWARD_MS });
+      const { child, ended } = start(args, { timeoutMs });
       for await (const line of createInterface({ input: child.stdout })) {
         const [address] = /127\.0\.0\.1:\d+/.exec(line) ?? [];
         if (address !== undefined)

@@ -3,6 +3,7 @@
  * API server as a dry run. The order and the decision come from the operator's own functions in plan/.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { ConditionState } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
@@ -46,10 +47,23 @@ export async function showPlan(view: View, proposal: Proposal): Promise<Output> 
   // Without the upgrade's status, every member's desired image is the spec's.
   const done = { ...network, status: { ...network.status, upgrade: undefined } };
   const steps = stepsOf(now, reportedFacts(done, view.members, objects));
-  const notes = [...warningsOf(view.network), ...obstaclesOf(now, steps)];
+  const notes = [
+    ...warningsOf(view.network),
+    ...voteOf(view.network, network),
+    ...obstaclesOf(now, steps),
+  ];
   const rows = steps.map(({ action, subject, why }, i) => [`${i + 1}.`, action, subject, why]);
   const lines = steps.length === 0 ? ["no member is started or stopped"] : columns(rows);
   return { value: { steps, notes }, lines: [...lines, ...notes] };
+}
+
+function voteOf(before: TimeCoinNetwork, { spec: { rules } }: TimeCoinNetwork): readonly string[] {
+  const isChanged = rules !== undefined && !isDeepStrictEqual(rules, before.spec.rules);
+  return isChanged && before.status.chain !== undefined
+    ? [
+        "spec.rules changes: unless the chain has these rules, the validators vote for them, and the treasury pays the fees",
+      ]
+    : [];
 }
 
 async function proposed({ kubectl, network }: View, proposal: Proposal): Promise<TimeCoinNetwork> {

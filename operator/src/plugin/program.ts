@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError, Option } from "commander";
 import { MEMBER_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { podName } from "../desired/names.ts";
@@ -13,6 +14,7 @@ import { type ChaosValidation, validateChaos } from "./chaos-validate.ts";
 import { completionsOf } from "./completion.ts";
 import { diagnose } from "./diagnose.ts";
 import { PluginError } from "./errors.ts";
+import { fund } from "./fund.ts";
 import { importKeys } from "./import-keys.ts";
 import { exportKey, showKeys } from "./keys.ts";
 import type { Kubectl, Target } from "./kubectl.ts";
@@ -163,7 +165,9 @@ const outputText = ({ value, lines }: Output, { json }: CommandOptions) =>
   textOf(json ? [JSON.stringify(value)] : lines);
 
 function errorText(error: unknown, given: CommandOptions): string {
-  if (!(error instanceof PluginError || error instanceof CodedError))
+  if (
+    !(error instanceof PluginError || error instanceof CodedError || error instanceof RemoteError)
+  )
     return `unexpected failure: ${inspect(error)}\n`;
   const { code, message, action } = error;
   const lines = [`error ${code}: ${message}`, `next: ${action}`];
@@ -242,6 +246,14 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     });
   }
   const print = (output: Output) => io.out(outputText(output, program.opts()));
+  program
+    .command("fund <network> <address> [amount]")
+    .description(
+      "pay test coins from the network's faucet, and wait until they are final; the amount is in TIME",
+    )
+    .action(async (network: string, address: string, amount: string | undefined) =>
+      print(await fund(io.connect(program.opts()), { network, address, amount })),
+    );
   addLogLevel(program, { connect: io.connect, print });
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);

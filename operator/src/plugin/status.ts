@@ -38,6 +38,7 @@ export function showStatus({ network, members }: View): Output {
         : status.rules?.waiting,
     ],
     ["rpc", endpoints?.rpc],
+    ["faucet", status.faucet && faucetText(status.faucet)],
     ["experiment", status.experiment?.name],
     [
       "task",
@@ -67,6 +68,9 @@ export function showStatus({ network, members }: View): Output {
     ],
   };
 }
+
+const faucetText = ({ url, reason, message }: NonNullable<NetworkStatus["faucet"]>): string =>
+  `${url === undefined ? "" : `${url}  `}${reason}: ${message}`;
 
 function rulesText({ version, since, scheduled }: NonNullable<NetworkStatus["rules"]>): string {
   const active = `version ${version} since ${since === 0 ? "the genesis" : `height ${since}`}`;

@@ -8,6 +8,7 @@
 import type { ConditionState } from "../api/condition.ts";
 import type { ConditionType } from "../api/conditions.ts";
 import { UPGRADE_FAULTS } from "../api/conditions.ts";
+import type { FaucetStatus } from "../api/faucet-spec.ts";
 import type { Decision, Findings } from "../plan/decision.ts";
 import { NOT_REFUSED, withWait } from "../plan/membership/scaling.ts";
 import { NOT_BLOCKED } from "../plan/permits/rollout.ts";
@@ -115,6 +116,8 @@ export interface Assessment extends Decision {
   readonly conditions: Conditions;
   /** A failure ended the actions early. */
   readonly isInterrupted?: boolean;
+  /** No condition depends on it. */
+  readonly faucet?: FaucetStatus | undefined;
 }
 
 export function assess(decision: Decision, results: ActionResults = {}): Assessment {

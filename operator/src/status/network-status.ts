@@ -52,6 +52,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...chainStatus(facts, assessment),
     ...rulesStatus(assessment),
     ...(facts.genesis.state === "Present" ? { endpoints: endpointsOf(network) } : {}),
+    ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(assessment),
     validators: {

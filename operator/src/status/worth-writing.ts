@@ -97,6 +97,12 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   task: rest.task,
   expiresAt: rest.expiresAt,
   endpoints: rest.endpoints,
+  // The message of a ready faucet has its balance.
+  faucet: rest.faucet && {
+    ...rest.faucet,
+    balance: undefined,
+    message: rest.faucet.ready ? "" : rest.faucet.message,
+  },
   isChainFixed: chain !== undefined,
   genesisHash: chain?.genesisHash,
   conditions: conditions.map(({ type, status, reason, message }) => ({

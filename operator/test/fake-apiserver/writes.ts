@@ -24,6 +24,7 @@ const WITH_STATUS = new Set([
   "Service",
   "PersistentVolumeClaim",
   "StatefulSet",
+  "Deployment",
   "Job",
   "PodDisruptionBudget",
 ]);

@@ -95,7 +95,7 @@ function mayGo({ facts, live }: NetworkView, kind: WatchedKind, child: KubeObjec
 }
 
 /** Deletes only the version that was read: a concurrent change causes a conflict instead. */
-async function remove(
+export async function remove(
   { http, events, losses }: ReconcileOptions,
   kind: WatchedKind,
   { child, object }: { readonly child: KubeObject; readonly object: NetworkObject },

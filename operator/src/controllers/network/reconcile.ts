@@ -21,6 +21,7 @@ import { act } from "./act.ts";
 import { type Work } from "./apply.ts";
 import { checkCaches, describeFailedReconcile } from "./failures/failed-reconcile.ts";
 import { Refusals } from "./failures/refusals.ts";
+import { faucetCheckMs, keepFaucet } from "./faucet/faucet.ts";
 import { keepOwners } from "./keys/owners.ts";
 import { protectExisting } from "./keys/protect-existing.ts";
 import { releaseOfDeleted } from "./keys/release.ts";
@@ -78,6 +79,7 @@ async function reconcileNetwork(
   await refusals.isDone(writeNodeStatuses(options, view, expected)).catch(note);
   await refusals.isDone(checkCaches(options, view)).catch(note);
   await protectExisting(options, view.key).catch(note);
+  const faucet = await keepFaucet(options, view, work);
 
   // Report.
   const isInterrupted = failures.length > 0;
@@ -87,9 +89,10 @@ async function reconcileNetwork(
   const latencyNotSet = options.latencyFailures.stateOf(view.key);
   const actual = assess(decision, { ...refusals.results, latencyNotSet });
   const debounced = options.debouncer.debounce(view.key, actual, options.clock.monotonicMs());
-  await writeNetworkStatus(options, view, { assessment: { ...debounced, isInterrupted }, object });
+  const assessment = { ...debounced, isInterrupted, faucet };
+  await writeNetworkStatus(options, view, { assessment, object });
   if (isInterrupted) throw failures[0];
-  return { requeueAfterMs: decision.requeueAfterMs };
+  return { requeueAfterMs: Math.min(decision.requeueAfterMs, faucetCheckMs(faucet)) };
 }
 
 interface Planned {

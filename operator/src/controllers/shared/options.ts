@@ -1,6 +1,7 @@
 /** The dependencies of all controllers: built once by the composition root, or by a test on the fake API server. */
 
 import type { Logger } from "pino";
+import type { FaucetStatus } from "../../api/faucet-spec.ts";
 import type { OperatorSettings } from "../../desired/context.ts";
 import type { Clock } from "../../kube/clock.ts";
 import type { EventInput } from "../../kube/events.ts";
@@ -8,6 +9,7 @@ import type { KubeObject } from "../../kube/types.ts";
 import { GenesisReader } from "../../observe/genesis-reader.ts";
 import { KeyCustody } from "../../observe/key-custody.ts";
 import { Losses } from "../../observe/losses.ts";
+import { lruCache } from "../../observe/lru.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
 import type { ObserveOptions } from "../../observe/observation.ts";
 import type { Assessment } from "../../status/conditions.ts";
@@ -51,7 +53,16 @@ export interface ReconcileOptions extends GivenOptions, ObserveOptions, BuildOpt
   readonly latencyFailures: LatencyFailures;
   readonly pace: RepairPace;
   readonly losses: Losses;
+  /** By the UID of its network: what the last check of a faucet depended on, and found. */
+  readonly faucetChecks: ReturnType<typeof lruCache<FaucetCheck>>;
 }
+
+interface FaucetCheck {
+  readonly inputs: string;
+  readonly status: FaucetStatus;
+}
+
+const MAX_FAUCETS = 2_000;
 
 export interface ReconcileClocks {
   /** Paces the retries of refused actions. */
@@ -83,6 +94,7 @@ export function reconcileOptionsOf(
     latencyFailures: new LatencyFailures(pauses),
     pace: new RepairPace(memory),
     losses: new Losses(given.reflectors),
+    faucetChecks: lruCache(MAX_FAUCETS),
   };
 }
 

@@ -9,7 +9,7 @@ import { z } from "zod";
 
 /** A transaction holds fewer inputs than this. So smaller coins could not pay what these cannot. */
 export const SPENDABLE_COINS = 500;
-const WATCHED_COINS = 2 * SPENDABLE_COINS;
+export const WATCHED_COINS = 2 * SPENDABLE_COINS;
 /** 0.1 TIME: a fee that is always acceptable. */
 const SMALL_FEE = 10_000_000n;
 

@@ -5,6 +5,7 @@
  */
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";
+import { ORIGIN_HINT, originOf } from "@timecoin/runtime/pure/cors";
 import type { ConditionState } from "../../api/condition.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { quantityValue } from "../../api/quantity.ts";
@@ -79,11 +80,17 @@ export function specFault(facts: Facts): ConditionState | undefined {
   const ofMap = latencyFault(spec);
   if (ofMap !== undefined)
     return refused("InvalidSpec", `spec.latency: ${ofMap}; correct it in place`);
-  const ofQuantities = quantityFault(spec);
-  if (ofQuantities !== undefined)
-    return refused("InvalidSpec", `${ofQuantities}; correct it in place`);
+  const ofValues =
+    quantityFault(spec) ?? originsFault("spec.expose.rpc.corsOrigins", spec.expose.rpc.corsOrigins);
+  if (ofValues !== undefined) return refused("InvalidSpec", `${ofValues}; correct it in place`);
   const { refusal } = facts;
   return refusal === undefined ? undefined : refused("Refused", refusal);
+}
+
+/** The API server checks only the form. A node would refuse an origin whose host or port is impossible. */
+export function originsFault(path: string, origins: readonly string[] = []): string | undefined {
+  const index = origins.findIndex((origin) => originOf(origin) === undefined);
+  return index === -1 ? undefined : `${path}[${index}]: ${ORIGIN_HINT}`;
 }
 
 function chainFault(network: BuildContext["network"]): string | undefined {

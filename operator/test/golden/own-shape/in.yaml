@@ -11,6 +11,7 @@ spec:
     rpc:
       type: LoadBalancer
       servedBy: FullNodes
+      corsOrigins: [https://shop.example]
       annotations: {example.com/scheme: internal}
       ingress:
         host: rpc.example.org
@@ -19,6 +20,7 @@ spec:
         annotations: {cert-manager.io/cluster-issuer: ca}
       from: [{ipBlock: {cidr: 192.0.2.0/24}}]
     metrics: {from: [{namespaceSelector: {matchLabels: {team: observability}}}]}
+  history: {enabled: false}
   logLevel: debug
   restartedAt: "2026-11-22T10:00:00Z"
   fullNodes:

@@ -373,7 +373,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 4816d85d8c4151f54e067094b77800e966b9d69997052ccb63372267d1c77e71
+    timecoin.dev/intent: 348cd20bdb409ff0d45ae736380491ecc723d6d725e24d0819fa024bc825509b
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -420,12 +420,16 @@ spec:
               - fc00::/7
           rpc:
             host: 0.0.0.0
+            corsOrigins:
+              - https://shop.example
+          history:
+            enabled: false
           ops:
             host: 0.0.0.0
           log:
             level: debug
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 14cb687bb9fb87aeeb2ec7192495965bcaa38af5ba08ded32abea6c63286d32e
+        timecoin.dev/template: a37d77a16372e3a065f51fab11b5d6a551b0699afa9c14e5d5fef8aa4d40e6ec
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -653,7 +657,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 841e21a8c1a1f9932aad8f0aef042f9ada0770266f724162b809937141b9d7d6
+    timecoin.dev/intent: 36d12b328bdf868ca71fc490ff95680ff79f48d88641043c2a083cb3b586c889
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -699,12 +703,16 @@ spec:
               - fc00::/7
           rpc:
             host: 0.0.0.0
+            corsOrigins:
+              - https://shop.example
+          history:
+            enabled: false
           ops:
             host: 0.0.0.0
           log:
             level: debug
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: bcb1131587c297f9bf00fc27c0df02916d9b5634fc13ba4cb7cf9e74ae2e42cc
+        timecoin.dev/template: 31499451ea17c95df7558cb813a75373dd35fd5e4ca58509c108fb44f6575e34
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false

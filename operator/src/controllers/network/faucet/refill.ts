@@ -1,0 +1,239 @@
+/**
+ * Pays the faucet from the treasury: one fixed amount, at most once in a period, and never from the treasury's reserve.
+ * The signed payment is recorded on the faucet's Secret before it is sent, and afterwards only those bytes are sent. So
+ * no crash and no second operator pays twice, and the bound outlives the status and the field.
+ */
+
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { satoshiOf } from "@timecoin/sdk/arguments";
+import { coinLadder } from "@timecoin/sdk/coin-ladder";
+import { parseJson } from "@timecoin/sdk/http-request";
+import { listCoins } from "@timecoin/sdk/list-coins";
+import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
+import { type PreparedTransfer, prepareSpending } from "@timecoin/sdk/send-transfer";
+import { isUnclear } from "@timecoin/sdk/submit-transfer";
+import { z } from "zod";
+import { rfc3339 } from "../../../api/rfc3339.ts";
+import type { BuildContext } from "../../../desired/context.ts";
+import { REFILL_ANNOTATION } from "../../../desired/labels.ts";
+import { KINDS } from "../../../kube/kinds.ts";
+import { type FaucetState, notReady, type RefillTerms } from "../../../plan/faucet/faucet.ts";
+import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
+import { ScaleRefusal } from "../../shared/scale-refusal.ts";
+import { openTreasury, type Treasury } from "../../shared/treasury.ts";
+import { SPENDABLE_COINS, WATCHED_COINS } from "../../shared/treasury-coins.ts";
+import type { FaucetAccount } from "./faucet-key.ts";
+
+/** A stored format. */
+const RecordSchema = z.object({
+  version: z.literal(1),
+  genesisHash: z.string(),
+  atMs: z.int().min(0).max(8e15),
+  txid: z.string(),
+  /** The transaction, until it is final or can never be. */
+  hex: z.string().optional(),
+});
+type RefillRecord = z.output<typeof RecordSchema>;
+
+const Balance = z.object({
+  satoshi: z
+    .string()
+    .regex(/^\d{1,20}$/)
+    .transform(BigInt),
+});
+const Found = z.object({ status: z.enum(["pending", "final"]) });
+
+/** Several coins let the faucet pay side by side. Under rules version 1, small ones also keep its fees low. */
+const COINS = 8;
+/** 1 TIME, the highest that a vote can make the minimum fee. */
+const FEE_MARGIN = 100_000_000n;
+
+const REFILLING = notReady("Refilling", "the treasury refills it");
+
+export interface RefillWork {
+  readonly context: BuildContext;
+  readonly object: NetworkObject;
+  readonly client: RpcClient;
+  readonly genesisHash: string;
+  readonly account: FaucetAccount;
+  readonly terms: RefillTerms;
+  /** Why nothing may be paid or written now; undefined if it may. */
+  readonly hold: string | undefined;
+}
+
+export interface Funds {
+  readonly balance: bigint;
+  /** Why the faucet has less than it should. */
+  readonly obstacle: FaucetState | undefined;
+  readonly refilledAtMs: number | undefined;
+}
+
+const isRemote = (error: unknown, ...codes: readonly string[]): boolean =>
+  error instanceof RemoteError && codes.includes(error.code);
+
+/** One check of the faucet's account. */
+export class Refill {
+  readonly #options: ReconcileOptions;
+  readonly #work: RefillWork;
+  #record: RefillRecord | undefined;
+  #resourceVersion: string | undefined;
+
+  constructor(options: ReconcileOptions, work: RefillWork) {
+    const { annotations, resourceVersion } = work.account.metadata;
+    const record = RecordSchema.safeParse(parseJson(annotations?.[REFILL_ANNOTATION] ?? "")).data;
+    this.#options = options;
+    this.#work = work;
+    this.#record = record?.genesisHash === work.genesisHash ? record : undefined;
+    this.#resourceVersion = resourceVersion;
+  }
+
+  /** @throws CodedError or RemoteError if the node does not respond; KubeError. */
+  async run(): Promise<Funds> {
+    const { client, account, terms, hold } = this.#work;
+    if (hold === undefined) await this.#follow();
+    // Read afterwards, so that it includes a payment that was just seen to be final.
+    const { satoshi: balance } = await ask(
+      client,
+      "getbalance",
+      { address: account.address },
+      Balance,
+    );
+    const obstacle =
+      balance >= terms.amount && this.#record?.hex === undefined ? undefined : await this.#refill();
+    return { balance, obstacle, refilledAtMs: this.#record?.atMs };
+  }
+
+  /** Fails with a conflict if the record has changed since it was read. */
+  async #save(record: RefillRecord | undefined): Promise<void> {
+    const { name = "", namespace = "" } = this.#work.account.metadata;
+    const annotations = {
+      [REFILL_ANNOTATION]: record === undefined ? null : JSON.stringify(record),
+    };
+    const metadata = { resourceVersion: this.#resourceVersion, annotations };
+    const saved = await this.#options.http.mergePatch(
+      { kind: KINDS.Secret, namespace, name },
+      { metadata },
+    );
+    this.#record = record;
+    this.#resourceVersion = saved.metadata.resourceVersion;
+  }
+
+  /** Sends an open payment again during its period, or closes its record. A rejected one counts: a node may have pruned it. */
+  async #follow(): Promise<void> {
+    if (this.#record?.hex === undefined) return;
+    const { hex, ...closed } = this.#record;
+    const { client } = this.#work;
+    const found = await ask(client, "gettransaction", { txid: closed.txid }, Found).catch(
+      (error: unknown) => {
+        if (!isRemote(error, "RPC_NOT_FOUND")) throw error;
+      },
+    );
+    const isDue = this.#options.clock.epochMs() < closed.atMs + this.#work.terms.periodMs;
+    const isOpen =
+      found === undefined
+        ? isDue && (await this.#send(hex)) === undefined
+        : found.status === "pending";
+    if (!isOpen) await this.#save(closed);
+  }
+
+  /** Returns the node's rejection, if the transaction itself is the reason. */
+  async #send(hex: string): Promise<RemoteError | undefined> {
+    try {
+      await this.#work.client.call("sendrawtransaction", { hex });
+      return undefined;
+    } catch (error) {
+      if (isRemote(error, "TX_KNOWN")) return undefined;
+      if (isUnclear(error) || !(error instanceof RemoteError) || !error.code.startsWith("TX_"))
+        throw error;
+      return error;
+    }
+  }
+
+  async #refill(): Promise<FaucetState> {
+    const { terms, hold, context } = this.#work;
+    if (hold !== undefined) return notReady("Refilling", `no refill while ${hold}`);
+    if (this.#record?.hex !== undefined) return REFILLING;
+    const nextMs = this.#record === undefined ? 0 : this.#record.atMs + terms.periodMs;
+    if (this.#options.clock.epochMs() < nextMs)
+      return notReady("RefillLimit", `the next refill is at ${rfc3339(nextMs)}`);
+    let treasury: Treasury | undefined;
+    try {
+      treasury = await openTreasury(this.#options, context);
+      const prepared = await this.#prepare(treasury);
+      return "hex" in prepared ? await this.#pay(prepared) : prepared;
+    } catch (error) {
+      if (error instanceof ScaleRefusal) return notReady("TreasuryMissing", error.message);
+      if (!(error instanceof CodedError && /^(FUNDS|FEE|TX)_/.test(error.code))) throw error;
+      return notReady("TreasuryEmpty", `the treasury cannot pay (${error.message})`);
+    } finally {
+      treasury?.key.seed.fill(0);
+    }
+  }
+
+  async #prepare({ key, address }: Treasury): Promise<PreparedTransfer | FaucetState> {
+    const { client, account, terms } = this.#work;
+    const { amount, reserve } = terms;
+    const list = await listCoins({
+      client,
+      addresses: [address],
+      limit: WATCHED_COINS,
+      pendingChange: false,
+    });
+    if (list.isAnyHeld) return REFILLING;
+    // Only the largest coins are spent. The small ones pay for the validators' requests (treasury-coins.ts).
+    let [sum, mostCoins] = [0n, 0];
+    for (const { value } of list.coins.slice(0, SPENDABLE_COINS)) {
+      if (sum >= amount + sum / 100n + FEE_MARGIN) break;
+      sum += value;
+      mostCoins++;
+    }
+    const { satoshi: balance } = await ask(client, "getbalance", { address }, Balance);
+    const poor = notReady(
+      "TreasuryEmpty",
+      `the treasury has ${formatTime(balance)} TIME, too little to pay ${formatTime(amount)} and keep ${formatTime(reserve)}. Pay to ${address}, or lower totalLimit or treasuryReserve in spec.faucet`,
+    );
+    if (balance < amount + reserve) return poor;
+    const [first = amount, ...others] = coinLadder(amount, COINS);
+    const receiver = (value: bigint) => ({ to: account.address, amount: value });
+    const prepared = await prepareSpending({
+      client,
+      keys: [key],
+      spending: { kind: "pay", receivers: [receiver(first), ...others.map(receiver)] },
+      leastFee: 0n,
+      maxFee: sum / 100n + FEE_MARGIN,
+      mostCoins,
+      salt: 0n,
+      genesis: undefined,
+      // As for a validator's request (member-requests.ts).
+      isNodeTrusted: true,
+    });
+    return balance < amount + reserve + satoshiOf(prepared.fee) ? poor : prepared;
+  }
+
+  async #pay({ txid, hex, amount }: PreparedTransfer): Promise<FaucetState> {
+    const { genesisHash, object } = this.#work;
+    const { clock, events } = this.#options;
+    const before = this.#record;
+    await this.#save({ version: 1, genesisHash, atMs: clock.epochMs(), txid, hex });
+    const rejection = await this.#send(hex);
+    if (rejection !== undefined) {
+      // No other node has seen it.
+      await this.#save(before);
+      if (isRemote(rejection, "TX_CONFLICT", "TX_INPUT_MISSING")) return REFILLING;
+      return notReady(
+        "Refused",
+        `the chain rejects its refill: ${rejection.code}: ${rejection.message}`,
+      );
+    }
+    const note = `the treasury pays ${amount} TIME to the faucet: transaction ${txid}`;
+    events.record({
+      regarding: object,
+      type: "Normal",
+      reason: "FaucetRefilled",
+      action: "KeepFaucet",
+      note,
+    });
+    return REFILLING;
+  }
+}
