@@ -81,6 +81,11 @@ it("shows a member without peers instead of healthy conditions, also under a new
   expect((await plugin("status", "demo")).text).toContain("Complete: all members run");
 });
 
+it("plans a vote for a change of spec.rules", async () => {
+  const { text } = await plugin("plan", "demo", "--patch", '{"spec":{"rules":{"version":2}}}');
+  expect(text).toContain("the validators vote");
+});
+
 it("shows a tree with the margin, and warns of a stale status", async () => {
   const { text } = await plugin("status", "demo");
   expect(text).toContain("│  └─ val-3  Ready  SignedRecently  registry.example/timed:1.4.0");

@@ -208,6 +208,23 @@ it("repairs drift unless paused, stops with the network, and outlives it as a ke
   expect(owners("Secret", "demo-faucet-key")).toBeUndefined();
 });
 
+it("reports a damaged key, and replaces only one that was deleted", async () => {
+  await start({ faucet: {} });
+  const [before, pod] = [status()?.address, template()];
+  bench.change("Secret", "demo-faucet-key", (secret) => ({ ...secret, data: {} }));
+  await beats(1);
+  expect(status()).toMatchObject({
+    reason: "Refused",
+    message: expect.stringContaining("has no faucet.json"),
+  });
+  bench.remove("Secret", "demo-faucet-key");
+  await start({ faucet: {} });
+  expect(template()).not.toEqual(pod);
+  expect([status()?.address === before, await balance()]).toEqual([false, "10000"]);
+  const warnings = bench.events.filter(({ type }) => type === "Warning");
+  expect(warnings).toMatchObject([{ note: expect.stringContaining(`${before} was deleted`) }]);
+});
+
 it("takes the spec of the guide, and allows egress only where it is restricted", async () => {
   const [, yaml = ""] =
     /```yaml\n(.*?)```/s.exec(readFileSync("docs/develop/faucet.md", "utf8")) ?? [];
