@@ -2,11 +2,22 @@ import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
-import { minimumFee } from "@timecoin/protocol/ledger/params";
+import { type LedgerParams, minimumFee } from "@timecoin/protocol/ledger/params";
+import { checkSpend, identify } from "@timecoin/protocol/ledger/validate-transaction";
+import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
+import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { MAX_TX_BYTES } from "@timecoin/protocol/types/limits";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { buildTransfer, type Coin, MAX_COINS, type TransferRequest } from "./build-transfer.ts";
+import {
+  buildSweep,
+  buildTransfer,
+  type Coin,
+  MAX_COINS,
+  MAX_RECEIVERS,
+  type Transfer,
+  type TransferRequest,
+} from "./build-transfer.ts";
 import { signTransfer } from "./sign-transfer.ts";
 
 const TO = new Uint8Array(20).fill(1);
@@ -137,6 +148,107 @@ describe("buildTransfer", () => {
         },
       ),
       { numRuns: 200 },
+    );
+  });
+});
+
+describe.each([1, 2])("under the ledger's rules of version %i", (rulesVersion) => {
+  const { params: base } = ledgerWorld();
+  const paramsOf = fc
+    .record({
+      minFee: fc.bigInt({ min: 0n, max: 5_000n }),
+      dust: fc.bigInt({ min: 1n, max: 1_000n }),
+    })
+    .map((some) => ({ ...base, ...some, rulesVersion, feePermille: rulesVersion < 2 ? 1 : 0 }));
+  /** Short lists, and lists around the limits of a transaction. */
+  const listOf = (max: bigint, maxLength: number) => {
+    const value = fc.bigInt({ min: 1_000n, max });
+    return fc.oneof(
+      fc.array(value, { minLength: 1, maxLength: 6 }),
+      fc.array(value, { minLength: maxLength - 140, maxLength, size: "max" }),
+    );
+  };
+  const leastFees = fc.constantFrom(0n, 7_000n);
+  const sum = (all: readonly { readonly value: bigint }[]) =>
+    all.reduce((total, { value }) => total + value, 0n);
+
+  /** The fee that the ledger sees, or its reason to refuse. */
+  function ledgerFee({ body }: Transfer, coins: readonly Coin[], params: LedgerParams) {
+    const witness = { publicKey: new Uint8Array(32), signature: new Uint8Array(64) };
+    const tx = identify({ body, witnesses: body.inputs.map(() => witness) });
+    const utxo = ({ index }: OutPoint) =>
+      coins[index] && { ...coins[index], address: OWN, height: 1 };
+    const priced = checkSpend(tx, { utxo }, params);
+    return priced.ok ? priced.value.fee : priced.reason;
+  }
+
+  it("a payment to many is valid, and pays each receiver in order", () => {
+    const seen = new Set<string>();
+    const cases = fc.tuple(
+      listOf(10n ** 7n, 520),
+      listOf(10n ** 7n, MAX_RECEIVERS),
+      paramsOf,
+      leastFees,
+    );
+    fc.assert(
+      fc.property(cases, ([values, [amount = 0n, ...more], rules, leastFee]) => {
+        const others = more.map((value, at) => ({ value, address: new Uint8Array(20).fill(at) }));
+        const order = request(values, amount, {
+          others,
+          rules,
+          leastFee,
+          salt: 77n,
+          maxFee: 10n ** 12n,
+        });
+        const built = buildTransfer(order);
+        if (!built.ok) {
+          expect(built.code).toMatch(/^FUNDS_/);
+          return;
+        }
+        const { body, fee, change } = built.value;
+        seen.add(others.length > 6 ? "many" : "few");
+        expect(ledgerFee(built.value, order.coins, rules)).toBe(fee);
+        expect(fee).toBeGreaterThanOrEqual(leastFee);
+        const back = change > 0n ? [{ value: change, address: OWN }] : [];
+        expect(body.outputs).toEqual([{ value: amount, address: TO }, ...others, ...back]);
+      }),
+      {
+        numRuns: 60,
+        // The largest transaction that it can make, and the smallest.
+        examples: [
+          [
+            [
+              Array(383).fill(1_340_000n),
+              Array(MAX_RECEIVERS).fill(1_000_000n),
+              { ...base, rulesVersion, feePermille: 2 - rulesVersion },
+              0n,
+            ],
+          ],
+          [[[10n ** 7n], [1_000n], { ...base, rulesVersion, feePermille: 2 - rulesVersion }, 0n]],
+        ],
+      },
+    );
+    expect(seen.size).toBe(2);
+  });
+
+  it("a sweep is valid, leaves nothing, and pays no satoshi too much", () => {
+    fc.assert(
+      fc.property(listOf(10n ** 12n, 520), paramsOf, leastFees, (values, rules, leastFee) => {
+        const coins = coinsOf(values);
+        const built = buildSweep({ coins, to: TO, leastFee, rules });
+        if (!built.ok) {
+          expect(built.code).toBe(sum(coins) < 8_000n ? "FUNDS_INSUFFICIENT" : "FUNDS_FRAGMENTED");
+          expect(sum(coins) < 8_000n || coins.length > MAX_COINS).toBe(true);
+          return;
+        }
+        const { body, fee } = built.value;
+        expect(ledgerFee(built.value, coins, rules)).toBe(fee);
+        expect(body.outputs).toEqual([{ value: sum(coins) - fee, address: TO }]);
+        const outputs = [{ value: sum(coins) - fee + 1n, address: TO }];
+        const cheaper = ledgerFee({ ...built.value, body: { ...body, outputs } }, coins, rules);
+        expect(fee === leastFee || typeof cheaper === "string").toBe(true);
+      }),
+      { numRuns: 60 },
     );
   });
 });

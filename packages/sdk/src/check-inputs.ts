@@ -25,6 +25,8 @@ export interface InputTrust {
   readonly genesis: Genesis | undefined;
   /** Trust the node's value if it has pruned the transaction that created a coin. */
   readonly isNodeTrusted: boolean;
+  /** The node's responses by txid, so that a transaction that created many of the coins is fetched once. */
+  readonly makers?: Map<string, unknown>;
 }
 
 /** @throws CodedError COIN_UNPROVEN if the node lacks the transaction, as after joining by snapshot. */
@@ -32,7 +34,9 @@ async function makerOf(txid: string, { client, isNodeTrusted }: InputTrust): Pro
   try {
     return await client.call("gettransaction", { txid });
   } catch (error) {
-    if (!(error instanceof RemoteError) || error.code !== "RPC_NOT_FOUND") throw error;
+    // A node that is its own client throws CodedError.
+    const isCoded = error instanceof RemoteError || error instanceof CodedError;
+    if (!isCoded || error.code !== "RPC_NOT_FOUND") throw error;
     if (isNodeTrusted) return undefined;
     const reason = `${client.url} no longer has transaction ${txid}, which made one of the coins`;
     throw new CodedError("COIN_UNPROVEN", reason, { cause: error });
@@ -57,7 +61,8 @@ async function realValue(
   }
   const payoutId = payoutIdOf({ height, value, address: trust.address });
   if (equalBytes(txid, payoutId)) return { value };
-  const result = await makerOf(toHex(txid), trust);
+  const result = trust.makers?.get(toHex(txid)) ?? (await makerOf(toHex(txid), trust));
+  trust.makers?.set(toHex(txid), result);
   if (result === undefined) return { value };
   const maker = Found.safeParse(result).data?.hex;
   if (maker === undefined) return { value: undefined };

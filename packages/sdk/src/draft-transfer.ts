@@ -2,6 +2,7 @@
 // It needs addresses only, so the keys may be on another machine.
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { type AddressNetwork, decodeAddress } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
 import type { OutPoint, Satoshi, TransactionBody } from "@timecoin/protocol/types/chain";
@@ -11,11 +12,12 @@ import {
   buildSweep,
   buildTransfer,
   byValue,
+  type Coin,
   MAX_COINS,
   type Transfer,
   type TransferRequest,
 } from "./build-transfer.ts";
-import { checkInput } from "./check-inputs.ts";
+import { checkInput, type InputTrust } from "./check-inputs.ts";
 import { type CoinList, listCoins, type OwnedCoin } from "./list-coins.ts";
 import { ask, type RpcClient } from "./rpc-client.ts";
 
@@ -57,13 +59,13 @@ export interface Receiver {
   readonly amount: Satoshi;
 }
 
-/** What a payment does. */
+/** What a payment does. Change and merged coins go to the first paying address that has a coin in it. */
 export type Spending =
-  /** Pays each receiver, and the change to the first paying address. */
+  /** Pays each receiver. */
   | { readonly kind: "pay"; readonly receivers: readonly [Receiver, ...Receiver[]] }
   /** Pays all coins, less the fee. */
   | { readonly kind: "all"; readonly to: string }
-  /** Turns the smallest coins into one, at the first paying address. Default: from 2 to as many as fit. */
+  /** Turns the smallest coins into one. Default: from 2 to as many as fit. */
   | {
       readonly kind: "merge";
       readonly minCoins?: number | undefined;
@@ -134,11 +136,14 @@ async function chainOf({ client, genesis }: DraftTerms): Promise<z.output<typeof
   );
 }
 
-type Builder = (coins: readonly Coin[], rules: TransferRequest["rules"]) => Result<Transfer>;
-type Coin = TransferRequest["coins"][number];
+type Builder = (
+  coins: readonly Coin[],
+  rules: TransferRequest["rules"],
+  changeTo: Uint8Array,
+) => Result<Transfer>;
 
 /** @throws CodedError ADDRESS_… */
-function builderOf(request: DraftRequest, changeTo: Uint8Array, network: AddressNetwork): Builder {
+function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
   const { spending, asking, leastFee, maxFee, salt } = request;
   if (spending.kind === "all") {
     const to = keyHashIn(spending.to, network);
@@ -146,7 +151,7 @@ function builderOf(request: DraftRequest, changeTo: Uint8Array, network: Address
   }
   if (spending.kind === "merge") {
     const { minCoins = 2, maxCoins = MAX_COINS } = spending;
-    return (all, rules) => {
+    return (all, rules, changeTo) => {
       if (all.length < minCoins)
         return fail(
           "NOTHING_TO_MERGE",
@@ -162,59 +167,115 @@ function builderOf(request: DraftRequest, changeTo: Uint8Array, network: Address
   });
   const { address: to, value } = outputOf(spending.receivers[0]);
   const others = spending.receivers.slice(1).map(outputOf);
-  const terms = { to, others, changeTo, locked: asking?.locked ?? 0n, leastFee, maxFee, salt };
-  return (coins, rules) => {
+  const terms = { to, others, locked: asking?.locked ?? 0n, leastFee, maxFee, salt };
+  return (coins, rules, changeTo) => {
     // A request pays its sender, so any amount will do that the rules allow.
     const amount = asking !== undefined && value < rules.dust ? rules.dust : value;
-    return buildTransfer({ ...terms, coins, amount, rules });
+    return buildTransfer({ ...terms, coins, amount, rules, changeTo });
+  };
+}
+
+/** The listed coins that a transaction spends, in the order of its inputs. */
+function coinsOf({ inputs }: TransactionBody, list: CoinList): readonly OwnedCoin[] {
+  const listed = new Map(list.coins.map((coin) => [outPointText(coin.outPoint), coin]));
+  return inputs.map(outPointText).map((name) => {
+    const coin = listed.get(name);
+    if (coin !== undefined) return coin;
+    const reason = `${name} is not a coin that the paying addresses can spend${list.note}`;
+    throw new CodedError("TX_INPUT_MISSING", reason);
+  });
+}
+
+/** The chain, and who pays on it. */
+interface Payers {
+  readonly genesisHash: Uint8Array;
+  readonly headHash: Uint8Array;
+  readonly network: AddressNetwork;
+  readonly addresses: readonly [string, ...string[]];
+}
+
+async function payersOf(request: Omit<DraftRequest, "spending">): Promise<Payers> {
+  const chain = await chainOf(request);
+  const network = addressNetworkOf(chain.profile);
+  const [first, ...others] = new Set(request.from(network));
+  if (first === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
+  return {
+    genesisHash: fromHex(chain.genesisHash, 32),
+    headHash: fromHex(chain.readyblockhash ?? chain.bestblockhash, 32),
+    network,
+    addresses: [first, ...others],
   };
 }
 
 /** Final coins come first: a payment that spends pending change is lost if the earlier one is. */
 async function choose(
   request: DraftRequest,
-  addresses: readonly string[],
-  build: Builder,
-): Promise<Transfer & { readonly list: CoinList }> {
+  { addresses, network }: Payers,
+): Promise<Omit<Transfer, "coins"> & { readonly coins: readonly OwnedCoin[] }> {
   const { client, mostCoins: limit, spending, spendsPendingChange = false } = request;
+  const build = builderOf(request, network);
+  const first = keyHashIn(addresses[0], network);
   const info = await ask(client, "getmempoolinfo", {}, MempoolInfo);
   const { minFeeSatoshi: minFee, dustSatoshi: dust, feePermille, rulesVersion } = info;
   const rules = { minFee, dust, feePermille, rulesVersion };
   for (let look = 0; ; look++) {
     const list = await listCoins({ client, addresses, limit, pendingChange: look > 0 });
-    const built = build(list.coins, rules);
+    const built = build(list.coins, rules, first);
     const wantsMore = built.ok
       ? spending.kind === "all" && look === 0
-      : built.code === "FUNDS_INSUFFICIENT";
-    if (!(wantsMore && spendsPendingChange && list.isAnyHeld && look < PENDING_LOOKS)) {
-      const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
-      return { ...orThrow(built, `from ${payer}${list.note}: `), list };
-    }
+      : built.code === "FUNDS_INSUFFICIENT" || built.code === "FUNDS_FRAGMENTED";
+    if (wantsMore && spendsPendingChange && list.isAnyHeld && look < PENDING_LOOKS) continue;
+    const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
+    const made = orThrow(built, `from ${payer}${list.note}: `);
+    const coins = coinsOf(made.body, list);
+    // A node finds pending change through the spent coins of the same address, and no other.
+    const owners = new Set(coins.map(({ address }) => address));
+    const keeper = addresses.find((address) => owners.has(address));
+    if (keeper === undefined || keeper === addresses[0]) return { ...made, coins };
+    return { ...orThrow(build(list.coins, rules, keyHashIn(keeper, network))), coins };
   }
+}
+
+/** Verifies each coin's value, and adds its proof. */
+async function proven(
+  coins: readonly OwnedCoin[],
+  terms: DraftTerms,
+  { genesisHash, network }: Payers,
+): Promise<readonly DraftInput[]> {
+  const makers: InputTrust["makers"] = new Map();
+  const inputs: DraftInput[] = [];
+  for (const coin of coins) {
+    const trust = { ...terms, genesisHash, makers, address: keyHashIn(coin.address, network) };
+    inputs.push({ ...coin, maker: await checkInput(coin, trust) });
+  }
+  return inputs;
 }
 
 /** Nothing is signed or submitted. */
 export async function draftTransfer(request: DraftRequest): Promise<Draft> {
   const { asking } = request;
-  const chain = await chainOf(request);
-  const genesisHash = fromHex(chain.genesisHash, 32);
-  const network = addressNetworkOf(chain.profile);
-  const addresses = [...new Set(request.from(network))];
-  if (addresses[0] === undefined) throw new CodedError("FUNDS_INSUFFICIENT", "no address pays");
-  const build = builderOf(request, keyHashIn(addresses[0], network), network);
-  const { fee, change, coins, list, ...made } = await choose(request, addresses, build);
-  const headHash = fromHex(chain.readyblockhash ?? chain.bestblockhash, 32);
+  const payers = await payersOf(request);
+  const { genesisHash, headHash, network } = payers;
+  const { fee, change, coins, ...made } = await choose(request, payers);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
   const payload = asking?.payloadFor({ genesisHash, headHash, firstInput });
   const body = payload === undefined ? made.body : { ...made.body, payload };
-  const owners = new Map<Coin, string>(list.coins.map((coin) => [coin, coin.address]));
-  const inputs: DraftInput[] = [];
-  for (const coin of coins) {
-    const address = owners.get(coin);
-    invariant(address !== undefined, "a payment spends listed coins");
-    const trust = { ...request, genesisHash, address: keyHashIn(address, network) };
-    inputs.push({ ...coin, address, maker: await checkInput(coin, trust) });
-  }
+  const inputs = await proven(coins, request, payers);
   return { genesisHash, network, body, inputs, fee, change, locked: asking?.locked ?? 0n };
+}
+
+/** What a signer needs of a draft. It works out the fee and the change itself. */
+export type ProvenBody = Pick<Draft, "genesisHash" | "network" | "body" | "inputs">;
+
+/** Finds the owners and proofs of the coins of a transaction that was built elsewhere. */
+export async function proveBody(
+  body: TransactionBody,
+  request: Omit<DraftRequest, "spending">,
+): Promise<ProvenBody> {
+  const payers = await payersOf(request);
+  const { genesisHash, network, addresses } = payers;
+  const { client, mostCoins: limit, spendsPendingChange: pendingChange = false } = request;
+  const list = await listCoins({ client, addresses, limit, pendingChange });
+  return { genesisHash, network, body, inputs: await proven(coinsOf(body, list), request, payers) };
 }

@@ -13,7 +13,7 @@ export interface Wait {
 }
 
 export interface OrderTerms extends Wait {
-  /** The keys whose coins pay. The change goes to the first. */
+  /** The keys whose coins pay. The change goes to the first whose coins are spent. */
   readonly from: KeyPair | readonly KeyPair[];
   /** Pay at least this fee. A higher one gets in sooner if the network is busy. */
   readonly fee?: Amount;

@@ -32,7 +32,7 @@ export interface SendRequest extends DraftTerms {
 }
 
 export interface SpendRequest extends DraftTerms {
-  /** The change goes to the first. */
+  /** The change goes to the first whose coins are spent. */
   readonly keys: readonly KeyPair[];
   readonly spending: Spending;
 }
