@@ -19,6 +19,7 @@ export type { Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
 export type { Receipt } from "./payer.ts";
 export type { MergeOrder, PaymentOrder, Wait } from "./payment-order.ts";
+export { generatePhrase, keyFromPhrase } from "./phrase.ts";
 export type { FinalityProof, TrustedBlock } from "./prove-finality.ts";
 export { RemoteError } from "./rpc-client.ts";
 export type { PreparedTransfer } from "./send-transfer.ts";

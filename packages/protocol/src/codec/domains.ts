@@ -37,4 +37,5 @@ export const DOMAINS = {
   hello: domain("TIME/hello/1"),
   heightReport: domain("TIME/height/1"),
   leaderOrder: domain("TIME/leader/1"),
+  walletFile: domain("TIME/wallet/1"),
 } as const;

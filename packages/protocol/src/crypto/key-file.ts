@@ -32,6 +32,9 @@ export function loadSeed(
   derive = publicKeyOf,
 ): Result<KeyPair, "KEY_FILE_DAMAGED"> {
   const damaged = (reason: string) => fail("KEY_FILE_DAMAGED", `${path}: ${reason}`);
+  if (text.includes(STORED_FORMATS.wallet)) {
+    return damaged("it is a wallet file, and a plain key file is needed here");
+  }
   if (text.length > MAX_KEY_FILE_CHARACTERS) {
     return damaged(`longer than ${MAX_KEY_FILE_CHARACTERS} characters, so it is not a key file`);
   }

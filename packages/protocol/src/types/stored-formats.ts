@@ -8,6 +8,7 @@ export const STORED_FORMATS = {
   backup: "timecoin/backup/1",
   bans: "timecoin/bans/1",
   devnet: "timecoin/devnet/1",
+  draft: "timecoin/draft/1",
   genesis: "timecoin/genesis/2",
   genesis0: "timecoin/genesis/0",
   genesis1: "timecoin/genesis/1",
@@ -15,8 +16,10 @@ export const STORED_FORMATS = {
   key: "timecoin/ed25519/1",
   peers: "timecoin/peers/1",
   pendingTrust: "timecoin/pending-trust/1",
+  sentPayments: "timecoin/sent-payments/1",
   signState: "timecoin/sign-state/1",
   waitingTransactions: "timecoin/waiting-transactions/1",
+  wallet: "timecoin/wallet/1",
 } as const;
 
 export type StoredFormat = (typeof STORED_FORMATS)[keyof typeof STORED_FORMATS];

@@ -33,6 +33,12 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   CLI_FILE_EXISTS: "file",
   KEY_FILE_DAMAGED: "file",
   KEY_FILE_UNREADABLE: "file",
+  PHRASE_INVALID: "usage",
+  PASSPHRASE_WRONG: "usage",
+  RECEIVERS_INVALID: "usage",
+  WALLET_FILE_DAMAGED: "file",
+  WALLET_FILE_BUSY: "file",
+  DRAFT_INVALID: "file",
   GENESIS_INVALID: "file",
   CHAOS_EXPERIMENT: "usage",
   CHAOS_TARGET: "usage",
@@ -52,6 +58,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   LOAD_NOT_RETURNED: "timeout",
   PAYMENT_PENDING: "timeout",
   PAYMENT_UNKNOWN: "unreachable",
+  NODE_PAYMENT_UNKNOWN: "unreachable",
 };
 
 /** An error that is not listed counts as a rejection. */

@@ -221,6 +221,12 @@ const Admin = z.strictObject({
   walletKeyFile: filePath(
     "Key file that pays for registervalidator, readyvalidator and exitvalidator; anyone with the admin token can spend its coins. If unset, these methods fail",
   ).optional(),
+  allowPayments: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Serve sendtoaddress, with which the admin token can send all coins of admin.walletKeyFile to any address",
+    ),
   host: host("Address to listen on for the admin API").default("127.0.0.1"),
   port: port("HTTPS port of the admin API"),
 });

@@ -149,12 +149,12 @@ export const API_ERRORS = {
     "Set admin.walletKeyFile to a separate, funded key, and keys.validatorKeyFile to the validator's key. Then restart the node.",
   ),
   FUNDS_INSUFFICIENT: entry(
-    "The address's balance does not cover the amount and the fee.",
-    "Check get-balance and list-unspent. Coins spent by a pending transaction are unavailable until it is final. Before you repeat a payment, check that the pending one is not that same payment.",
+    "The balance of the paying addresses does not cover the amount and the fee.",
+    "Check time-cli wallet balance and list-unspent. To pay everything less the fee, use time-cli send ADDRESS all. Before you repeat a payment, check that a pending one is not that same payment.",
   ),
   FUNDS_FRAGMENTED: entry(
     "The amount needs more inputs than one transaction may have.",
-    "Send smaller amounts, or merge outputs by sending to your own address first.",
+    "Merge small coins with time-cli merge-utxos and pay again, or send smaller amounts.",
   ),
   FEE_TOO_HIGH: entry(
     "The payment would cost more than 1 % of its amount and more than 0.1 TIME, or more than --max-fee.",
