@@ -11,6 +11,7 @@ import {
 } from "@timecoin/protocol/types/stored-formats";
 import { readPlainFile } from "@timecoin/runtime/bounded-read";
 import { formatOfWaiting, WAITING_FILE } from "./hand-over.ts";
+import { SENT_PAYMENTS_FILE } from "./sent-payments.ts";
 
 /** More than a full mempool as hex. */
 const MAX_BYTES = 256 * 1024 * 1024;
@@ -23,6 +24,7 @@ export function checkDataFormats(dataDir: string): void {
   check(join(dataDir, "bans.json"), STORED_FORMATS.bans);
   check(join(dataDir, "peers.json"), STORED_FORMATS.peers);
   check(join(dataDir, "pending-trust.json"), STORED_FORMATS.pendingTrust);
+  check(join(dataDir, SENT_PAYMENTS_FILE), STORED_FORMATS.sentPayments);
   check(join(dataDir, WAITING_FILE), STORED_FORMATS.waitingTransactions, formatOfWaiting);
 }
 

@@ -1,7 +1,7 @@
-// The wallet behind the RPC methods registervalidator, readyvalidator and exitvalidator
-// (docs/adr/0062). It pays for the requests of this node's own validator, as `time-cli validator`
-// does. It sends one request at a time, and none that is already in the chain or the mempool. Key
-// files are read for each request.
+// The wallet behind the RPC methods that spend coins (docs/adr/0062). It pays for the requests of
+// this node's own validator, as `time-cli validator` does, and sends none that is already in the
+// chain or the mempool. node-payments.ts makes its other payments. It serves one call at a time,
+// and reads the key files for each.
 
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -33,13 +33,16 @@ import {
   currentParams,
   type NodeFacts,
   type NodeWallet,
+  type WalletOrder,
+  type WalletPayment,
   type WalletRequest,
   type WalletResult,
 } from "../rpc/node-facts.ts";
 import { joinedWith } from "./keys/own-keys.ts";
+import { payOnce } from "./node-payments.ts";
 
 export interface NodeWalletOptions {
-  readonly config: Pick<NodeConfig, "admin" | "keys">;
+  readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir">;
   readonly facts: NodeFacts;
   readonly log: Pick<Log, "info">;
 }
@@ -48,19 +51,40 @@ type Keys = Readonly<Record<"payer" | "validator" | "node", KeyPair>>;
 
 export function nodeWallet(options: NodeWalletOptions): NodeWallet {
   let last: Promise<unknown> = Promise.resolve();
+  const inTurn = <T>(call: () => Promise<T>): Promise<T> => {
+    const result = last.then(call);
+    // The caller gets the error; the next call only waits for this one to settle.
+    last = result.catch(() => undefined);
+    return result;
+  };
   return {
     keyHash() {
       const { seed, publicKey } = keyIn(options.config.admin.walletKeyFile, "admin.walletKeyFile");
       seed.fill(0);
       return keyHashOf(publicKey);
     },
-    request(request) {
-      const result = last.then(() => requestOnce(request, options));
-      // The caller gets the error; the next request only waits for this one to settle.
-      last = result.catch(() => undefined);
-      return result;
-    },
+    request: (request) => inTurn(() => requestOnce(request, options)),
+    pay: (order) => inTurn(() => pay(order, options)),
   };
+}
+
+async function pay(
+  order: WalletOrder,
+  { config, facts, log }: NodeWalletOptions,
+): Promise<WalletPayment> {
+  if (order.kind === "send" && !config.admin.allowPayments)
+    throw new CodedError("WALLET_PAYMENTS_OFF", "admin.allowPayments is not set on this node");
+  const key = keyIn(config.admin.walletKeyFile, "admin.walletKeyFile");
+  try {
+    const tools = { key, facts, log, dataDir: config.dataDir, client: ownClient(facts) };
+    const { txid, inputs, satoshi, feeSatoshi } = await payOnce(order, {
+      ...tools,
+      nowMs: Date.now(),
+    });
+    return { txid, inputs, amount: BigInt(satoshi), fee: BigInt(feeSatoshi) };
+  } finally {
+    key.seed.fill(0);
+  }
 }
 
 async function requestOnce(

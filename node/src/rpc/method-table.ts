@@ -5,6 +5,7 @@ import { CHAIN_METHODS } from "./methods/chain-methods.ts";
 import { helpMethods } from "./methods/help-methods.ts";
 import { MASTERNODE_METHODS } from "./methods/masternode-methods.ts";
 import { NODE_METHODS } from "./methods/node-methods.ts";
+import { PAYMENT_METHODS } from "./methods/payment-methods.ts";
 import { RAW_TRANSACTION_METHODS } from "./methods/raw-transaction-methods.ts";
 import { REQUEST_METHODS } from "./methods/request-methods.ts";
 import { RULE_METHODS } from "./methods/rule-methods.ts";
@@ -27,6 +28,7 @@ export const RPC_METHODS: readonly RpcMethod[] = [
   ...STAKE_METHODS,
   ...RULE_METHODS,
   ...REQUEST_METHODS,
+  ...PAYMENT_METHODS,
 ];
 
 const BY_NAME = new Map(RPC_METHODS.map((method) => [method.name, method]));

@@ -107,9 +107,32 @@ export interface WalletResult {
   readonly txid?: string;
 }
 
+/** A payment from the node's wallet. payment-methods.ts describes the fields. */
+export type WalletOrder = {
+  readonly maxFee: Satoshi | undefined;
+  readonly requestId: string | undefined;
+} & (
+  | { readonly kind: "send"; readonly to: string; readonly amount: Satoshi }
+  | {
+      readonly kind: "merge";
+      readonly minCoins: number;
+      readonly maxCoins: number;
+      readonly address: string | undefined;
+    }
+);
+
+export interface WalletPayment {
+  readonly txid: string;
+  readonly inputs: number;
+  readonly amount: Satoshi;
+  readonly fee: Satoshi;
+}
+
 export interface NodeWallet {
   /** What its coins are paid to. @throws CodedError WALLET_UNUSABLE. */
   keyHash(): Uint8Array;
+  /** @throws CodedError WALLET_*, PAYMENT_REPEATED, NOTHING_TO_MERGE, NODE_BEHIND, FUNDS_*, FEE_TOO_HIGH, TX_*. */
+  pay(order: WalletOrder): Promise<WalletPayment>;
   /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   request(request: WalletRequest): Promise<WalletResult>;
 }

@@ -186,7 +186,7 @@ it("reports a malformed call, and a missing wallet, without waiting", async () =
 
 it("starts a wallet's work only when the window is open", async () => {
   const request = vi.fn(() => Promise.resolve({ publicKey: "", status: "done" as const }));
-  facts = { ...node.facts, wallet: { request, keyHash: vi.fn() } };
+  facts = { ...node.facts, wallet: { request, pay: vi.fn(), keyHash: vi.fn() } };
   const refused = connect("a").codes([{ method: "readyvalidator" }]);
   await pass(2_000);
   expect([await refused, request.mock.calls.length]).toEqual(["RPC_BUSY", 0]);

@@ -7,13 +7,13 @@ import * as z from "zod";
 import { addressParam, defineMethod, hash } from "../method.ts";
 import type { NodeFacts, NodeWallet } from "../node-facts.ts";
 
-function walletOf({ wallet }: NodeFacts): NodeWallet {
+export function walletOf({ wallet }: NodeFacts): NodeWallet {
   if (wallet !== undefined) return wallet;
   throw new CodedError("WALLET_NEEDS_TOKEN", "this port serves no method that spends coins");
 }
 
 /** Without a wallet the call fails, and need not wait for that. */
-const skipsQueue = ({ wallet }: NodeFacts): boolean => wallet === undefined;
+export const skipsQueue = ({ wallet }: NodeFacts): boolean => wallet === undefined;
 
 const maxFee = z
   .string()
