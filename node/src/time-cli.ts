@@ -3,6 +3,7 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
+import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
 import { ERRORS } from "@timecoin/protocol/types/errors";
 import { callersDirectory } from "@timecoin/runtime/callers-directory";
@@ -10,6 +11,7 @@ import { obeySigtermAsFirstProcess } from "@timecoin/runtime/first-process";
 import { onOutputLost } from "@timecoin/runtime/standard-output";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
 import { runCli } from "./cli/program.ts";
+import { standardInput } from "./cli/terminal.ts";
 import { VERSION } from "./version.ts";
 
 obeySigtermAsFirstProcess();
@@ -44,6 +46,7 @@ const exitCode = await runCli(
     handedOver: (txid) => {
       handedOver = txid;
     },
+    ...standardInput(isatty(0) && isatty(2)),
     fetch: globalThis.fetch,
     randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
     nowMs: () => Date.now(),

@@ -6,6 +6,10 @@ export interface CliIo {
   readonly err: (text: string) => void;
   /** A payment was, or may have been, submitted. This must be reported even if standard output fails. */
   readonly handedOver: (txid: string) => void;
+  /** Asks on the terminal without echo. Absent if there is none. */
+  readonly askHidden?: (prompt: string, until: "line" | "emptyLine") => Promise<string>;
+  /** All of standard input. Absent if that is the terminal. @throws Error above `maxBytes`. */
+  readonly readInput?: (maxBytes: number) => Promise<Uint8Array>;
   readonly fetch: typeof fetch;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly nowMs: () => number;

@@ -16,12 +16,14 @@ import { addGenesisCommands } from "./commands/genesis-commands.ts";
 import { addGovernanceCommands } from "./commands/governance-commands.ts";
 import { addKeyCommands } from "./commands/key-commands.ts";
 import { addLoadCommand } from "./commands/load-command.ts";
+import { addOfflineCommands } from "./commands/offline-commands.ts";
+import { addPaymentCommands } from "./commands/payment-commands.ts";
 import { addQueryCommands } from "./commands/query-commands.ts";
-import { addSendCommand } from "./commands/send-command.ts";
 import { addStatusCommand } from "./commands/status-command.ts";
 import { addTrustCommand } from "./commands/trust-command.ts";
 import { addValidatorCommands } from "./commands/validator-commands.ts";
 import { addVerifyCommand } from "./commands/verify-command.ts";
+import { addWalletCommands } from "./commands/wallet-commands.ts";
 
 export const DEFAULT_RPC_URL = "http://127.0.0.1:24101";
 
@@ -42,10 +44,17 @@ export function createProgram(
     .option("--json", "print results and errors as JSON", false)
     .showSuggestionAfterError()
     .exitOverride()
-    .configureOutput({ writeOut: io.out, writeErr: complain });
+    .configureOutput({
+      writeOut: io.out,
+      writeErr: complain,
+      // The value of an option that does not exist may be a secret: --passphrase=…
+      outputError: (text, write) => write(text.replace(/(unknown option '[^'=]+)=.*'/, "$1'")),
+    });
   addKeyCommands(program, io);
   addGenesisCommands(program, io);
-  addSendCommand(program, io);
+  addWalletCommands(program, io);
+  addPaymentCommands(program, io);
+  addOfflineCommands(program, io);
   addStatusCommand(program, io);
   addFaucetCommand(program, io);
   addQueryCommands(program, io);

@@ -9,6 +9,7 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import { foreignAccess, readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { readKeyring } from "../wallet-store.ts";
 import { oneOf, show } from "./command-tools.ts";
 
 const KEY_FILE_MODE = 0o600;
@@ -23,7 +24,7 @@ const publicFacts = (publicKey: Uint8Array) => ({
 });
 
 function publicKeyOfArgument(source: string): Uint8Array {
-  if (!/^[0-9a-f]{64}$/.test(plainHex(source))) return readKeyFile(source).publicKey;
+  if (!/^[0-9a-f]{64}$/.test(plainHex(source))) return readKeyring(source).publicKeys[0];
   const publicKey = fromHex(plainHex(source), 32);
   if (isTorsionFree(publicKey)) return publicKey;
   throw new CodedError("CLI_USAGE", `${source} is not a public key that the network admits`);
@@ -73,7 +74,9 @@ export function addKeyCommands(program: Command, io: CliIo): void {
   addInspect(keys, io);
   program
     .command("address <key>")
-    .description("the address of a key file or of a public key in hex")
+    .description(
+      "the address of a key file or of a public key in hex; the first one of a wallet file",
+    )
     .option("--mainnet", "for mainnet instead of testnets and devnets", false)
     .action((key: string, { mainnet }: { mainnet: boolean }, command: Command) => {
       const address = addressOf(publicKeyOfArgument(key), mainnet ? "mainnet" : "testnet");

@@ -12,6 +12,7 @@ import { signerOf } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
+import { readKeyring } from "../wallet-store.ts";
 import { clientOf } from "./command-tools.ts";
 import { pay, type SendOptions } from "./send-command.ts";
 
@@ -41,8 +42,8 @@ export async function request(
   options: SendOptions,
   command: Command,
 ): Promise<void> {
-  const { publicKey, seed } = readKeyFile(options.key);
-  seed.fill(0);
+  const [publicKey] = readKeyring(options.key).publicKeys;
   const to = addressOf(publicKey, await networkOf(clientOf(io, command)));
-  await pay(io, { to, amount: backOf(asking), asking }, options, command);
+  const receivers = [{ to, amount: backOf(asking) }] as const;
+  await pay(io, { spending: { kind: "pay", receivers }, asking }, options, command);
 }

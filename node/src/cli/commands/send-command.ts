@@ -1,33 +1,38 @@
-// `time-cli send`: pays from a key file and, by default, waits for finality. The txid is printed as soon as the node
-// accepts the payment. After that no failure is reported: the payment is final (exit 0) or may still become final (exit
-// 7). A user who repeated a payment reported as failed would pay twice.
+// The payment of every command with --key: pays from a key file or wallet file and, by default, waits for finality.
+// The txid is printed as soon as the node accepts the payment. After that no failure is reported: the payment is final
+// (exit 0) or may still become final (exit 7). A user who repeated a payment reported as failed would pay twice.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
-import { readKeyFile } from "@timecoin/runtime/local-files";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import type { DraftTerms } from "@timecoin/sdk/draft-transfer";
 import { followTransfer } from "@timecoin/sdk/follow-transfer";
 import type { BusyRetry } from "@timecoin/sdk/retry-busy";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import {
   type PreparedTransfer,
-  prepareTransfer,
-  type SendRequest,
+  prepareSpending,
+  type SpendRequest,
 } from "@timecoin/sdk/send-transfer";
 import { saltOf, submitNew, type Unclear } from "@timecoin/sdk/submit-transfer";
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFor } from "../genesis-source.ts";
+import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
+import { readKeyring } from "../wallet-store.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 
-export interface SendOptions {
-  readonly key: string;
+export interface TermOptions {
   readonly fee: string;
   readonly maxFee?: string;
   readonly genesis?: string;
+  readonly trustNode: boolean;
+}
+
+export interface SendOptions extends TermOptions, PassphraseOptions {
+  readonly key: string;
   readonly wait: boolean;
   readonly dryRun: boolean;
-  readonly trustNode: boolean;
   readonly timeout: number;
 }
 
@@ -60,22 +65,13 @@ class BusyWait implements BusyRetry {
   }
 }
 
-/** With `asking`, the payment also carries a validator request. */
-export async function pay(
+export async function termsOf(
   io: CliIo,
-  { to, amount, asking }: Pick<SendRequest, "to" | "amount" | "asking">,
-  options: SendOptions,
-  command: Command,
-): Promise<void> {
-  const busy = new BusyWait(io, command, options);
-  const client = clientOf(io, command, busy);
-  const key = readKeyFile(options.key);
-  const request: SendRequest = {
+  client: RpcClient,
+  options: TermOptions,
+): Promise<DraftTerms> {
+  return {
     client,
-    key,
-    to,
-    amount,
-    ...(asking === undefined ? {} : { asking }),
     leastFee: amountOf(options.fee),
     salt: saltOf(io.randomBytes(2)),
     maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
@@ -84,11 +80,30 @@ export async function pay(
     isNodeTrusted: options.trustNode,
     spendsPendingChange: true,
   };
-  if (options.dryRun) {
-    return show(io, command, { ...(await prepareTransfer(request)), submitted: false });
-  }
-  const { prepared, unclear } = await submitNew(client, () => prepareTransfer(request), io.pause);
-  key.seed.fill(0);
+}
+
+interface Order extends Pick<SpendRequest, "spending" | "asking"> {
+  /** Only the key with this index pays. */
+  readonly onlyKey?: number | undefined;
+}
+
+/** With `asking`, the payment also carries a validator request. */
+export async function pay(
+  io: CliIo,
+  { onlyKey, ...order }: Order,
+  options: SendOptions,
+  command: Command,
+): Promise<void> {
+  const busy = new BusyWait(io, command, options);
+  const client = clientOf(io, command, busy);
+  const keyring = readKeyring(options.key);
+  const terms = await termsOf(io, client, options);
+  const all = await keyring.unlock(io, options);
+  const keys = all.filter((_, index) => index === (onlyKey ?? index));
+  const prepare = (): Promise<PreparedTransfer> => prepareSpending({ ...terms, ...order, keys });
+  if (options.dryRun) return show(io, command, { ...(await prepare()), submitted: false });
+  const { prepared, unclear } = await submitNew(client, prepare, io.pause);
+  for (const { seed } of all) seed.fill(0);
   return await finish({ io, command, client, prepared, options, busy }, unclear);
 }
 
@@ -171,25 +186,36 @@ function lost(unclear: Unclear, txid: string): CodedError {
   return new CodedError("PAYMENT_UNKNOWN", reason, { cause: unclear });
 }
 
-/** The options of every command that sends a transaction. */
-export const addPayOptions = (command: Command): Command =>
+export const CSV_OPTION = [
+  "--csv <file>",
+  "take the receivers from a CSV file with an address and an amount in each line",
+] as const;
+
+export const MAX_FEE_OPTION = [
+  "--max-fee <amount>",
+  "pay at most this fee, in TIME; without it at most 1 % of the amount, or 0.1 if that is more",
+] as const;
+
+/** The options of every command that drafts a transaction. */
+export const addTermOptions = (command: Command): Command =>
   command
-    .requiredOption("--key <file>", "key file that pays")
     .option(
       "--fee <amount>",
       "pay at least this fee, in TIME. Up to 0.0001 more is added at random, within --max-fee, so that two equal payments differ",
       "0",
     )
-    .option(
-      "--max-fee <amount>",
-      "pay at most this fee, in TIME; without it at most 1 % of the amount, or 0.1 if that is more",
-    )
+    .option(...MAX_FEE_OPTION)
     .option("--genesis <file>", "genesis.json: refuse any other network")
     .option(
       "--trust-node",
       "trust the node's value of a coin whose transaction it has pruned",
       false,
-    )
+    );
+
+/** The options of every command that sends a transaction. */
+export function addPayOptions(command: Command, needsKey = true): Command {
+  const key = new Option("--key <file>", "key file or wallet file that pays");
+  return addTermOptions(addPassphraseOption(command.addOption(key.makeOptionMandatory(needsKey))))
     .option("--no-wait", "return once the node has accepted the payment")
     .option(
       "--timeout <seconds>",
@@ -198,14 +224,4 @@ export const addPayOptions = (command: Command): Command =>
       60,
     )
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);
-
-export function addSendCommand(program: Command, io: CliIo): void {
-  addPayOptions(
-    program
-      .command("send <address> <amount>")
-      .alias("send-to-address")
-      .description("pay an amount in TIME and wait until it is final"),
-  ).action((to: string, amount: string, options: SendOptions, command: Command) =>
-    pay(io, { to: to.trim(), amount: amountOf(amount) }, options, command),
-  );
 }

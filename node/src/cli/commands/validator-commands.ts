@@ -10,7 +10,6 @@ import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
-import { readKeyFile } from "@timecoin/runtime/local-files";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
@@ -21,6 +20,7 @@ import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFile } from "../genesis-source.ts";
+import { readKeyring } from "../wallet-store.ts";
 import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 import { addReportCommand } from "./report-command.ts";
 import {
@@ -94,13 +94,12 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
   const client = clientOf(io, command);
   const { validatorBond, admissionKey } = await ask(client, "getvalidators", {}, Validators);
   const admission = admissionIn(options, admissionKey);
-  const payer = readKeyFile(options.key);
-  payer.seed.fill(0);
+  const payers = readKeyring(options.key).publicKeys;
   const network = await networkOf(client);
-  const ownerText = options.owner?.trim() ?? addressOf(payer.publicKey, network);
+  const ownerText = options.owner?.trim() ?? addressOf(payers[0], network);
   const owner = orThrow(decodeAddress(ownerText, network), `address ${ownerText} `);
   const [validator, node] = [signerIn(options.validatorKey), signerIn(options.nodeKey)];
-  if (isKeyOf(payer.publicKey, validator, node))
+  if (payers.some((payer) => isKeyOf(payer, validator, node)))
     throw new CodedError(
       "CLI_USAGE",
       `${options.key} pays, so it must be neither --validator-key nor --node-key: whoever breaks into the node would have its coins. Make another key with time-cli keys generate`,

@@ -1,0 +1,191 @@
+// `time-cli draft-payment` and `sign-payment`: a machine with a node drafts a payment from addresses alone, and a machine
+// with the keys verifies and signs it. Neither submits anything. A draft has one txid, however often it is signed or sent.
+
+import { existsSync } from "node:fs";
+import { formatTime, MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { parseGenesisFor } from "@timecoin/protocol/genesis";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { decodeText, plainHex } from "@timecoin/protocol/types/user-text";
+import { readUpTo } from "@timecoin/runtime/bounded-read";
+import { readText, writeNewFile } from "@timecoin/runtime/local-files";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
+import {
+  formatDraft,
+  MAX_DRAFT_BYTES,
+  parseDraft,
+  paymentIn,
+  type Review,
+  reviewDraft,
+} from "@timecoin/sdk/draft-file";
+import {
+  draftTransfer,
+  type ProvenBody,
+  proveBody,
+  type Receiver,
+} from "@timecoin/sdk/draft-transfer";
+import { signDraft } from "@timecoin/sdk/send-transfer";
+import { type Command, Option } from "commander";
+import type { CliIo } from "../cli-io.ts";
+import { spendingOf } from "../receivers.ts";
+import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
+import { readKeyring, refuseExisting } from "../wallet-store.ts";
+import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
+import {
+  addTermOptions,
+  CSV_OPTION,
+  MAX_FEE_OPTION,
+  type TermOptions,
+  termsOf,
+} from "./send-command.ts";
+
+const FILE_MODE = 0o644;
+
+interface DraftOptions extends TermOptions {
+  readonly from: readonly string[];
+  readonly out: string;
+  readonly csv?: string;
+  readonly raw?: string;
+}
+
+interface SignOptions extends PassphraseOptions {
+  readonly key: string;
+  readonly out?: string;
+  readonly genesis?: string;
+  readonly maxFee?: string;
+  readonly trustDraft: boolean;
+  readonly dryRun: boolean;
+}
+
+/** A source is an address, or a wallet or key file. */
+const addressesIn = (source: string, network: AddressNetwork): readonly string[] =>
+  /^TIME\w+$/.test(source.trim()) && !existsSync(source)
+    ? [source.trim()]
+    : readKeyring(source).publicKeys.map((publicKey) => addressOf(publicKey, network));
+
+function summaryOf({ draft, receivers, change }: Review): Readonly<Record<string, unknown>> {
+  const rows = (outputs: readonly Receiver[]) =>
+    outputs.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
+  return {
+    txid: toHex(txidOf(draft.body)),
+    genesisHash: toHex(draft.genesisHash),
+    inputs: draft.inputs.length,
+    fee: formatTime(draft.fee),
+    receivers: rows(receivers),
+    change: rows(change),
+  };
+}
+
+async function draftPayment(
+  io: CliIo,
+  words: readonly string[],
+  options: DraftOptions,
+  command: Command,
+): Promise<void> {
+  const { raw, out } = options;
+  if (raw !== undefined && words.length > 0)
+    throw new CodedError("CLI_USAGE", "--raw has its receivers already");
+  const order = raw === undefined ? spendingOf(words, options.csv) : paymentIn(plainHex(raw));
+  refuseExisting(out);
+  const terms = await termsOf(io, clientOf(io, command), options);
+  const from = (network: AddressNetwork): readonly string[] =>
+    options.from.flatMap((source) => addressesIn(source, network));
+  const draft =
+    "kind" in order
+      ? await draftTransfer({ ...terms, from, spending: order })
+      : await proveBody(order, { ...terms, from });
+  // draftTransfer has applied the fee limit already.
+  const maxFee = "kind" in order ? MAX_SATOSHI : terms.maxFee;
+  const own = from(draft.network);
+  const review = reviewDraft(draft, { own, genesis: terms.genesis, maxFee, isTrusted: true });
+  writeNewFile(out, formatDraft(draft), FILE_MODE);
+  show(io, command, { file: out, ...summaryOf(review) });
+}
+
+function readDraft(path: string): ProvenBody {
+  let text: string;
+  try {
+    text = decodeText(readUpTo(path, MAX_DRAFT_BYTES));
+  } catch (cause) {
+    throw new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
+  }
+  if (!/^[0-9a-f]+$/.test(plainHex(text))) return parseDraft(text, path);
+  const reason = `${path} is a bare transaction, which does not show what its coins are worth. Make a draft of it with draft-payment --raw`;
+  throw new CodedError("DRAFT_INVALID", reason);
+}
+
+async function signPayment(
+  io: CliIo,
+  path: string,
+  options: SignOptions,
+  command: Command,
+): Promise<void> {
+  const { out, genesis } = options;
+  const draft = readDraft(path);
+  const keyring = readKeyring(options.key);
+  if (out !== undefined) refuseExisting(out);
+  const review = reviewDraft(draft, {
+    own: keyring.publicKeys.map((publicKey) => addressOf(publicKey, draft.network)),
+    genesis:
+      genesis === undefined
+        ? undefined
+        : orThrow(parseGenesisFor(toHex(draft.genesisHash), readText(genesis)), `${genesis}: `),
+    maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
+    isTrusted: options.trustDraft,
+  });
+  const summary = summaryOf(review);
+  if (review.unproven > 0)
+    warn(
+      io,
+      command,
+      `nothing proves the value of ${review.unproven} of the coins, so the fee may be higher`,
+    );
+  if (options.dryRun) return show(io, command, summary);
+  // Before the prompt, so that the user can still decline.
+  if (!isJson(command)) io.out(formatForPeople(summary));
+  const keys = await keyring.unlock(io, options);
+  const { hex } = signDraft(review.draft, keys);
+  for (const { seed } of keys) seed.fill(0);
+  if (out !== undefined) writeNewFile(out, `${hex}\n`, FILE_MODE);
+  const signed = out === undefined ? { hex } : { file: out };
+  show(io, command, { ...summary, ...signed }, formatForPeople(signed));
+}
+
+export function addOfflineCommands(program: Command, io: CliIo): void {
+  addTermOptions(
+    program
+      .command("draft-payment [address-and-amount...]")
+      .description("write a payment to a file for sign-payment; needs a node, and no key")
+      .requiredOption(
+        "--from <address-or-file>",
+        "an address that pays, or a wallet or key file; may be repeated",
+        (source: string, before: readonly string[] | undefined) => [...(before ?? []), source],
+      )
+      .requiredOption("--out <file>", "the draft; never overwrites a file")
+      .option(...CSV_OPTION)
+      .addOption(
+        new Option(
+          "--raw <hex>",
+          "take this unsigned transaction, as createrawtransaction returns it",
+        ).conflicts(["csv", "fee"]),
+      ),
+  ).action((words: string[], options: DraftOptions, command: Command) =>
+    draftPayment(io, words, options, command),
+  );
+  addPassphraseOption(
+    program
+      .command("sign-payment <draft>")
+      .description("verify, show and sign a draft, for send-raw-transaction; needs no node")
+      .requiredOption("--key <file>", "key file or wallet file that pays"),
+  )
+    .option("--out <file>", "write the signed transaction there as hex; never overwrites a file")
+    .option("--genesis <file>", "genesis.json: refuse any other network, and verify genesis coins")
+    .option(...MAX_FEE_OPTION)
+    .option("--trust-draft", "accept the stated value of a coin that has no proof", false)
+    .option("--dry-run", "verify and show only", false)
+    .action((path: string, options: SignOptions, command: Command) =>
+      signPayment(io, path, options, command),
+    );
+}
