@@ -1,0 +1,132 @@
+// Runs the commands of docs/develop/wallet.md on two daemons.
+
+import { once } from "node:events";
+import { cpSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { join } from "node:path";
+import { adminPortOf, adminUrlOf, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { generateKey } from "@timecoin/sdk/keys";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
+import { blocksOf } from "../tools/network/guides.ts";
+import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { Reader } from "../tools/processes/reader.ts";
+
+const PAGE = "develop/wallet.md";
+const [create = "", assumed = ""] = blocksOf(PAGE, "Create a wallet", 2);
+const newAddress = (): string => addressOf(generateKey().publicKey, "testnet");
+const [ALICE, BOB] = [newAddress(), newAddress()];
+
+let network: LocalNetwork;
+let reader: Reader;
+
+function type(commands: string): Promise<string> {
+  const admin = `export TIME_ADMIN_URL=${adminUrlOf(network.node(0).plan)}`;
+  return reader.type(`ALICE=${ALICE} BOB=${BOB}\n${admin}\n${assumed}${commands}`);
+}
+const follow = (heading: string, count = 1) => type(blocksOf(PAGE, heading, count).join(""));
+const balanceOf = async (address: string) =>
+  (await network.node(0).rpc<{ amount: string }>("getbalance", [address])).amount;
+
+beforeAll(async () => {
+  reader = await Reader.create();
+  network = await LocalNetwork.create(2, { emptyBlockIntervalMs: 1_000 });
+  const [node, token] = [network.node(0), join(reader.directory, "admin-token")];
+  writeFileSync(token, "w".repeat(40), { mode: 0o600 });
+  cpSync(network.paths.accountKey("account-1"), join(reader.directory, "funded.json"));
+  cpSync(network.paths.genesis, join(reader.directory, "genesis.json"));
+  node.start(
+    `--admin-host=${node.plan.host}`,
+    `--admin-port=${adminPortOf(node.plan)}`,
+    `--admin-token-file=${token}`,
+    `--admin-wallet-key-file=${network.paths.accountKey("account-2")}`,
+    "--admin-allow-payments=true",
+  );
+  network.node(1).start();
+  await node.waitForHeight(1, 60_000);
+  reader.rpcUrl = rpcUrlOf(node.plan);
+});
+afterAll(async () => {
+  await reader.remove();
+  await network.remove();
+});
+
+it("leads from a new wallet to an empty one", async () => {
+  await reader.type(create);
+  expect(await follow("Receive")).toMatch(/^amount: +60\nsatoshi/m);
+  await follow("Pay");
+  expect(await follow("Merge coins")).toMatch(/inputs: +2\n/);
+  await follow("Sign offline", 3);
+  expect([await balanceOf(ALICE), await balanceOf(BOB)]).toEqual(["3.5", "5.25"]);
+  await follow("Change the passphrase");
+  expect(await follow("Restore")).toContain(await type("time-cli wallet addresses my.wallet"));
+  await follow("Empty a wallet");
+  expect(await balanceOf(ALICE)).toMatch(/^54\.749/);
+});
+
+it("signs a genesis coin offline only with the genesis file", async () => {
+  await type(`time-cli draft-payment ${BOB} 400000 --from funded.json --out large.json`);
+  const sign = "time-cli sign-payment large.json --key funded.json";
+  expect(await type(`${sign} 2>&1 || ${sign} --genesis genesis.json`)).toMatch(
+    /^error DRAFT_UNPROVEN: .*genesis coin.*^hex: /ms,
+  );
+});
+
+it("spends pending change while the chain is held", async () => {
+  const to = newAddress();
+  await type(`time-cli send "$(time-cli wallet new-address restored.wallet)" 10 --key funded.json`);
+  network.node(1).signal("SIGSTOP");
+  const send = (amount: number) => `time-cli send ${to} ${amount} --key restored.wallet`;
+  const printed = await type(`${send(1)} --no-wait\n${send(1)} --timeout 0 || echo "exit $?"`);
+  expect([printed.endsWith("exit 7\n"), await balanceOf(to)]).toEqual([true, "0"]);
+  network.node(1).signal("SIGCONT");
+  await expect.poll(() => balanceOf(to)).toBe("2");
+});
+
+/** Whether a TLS client has sent an encrypted record, which it does once it has all of the server's handshake. */
+function isPastHandshake(sent: Buffer): boolean {
+  for (let at = 0; at + 5 <= sent.length; at += 5 + sent.readUInt16BE(at + 3))
+    if (sent[at] === 23) return true;
+  return false;
+}
+
+/** Passes connections on to the admin API, but cuts the second one in place of the response that follows a payment. */
+async function lossyRelay(): Promise<string> {
+  const node = network.node(0);
+  const payments = (): number => node.log().split("admin: payment sent").length;
+  const before = payments();
+  let connections = 0;
+  const relay = createServer((client) => {
+    const isLossy = ++connections === 2;
+    const server = connect(adminPortOf(node.plan), node.plan.host);
+    let sent = Buffer.alloc(0);
+    client.on("data", (bytes: Buffer) => (sent = Buffer.concat([sent, bytes]))).pipe(server);
+    server.on("data", (bytes: Buffer) => {
+      if (!isLossy || !isPastHandshake(sent)) client.write(bytes);
+    });
+    const watch = setInterval(() => isLossy && payments() > before && client.destroy(), 50);
+    client.on("error", () => server.destroy());
+    client.on("close", () => {
+      clearInterval(watch);
+      server.destroy();
+    });
+    server.on("error", () => client.destroy());
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void relay.close());
+  await once(relay, "listening");
+  return `https://127.0.0.1:${(relay.address() as AddressInfo).port}`;
+}
+
+it("lets the node pay, only with the token and once if a response is lost", async () => {
+  await expect(network.node(0).rpc("sendtoaddress", [BOB, 1])).rejects.toMatchObject({
+    code: "WALLET_NEEDS_TOKEN",
+  });
+  expect(await follow("Let the node pay")).toMatch(/merged_count: +10\n/);
+  expect(await balanceOf(BOB)).toBe("8.25");
+  const lossy = `--token-file admin-token --admin-url ${await lossyRelay()}`;
+  const printed = await type(`time-cli send-to-address ${BOB} 1 ${lossy} 2>&1`);
+  // The relay cuts the connection only after the node has paid.
+  expect(printed).not.toContain("no response in time");
+  expect(printed).toMatch(/Retrying with --request-id.*final: +true/s);
+  expect(await balanceOf(BOB)).toBe("9.25");
+});
