@@ -59,7 +59,9 @@ const NODE: Layers = {
 
   adapters: ["ports"],
   ops: ["ports", "adapters/metrics.ts"],
-  rpc: ["ports"],
+  "history/api.ts": [],
+  history: ["ports", "adapters", "history/api.ts"],
+  rpc: ["ports", "history/api.ts"],
   faults: ["ports", "adapters", "ops/admin-body.ts"],
   daemon: [
     "ports",
@@ -71,6 +73,8 @@ const NODE: Layers = {
     "adapters",
     "config",
     "faults",
+    "history",
+    "history/api.ts",
     "ops",
     "rpc",
   ],

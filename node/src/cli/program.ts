@@ -18,6 +18,7 @@ import { addKeyCommands } from "./commands/key-commands.ts";
 import { addLoadCommand } from "./commands/load-command.ts";
 import { addOfflineCommands } from "./commands/offline-commands.ts";
 import { addPaymentCommands } from "./commands/payment-commands.ts";
+import { addPaymentsCommand } from "./commands/payments-command.ts";
 import { addQueryCommands } from "./commands/query-commands.ts";
 import { addStatusCommand } from "./commands/status-command.ts";
 import { addTrustCommand } from "./commands/trust-command.ts";
@@ -58,6 +59,7 @@ export function createProgram(
   addStatusCommand(program, io);
   addFaucetCommand(program, io);
   addQueryCommands(program, io);
+  addPaymentsCommand(program, io);
   addTrustCommand(program, io);
   addVerifyCommand(program, io);
   addValidatorCommands(program, io);

@@ -3,9 +3,9 @@
 // data directory's lock and formats, the halt marker, genesis, store, write-ahead log and keys.
 //
 // Start: verification rule -> lock -> chain -> keys -> peer port -> operations listener -> snapshot
-// sync, if needed -> driver -> RPC.
+// sync, if needed -> history -> driver -> RPC.
 // Stop: RPC (no new work) -> pending transactions -> driver (finishes a block being written) ->
-// peers -> operations listener -> write-ahead log, store, keys -> lock.
+// history -> peers -> operations listener -> write-ahead log, store, keys -> lock.
 
 import { verifyBackend, verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { assertVerifyRule } from "@timecoin/protocol/crypto/verify/verify-selftest";
@@ -47,6 +47,7 @@ import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { openMigrated } from "./migration/migrate.ts";
 import { finished, logDamage, type OpenChain } from "./open-chain.ts";
+import { openHistory } from "./open-history.ts";
 import { followValidators, openTransport } from "./open-transport.ts";
 import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
@@ -144,7 +145,8 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   steps.add("operations listener", () => ops.close(500));
   const joined = await join(opened, lifecycle, options);
   if (joined !== undefined) assembled = assemble(joined, lifecycle, options);
-  const { node, status, facts } = assembled;
+  const { node, status } = assembled;
+  const facts = { ...assembled.facts, history: openHistory(joined ?? opened, steps) };
   const isReady = (): boolean => !lifecycle.draining && facts.isCaughtUp();
   const rpcOptions = { ...opened, facts, isReady, crash: options.onFatal };
   const { admin, reload } = await openControl({

@@ -22,6 +22,7 @@ import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp } from "../ops/ops-app.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
+import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
 import { ConfigReload } from "./reload.ts";
 import type { ShutdownSteps } from "./shutdown-steps.ts";
 
@@ -97,7 +98,19 @@ function rpcAppOf({ config, log, ...options }: RpcOptions): RequestListener {
 }
 
 export async function openRpc(options: RpcOptions): Promise<HttpListener> {
-  return await listenHttp(rpcAppOf(options), { what: "RPC", ...options.config.rpc });
+  const { config, log } = options;
+  const subscriptions = new SubscriptionServer({
+    ...options,
+    ...config.rpc,
+    log: log.child({ part: "rpc" }),
+    monotonicMs: () => systemClock.monotonicMs(),
+    cpuMs: threadCpuMs,
+  });
+  return await listenHttp(rpcAppOf(options), {
+    what: "RPC",
+    ...config.rpc,
+    webSockets: subscriptions,
+  });
 }
 
 /**

@@ -3,6 +3,7 @@
 import type { RpcMethod } from "./method.ts";
 import { CHAIN_METHODS } from "./methods/chain-methods.ts";
 import { helpMethods } from "./methods/help-methods.ts";
+import { HISTORY_METHODS } from "./methods/history-methods.ts";
 import { MASTERNODE_METHODS } from "./methods/masternode-methods.ts";
 import { NODE_METHODS } from "./methods/node-methods.ts";
 import { PAYMENT_METHODS } from "./methods/payment-methods.ts";
@@ -19,6 +20,7 @@ export const RPC_METHODS: readonly RpcMethod[] = [
   ...CHAIN_METHODS,
   ...WALLET_METHODS,
   ...UNSPENT_METHODS,
+  ...HISTORY_METHODS,
   ...TRANSACTION_METHODS,
   ...RAW_TRANSACTION_METHODS,
   ...NODE_METHODS,

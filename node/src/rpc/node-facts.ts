@@ -18,6 +18,7 @@ import type { Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Tier } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import type { PaymentHistory } from "../history/api.ts";
 import type { Peer, Store } from "../ports.ts";
 import type { Inclusion } from "./commit-listeners.ts";
 import type { PaymentQueue } from "./payment-queue.ts";
@@ -155,6 +156,8 @@ export interface NodeFacts {
     Store,
     "base" | "block" | "heightOf" | "transaction" | "balanceOf" | "utxo" | "utxosOf"
   >;
+  /** Undefined if history.enabled is false. */
+  readonly history?: PaymentHistory | undefined;
   readonly mempool: PendingTransactions;
   readonly admission: AdmissionWindow;
   /** Shared by the RPC port and the admin port, as the window is. */

@@ -1,8 +1,7 @@
 // JSON-RPC over HTTP POST at /, and a health route. It has no authentication, so it listens on
-// loopback by default. It accepts any content type but sends no CORS header, so a web page cannot
-// read its responses. Bodies, batches, responses and waiting calls are bounded, and calls yield to
-// the rest of the node. The daemon serves it on the RPC port, and with a wallet behind the admin
-// token.
+// loopback by default. It accepts any content type; the listener decides which web pages may read
+// its responses. Bodies, batches, responses and waiting calls are bounded, and calls yield to the
+// rest of the node. The daemon serves it on the RPC port, and with a wallet behind the admin token.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import type { Socket } from "node:net";

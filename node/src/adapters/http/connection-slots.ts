@@ -66,6 +66,12 @@ export class ConnectionSlots {
     this.#slots.set(slot.name, slot);
   }
 
+  /** The connection has left HTTP for a protocol with limits of its own. */
+  release(socket: Socket): void {
+    const slot = this.#slots.get(nameOf(socket));
+    if (slot !== undefined) this.#drop(slot);
+  }
+
   #add(slot: Slot): void {
     const { name, socket, address } = slot;
     this.#slots.set(name, slot);

@@ -2,15 +2,29 @@
 // listeners. On close it accepts no new request, lets running ones finish until a deadline, and
 // then destroys their sockets.
 
-import type { RequestListener, Server, ServerOptions } from "node:http";
+import type { IncomingMessage, RequestListener, Server, ServerOptions } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { SecureContextOptions } from "node:tls";
-import { createServer } from "@timecoin/runtime/node-http";
+import { createServer, STATUS_CODES } from "@timecoin/runtime/node-http";
+import { corsHeaders } from "@timecoin/runtime/pure/cors";
 import { ConnectionSlots } from "./connection-slots.ts";
 import { listenError } from "./listen-errors.ts";
 import { OneRequestATurn } from "./one-request-a-turn.ts";
+
+/** Serves the connections that ask for a WebSocket, and bounds them itself. */
+export interface WebSockets {
+  /** Takes over the connection, or returns the response that refuses it. */
+  upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): Refusal | undefined;
+  /** Closes all of its connections, soon. */
+  close(): void;
+}
+
+interface Refusal {
+  readonly status: number;
+  readonly body: object;
+}
 
 export interface HttpOptions {
   /** The listener's name in messages, e.g. "RPC". */
@@ -20,6 +34,9 @@ export interface HttpOptions {
   readonly port: number;
   /** Host names allowed besides IP addresses and localhost. */
   readonly hostNames?: readonly string[];
+  /** The web pages that may read responses, as originOf() gives them. Default: none. */
+  readonly corsOrigins?: readonly string[];
+  readonly webSockets?: WebSockets;
   /** Serve https, with TLS 1.3 only. */
   readonly tls?: SecureContextOptions;
   readonly maxConnections?: number;
@@ -74,25 +91,62 @@ function closeServer(server: Server, deadlineMs: number): Promise<void> {
   });
 }
 
-/** Rejects requests with a disallowed Host header before `handler` sees them. */
+const wrongHost = ({ what }: HttpOptions): Refusal => ({
+  status: 403,
+  body: { ok: false, reason: `${what} does not accept the name in the Host header` },
+});
+
+/** Adds the CORS headers, and answers preflights and requests with a disallowed Host header itself. */
 function guarded(handler: RequestListener, options: HttpOptions): RequestListener {
   const isRight = hostRule(options.host, options.hostNames ?? []);
   return (request, response) => {
-    if (isRight(request.headers.host)) return handler(request, response);
-    const reason = `${options.what} does not accept the name in the Host header`;
-    response.writeHead(403, { "content-type": "application/json", connection: "close" });
-    response.end(JSON.stringify({ ok: false, reason }));
-    return undefined;
+    const cors = corsHeaders(options.corsOrigins ?? [], request.headers.origin);
+    for (const [name, value] of Object.entries(cors)) response.setHeader(name, value);
+    if (!isRight(request.headers.host)) {
+      const { status, body } = wrongHost(options);
+      response.writeHead(status, { "content-type": "application/json", connection: "close" });
+      response.end(JSON.stringify(body));
+    } else if (request.method === "OPTIONS" && "access-control-allow-origin" in cors) {
+      response.writeHead(204).end();
+    } else handler(request, response);
   };
 }
 
-function makeServer(handler: RequestListener, { tls, idleTimeoutMs }: HttpOptions): Server {
+/** Other upgrades are served as plain requests: Java's client and `curl --http2` offer h2c with a POST. */
+const asksForWebSocket = ({ headers }: IncomingMessage): boolean =>
+  headers.upgrade?.toLowerCase() === "websocket";
+
+function serveWebSockets(server: Server, slots: ConnectionSlots, options: HttpOptions): void {
+  const { webSockets, host, hostNames = [] } = options;
+  if (webSockets === undefined) return;
+  const isRight = hostRule(host, hostNames);
+  server.on("upgrade", (request, stream, head) => {
+    // The server has removed its own listener.
+    stream.on("error", () => stream.destroy());
+    const refusal = isRight(request.headers.host)
+      ? webSockets.upgrade(request, stream, head)
+      : wrongHost(options);
+    if (refusal === undefined) return slots.release(request.socket);
+    const text = JSON.stringify(refusal.body);
+    const lines = [
+      `HTTP/1.1 ${refusal.status} ${STATUS_CODES[refusal.status]}`,
+      "connection: close",
+      "content-type: application/json",
+      `content-length: ${Buffer.byteLength(text)}`,
+    ];
+    stream.end(`${lines.join("\r\n")}\r\n\r\n${text}`, () => stream.destroy());
+  });
+}
+
+function makeServer(handler: RequestListener, options: HttpOptions): Server {
+  const { tls, idleTimeoutMs, webSockets } = options;
   const limits: ServerOptions = {
     maxHeaderSize: HTTP_LIMITS.maxHeaderBytes,
     headersTimeout: HTTP_LIMITS.headersTimeoutMs,
     requestTimeout: HTTP_LIMITS.requestTimeoutMs,
     keepAliveTimeout: idleTimeoutMs ?? HTTP_LIMITS.idleTimeoutMs,
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
+    shouldUpgradeCallback: (request) => webSockets !== undefined && asksForWebSocket(request),
   };
   if (tls === undefined) return createServer(limits, handler);
   const handshakeTimeout = HTTP_LIMITS.headersTimeoutMs;
@@ -112,7 +166,7 @@ function oneRequestATurn(server: Server, event: "connection" | "secureConnection
 }
 
 /** Bounds who holds connections and for how long. */
-function bound(server: Server, options: HttpOptions): void {
+function bound(server: Server, options: HttpOptions): ConnectionSlots {
   const { maxConnections, maxPerAddress, responseTimeoutMs } = { ...HTTP_LIMITS, ...options };
   const slots = new ConnectionSlots({ maxConnections, maxPerAddress });
   server.maxHeadersCount = HTTP_LIMITS.maxHeaders;
@@ -130,6 +184,7 @@ function bound(server: Server, options: HttpOptions): void {
       if (!server.listening) setImmediate(() => server.closeIdleConnections());
     });
   });
+  return slots;
 }
 
 /**
@@ -140,7 +195,7 @@ export function listenHttp(handler: RequestListener, options: HttpOptions): Prom
   const { what, host, port } = options;
   const server = makeServer(guarded(handler, options), options);
   oneRequestATurn(server, options.tls === undefined ? "connection" : "secureConnection");
-  bound(server, options);
+  serveWebSockets(server, bound(server, options), options);
   return new Promise((resolve, reject) => {
     server.once("error", (error) => reject(listenError(error, what, host, port)));
     server.listen({ host, port }, () => {
@@ -150,7 +205,10 @@ export function listenHttp(handler: RequestListener, options: HttpOptions): Prom
         host,
         port: actualPort,
         url: urlOf(options, host, actualPort),
-        close: (deadlineMs) => closeServer(server, deadlineMs),
+        close: (deadlineMs) => {
+          options.webSockets?.close();
+          return closeServer(server, deadlineMs);
+        },
       });
     });
   });

@@ -79,6 +79,7 @@ export class LevelStore implements Store {
   #before: StoreView | undefined;
   /** The tail of the queue of background writes: restored and pruned blocks, and flushes. */
   #background: Promise<void> = Promise.resolve();
+  #onCommitted: ((blocks: readonly BlockCommit[]) => void) | undefined;
   #failed = false;
   #pruning = false;
   /** Separate from the state, because it can advance during a commit. */
@@ -215,7 +216,15 @@ export class LevelStore implements Store {
     const utxoCount = before.utxoCount + change.created.length - change.spent.length;
     const state = { ...before, head, utxoCount };
     const addBlocks = (batch: Batch): void => blocks.forEach((block) => batch.putBlock(block));
-    this.#write(addBlocks, change, state, done);
+    this.#write(addBlocks, change, state, (error) => {
+      if (error === undefined) this.#onCommitted?.(blocks);
+      done(error);
+    });
+  }
+
+  /** Sets the one listener of durable commits. It also gets the block that a stopping driver finishes. */
+  onCommitted(listener: (blocks: readonly BlockCommit[]) => void): void {
+    this.#onCommitted = listener;
   }
 
   holes(): ReadonlySet<Height> {

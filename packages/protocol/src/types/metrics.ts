@@ -210,6 +210,13 @@ export const METRICS = {
   store_base_height: gauge("Lowest height whose block is kept."),
   store_restored_blocks_total: counter("Lost blocks that were restored, with their indexes."),
   wal_fsync_seconds: histogram("Time to fsync the write-ahead log.", WORK),
+  // history of payments
+  history_height: gauge("Last height in the history of payments; 0 if it is switched off."),
+  history_from_height: gauge("Height from which the history of payments is complete."),
+  history_failures_total: counter(
+    "Times that the history could not be continued, by action: rebuild, or retry after a disk error.",
+    { action: ["rebuild", "retry"] },
+  ),
   // RPC
   rpc_requests_total: counter("JSON-RPC calls, by method and result.", {
     method: ANY,
@@ -220,6 +227,11 @@ export const METRICS = {
   rpc_payments_refused_total: counter(
     "Payments refused with RPC_BUSY, by reason: timeout, full, disconnected, stopping or buffer.",
     { reason: ["timeout", "full", "disconnected", "stopping", "buffer"] },
+  ),
+  rpc_subscribers: gauge("Open WebSocket connections on the RPC port."),
+  rpc_subscribers_dropped_total: counter(
+    "WebSocket connections that the node closed or refused, by reason: slow, rate, binary, protocol, replaced or full.",
+    { reason: ["slow", "rate", "binary", "protocol", "replaced", "full"] },
   ),
 };
 

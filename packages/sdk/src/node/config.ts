@@ -164,6 +164,11 @@ const Rpc = z.strictObject({
     "Maximum connections; at the limit, a new connection replaces an idle one",
   ),
   maxPerAddress: count(10_000, 128, "Maximum connections from one IP address"),
+  maxSubscribers: count(
+    100_000,
+    2_048,
+    "Maximum WebSocket connections. They do not count toward maxConnections or maxPerAddress",
+  ),
   admissionWaitMs: z
     .int()
     .min(0)

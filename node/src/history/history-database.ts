@@ -1,0 +1,177 @@
+// The history on disk: a LevelDB of its own, which is never synced. A write is atomic, and includes a checkpoint that
+// replaces the previous one under the next number. After a power failure LevelDB may skip a write and keep later ones.
+// Two checkpoints then remain, so the gap is noticed.
+
+import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { ClassicLevel } from "classic-level";
+import { endedWithinMerge, mergeEndsProcess } from "../adapters/level-store/merge-trial.ts";
+import { type LevelDatabase, readPayload, readRecord } from "../adapters/level-store/reads.ts";
+import { seal, UtxoRecord, unseal } from "../adapters/level-store/records.ts";
+import type { ChainPosition, HistoryRange, PageRequest } from "./api.ts";
+import type { BlockPayments, Entry } from "./block-payments.ts";
+import {
+  addressName,
+  CHECKPOINT_RANGE,
+  type Checkpoint,
+  decodeCheckpoint,
+  decodePositions,
+  encodeCheckpoint,
+  encodeGroup,
+  encodePositions,
+  entryIn,
+  GROUP_ENTRIES,
+  heightOfAddressKey,
+  KEYS,
+  numberOfKey,
+  type StoredEntry,
+} from "./records.ts";
+
+/** Open tables are mapped into memory, so their number is near LevelDB's minimum. */
+const LEVEL_OPTIONS = {
+  keyEncoding: "view",
+  valueEncoding: "view",
+  cacheSize: 1024 * 1024,
+  writeBufferSize: 4 * 1024 * 1024,
+  maxOpenFiles: 80,
+} as const;
+/** Groups that one write deletes. */
+const PRUNED_GROUPS = 64;
+
+type Batch = ReturnType<LevelDatabase["batch"]>;
+
+/** The index cannot be continued, and must be built again. */
+export const unusable = (reason: string): CodedError => new CodedError("STORE_CORRUPT", reason);
+
+/** The ascending positions of each address, by its name. */
+function positionsByAddress(entries: readonly Entry[]): Map<string, number[]> {
+  const found = new Map<string, number[]>();
+  entries.forEach(({ inputs, outputs }, position) => {
+    for (const { address } of [...inputs, ...outputs]) {
+      const name = addressName(address);
+      const positions = found.get(name);
+      if (positions === undefined) found.set(name, [position]);
+      else if (positions.at(-1) !== position) positions.push(position);
+    }
+  });
+  return found;
+}
+
+const put = (batch: Batch, key: Uint8Array, payload: Uint8Array): void =>
+  void batch.put(key, seal(key, payload));
+
+export class HistoryDatabase {
+  readonly #db: LevelDatabase;
+  #checkpointNumber = 0;
+
+  private constructor(db: LevelDatabase) {
+    this.#db = db;
+  }
+
+  /** Opens or creates it. Only LevelDB's own files are ever removed from the directory. */
+  static async open(directory: string, isEmptied: boolean): Promise<HistoryDatabase> {
+    if (isEmptied) await ClassicLevel.destroy(directory);
+    else if (endedWithinMerge(directory) && (await mergeEndsProcess(directory)))
+      throw unusable("a damaged table cannot be compacted");
+    const db: LevelDatabase = new ClassicLevel(directory, LEVEL_OPTIONS);
+    await db.open();
+    return new HistoryDatabase(db);
+  }
+
+  /** Undefined if the database is empty. Call it before the first write. @throws CodedError STORE_CORRUPT. */
+  async readCheckpoint(): Promise<Checkpoint | undefined> {
+    const [first, second] = await this.#db.iterator({ ...CHECKPOINT_RANGE, limit: 2 }).all();
+    if (first === undefined && (await this.#db.keys({ limit: 1 }).all()).length === 0)
+      return undefined;
+    if (first === undefined || second !== undefined) throw unusable("a write was lost");
+    const checkpoint = decodeCheckpoint(unseal(...first));
+    if (checkpoint === undefined) throw unusable("another release has written it");
+    this.#checkpointNumber = numberOfKey(first[0]);
+    return checkpoint;
+  }
+
+  /** Returns the names of the addresses that have payments in these blocks. */
+  async add(blocks: readonly BlockPayments[], checkpoint: Checkpoint): Promise<Set<string>> {
+    const batch = this.#db.batch();
+    const names = new Set<string>();
+    for (const { height, timeMs, entries, payouts, spentRewards } of blocks) {
+      for (let first = 0; first < entries.length; first += GROUP_ENTRIES) {
+        const group = entries.slice(first, first + GROUP_ENTRIES);
+        put(batch, KEYS.group(height, first), encodeGroup(timeMs, group));
+      }
+      for (const [name, positions] of positionsByAddress(entries)) {
+        put(batch, KEYS.address(name, height), encodePositions(positions));
+        names.add(name);
+      }
+      for (const outPoint of spentRewards) batch.del(KEYS.payout(outPoint));
+      for (const coin of payouts)
+        put(batch, KEYS.payout(coin.outPoint), UtxoRecord.serialize(coin));
+    }
+    await this.#write(batch, checkpoint);
+    return names;
+  }
+
+  /** Deletes some payments from `lowest` up to below the checkpoint's range. Returns the `lowest` of the next call. */
+  async prune(lowest: Height, checkpoint: Checkpoint): Promise<Height> {
+    const range = { gte: KEYS.group(lowest, 0), lt: KEYS.group(checkpoint.from, 0) };
+    const groups = await this.#db.iterator({ ...range, limit: PRUNED_GROUPS }).all();
+    const batch = this.#db.batch();
+    for (const [key, value] of groups) {
+      const [height, group] = [numberOfKey(key), unseal(key, value)];
+      const entries = Array.from({ length: GROUP_ENTRIES }, (_, at) => entryIn(group, at) ?? []);
+      for (const name of positionsByAddress(entries.flat()).keys())
+        batch.del(KEYS.address(name, height));
+      batch.del(key);
+    }
+    await this.#write(batch, checkpoint);
+    const last = groups[PRUNED_GROUPS - 1];
+    return last === undefined ? checkpoint.from : numberOfKey(last[0]);
+  }
+
+  /** At most `limit` positions within the range. */
+  async positions(
+    { address, start, isDescending, limit }: PageRequest,
+    { from, to }: HistoryRange,
+  ): Promise<ChainPosition[]> {
+    const low = isDescending ? from : Math.max(from, start?.height ?? from);
+    const high = isDescending ? Math.min(to, start?.height ?? to) : to;
+    if (low > high) return [];
+    const name = addressName(address);
+    const range = { gte: KEYS.address(name, low), lte: KEYS.address(name, high) };
+    const direction = isDescending ? -1 : 1;
+    const found: ChainPosition[] = [];
+    // Each record has a position, but those of the first may all lie before the start.
+    const records = this.#db.iterator({ ...range, reverse: isDescending, limit: limit + 1 });
+    for await (const [key, value] of records) {
+      const positions = decodePositions(unseal(key, value));
+      const height = heightOfAddressKey(key);
+      for (const position of isDescending ? positions.toReversed() : positions) {
+        if (height === start?.height && direction * (position - start.position) < 0) continue;
+        if (found.push({ height, position }) === limit) return found;
+      }
+    }
+    return found;
+  }
+
+  entry({ height, position }: ChainPosition): StoredEntry | undefined {
+    const group = readPayload(this.#db, KEYS.group(height, position));
+    return group && entryIn(group, position % GROUP_ENTRIES);
+  }
+
+  /** One of the latest rewards is found only while it is unspent. Any other payout is always found. */
+  payout(outPoint: OutPoint): Utxo | undefined {
+    const record = readRecord(this.#db, KEYS.payout(outPoint), UtxoRecord);
+    return record && { outPoint, ...record };
+  }
+
+  close(): Promise<void> {
+    return this.#db.close();
+  }
+
+  #write(batch: Batch, checkpoint: Checkpoint): Promise<void> {
+    batch.del(KEYS.checkpoint(this.#checkpointNumber++));
+    put(batch, KEYS.checkpoint(this.#checkpointNumber), encodeCheckpoint(checkpoint));
+    return batch.write();
+  }
+}

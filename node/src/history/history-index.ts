@@ -1,0 +1,302 @@
+// Keeps the history in step with the chain. One loop does all writing: it indexes the blocks that were just committed,
+// executes older ones again if it is behind, and deletes what the chain has pruned.
+// - A commit only joins a bounded queue. A block that falls out of it is executed again later.
+// - The range never has a gap. If one cannot be filled, the history begins again: at the genesis if the chain has all
+//   blocks, otherwise after the head.
+// - No failure of the index stops the node.
+
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { BlockCommit } from "@timecoin/protocol/types/ledger";
+import { storeError } from "../adapters/level-store/errors.ts";
+import type { Log, Metrics, Store } from "../ports.ts";
+import type { HistoryRange, Page, PageRequest, PaymentHistory } from "./api.ts";
+import { type BlockPayments, blockPayments, genesisPayments } from "./block-payments.ts";
+import { HistoryDatabase, unusable } from "./history-database.ts";
+import { readPage } from "./read-page.ts";
+import { addressName, type Checkpoint } from "./records.ts";
+import { Replay } from "./replay.ts";
+
+export interface HistoryOptions {
+  readonly directory: string;
+  readonly genesis: Genesis;
+  readonly genesisHash: Uint8Array;
+  readonly store: Pick<Store, "head" | "base" | "block" | "heightOf" | "transaction">;
+  readonly log: Log;
+  readonly metrics: Metrics;
+}
+
+const MAX_QUEUED_BLOCKS = 256;
+const MAX_QUEUED_TXS = 15_000;
+/** A write takes no further block once it has this many transactions. */
+const WRITE_TXS = 1_000;
+/** Blocks without payments cost no write, except one in this many. */
+const CHECKPOINT_BLOCKS = 64;
+/** Executing old blocks pauses after this long, and for twice as long: it takes a third of the thread. */
+const SLICE_MS = 5;
+const MAX_PAUSE_MS = 1_000;
+const MAX_RETRY_MS = 300_000;
+const SETTLE_MS = 250;
+
+interface OpenIndex {
+  readonly db: HistoryDatabase;
+  /** What reads see. It may be ahead of the stored one by blocks without payments. */
+  checkpoint: Checkpoint;
+}
+
+const unavailable = (): CodedError =>
+  new CodedError("RPC_BUSY", "the history is being opened, or has failed; see the node's log");
+
+export class HistoryIndex implements PaymentHistory {
+  readonly #options: HistoryOptions;
+  readonly #listeners = new Set<() => void>();
+  readonly #running: Promise<void>;
+  /** Consecutive blocks, the oldest first. */
+  readonly #queue: BlockCommit[] = [];
+  #open: OpenIndex | undefined;
+  #savedHeight: Height = 0;
+  /** From this height on, only these addresses have payments. */
+  #recent: { readonly from: Height; readonly names: ReadonlySet<string> } | undefined;
+  /** The end of the last write that had payments. */
+  #paidHeight: Height = 0;
+  #readFailure: unknown;
+  #hasFailed = false;
+  #sliceStartMs = 0;
+  #wake: (() => void) | undefined;
+  #isIdle = false;
+  #isClosing = false;
+
+  /** Opens the database in the background. */
+  constructor(options: HistoryOptions) {
+    this.#options = options;
+    this.#running = this.#run();
+  }
+
+  get range(): HistoryRange | undefined {
+    const checkpoint = this.#open?.checkpoint;
+    return checkpoint && { from: checkpoint.from, to: checkpoint.head.height };
+  }
+
+  /** These blocks are durable. */
+  committed(blocks: readonly BlockCommit[]): void {
+    this.#queue.push(...blocks);
+    let txs = this.#queue.reduce((sum, { txids }) => sum + txids.length, 0);
+    // One commit may exceed the bounds: its blocks are in memory anyway.
+    const isOver = (): boolean => txs > MAX_QUEUED_TXS || this.#queue.length > MAX_QUEUED_BLOCKS;
+    while (this.#queue.length > blocks.length && isOver())
+      txs -= this.#queue.shift()?.txids.length ?? 0;
+    if (this.#isIdle) this.#wake?.();
+  }
+
+  async read(request: PageRequest): Promise<Page> {
+    const [open, range] = [this.#open, this.range];
+    if (open === undefined || range === undefined) throw unavailable();
+    const page = await readPage(open.db, request, range, () => open.checkpoint.from).catch(
+      (cause: unknown) => {
+        if (this.#open === open) {
+          [this.#open, this.#readFailure] = [undefined, cause];
+          this.#wake?.();
+        }
+        throw unavailable();
+      },
+    );
+    if ((request.start?.height ?? page.from) >= page.from) return page;
+    throw new CodedError("HISTORY_INCOMPLETE", `this node's history begins at height ${page.from}`);
+  }
+
+  isQuiet(address: Uint8Array, fromHeight: Height): boolean {
+    if (this.#open === undefined || fromHeight < this.#open.checkpoint.from) return false;
+    if (fromHeight > this.#paidHeight) return true;
+    const recent = this.#recent;
+    return (
+      recent !== undefined && fromHeight >= recent.from && !recent.names.has(addressName(address))
+    );
+  }
+
+  settled(): Promise<void> {
+    const wanted = this.#options.store.head()?.height ?? 0;
+    const isPointless = (): boolean => {
+      const to = this.range?.to;
+      return to === undefined ? this.#hasFailed : to >= wanted || wanted - to > CHECKPOINT_BLOCKS;
+    };
+    if (isPointless()) return Promise.resolve();
+    return new Promise((resolve) => {
+      const end = (): void => {
+        clearTimeout(timer);
+        stopListening();
+        resolve();
+      };
+      const timer = setTimeout(end, SETTLE_MS);
+      const stopListening = this.onChange(() => (isPointless() ? end() : undefined));
+    });
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Indexes the queued blocks first. */
+  close(): Promise<void> {
+    this.#isClosing = true;
+    this.#wake?.();
+    return this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { directory, log, metrics } = this.#options;
+    let isEmptied = false;
+    for (let failures = 0; !this.#isClosing; failures++) {
+      try {
+        await this.#use(await HistoryDatabase.open(directory, isEmptied));
+      } catch (cause) {
+        const { code, message } = storeError(cause, directory);
+        const reason = message.replace(/^chain database.*?: /, "");
+        isEmptied = code === "STORE_CORRUPT";
+        metrics.count("history_failures_total", { action: isEmptied ? "rebuild" : "retry" });
+        const next = isEmptied ? "is built again" : "has failed, and will be opened again";
+        log.warn({ directory, reason }, `the history of payments ${next}`);
+        this.#hasFailed = true;
+        if (failures > 0) await this.#sleep(Math.min(1_000 * 2 ** failures, MAX_RETRY_MS));
+      }
+    }
+  }
+
+  async #use(db: HistoryDatabase): Promise<void> {
+    try {
+      const checkpoint = this.#checked(await db.readCheckpoint()) ?? (await this.#begin(db));
+      this.#savedHeight = this.#paidHeight = checkpoint.head.height;
+      this.#recent = this.#readFailure = undefined;
+      const open = { db, checkpoint };
+      this.#open = open;
+      this.#changed();
+      await this.#follow(open);
+    } finally {
+      this.#open = undefined;
+      await db.close();
+    }
+  }
+
+  /** A block's hash covers the genesis and all blocks before it. */
+  #checked(checkpoint: Checkpoint | undefined): Checkpoint | undefined {
+    if (checkpoint === undefined) return undefined;
+    const { store, genesisHash } = this.#options;
+    const { height, blockHash } = checkpoint.head;
+    const isInChain =
+      height === 0 ? equalBytes(blockHash, genesisHash) : store.heightOf(blockHash) === height;
+    if (!isInChain) throw unusable(`its last block, of height ${height}, is not in the chain`);
+    if (checkpoint.from > 0 && store.base() === 1) throw unusable("the chain has older blocks");
+    return checkpoint;
+  }
+
+  async #begin(db: HistoryDatabase): Promise<Checkpoint> {
+    const { store, genesis, genesisHash, log } = this.#options;
+    const newest = store.head();
+    if (newest !== undefined && store.base() > 1) {
+      const checkpoint = { from: newest.height + 1, head: newest };
+      await db.add([], checkpoint);
+      log.info({ from: checkpoint.from }, "the history of payments begins with the next block");
+      return checkpoint;
+    }
+    const { utxos, head } = genesisState(genesis, genesisHash);
+    await db.add([genesisPayments(utxos, genesis.timeMs)], { from: 0, head });
+    log.info({ blocks: newest?.height }, "the history of payments is built from the genesis");
+    return { from: 0, head };
+  }
+
+  async #follow(open: OpenIndex): Promise<void> {
+    const { store } = this.#options;
+    const replay = new Replay(open.db, { ...this.#options, pace: () => this.#pace() });
+    let prunedBelow = 0;
+    this.#sliceStartMs = performance.now();
+    while (this.#readFailure === undefined) {
+      const { head } = open.checkpoint;
+      const queued = this.#takeQueued(head.height + 1);
+      if (queued.length > 0) await this.#add(open, queued);
+      else if (this.#isClosing) return void (await open.db.add([], open.checkpoint));
+      else if (head.height < (store.head()?.height ?? 0)) {
+        const certified = store.block(head.height + 1);
+        if (head.height + 1 < store.base()) throw unusable(`block ${head.height + 1} is pruned`);
+        // A lost block comes back from a peer.
+        if (certified === undefined) await this.#sleep(MAX_PAUSE_MS);
+        else await this.#add(open, [await replay.execute(head, certified)]);
+        await this.#pace();
+      } else if (store.base() > Math.max(1, prunedBelow)) {
+        open.checkpoint = { head, from: Math.max(open.checkpoint.from, store.base()) };
+        this.#changed();
+        prunedBelow = await open.db.prune(prunedBelow, open.checkpoint);
+      } else await this.#idle();
+    }
+    throw this.#readFailure;
+  }
+
+  /** The queued blocks from `next` on, if that one is among them. */
+  #takeQueued(next: Height): readonly BlockCommit[] {
+    const queue = this.#queue;
+    while ((queue[0]?.head.height ?? next) < next) queue.shift();
+    if (queue[0]?.head.height !== next) return [];
+    let txs = 0;
+    const last = queue.findIndex(({ txids }) => (txs += txids.length) >= WRITE_TXS);
+    return queue.splice(0, last === -1 ? queue.length : last + 1);
+  }
+
+  async #add(open: OpenIndex, commits: readonly BlockCommit[]): Promise<void> {
+    const { validatorBond } = this.#options.genesis.parameters;
+    const blocks: BlockPayments[] = [];
+    let { head } = open.checkpoint;
+    for (const commit of commits) {
+      blocks.push(blockPayments(head, commit, validatorBond));
+      head = commit.head;
+    }
+    const checkpoint = { ...open.checkpoint, head };
+    const hasPayments = blocks.some(({ entries }) => entries.length > 0);
+    if (hasPayments || head.height >= this.#savedHeight + CHECKPOINT_BLOCKS) {
+      const names = await open.db.add(blocks, checkpoint);
+      this.#savedHeight = head.height;
+      if (hasPayments)
+        [this.#recent, this.#paidHeight] = [{ from: this.#paidHeight + 1, names }, head.height];
+    }
+    open.checkpoint = checkpoint;
+    this.#changed();
+  }
+
+  #changed(): void {
+    const { from = 0, to = 0 } = this.range ?? {};
+    this.#options.metrics.gauge("history_from_height", from);
+    this.#options.metrics.gauge("history_height", to);
+    for (const listener of this.#listeners) listener();
+  }
+
+  async #pace(): Promise<void> {
+    const workedMs = performance.now() - this.#sliceStartMs;
+    if (workedMs < SLICE_MS) return;
+    await this.#sleep(Math.min(2 * workedMs, MAX_PAUSE_MS));
+    this.#sliceStartMs = performance.now();
+  }
+
+  /** Until the next commit, and until what follows from that commit is done. */
+  async #idle(): Promise<void> {
+    this.#isIdle = true;
+    await new Promise<void>((resolve) => {
+      this.#wake = resolve;
+    });
+    this.#isIdle = false;
+    await nextTurn();
+    this.#sliceStartMs = performance.now();
+  }
+
+  #sleep(delayMs: number): Promise<void> {
+    if (this.#isClosing) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, delayMs);
+      this.#wake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+}

@@ -1,0 +1,63 @@
+// The topic `address`: pages of the history, one after the other. A block without a payment of the address costs no read.
+
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { AddressPayment, ChainPosition } from "../../history/api.ts";
+import type { NodeFacts } from "../node-facts.ts";
+import { type HistoryQuery, paymentView } from "../payment-view.ts";
+import type { Feed, Pulled } from "./feed.ts";
+
+const LOAD_PAYMENTS = 16;
+
+export class AddressFeed implements Feed {
+  readonly topic = "address";
+  readonly #facts: NodeFacts;
+  readonly #query: HistoryQuery;
+  #loaded: string[] = [];
+  /** Behind the loaded events. */
+  #start: ChainPosition;
+
+  /** @throws CodedError HISTORY_INCOMPLETE. */
+  constructor(facts: NodeFacts, query: HistoryQuery) {
+    this.#facts = facts;
+    this.#query = query;
+    this.#start = query.start ?? { height: facts.head().height + 1, position: 0 };
+    this.#requireComplete();
+  }
+
+  pull(): Pulled {
+    const data = this.#loaded.shift();
+    if (data !== undefined) return { data };
+    this.#requireComplete();
+    const { history, address } = this.#query;
+    const to = history.range?.to ?? -1;
+    if (this.#start.height > to) return "wait";
+    if (!history.isQuiet(address, this.#start.height)) return "load";
+    this.#start = { height: to + 1, position: 0 };
+    return "wait";
+  }
+
+  async load(): Promise<void> {
+    const { history, address } = this.#query;
+    const request = { address, start: this.#start, isDescending: false, limit: LOAD_PAYMENTS };
+    const page = await history.read(request).catch((error: unknown) => {
+      // The history reports a change when it is back.
+      if (error instanceof CodedError && error.code === "RPC_BUSY") return undefined;
+      throw error;
+    });
+    // It may have been emptied since pull().
+    if (page === undefined || page.to < this.#start.height) return;
+    const textOf = (one: AddressPayment): string => JSON.stringify(paymentView(this.#facts, one));
+    this.#loaded = page.payments.map(textOf);
+    const last = page.hasMore ? page.payments.at(-1) : undefined;
+    this.#start =
+      last === undefined
+        ? { height: page.to + 1, position: 0 }
+        : { height: last.height, position: last.position + 1 };
+  }
+
+  #requireComplete(): void {
+    const from = this.#query.history.range?.from ?? 0;
+    if (this.#start.height < from)
+      throw new CodedError("HISTORY_INCOMPLETE", `this node's history begins at height ${from}`);
+  }
+}

@@ -1,0 +1,16 @@
+// A subscription is a cursor that its connection pulls. So old and new events take one path, and a reader that is slow
+// has no queue: its cursor stays behind.
+
+import type { Topic } from "@timecoin/sdk/node/subscription-schema";
+
+/** `data` is an event as JSON. "wait": nothing until its topic changes. "load": call load(). "over": it has ended. */
+export type Pulled = { readonly data: string } | "wait" | "load" | "over";
+
+export interface Feed {
+  readonly topic: Topic;
+  /** Moves past the next event, if that is at hand. @throws CodedError, which ends the subscription. */
+  pull(): Pulled;
+  /** Reads a bounded number of events from disk. @throws as pull(). */
+  load?(): Promise<void> | void;
+  close?(): void;
+}

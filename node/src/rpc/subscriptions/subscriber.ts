@@ -1,0 +1,189 @@
+// The subscriptions of one connection: it answers `subscribe` and `unsubscribe`, and pulls their events. Every request
+// gets one response, which comes before the first event. A subscription that ends by itself sends `ended`.
+
+import type { Duplex } from "node:stream";
+import { CodedError, faultsOf, InvariantError } from "@timecoin/protocol/types/errors";
+import { SubscribeParams, type Topic } from "@timecoin/sdk/node/subscription-schema";
+import type { WebSocket } from "ws";
+import * as z from "zod";
+import type { Log } from "../../ports.ts";
+import { errorObject, type RpcErrorObject } from "../error-numbers.ts";
+import { type Request, readBody, readRequest } from "../request.ts";
+import { Connection, type ConnectionOptions } from "./connection.ts";
+import type { Feed } from "./feed.ts";
+
+export interface SubscriberOptions extends ConnectionOptions {
+  readonly log: Log;
+  readonly crash: (error: InvariantError) => void;
+  /** @throws CodedError. */
+  readonly openFeed: (params: SubscribeParams) => Feed;
+  /** Asks for a call of serve(). */
+  readonly schedule: (subscriber: Subscriber) => void;
+  /** Runs a read from disk in this client's turn. */
+  readonly inTurn: (client: string, load: () => Promise<void> | void) => Promise<void>;
+}
+
+interface Subscription {
+  readonly id: number;
+  readonly feed: Feed;
+  isLoading: boolean;
+  /** Of a load. The events that it read before are sent first. */
+  failure?: RpcErrorObject;
+}
+
+/** Events of one subscription in one call of serve(). */
+const TURN_EVENTS = 16;
+const RPC_INTERNAL = -32603;
+
+const UnsubscribeParams = z.strictObject({ subscription: z.int() });
+
+function parsed<S extends z.ZodType>(schema: S, { method, params }: Request): z.output<S> {
+  const result = schema.safeParse(params);
+  if (result.success) return result.data;
+  throw new CodedError("RPC_INVALID_PARAMS", `${method}: ${faultsOf(result.error)}`);
+}
+
+export class Subscriber {
+  readonly connection: Connection;
+  /** The client's IP address. */
+  readonly client: string;
+  readonly #options: SubscriberOptions;
+  /** The one that was served longest ago comes first. */
+  readonly #subscriptions = new Map<number, Subscription>();
+  #lastId = 0;
+  #heartbeat: string | undefined;
+
+  constructor(ws: WebSocket, stream: Duplex, client: string, options: SubscriberOptions) {
+    this.client = client;
+    this.#options = options;
+    this.connection = new Connection(ws, stream, options, {
+      message: (text) => this.#onMessage(text),
+      writable: () => options.schedule(this),
+      closing: () => this.#subscriptions.forEach((one) => this.#remove(one)),
+    });
+  }
+
+  hasAny(topics: ReadonlySet<Topic>): boolean {
+    for (const { feed } of this.#subscriptions.values()) if (topics.has(feed.topic)) return true;
+    return false;
+  }
+
+  /** The next serve() sends this message, and checks that the client reads. */
+  beat(heartbeat: string): void {
+    this.#heartbeat = heartbeat;
+    this.#options.schedule(this);
+  }
+
+  /** Sends a bounded number of events. */
+  serve(): void {
+    this.connection.together(() => {
+      for (const subscription of Array.from(this.#subscriptions.values())) this.#pull(subscription);
+      if (this.#heartbeat === undefined) return;
+      this.connection.send(this.#heartbeat);
+      this.#heartbeat = undefined;
+      this.connection.checkReader();
+    });
+  }
+
+  #pull(subscription: Subscription): void {
+    const { id, feed } = subscription;
+    if (subscription.isLoading || !this.connection.isWritable) return;
+    this.#subscriptions.delete(id);
+    this.#subscriptions.set(id, subscription);
+    try {
+      for (let sent = 0; sent < TURN_EVENTS; sent++) {
+        const next = this.connection.isWritable ? feed.pull() : "wait";
+        if (next === "wait") return;
+        if (next === "over") return this.#end(subscription, undefined);
+        if (next === "load") return this.#load(subscription);
+        this.connection.send(
+          `{"jsonrpc":"2.0","method":"event","params":{"subscription":${id},"data":${next.data}}}`,
+        );
+      }
+      this.#options.schedule(this);
+    } catch (cause) {
+      this.#end(subscription, this.#errorOf(cause));
+    }
+  }
+
+  #load(subscription: Subscription): void {
+    if (subscription.failure !== undefined) return this.#end(subscription, subscription.failure);
+    subscription.isLoading = true;
+    const load = () =>
+      this.#subscriptions.has(subscription.id) ? subscription.feed.load?.() : undefined;
+    const loaded = (): void => {
+      subscription.isLoading = false;
+      this.#options.schedule(this);
+    };
+    this.#options.inTurn(this.client, load).then(loaded, (cause: unknown) => {
+      subscription.failure = this.#errorOf(cause);
+      loaded();
+    });
+  }
+
+  #end(subscription: Subscription, failure: RpcErrorObject | undefined): void {
+    this.#remove(subscription);
+    this.#send({ method: "ended", params: { subscription: subscription.id, error: failure } });
+  }
+
+  #remove({ id, feed }: Subscription): void {
+    if (this.#subscriptions.delete(id)) feed.close?.();
+  }
+
+  #send(message: object): void {
+    this.connection.send(JSON.stringify({ jsonrpc: "2.0", ...message }));
+  }
+
+  #onMessage(text: string): void {
+    const body = readBody(text);
+    if ("refused" in body)
+      return this.#send({ id: null, error: errorObject("RPC_PARSE", "the message is not JSON") });
+    const request = readRequest(body.value);
+    if ("reason" in request || request.isNotification) {
+      const reason = "reason" in request ? request.reason : "a request needs an id";
+      return this.#send({ id: request.id, error: errorObject("RPC_INVALID_REQUEST", reason) });
+    }
+    try {
+      this.#send({ id: request.id, result: this.#resultOf(request) });
+    } catch (cause) {
+      this.#send({ id: request.id, error: this.#errorOf(cause) });
+    }
+  }
+
+  #resultOf(request: Request): true | { readonly subscription: number } {
+    if (request.method === "subscribe") return this.#subscribe(parsed(SubscribeParams, request));
+    if (request.method !== "unsubscribe") {
+      const reason = "a WebSocket has only subscribe and unsubscribe; send other calls by POST";
+      throw new CodedError("RPC_METHOD_UNKNOWN", reason);
+    }
+    const { subscription: id } = parsed(UnsubscribeParams, request);
+    const subscription = this.#subscriptions.get(id);
+    if (subscription !== undefined) this.#remove(subscription);
+    // It may have ended while the request was on its way.
+    else if (id < 1 || id > this.#lastId)
+      throw new CodedError("RPC_INVALID_PARAMS", `this connection has no subscription ${id}`);
+    return true;
+  }
+
+  #subscribe(params: SubscribeParams): { readonly subscription: number } {
+    const { limits, openFeed, schedule } = this.#options;
+    if (this.#subscriptions.size >= limits.perConnection) {
+      const reason = `a connection has at most ${limits.perConnection} subscriptions`;
+      throw new CodedError("SUBSCRIPTION_LIMIT", reason);
+    }
+    const feed = openFeed(params);
+    const id = ++this.#lastId;
+    this.#subscriptions.set(id, { id, feed, isLoading: false });
+    schedule(this);
+    return { subscription: id };
+  }
+
+  /** The message of an error without an RPC code stays in the log. */
+  #errorOf(cause: unknown): RpcErrorObject {
+    if (cause instanceof InvariantError) this.#options.crash(cause);
+    const error = cause instanceof CodedError ? errorObject(cause.code, cause.message) : undefined;
+    if (error !== undefined && error.code !== RPC_INTERNAL) return error;
+    this.#options.log.error({ cause }, "a subscription failed");
+    return errorObject("RPC_INTERNAL", "the subscription failed; the node's log has the cause");
+  }
+}

@@ -1,0 +1,192 @@
+// Subscriptions over WebSocket at / of the RPC port (docs/reference/subscriptions.md). It admits connections, and
+// connects their feeds to the node. A node without subscribers does no work for it.
+//
+// No address has a fixed share of the connections, because behind a proxy all clients have one. When the node is full,
+// a new connection replaces one of the address that has the most.
+
+import type { IncomingMessage } from "node:http";
+import type { Duplex } from "node:stream";
+import { CodedError, type ErrorCode, type InvariantError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import { isOriginAllowed } from "@timecoin/runtime/pure/cors";
+import type { SubscribeParams } from "@timecoin/sdk/node/subscription-schema";
+import { type WebSocket, WebSocketServer } from "ws";
+import type { Log, Metrics } from "../../ports.ts";
+import { CallScheduler, sampled } from "../call-scheduler.ts";
+import { errorObject } from "../error-numbers.ts";
+import type { NodeFacts } from "../node-facts.ts";
+import { historyQueryOf } from "../payment-view.ts";
+import { AddressFeed } from "./address-feed.ts";
+import { BlockEvents, BlockFeed } from "./block-feed.ts";
+import { FanOut } from "./fan-out.ts";
+import type { Feed } from "./feed.ts";
+import { SUBSCRIPTION_LIMITS, type SubscriptionLimits } from "./limits.ts";
+import { RoundSampler } from "./round-feed.ts";
+import { Subscriber, type SubscriberOptions } from "./subscriber.ts";
+import { TransactionFeed } from "./transaction-feed.ts";
+
+export interface SubscriptionOptions {
+  readonly facts: NodeFacts;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly corsOrigins: readonly string[];
+  readonly maxSubscribers: number;
+  readonly limits?: SubscriptionLimits;
+  readonly monotonicMs: () => number;
+  /** CPU time of this thread so far. */
+  readonly cpuMs: () => number;
+  readonly crash: (error: InvariantError) => void;
+}
+
+interface Refusal {
+  readonly status: number;
+  readonly body: object;
+}
+
+const refusal = (status: number, code: ErrorCode, reason: string): Refusal => ({
+  status,
+  body: { jsonrpc: "2.0", id: null, error: errorObject(code, reason) },
+});
+
+export class SubscriptionServer {
+  readonly #options: SubscriptionOptions;
+  readonly #shared: SubscriberOptions;
+  readonly #handshakes: WebSocketServer;
+  readonly #fanOut: FanOut;
+  readonly #blocks: BlockEvents;
+  readonly #rounds: RoundSampler;
+  /** Until their sockets are closed. */
+  readonly #all = new Set<Subscriber>();
+  /** The same without those that were replaced. */
+  readonly #byClient = new Map<string, Set<Subscriber>>();
+  #stopWatching: (() => void) | undefined;
+  #isClosed = false;
+
+  constructor(options: SubscriptionOptions) {
+    const { facts, cpuMs, monotonicMs, limits = SUBSCRIPTION_LIMITS } = options;
+    this.#options = options;
+    this.#handshakes = new WebSocketServer({
+      noServer: true,
+      clientTracking: false,
+      autoPong: false,
+      allowSynchronousEvents: false,
+      maxPayload: limits.maxMessageBytes,
+    });
+    this.#fanOut = new FanOut({ cpuMs, monotonicMs, subscribers: () => this.#all });
+    this.#blocks = new BlockEvents(facts);
+    this.#rounds = new RoundSampler(facts, () => this.#fanOut.changed("rounds"));
+    const turns = new CallScheduler(sampled(cpuMs, monotonicMs));
+    this.#shared = {
+      ...options,
+      limits,
+      openFeed: (params) => this.#openFeed(params),
+      schedule: (subscriber) => this.#fanOut.add(subscriber),
+      inTurn: (client, load) => turns.run(client, load, false),
+    };
+  }
+
+  /** Takes over the connection of a WebSocket handshake, or returns the response that refuses it. */
+  upgrade(request: IncomingMessage, stream: Duplex, head: Buffer): Refusal | undefined {
+    const { corsOrigins, maxSubscribers, metrics } = this.#options;
+    const { origin } = request.headers;
+    const client = request.socket.remoteAddress ?? "";
+    if (request.url?.split("?")[0] !== "/")
+      return refusal(404, "RPC_INVALID_REQUEST", "open the WebSocket at /");
+    // A browser lets any page open a WebSocket, whatever the CORS headers say.
+    if (origin !== undefined && !isOriginAllowed(corsOrigins, origin))
+      return refusal(403, "RPC_ORIGIN_REFUSED", "the Origin header is not in rpc.corsOrigins");
+    if (this.#isClosed) return refusal(503, "RPC_STOPPING", "the node is stopping");
+    const isFull = this.#all.size >= maxSubscribers;
+    const replaced = isFull ? this.#replaceableFor(client) : undefined;
+    if (isFull && replaced === undefined) {
+      metrics.count("rpc_subscribers_dropped_total", { reason: "full" });
+      return refusal(503, "SUBSCRIPTION_LIMIT", `the node has ${maxSubscribers} subscribers`);
+    }
+    this.#handshakes.handleUpgrade(request, stream, head, (ws) => {
+      if (replaced !== undefined) this.#release(replaced);
+      replaced?.connection.close("replaced");
+      this.#admit(ws, stream, client);
+    });
+    return undefined;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { connection } of this.#all) connection.close("stopping");
+  }
+
+  /** A subscriber of the address that has the most, if that has at least two more than `client`. */
+  #replaceableFor(client: string): Subscriber | undefined {
+    let most = (this.#byClient.get(client)?.size ?? 0) + 1;
+    let found: Subscriber | undefined;
+    for (const own of this.#byClient.values())
+      if (own.size > most) [most, found] = [own.size, own.values().next().value];
+    return found;
+  }
+
+  #admit(ws: WebSocket, stream: Duplex, client: string): void {
+    const { metrics } = this.#options;
+    const subscriber = new Subscriber(ws, stream, client, this.#shared);
+    this.#stopWatching ??= this.#watch();
+    this.#all.add(subscriber);
+    this.#byClient.set(
+      client,
+      (this.#byClient.get(client) ?? new Set<Subscriber>()).add(subscriber),
+    );
+    metrics.gauge("rpc_subscribers", this.#all.size);
+    ws.once("close", () => {
+      this.#release(subscriber);
+      this.#all.delete(subscriber);
+      metrics.gauge("rpc_subscribers", this.#all.size);
+      if (this.#all.size > 0) return;
+      this.#stopWatching?.();
+      this.#stopWatching = undefined;
+    });
+  }
+
+  #release(subscriber: Subscriber): void {
+    const own = this.#byClient.get(subscriber.client);
+    if (own?.delete(subscriber) === true && own.size === 0)
+      this.#byClient.delete(subscriber.client);
+  }
+
+  /** Returns the function that stops it. */
+  #watch(): () => void {
+    const { facts } = this.#options;
+    const timer = setInterval(() => this.#beat(), this.#shared.limits.heartbeatMs);
+    const stopCommits = facts.onCommit(() => {
+      this.#fanOut.changed("blocks");
+      this.#fanOut.changed("transaction");
+    });
+    const stopHistory = facts.history?.onChange(() => this.#fanOut.changed("address"));
+    return () => {
+      clearInterval(timer);
+      stopCommits();
+      stopHistory?.();
+    };
+  }
+
+  #beat(): void {
+    const { facts } = this.#options;
+    const params = { height: facts.head().height, caughtUp: facts.isCaughtUp() };
+    const heartbeat = JSON.stringify({ jsonrpc: "2.0", method: "heartbeat", params });
+    for (const subscriber of this.#all) subscriber.beat(heartbeat);
+  }
+
+  #openFeed(params: SubscribeParams): Feed {
+    const { facts } = this.#options;
+    switch (params.topic) {
+      case "blocks":
+        return new BlockFeed(facts, this.#blocks, params.fromHeight);
+      case "address":
+        return new AddressFeed(facts, historyQueryOf(facts, params));
+      case "transaction": {
+        const txid = plainHex(params.txid);
+        if (/^[0-9a-f]{64}$/.test(txid)) return new TransactionFeed(facts, txid);
+        throw new CodedError("RPC_INVALID_PARAMS", "subscribe: txid: expected 64 hex digits");
+      }
+      case "rounds":
+        return this.#rounds.open();
+    }
+  }
+}
