@@ -1,0 +1,85 @@
+// The history and subscriptions of real daemons. One node indexes each block as it is committed. The other has its
+// history switched off at first, and must later derive the same from its stored blocks.
+
+import { join } from "node:path";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { readKeyFile } from "@timecoin/runtime/local-files";
+import { connect } from "@timecoin/sdk";
+import type { Payment } from "@timecoin/sdk/node/payment-schema";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
+import { Reader } from "../tools/processes/reader.ts";
+
+const WAIT_MS = 90_000;
+const PAGE = "http://localhost:5173";
+
+interface Page {
+  readonly payments: readonly Payment[];
+  readonly next: string | null;
+  readonly completeTo: number;
+}
+
+let network: LocalNetwork;
+let reader: Reader;
+
+const cli = async <T>(line: string): Promise<T> =>
+  JSON.parse(await reader.type(`time-cli --json ${line}`)) as T;
+const list = (node: LocalNode, address: string): Promise<Page> =>
+  node.rpc<Page>("listpayments", [address, 1_000]);
+
+beforeAll(async () => {
+  reader = await Reader.create();
+  network = await LocalNetwork.create(2, { emptyBlockIntervalMs: 200, rewardSlotMs: 500 });
+  network.node(0).start("--rpc-cors-origins", PAGE);
+  network.node(1).start("--history-enabled", "false");
+  for (const node of network.nodes) await node.waitForHeight(2, WAIT_MS);
+  reader.rpcUrl = rpcUrlOf(network.node(0).plan);
+});
+afterAll(async () => {
+  await reader.remove();
+  await network.remove();
+});
+
+it("lets a listed page read its responses", async () => {
+  const response = await fetch(reader.rpcUrl, { method: "OPTIONS", headers: { origin: PAGE } });
+  expect(response.headers.get("access-control-allow-origin")).toBe(PAGE);
+});
+
+it("reports the same payments by page, by subscription and on every node, also after a crash", async () => {
+  const [live, late] = [network.node(0), network.node(1)];
+  const sdk = await connect(reader.rpcUrl);
+  const key = readKeyFile(network.paths.accountKey("account-1"));
+  const payer = sdk.addressOf(key);
+  const owner = sdk.addressOf(readKeyFile(network.paths.validatorKey(live.plan.name)));
+  await expect(list(late, payer)).rejects.toMatchObject({ code: "HISTORY_OFF" });
+  const events = sdk.payments(payer, { fromHeight: 0 });
+  const seen = [(await events.next()).value];
+
+  const { txid } = await sdk.send({ from: key, to: owner, amount: "5" });
+  const { payments: paid } = await list(live, owner);
+  expect(paid.find((one) => one.txid === txid)).toMatchObject({ amount: "5", from: [payer] });
+  await live.end("SIGKILL");
+  await late.end("SIGTERM");
+  network.startAll();
+  await sdk.send({ from: key, to: owner, amount: "7" });
+
+  const { payments, completeTo } = await list(live, payer);
+  const { satoshi } = await live.rpc<Payment>("getbalance", [payer]);
+  expect(payments.reduce((sum, one) => sum + BigInt(one.satoshi), 0n)).toBe(BigInt(satoshi));
+  while (seen.length < payments.length) seen.push((await events.next()).value);
+  await events.return();
+  expect(seen).toEqual(payments);
+
+  const upTo = async (node: LocalNode, address: string) =>
+    (await list(node, address)).payments.filter(({ height }) => height <= completeTo);
+  await expect.poll(async () => (await list(late, payer)).completeTo).toBeGreaterThan(completeTo);
+  expect(await upTo(late, payer)).toEqual(payments);
+  expect(await upTo(late, owner)).toEqual(await upTo(live, owner));
+  expect((await upTo(late, owner)).map(({ kind }) => kind)).toContain("payout");
+  expect(live.log()).not.toContain(join(network.paths.dataDirectory(live.plan.name), "history"));
+
+  const newest = await cli<Page>(`list-payments ${payer} 2 --order desc`);
+  expect(newest.payments).toEqual(payments.slice(-2).toReversed());
+  const text = await reader.type(`time-cli list-payments ${payer} 1 --after 0:0 2>&1`);
+  expect(text).toMatch(/^0:1 .* genesis .*\nnote: .* --after 0:1$/m);
+});
