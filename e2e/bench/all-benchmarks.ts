@@ -51,6 +51,8 @@ import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
 import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
+import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
+import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
 import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
@@ -87,6 +89,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...DEVNET_BENCHMARKS,
   ...FIRST_MINUTE_BENCHMARKS,
   ...PERF_BENCHMARKS,
+  SUBSCRIPTIONS_BENCHMARK,
+  HISTORY_BENCHMARK,
   SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,

@@ -1,6 +1,6 @@
 // One load on a running network, with what it cost: CPU time and memory of the nodes, and CPU time of the client.
 
-import type { Chain } from "./chain.ts";
+import type { ChainNode } from "./chain.ts";
 import { total } from "./counters.ts";
 import { type LoadFigures, loadFiguresOf } from "./load-figures.ts";
 import type { Offer, OfferedLoad, Outcome } from "./offered-load.ts";
@@ -20,7 +20,9 @@ export interface MeasuredLoad extends LoadFigures {
   readonly peakMB: number;
 }
 
-function usageOf({ nodes }: Chain) {
+type Measured = { readonly nodes: readonly Pick<ChainNode, "cpuMs" | "peakResidentMiB">[] };
+
+function usageOf({ nodes }: Measured) {
   const { user, system } = process.cpuUsage();
   return {
     atMs: performance.now(),
@@ -34,7 +36,7 @@ function usageOf({ nodes }: Chain) {
  * @throws if they are used up before the end of a window or a flood.
  */
 export async function measureLoad(
-  chain: Chain,
+  chain: Measured,
   load: OfferedLoad,
   offer: Offer & { readonly rampSeconds: number },
 ): Promise<MeasuredLoad> {
