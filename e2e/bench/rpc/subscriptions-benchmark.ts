@@ -177,6 +177,10 @@ export const SUBSCRIPTIONS_BENCHMARK: Benchmark = {
     withNetwork({ validators: 4, entry: compiledDaemon() }, async (network) => {
       await network.startAndReach(3, WAIT_MS);
       const payments = new Payments(network, () => network.nodes.slice(1, 2), PAUSE_MS);
-      return await measureOn(network, say, scale).finally(() => payments.stop());
+      try {
+        return await measureOn(network, say, scale);
+      } finally {
+        await payments.stop();
+      }
     }),
 };

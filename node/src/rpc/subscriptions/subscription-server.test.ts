@@ -4,7 +4,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { TRANSACTION } from "@timecoin/protocol/test/sample-messages";
 import { EVENTS, ServerMessage } from "@timecoin/sdk/node/subscription-schema";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { type ClientOptions, WebSocket } from "ws";
 import { FakeNode } from "../../../test/fake-node-facts.ts";
@@ -49,7 +49,9 @@ async function serve(limits: Partial<SubscriptionLimits> = {}, corsOrigins = [PA
 async function clientOf(url: string, options: ClientOptions) {
   const ws = new WebSocket(url, options);
   const messages: ReturnType<typeof ServerMessage.parse>[] = [];
-  ws.on("message", (data: Buffer) => messages.push(ServerMessage.parse(JSON.parse(`${data}`))));
+  ws.on("message", (data: Buffer) =>
+    messages.push(ServerMessage.parse(JSON.parse(data.toString()))),
+  );
   const closed = new Promise<number>((resolve) => ws.once("close", resolve));
   await once(ws, "open");
   const responses = () => messages.filter((one) => "id" in one);
