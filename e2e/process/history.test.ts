@@ -78,6 +78,17 @@ it("reports the same payments by page, by subscription and on every node, also a
   expect((await upTo(late, owner)).map(({ kind }) => kind)).toContain("payout");
   expect(live.log()).not.toContain(join(network.paths.dataDirectory(live.plan.name), "history"));
 
+  const refusals = [
+    [["TIME0x"], "ADDRESS_LENGTH"],
+    [[payer, 0], "RPC_INVALID_PARAMS"],
+    [[payer, 1, "1:0", "asc", 1], "RPC_INVALID_PARAMS"],
+    [[payer, 1, "999999999999999:0", "desc"], "NODE_BEHIND"],
+  ] as const;
+  for (const [params, code] of refusals)
+    await expect(live.rpc("listpayments", params)).rejects.toMatchObject({ code });
+  const beyond = await live.rpc<Page>("listpayments", [payer, 1, null, "asc", 2 ** 53 - 1]);
+  expect(beyond).toMatchObject({ payments: [], next: null });
+
   const newest = await cli<Page>(`list-payments ${payer} 2 --order desc`);
   expect(newest.payments).toEqual(payments.slice(-2).toReversed());
   const text = await reader.type(`time-cli list-payments ${payer} 1 --after 0:0 2>&1`);

@@ -68,4 +68,10 @@ it("lets a node that was down for long report that no peer has its next block, a
   await untilLogged(node, "joined by snapshot");
   await node.waitForHeight(height + 1, WAIT_MS);
   expect(await baseOf(node)).toBeGreaterThan(1);
+  const address = network.plan.accounts[0]?.address;
+  const history = () => node.rpc<{ completeFrom: number }>("listpayments", [address]);
+  await expect.poll(async () => (await history()).completeFrom).toBeGreaterThan(1);
+  await expect(node.rpc("listpayments", [address, 1, "0:0"])).rejects.toMatchObject({
+    code: "HISTORY_INCOMPLETE",
+  });
 });

@@ -225,7 +225,7 @@ it("drops what the chain prunes, and begins after the head if it cannot execute 
   };
   await expect(index.read(request)).rejects.toMatchObject({ code: "HISTORY_INCOMPLETE" });
   await index.close();
-  const db = new ClassicLevel<Uint8Array, string>(join(chain.root, "history"), {
+  const db = new ClassicLevel<Uint8Array>(join(chain.root, "history"), {
     keyEncoding: "view",
   });
   expect(await db.hasMany([KEYS.group(1, 0), KEYS.address(addressName(addressOf(1)), 1)])).toEqual([
