@@ -94,6 +94,7 @@ function coinCalls({ admin, wallet, payer, shop, final, pending, height, finalHe
     ["listunspent", [null, null, [shop, shop]], `list-unspent 1 9999999 ${shop} ${shop}`, [paid]],
     ["listunspent", { minconf: confirmations + 1, addresses: [shop] }, undefined, []],
     ["listunspent", [0, confirmations, [shop, payer]], `list-unspent 0 ${confirmations} ${shop} ${payer}`, [paid, { ...final.change, spentByPending: true }, { ...pending.change, confirmations: 0 }]],
+    ["listpayments", [shop], `list-payments ${shop}`, { payments: [{ txid: final.txid, from: [payer], fee }] }],
     ["gettxout", [final.txid, 0], `get-tx-out ${final.txid} 0`, { address: shop, amount: "1", confirmations }],
     ["gettxout", [final.txid, 1], `get-tx-out ${final.txid} 1`, null],
     ["gettxout", [final.txid, 1, false], undefined, { satoshi: final.change.satoshi }],
@@ -134,7 +135,7 @@ function transactionCalls({ payer, shop, final, pending, unsent, finalHeight }: 
 }
 
 // biome-ignore format: a table
-function validatorCalls({ admin, outsider, self, absent, height }: HeldChain): Call[] {
+function validatorCalls({ admin, outsider, self, absent, height, shop }: HeldChain): Call[] {
   const beats = (verified: boolean) => [1, 2].map((back) => ({ sequence: height - back, verified, witness_count: 3 }));
   return [
     ["getvalidators", [], "get-validators", { members: including({ nodeId: self, state: "active" }) }],
@@ -148,6 +149,8 @@ function validatorCalls({ admin, outsider, self, absent, height }: HeldChain): C
     ["readyvalidator", [], undefined, { status: "done" }, admin],
     ["exitvalidator", { force: true }, undefined, { status: "sent" }, admin],
     ["registervalidator", [], undefined, { status: "sent" }, outsider],
+    ["sendtoaddress", [shop, 1], undefined, anyOf(String), admin],
+    ["mergeutxos", [2, 3, null], undefined, { merged_count: 3 }, admin],
     ["stop", [], undefined, "TIME Coin server stopping", outsider],
   ];
 }
@@ -155,8 +158,15 @@ function validatorCalls({ admin, outsider, self, absent, height }: HeldChain): C
 const calls = (): readonly Call[] =>
   [chainCalls, coinCalls, transactionCalls, validatorCalls].flatMap((rows) => rows(chain));
 
-/** `time-cli validator` does what these do, and `stop` has a test of its own. */
-const WITHOUT_COMMAND = ["readyvalidator", "exitvalidator", "registervalidator", "stop"];
+/** `time-cli validator` does what the first three do. `stop` has a test of its own, and the wallet's guide the last two. */
+const WITHOUT_COMMAND = [
+  "readyvalidator",
+  "exitvalidator",
+  "registervalidator",
+  "stop",
+  "sendtoaddress",
+  "mergeutxos",
+];
 
 type Refusal = readonly [
   method: string,

@@ -116,7 +116,12 @@ async function adminEndpoint(
   const tokenFile = join(network.directory, "admin-token");
   writeFileSync(tokenFile, "t".repeat(40), { mode: 0o600 });
   const path = network.paths.config(node.plan.name);
-  const admin = { tokenFile, port, walletKeyFile: network.paths.accountKey(account) };
+  const admin = {
+    tokenFile,
+    port,
+    walletKeyFile: network.paths.accountKey(account),
+    allowPayments: true,
+  };
   writeFileSync(path, stringify({ ...(parse(readFileSync(path, "utf8")) as object), admin }));
   const url = `https://127.0.0.1:${port}`;
   const env = {

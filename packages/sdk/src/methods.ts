@@ -51,6 +51,12 @@ export interface Methods {
     /** Height */
     result: number;
   };
+  /** Hash of the newest block; the genesis hash at height 0. */
+  getbestblockhash: {
+    params: Record<string, never>;
+    /** Block hash */
+    result: string;
+  };
   /** A block by height or hash. */
   getblock: {
     params: {
@@ -113,6 +119,8 @@ export interface Methods {
                   /** Transaction whose output is spent */
                   txid: string;
                   vout: number;
+                  /** The sender; absent if the input is not signed */
+                  address?: string;
                 }[];
                 vout: {
                   n: number;
@@ -124,6 +132,55 @@ export interface Methods {
                 }[];
               }
           )[];
+        };
+  };
+  /** A block without its transactions, by height or hash. */
+  getblockheader: {
+    params: {
+      /** Height or block hash */
+      block: number | string;
+      /** If false, the header's SSZ as hex */
+      verbose?: boolean | 0 | 1;
+    };
+    result:
+      | string
+      | {
+          /** Block hash */
+          hash: string;
+          /** Height */
+          height: number;
+          /** 1 for the newest block; every block is final */
+          confirmations: number;
+          /** Round of its first proposal */
+          round: number;
+          /** Milliseconds since the Unix epoch */
+          timeMs: number;
+          /** Parent */
+          previousblockhash: string;
+          /** Child */
+          nextblockhash?: string;
+          /** Merkle root of the transactions */
+          txroot: string;
+          /** State after the block */
+          stateroot: string;
+          /** Validators that the block ejects, and why */
+          evidence: {
+            kind: "doublePrevote" | "doublePrecommit" | "doubleProposal";
+            /** Validator key that signed both */
+            publicKey: string;
+            /** Height that it signed twice */
+            height: number;
+            round: number;
+          }[];
+          /** Validator key of the original proposer */
+          proposer: string;
+          /** The quorum that made it final */
+          certificate: {
+            round: number;
+            signers: number;
+            validators: number;
+          };
+          nTx: number;
         };
   };
   /** Hash of the block at a height; the genesis hash at height 0. */
@@ -138,8 +195,8 @@ export interface Methods {
   /** Sum of the unspent outputs of an address. */
   getbalance: {
     params: {
-      /** TIME0… on testnets, TIME1… on mainnet */
-      address: string;
+      /** If absent, that of the node's wallet, which needs the admin token */
+      address?: string;
     };
     result: {
       address: string;
@@ -191,6 +248,96 @@ export interface Methods {
       reason?: string;
     };
   };
+  /** An unspent output, or null if it is spent or unknown. */
+  gettxout: {
+    params: {
+      /** Transaction that created it */
+      txid: string;
+      /** Index of the output */
+      n: number;
+      /** Count pending transactions: what they create exists, and what they spend does not */
+      includeMempool?: boolean | 0 | 1;
+    };
+    result: {
+      /** Hash of the newest block */
+      bestblock: string;
+      /** 0 if a pending transaction creates it */
+      confirmations: number;
+      address: string;
+      /** TIME, decimal */
+      amount: string;
+      /** The same in satoshi (1 TIME = 100000000) */
+      satoshi: string;
+    } | null;
+  };
+  /** Number and sum of all unspent outputs. The node keeps both, so the cost does not depend on them. */
+  gettxoutsetinfo: {
+    params: Record<string, never>;
+    result: {
+      /** Height of the newest block */
+      height: number;
+      /** Its hash */
+      bestblock: string;
+      /** State root after it, which commits to every unspent output */
+      stateroot: string;
+      /** Unspent outputs */
+      txouts: number;
+      /** Their sum in TIME, decimal */
+      total_amount: string;
+      /** The same in satoshi */
+      total_satoshi: string;
+    };
+  };
+  /** A page of the final payments to and from an address. */
+  listpayments: {
+    params: {
+      /** TIME0… on testnets, TIME1… on mainnet */
+      address: string;
+      /** Maximum payments to return */
+      limit?: number;
+      /** Continue behind this cursor, such as the last page's `next` */
+      after?: string | null;
+      /** asc lists the oldest first */
+      order?: "asc" | "desc";
+      /** Instead of `after`: begin with this block, and go up or down from it */
+      fromHeight?: number | null;
+    };
+    result: {
+      payments: {
+        /** Its position in the chain; pass it as `after` to continue */
+        cursor: string;
+        /** A payout is a reward or a returned bond */
+        kind: "transaction" | "payout" | "genesis";
+        /** Transaction id; the id of a payout; the genesis hash */
+        txid: string;
+        /** Its block; 0 is genesis */
+        height: number;
+        /** Time of its block */
+        timeMs: number;
+        /** Change of the address's balance in TIME: negative if it paid, fee included */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+        /** The first 16 addresses whose coins it spends */
+        from: string[];
+        /** The first 16 other addresses that it pays */
+        to: string[];
+        /** The fee of the whole transaction; 0 for the other kinds */
+        fee: {
+          amount: string;
+          satoshi: string;
+        };
+      }[];
+      /** The `after` of the next page; null on the last page */
+      next: string | null;
+      /** The node has no payments below this height; 0 if it has all */
+      completeFrom: number;
+      /** Nor above this one. It is below `height` while the history is built */
+      completeTo: number;
+      /** Height of the newest block */
+      height: number;
+    };
+  };
   /** Submits a signed transaction and returns its id. Sending the same bytes again never pays twice: it returns the id if the transaction is final, and TX_KNOWN while it is pending. A node that lacks the block (pruned, or joined by snapshot) recognizes it while one of its outputs is unspent; after that it returns TX_INPUT_MISSING. While the network is at capacity the call waits, and may fail with [RPC_BUSY](../operations/busy-network.md). */
   sendrawtransaction: {
     params: {
@@ -202,7 +349,7 @@ export interface Methods {
     /** Transaction id */
     result: string;
   };
-  /** A transaction, pending or final, with its finality. */
+  /** A transaction, pending or final, with its senders, fee and finality. */
   gettransaction: {
     params: {
       /** Transaction id */
@@ -218,6 +365,8 @@ export interface Methods {
         /** Transaction whose output is spent */
         txid: string;
         vout: number;
+        /** The sender; absent if the input is not signed */
+        address?: string;
       }[];
       vout: {
         n: number;
@@ -244,7 +393,71 @@ export interface Methods {
       timeMs?: number;
       /** SSZ as hex */
       hex: string;
+      /** Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read */
+      fee?: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
     };
+  };
+  /** A transaction, pending or final, as hex. */
+  getrawtransaction: {
+    params: {
+      /** Transaction id */
+      txid: string;
+      /** If true, the result of gettransaction */
+      verbose?: boolean | 0 | 1;
+    };
+    result:
+      | string
+      | {
+          /** Transaction id */
+          txid: string;
+          version: number;
+          /** Bytes */
+          size: number;
+          vin: {
+            /** Transaction whose output is spent */
+            txid: string;
+            vout: number;
+            /** The sender; absent if the input is not signed */
+            address?: string;
+          }[];
+          vout: {
+            n: number;
+            address: string;
+            /** TIME, decimal */
+            amount: string;
+            /** The same in satoshi (1 TIME = 100000000) */
+            satoshi: string;
+          }[];
+          status: "pending" | "final";
+          /** 0 while pending */
+          confirmations: number;
+          finality: {
+            final: boolean;
+            height?: number;
+            /** Block that holds it */
+            blockhash?: string;
+            /** Validators in the certificate */
+            signers?: number;
+            /** Validators of that height */
+            validators?: number;
+          };
+          /** Time of its block */
+          timeMs?: number;
+          /** SSZ as hex */
+          hex: string;
+          /** Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read */
+          fee?: {
+            /** TIME, decimal */
+            amount: string;
+            /** The same in satoshi (1 TIME = 100000000) */
+            satoshi: string;
+          };
+        };
   };
   /** Waits until a transaction is final. Fails with -11 on timeout, and with -28 if the node stops. */
   waitfortransaction: {
@@ -264,6 +477,8 @@ export interface Methods {
         /** Transaction whose output is spent */
         txid: string;
         vout: number;
+        /** The sender; absent if the input is not signed */
+        address?: string;
       }[];
       vout: {
         n: number;
@@ -290,6 +505,161 @@ export interface Methods {
       timeMs?: number;
       /** SSZ as hex */
       hex: string;
+    };
+  };
+  /** Whether a transaction is pending or final. It reads no block. */
+  gettransactionfinality: {
+    params: {
+      /** Transaction id */
+      txid: string;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      finalized: boolean;
+      status: "pending" | "final";
+      in_mempool: boolean;
+      /** 0 while pending */
+      confirmations: number;
+      /** Of its block */
+      height?: number;
+      /** Set if it is final */
+      finality_type?: "bft";
+    };
+  };
+  /** Like `waitfortransaction`, with a timeout in seconds and a shorter result. */
+  waittransactionfinality: {
+    params: {
+      /** Transaction id */
+      txid: string;
+      /** Maximum wait */
+      timeoutSeconds?: number;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      finalized: boolean;
+      status: "pending" | "final";
+      in_mempool: boolean;
+      /** 0 while pending */
+      confirmations: number;
+      /** Of its block */
+      height?: number;
+      /** Set if it is final */
+      finality_type?: "bft";
+      /** How long the call waited */
+      wait_time_ms: number;
+    };
+  };
+  /** An unsigned payment: a transaction without witnesses. The inputs are not looked up and no change is added, so all that the outputs leave over is the fee. */
+  createrawtransaction: {
+    params: {
+      /** The outputs to spend. Other fields are ignored, so rows of listunspent fit */
+      inputs: {
+        /** Transaction that created it */
+        txid: string;
+        /** Index of the output */
+        vout: number;
+      }[];
+      /** Amounts in TIME by address, or a list of such objects, which may repeat an address. An amount is a string, or a number below 10000000 */
+      outputs:
+        | {
+            [k: string]: string | number;
+          }
+        | {
+            [k: string]: string | number;
+          }[];
+    };
+    /** SSZ as hex */
+    result: string;
+  };
+  /** What a signed or unsigned transaction holds. Nothing is verified, not even its senders. */
+  decoderawtransaction: {
+    params: {
+      /** SSZ of the transaction as hex */
+      hex: string;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      version: number;
+      /** Bytes */
+      size: number;
+      vin: {
+        /** Transaction whose output is spent */
+        txid: string;
+        vout: number;
+        /** The sender; absent if the input is not signed */
+        address?: string;
+      }[];
+      vout: {
+        n: number;
+        address: string;
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      }[];
+      /** A validator's request as hex; empty for a payment */
+      payload: string;
+    };
+  };
+  /** Whether the mempool would admit signed transactions now. It admits none, so each is judged without the others. */
+  testmempoolaccept: {
+    params: {
+      /**
+       * Up to 25 transactions as hex
+       *
+       * Items: SSZ of the transaction as hex
+       */
+      rawtxs: string[];
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      allowed: boolean;
+      /** Bytes */
+      size: number;
+      /** Set if it is allowed */
+      fee?: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      /** Error code */
+      "reject-reason"?: string;
+      /** The error's message */
+      "reject-details"?: string;
+    }[];
+  };
+  /** The lowest valid fee of a payment in the next block. */
+  estimatefee: {
+    params: {
+      /** Sum of its outputs in TIME, with the change. Needed only under rules version 1, where the fee is a share of it */
+      total?: string | number;
+      /** Coins that it spends */
+      inputs?: number;
+      /** Its outputs, with the change */
+      outputs?: number;
+    };
+    result: {
+      fee: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      /** Set while this node makes payments wait: the fee that would pass them now */
+      priorityFee?: {
+        /** TIME, decimal */
+        amount: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi: string;
+      };
+      /** Bytes of the signed transaction */
+      size: number;
+      rulesVersion: number;
     };
   };
   /** Ids of pending transactions. */
@@ -426,6 +796,60 @@ export interface Methods {
     params: Record<string, never>;
     result: number;
   };
+  /** Shuts the node down after the response, as SIGTERM does, with exit code 0. Needs the admin token. */
+  stop: {
+    params: Record<string, never>;
+    result: string;
+  };
+  /** One line for each method, or the parameters of one method. */
+  help: {
+    params: {
+      /** Name of a method */
+      command?: string;
+    };
+    /** Text for people */
+    result: string;
+  };
+  /** The OpenRPC document of this node's methods. */
+  "rpc.discover": {
+    params: Record<string, never>;
+    result: {
+      /** Version of the OpenRPC specification */
+      openrpc: string;
+      info: {
+        title: string;
+        description: string;
+        version: string;
+      };
+      methods: {
+        name: string;
+        description: string;
+        params: {
+          name: string;
+          description: string;
+          required: boolean;
+          schema: {
+            [k: string]: unknown;
+          };
+        }[];
+        result: {
+          name: string;
+          schema: {
+            [k: string]: unknown;
+          };
+        };
+        /** The original node's form */
+        "x-original-params"?: {
+          name: string;
+          description: string;
+          required: boolean;
+          schema: {
+            [k: string]: unknown;
+          };
+        }[];
+      }[];
+    };
+  };
   /** Active, joining and leaving validators, and the membership rules. */
   getvalidators: {
     params: {
@@ -520,6 +944,115 @@ export interface Methods {
     result: {
       /** SSZ of header, certificate and validators */
       hex: string;
+    };
+  };
+  /** The members of `getvalidators`, with the original node's field names. */
+  masternodelist: {
+    params: Record<string, never>;
+    result: {
+      total: number;
+      masternodes: {
+        /** Node id */
+        address: string;
+        /** Validator key */
+        public_key: string;
+        /** Address that receives its rewards */
+        wallet_address: string;
+        /** Its locked bond in TIME, decimal */
+        collateral: string;
+        tier: "Bronze" | "Silver" | "Gold";
+        /** As in getvalidators */
+        state: "registered" | "joining" | "active" | "leaving" | "left";
+        /** It votes, and has signed one of the last 10 blocks */
+        is_active: boolean;
+        /** Last height whose certificate in a block holds its signature */
+        last_signed_height?: number;
+      }[];
+    };
+  };
+  /** This node's entry of `masternodelist`. If it has none, the result is only the status "Not a masternode" and a `message`. */
+  masternodestatus: {
+    params: Record<string, never>;
+    result:
+      | {
+          /** Node id */
+          address: string;
+          /** Validator key */
+          public_key: string;
+          /** Address that receives its rewards */
+          wallet_address: string;
+          /** Its locked bond in TIME, decimal */
+          collateral: string;
+          tier: "Bronze" | "Silver" | "Gold";
+          /** As in getvalidators */
+          state: "registered" | "joining" | "active" | "leaving" | "left";
+          /** It votes, and has signed one of the last 10 blocks */
+          is_active: boolean;
+          /** Last height whose certificate in a block holds its signature */
+          last_signed_height?: number;
+          /** The same as state */
+          status: "registered" | "joining" | "active" | "leaving" | "left";
+          /** The same as wallet_address */
+          reward_address: string;
+        }
+      | {
+          status: "Not a masternode";
+          message: string;
+        };
+  };
+  /** How many of the validators' signatures are in the certificates of the last blocks. */
+  getattestationstats: {
+    params: {
+      /** Heights to read, back from the one before the newest; at most 100 are */
+      blocks?: number;
+    };
+    result: {
+      /** Heights that were read */
+      blocks: number;
+      /** The newest of them; 0 if there is none */
+      latest_sequence: number;
+      /** One for each validator at each height */
+      total_heartbeats: number;
+      /** Those that are in the certificate */
+      verified_heartbeats: number;
+      /** Those that are not */
+      missed_heartbeats: number;
+      /** Validators that signed at least once */
+      unique_masternodes: number;
+      /** Verified heartbeats in percent; 0 if there is no height */
+      verification_rate: number;
+      /** True if fewer heights were read than requested: they are too many or too large, or this node lacks them */
+      truncated: boolean;
+    };
+  };
+  /** Which certificates of the last blocks hold a validator's signature. */
+  getheartbeathistory: {
+    params: {
+      /** Its node id, validator key or reward address */
+      address: string;
+      /** Heights to read, back from the one before the newest; at most 100 are */
+      limit?: number;
+    };
+    result: {
+      /** Node id */
+      address: string;
+      /** Verified ones among recent_heartbeats */
+      total_verified_heartbeats: number;
+      /** Last height that it signed; 0 if none is known */
+      latest_sequence: number;
+      /** The heights at which it had a vote, the newest first */
+      recent_heartbeats: {
+        /** Height */
+        sequence: number;
+        /** Time of the block, in seconds since the Unix epoch */
+        timestamp: number;
+        /** Its signature is in the certificate */
+        verified: boolean;
+        /** All signatures in the certificate */
+        witness_count: number;
+      }[];
+      /** True if fewer heights were read than requested: they are too many or too large, or this node lacks them */
+      truncated: boolean;
     };
   };
   /** Validators' locked bonds. They are not included in any address's balance. */
@@ -750,6 +1283,53 @@ export interface Methods {
       status: "sent" | "pending" | "done";
       /** Set if the status is sent or pending */
       txid?: string;
+    };
+  };
+  /** Pays from admin.walletKeyFile, and returns once the payment is pending. Needs the admin token and admin.allowPayments. Without a requestId, an equal call within ten minutes pays nothing and fails with PAYMENT_REPEATED. */
+  sendtoaddress: {
+    params: {
+      /** The receiver */
+      address: string;
+      /** TIME with at most 8 decimals: a string, or a number below 10,000,000 */
+      amount: string | number;
+      /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
+      maxFee?: string | number;
+      /** Names this payment. A call with the id of one of the last 1,000 payments returns that payment, also after a restart */
+      requestId?: string;
+    };
+    /** Transaction id */
+    result: string;
+  };
+  /** Turns the smallest coins of admin.walletKeyFile into one. Needs the admin token. While a merge is pending, an equal call returns it. */
+  mergeutxos: {
+    params: {
+      /** Fail if there are fewer coins */
+      min_count?: number;
+      /** Most coins to merge; one transaction takes 492 */
+      max_count?: number;
+      /** Fail unless this is the wallet's address */
+      address?: string | null;
+      /** Maximum fee in TIME. Default: 1 % of the amount, or 0.1 if that is more */
+      maxFee?: string | number;
+      /** Names this payment. A call with the id of one of the last 1,000 payments returns that payment, also after a restart */
+      requestId?: string;
+    };
+    result: {
+      /** Transaction id */
+      txid: string;
+      /** Coins spent */
+      merged_count: number;
+      /** Their sum in satoshi; rounded above 2^53 */
+      total_value: number;
+      /** In satoshi */
+      fee: number;
+      /** The new coin in satoshi; rounded above 2^53 */
+      final_value: number;
+      /** TIME, decimal */
+      amount: string;
+      /** The same in satoshi (1 TIME = 100000000) */
+      satoshi: string;
+      message: string;
     };
   };
 }

@@ -48,7 +48,7 @@ function notesOf({ next, completeFrom, completeTo, height }: z.output<typeof Pag
   ];
 }
 
-export function addPaymentsCommand(program: Command, io: CliIo): void {
+export function addHistoryCommand(program: Command, io: CliIo): void {
   const command = program
     .command("list-payments")
     .description("a page of the payments to and from an address, with sender and fee")
