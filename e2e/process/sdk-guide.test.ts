@@ -27,6 +27,8 @@ const web = createServer((request, response) => {
   const name = basename(request.url ?? "") || "index.html";
   if (!readdirSync(join(project, "site")).includes(name)) return void response.writeHead(404).end();
   response.setHeader("content-type", name.endsWith(".js") ? "text/javascript" : "text/html");
+  // The SDK needs neither eval nor WebAssembly.
+  response.setHeader("content-security-policy", "script-src 'self' 'unsafe-inline'");
   response.end(readFileSync(join(project, "site", name)));
 });
 let devnet: TestDevnet;

@@ -4,7 +4,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { bundledFolders, CHECKOUT, writeBundledPackages } from "./bundled-packages.ts";
+import { BROWSER_BUILD } from "./browser-build.ts";
+import { bundledFolders, writeBundledPackages } from "./bundled-packages.ts";
 import { compileDeclarations } from "./compile-modules.ts";
 
 export const SDK = "packages/sdk";
@@ -21,16 +22,9 @@ interface CompiledManifest {
 /** Adds to the compiled SDK in `lib`, and returns the manifest for the result. */
 export async function makeSdkStandalone(lib: string, manifest: CompiledManifest): Promise<object> {
   const { metafile } = await build({
-    absWorkingDir: CHECKOUT,
+    ...BROWSER_BUILD,
     entryPoints: [join(SDK, "src/index.ts")],
     outfile: join(lib, BUNDLE),
-    metafile: true,
-    bundle: true,
-    platform: "browser",
-    target: "es2024",
-    format: "esm",
-    legalComments: "inline",
-    logLevel: "warning",
   });
   writeBundledPackages(
     lib,
