@@ -190,6 +190,8 @@ const LEVELS: Readonly<Record<string, readonly Level[]>> = {
   check: CHECK,
   all: [
     ...CHECK,
+    // Test files that run side by side cannot both use apt.
+    tool("browser", "node", "e2e/tools/browser.ts"),
     vitest("integration"),
     vitest("process-alone"),
     vitest("process"),

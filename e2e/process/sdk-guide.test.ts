@@ -84,7 +84,7 @@ it("installs no native addon, and no other package of the project", () => {
 it("gets coins, pays and sees the payment, in at most 20 lines", async () => {
   const program = listingOf(TUTORIAL, "Pay from a program");
   expect(program.trim().split("\n").length).toBeLessThanOrEqual(20);
-  writeFileSync(join(project, "pay.mjs"), program);
+  writeFileSync(join(project, "pay.js"), program);
   const { stdout } = await type(blocksOf(TUTORIAL, "Pay from a program").join(""));
   expect(stdout).toMatch(/^final in block \d+\nreceived 1\.5 TIME from TIME0\w+$/);
 });
@@ -92,13 +92,13 @@ it("gets coins, pays and sees the payment, in at most 20 lines", async () => {
 it("runs a shop that records each payment once, also across its restart", async () => {
   const made = await type(`${blocksOf(TUTORIAL, "Make a key and get coins").join("")}echo "$SHOP"`);
   const shop = `SHOP=${made.stdout.split("\n").at(-1)}\n`;
-  writeFileSync(join(project, "shop.mjs"), listingOf(TUTORIAL, "Run a shop"));
+  writeFileSync(join(project, "shop.js"), listingOf(TUTORIAL, "Run a shop"));
   const [start = "", pay = ""] = blocksOf(TUTORIAL, "Run a shop", 2);
   const open = () => {
     const child = type(`${shop}exec ${start.replace("&", "")}`);
     const sold: string[] = [];
     child.stdout.on("data", (text: Buffer) =>
-      sold.push(...(`${text}`.match(/[\d.]+(?= TIME to)/g) ?? [])),
+      sold.push(...(text.toString().match(/[\d.]+(?= TIME to)/g) ?? [])),
     );
     const stop = () => (child.kill(), child.catch(() => undefined));
     onTestFinished(async () => void (await stop()));

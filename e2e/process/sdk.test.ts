@@ -5,10 +5,16 @@ import { inspect } from "node:util";
 import {
   type CodedError,
   connect,
+  formatKey,
   generateKey,
+  generatePhrase,
+  keyFromPhrase,
   type Network,
   type Payment,
+  parseKey,
+  RemoteError,
   satoshiOf,
+  timeOf,
 } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
@@ -80,7 +86,7 @@ it("pays each of many equal payments once, and reports each once, while calls an
   misbehave(() => undefined);
   const rest = await network.send({ from, to, amount: "all" });
   const fees = [...receipts, rest].reduce((sum, { fee }) => sum + satoshiOf(fee), 0n);
-  expect(satoshiOf(rest.amount)).toBe(satoshiOf(`${100 - count}`) - fees);
+  expect(rest.amount).toBe(timeOf(satoshiOf(`${100 - count}`) - fees));
 });
 
 it("says that a payment may be made if no response arrives, and finishes it with the same bytes", async () => {
@@ -120,8 +126,9 @@ it("waits as a busy node asks", async () => {
 
 it("pays many from several keys, merges, and reports a history that sums up to the balance", async () => {
   const [first, second] = [await keyWith("3"), await keyWith("3")];
-  const key = generateKey();
-  const to = network.addressOf(key);
+  const phrase = generatePhrase();
+  const key = parseKey(formatKey(keyFromPhrase(phrase, 1)));
+  const to = network.addressOf(keyFromPhrase(phrase, 1));
   const receivers = ["1", "2", "2.5"].map((amount) => ({ to, amount }));
   expect(await network.send({ from: [first, second], receivers })).toMatchObject({
     inputs: 2,
@@ -207,13 +214,13 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
     [() => network.send({ from, to, amount: -1n }), "AMOUNT_INVALID", "negative"],
     [() => network.send({ from: secret as never, to, amount: "1" }), "SDK_USAGE", "generateKey"],
     [() => network.send({ from, to: from as never, amount: "1" }), "SDK_USAGE", "address"],
-    [() => network.send({ from, to: `${to.slice(0, -1)}`, amount: "1" }), "ADDRESS_LENGTH", "37"],
+    [() => network.send({ from, to: to.slice(0, -1), amount: "1" }), "ADDRESS_LENGTH", "37"],
     [() => network.send({ from, receivers: [] }), "SDK_USAGE", "receivers"],
     [() => network.send({ from, to, amount: "1" }), "FUNDS_INSUFFICIENT", "0 TIME"],
     [() => network.submit("zz"), "CODEC_MALFORMED", "hex"],
     [() => network.fund(to), "SDK_USAGE", "faucet"],
     [() => network.payments(to, { after: "x" }), "SDK_USAGE", "cursor"],
-    [() => network.call("getblok" as never, ...([] as never)), "RPC_METHOD_UNKNOWN", "getblock"],
+    [() => network.call("getblok" as "uptime"), "RPC_METHOD_UNKNOWN", "getblock"],
   ];
   for (const [call, code, words] of cases) {
     const error = await Promise.resolve()
@@ -222,5 +229,6 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
     expect(error, String(call)).toMatchObject({ code, message: expect.stringContaining(words) });
     expect(inspect(error)).not.toMatch(new RegExp(`${secret}|hunter2`));
   }
+  await expect(network.call("getblockhash", { height: 1e9 })).rejects.toThrow(RemoteError);
   expect(inspect(from) + JSON.stringify(from)).not.toContain("seed");
 });

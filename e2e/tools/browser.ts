@@ -1,4 +1,4 @@
-// Starts a headless Chromium for Playwright: the one on PATH, or else Debian's package.
+// Starts a headless Chromium for Playwright: the one on PATH, or else Debian's package. As a program, it only installs.
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
@@ -37,3 +37,5 @@ export async function launchBrowser(): Promise<Browser> {
     ],
   });
 }
+
+if (import.meta.main) console.log(await ensureBrowser());

@@ -3,6 +3,8 @@
 import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, type KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { orThrow } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import { checked } from "./arguments.ts";
 
 export const withHiddenSeed = (key: KeyPair): KeyPair =>
   Object.defineProperty({ ...key }, "seed", { enumerable: false });
@@ -13,7 +15,14 @@ export const generateKey = (): KeyPair =>
 
 /** The key in the text of a key file. @throws CodedError KEY_FILE_DAMAGED */
 export const parseKey = (text: string): KeyPair =>
-  withHiddenSeed(orThrow(loadSeed(String(text).trim(), "the key")));
+  withHiddenSeed(
+    orThrow(
+      loadSeed(
+        checked("the key", z.string("expected the text of a key file").trim(), text),
+        "the key",
+      ),
+    ),
+  );
 
 /** The text of a key file, as time-cli reads it. It holds the secret. */
 export const formatKey = ({ seed }: KeyPair): string => formatSeed(seed);
