@@ -104,6 +104,20 @@ async function takeOffline(chain: Chain): Promise<void> {
       chain.entries.push([name, entry]);
 }
 
+async function takeWallet({ folder }: Chain, cli: Cli, address: string): Promise<void> {
+  writeFileSync(join(folder, "passphrase"), randomBytes(12).toString("hex"));
+  await runLines(cli, [
+    "wallet create: my.wallet --passphrase-file passphrase",
+    `draft-payment: ${address} 1 --from payer.json --out draft.json`,
+  ]);
+  await runLines(cli, [
+    "wallet addresses: my.wallet",
+    "wallet balance: my.wallet",
+    "sign-payment: draft.json --key payer.json --genesis genesis.json --out signed.hex",
+    `send-many --dry-run: ${address} 1 ${address} 2 --key payer.json`,
+  ]);
+}
+
 async function takePayments(chain: Chain): Promise<void> {
   const rpcUrl = ["--rpc-url", chain.node.urls.rpc];
   const cli = cliOf(chain, rpcUrl);
@@ -130,6 +144,14 @@ async function takePayments(chain: Chain): Promise<void> {
     ...["get-balance", "list-unspent", "validate-address"].map((name) => `${name}: ${address}`),
     ...["get-transaction", "wait-for-transaction"].map((name) => `${name}: ${txid}`),
   ]);
+  await runLines(relaying, [
+    ..."get-best-block-hash get-tx-out-set-info estimate-fee masternode-list".split(" "),
+    "get-block-header: 1",
+    `get-transaction-finality: ${txid}`,
+    `decode-raw-transaction: ${hex}`,
+    `list-payments: ${address}`,
+  ]);
+  await takeWallet(chain, cli, address);
   await relayingCliOf(chain, rpcUrl, 0)("get-peer-info");
   await relaying("wait-for-transaction", await relaying<string>("send-raw-transaction", hex));
   await cli("load", ..."--key payer.json --seconds 1 --rate 2 --accounts 2".split(" "));
