@@ -7,6 +7,8 @@ import {
   connect,
   formatKey,
   generateKey,
+  isPaymentOpen,
+  isTimeCoinError,
   generatePhrase,
   keyFromPhrase,
   type Network,
@@ -99,9 +101,10 @@ it("says that a payment may be made if no response arrives, and finishes it with
   const error = (await network
     .send({ from, to, amount: "2", signal: stop.signal })
     .catch((cause: unknown) => cause)) as CodedError;
-  expect(error.code).toBe("PAYMENT_UNKNOWN");
+  expect(error).toMatchObject({ code: "PAYMENT_UNKNOWN", action: expect.stringContaining("submit(") });
+  if (!isPaymentOpen(error)) throw error;
   misbehave(() => undefined);
-  const hex = `${error.details["hex"]}`;
+  const { hex } = error.details;
   const final = await network.submit(hex);
   expect(await network.submit({ hex })).toEqual(final);
   expect([final.txid, await network.balance(to)]).toEqual([error.details["txid"], "2"]);
@@ -171,7 +174,7 @@ it("verifies a payment from a trusted block, and is not fooled by a node", async
   });
   const codeOf = (options: object) =>
     network.verify({ txid, trust, ...options }).catch(({ code }: CodedError) => code);
-  expect(await codeOf({ trust: { height, hash: blockhash } })).toBe("TRUST_MISMATCH");
+  expect(await codeOf({ trust: `${height}:${blockhash}\n` })).toBe("TRUST_MISMATCH");
   expect(await codeOf({ trustPeriodMs: 0 })).toBe("TRUST_OLD");
   expect(await codeOf({ trust: undefined })).toBe("SDK_USAGE");
   // The node places a transaction that it invented in that block.
@@ -227,6 +230,8 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
       .then(call)
       .catch((cause: unknown) => cause);
     expect(error, String(call)).toMatchObject({ code, message: expect.stringContaining(words) });
+    expect(isTimeCoinError(error) && !isPaymentOpen(error)).toBe(true);
+    if (code !== "RPC_METHOD_UNKNOWN") expect((error as CodedError).action, code).not.toMatch(/time-cli| --/);
     expect(inspect(error)).not.toMatch(new RegExp(`${secret}|hunter2`));
   }
   await expect(network.call("getblockhash", { height: 1e9 })).rejects.toThrow(RemoteError);

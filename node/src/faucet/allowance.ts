@@ -101,7 +101,7 @@ export class Allowance {
       return grant;
     }
     const retryAfterMs = Math.ceil(longest.atMs + periodMs - nowMs);
-    const wait = `${Math.ceil(retryAfterMs / 1_000)} s`;
+    const wait = formatDuration(1_000 * Math.ceil(retryAfterMs / 1_000));
     const reason = `${longest.text} in ${formatDuration(periodMs)}; ${formatTime(amount)} TIME can be paid in ${wait}`;
     return { reason, retryAfterMs };
   }

@@ -7,6 +7,7 @@ import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
+import { advised, withAdvice } from "./advice.ts";
 
 /** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
 export type Amount = string | bigint;
@@ -14,12 +15,12 @@ export type Amount = string | bigint;
 /** @throws CodedError AMOUNT_INVALID */
 export function satoshiOf(amount: Amount): Satoshi {
   if (typeof amount === "string")
-    return orThrow(parseTime(amount), `amount ${JSON.stringify(amount)} `);
+    return withAdvice(() => orThrow(parseTime(amount), `amount ${JSON.stringify(amount)} `));
   if (typeof amount === "bigint" && amount >= 0n && amount <= MAX_SATOSHI) return amount;
-  throw new CodedError(
+  throw advised(new CodedError(
     "AMOUNT_INVALID",
     'an amount is TIME as a string, such as "1.5", or satoshi as a bigint that is not negative. A number could be rounded',
-  );
+  ));
 }
 
 /** An amount in TIME, also a negative one. */
@@ -44,8 +45,9 @@ export const HashArgument = z
   .regex(/^[0-9a-f]{64}$/, "expected 64 hex digits");
 
 export const UrlArgument = z
-  .string()
+  .string("expected a URL as a string")
   .trim()
+  .refine((text) => !/,\s*https?:/i.test(text), { error: "give several URLs as a list", abort: true })
   .refine((text) => /^https?:\/\//i.test(text) && URL.canParse(text), {
     error: "expected an http:// or https:// URL",
     abort: true,

@@ -2,6 +2,7 @@
 // payment is made at most once.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { advised } from "./advice.ts";
 import { type FinalTransfer, followTransfer } from "./follow-transfer.ts";
 import type { Budget, NodePool } from "./node-pool.ts";
 import type { RpcClient } from "./rpc-client.ts";
@@ -49,18 +50,17 @@ export async function deliverTransfer(
   }
   const details = { txid, hex };
   const when = budget.signal?.aborted === true ? "when the wait was aborted" : "in time";
-  throw wasSeen
-    ? new CodedError(
-        "PAYMENT_PENDING",
-        `payment ${txid} was not seen to be final ${when}${refusal}`,
-        { details },
-      )
-    : new CodedError(
-        "PAYMENT_UNKNOWN",
-        `whether a node accepted payment ${txid} is not known${refusal}`,
-        { details },
-      );
+  const [code, what] = wasSeen
+    ? (["PAYMENT_PENDING", `payment ${txid} was not seen to be final ${when}`] as const)
+    : (["PAYMENT_UNKNOWN", `whether a node accepted payment ${txid} is not known`] as const);
+  throw advised(new CodedError(code, what + refusal, { details }));
 }
+
+/** Whether the payment of a failed send() may still become final. */
+export const isPaymentOpen = (
+  error: unknown,
+): error is CodedError & { readonly details: { readonly txid: string; readonly hex: string } } =>
+  error instanceof CodedError && typeof error.details["hex"] === "string";
 
 /** Undefined if it was aborted. */
 async function poll(client: RpcClient, txid: string, budget: Budget) {

@@ -4,6 +4,8 @@
 export type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 export { CodedError } from "@timecoin/protocol/types/errors";
 export { type Amount, satoshiOf, timeOf } from "./arguments.ts";
+export { isPaymentOpen } from "./deliver-transfer.ts";
+export { isOperatingError as isTimeCoinError } from "./node-pool.ts";
 export type { Funding } from "./faucet-client.ts";
 export { formatKey, generateKey, parseKey } from "./keys.ts";
 export type { Methods } from "./methods.ts";

@@ -14,6 +14,7 @@ import {
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
+import { rethrowAdvised, withAdvice } from "./advice.ts";
 import {
   type Amount,
   checked,
@@ -71,7 +72,7 @@ export interface BlocksOptions extends Wait {
 }
 
 export interface PaymentsOptions extends BlocksOptions {
-  /** Continue behind the payment with this cursor. */
+  /** Continue after the payment with this cursor. */
   readonly after?: string | undefined;
 }
 
@@ -82,8 +83,8 @@ export interface VerifyOptions extends Wait {
   readonly address?: string | undefined;
   /** Without a txid, proves this block. Default: the newest. */
   readonly height?: number | undefined;
-  /** Default: the genesis that connect() got. */
-  readonly trust?: TrustedBlock | undefined;
+  /** A block, or its HEIGHT:HASH. Default: the genesis that connect() got. */
+  readonly trust?: TrustedBlock | string | undefined;
   /** How old the trusted block may be. Default: what the genesis allows, and without it one hour. */
   readonly trustPeriodMs?: number | undefined;
 }
@@ -111,11 +112,17 @@ const Payments = Blocks.extend({ after: Cursor.optional() }).refine(
   ({ fromHeight, after }) => fromHeight === undefined || after === undefined,
   "give fromHeight or after, not both",
 );
+/** Splits HEIGHT:HASH. Any other value stays. */
+function blockIn(value: unknown): unknown {
+  const [, height, hash] = (typeof value === "string" && /^\s*(\d+):(.*)$/s.exec(value)) || [];
+  return hash === undefined ? value : { height: Number(height), hash };
+}
+
 const Verify = Waiting.extend({
   txid: HashArgument.optional(),
   address: z.string().optional(),
   height: z.int().min(1).optional(),
-  trust: z.object({ height: z.int().min(1), hash: HashArgument }).optional(),
+  trust: z.preprocess(blockIn, z.object({ height: z.int().min(1), hash: HashArgument }, "expected {height, hash}, or HEIGHT:HASH")).optional(),
   trustPeriodMs: TimeoutArgument.optional(),
 });
 
@@ -137,7 +144,7 @@ export async function connect(
   const { genesis: file, ...settings } = checked("the options", Settings, options);
   const text = typeof file === "string" ? file.trim() : file;
   const genesis =
-    text === undefined ? undefined : orThrow(parseGenesisFor(settings.genesisHash, text));
+    text === undefined ? undefined : withAdvice(() => orThrow(parseGenesisFor(settings.genesisHash, text)));
   const genesisHash = genesis === undefined ? settings.genesisHash : toHex(genesisHashOf(genesis));
   if (genesisHash !== (settings.genesisHash ?? genesisHash))
     throw new CodedError(
@@ -323,7 +330,7 @@ export class Network {
     const receiver = address === undefined ? undefined : this.#keyHashOf(address);
     const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
     const client = this.#parts.pool.client(this.#budget(wait));
-    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() });
+    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() }).catch(rethrowAdvised);
   }
 
   #anchor(trust: TrustedBlock | undefined, periodMs: number | undefined): Anchor {

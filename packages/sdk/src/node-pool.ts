@@ -4,6 +4,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
+import { rethrowAdvised } from "./advice.ts";
 import type { Fetch } from "./http-request.ts";
 import { pause } from "./pause.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
@@ -109,10 +110,18 @@ export class NodePool {
    * @param isLocal whether a lasting error may be peculiar to one node. It is thrown once all nodes have failed.
    * @throws the signal's reason; a lasting error of `work`; the last error when the time is over.
    */
-  async run<T>(
+  run<T>(
     work: (node: PoolNode) => Promise<T>,
     budget: Budget,
     isLocal: (error: unknown) => boolean = () => false,
+  ): Promise<T> {
+    return this.#run(work, budget, isLocal).catch(rethrowAdvised);
+  }
+
+  async #run<T>(
+    work: (node: PoolNode) => Promise<T>,
+    budget: Budget,
+    isLocal: (error: unknown) => boolean,
   ): Promise<T> {
     const refusing = new Set<string>();
     for (let failures = 1; ; failures++) {

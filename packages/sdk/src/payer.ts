@@ -4,6 +4,7 @@
 import { decodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { withAdvice } from "./advice.ts";
 import { deliverTransfer } from "./deliver-transfer.ts";
 import type { DraftTerms } from "./draft-transfer.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
@@ -111,7 +112,7 @@ export class Payer {
 
   /** Submits bytes that may have been submitted before. */
   async submit(hex: string, budget: Budget): Promise<FinalTransfer & { readonly txid: string }> {
-    const txid = toHex(txidOf(decodeTransaction(fromHex(hex)).body));
+    const txid = withAdvice(() => toHex(txidOf(decodeTransaction(fromHex(hex)).body)));
     let wasUnclear = false;
     const once = async ({ url }: { readonly url: string }): Promise<boolean> => {
       try {

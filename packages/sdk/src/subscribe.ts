@@ -1,4 +1,4 @@
-// Subscriptions that outlive their connection. After a failure they continue at any node of the pool, behind the last
+// Subscriptions that outlive their connection. After a failure they continue at any node of the pool, after the last
 // event that the reader got. So blocks and payments come in order, each once, and none is missed.
 
 import { CodedError } from "@timecoin/protocol/types/errors";

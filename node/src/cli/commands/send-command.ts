@@ -101,7 +101,10 @@ export async function pay(
   const all = await keyring.unlock(io, options);
   const keys = all.filter((_, index) => index === (onlyKey ?? index));
   const prepare = (): Promise<PreparedTransfer> => prepareSpending({ ...terms, ...order, keys });
-  if (options.dryRun) return show(io, command, { ...(await prepare()), submitted: false });
+  if (options.dryRun) {
+    const result = { ...(await prepare()), submitted: false };
+    return show(io, command, result, formatForPeople(forPeople(result)));
+  }
   const { prepared, unclear } = await submitNew(client, prepare, io.pause);
   for (const { seed } of all) seed.fill(0);
   return await finish({ io, command, client, prepared, options, busy }, unclear);
@@ -165,6 +168,10 @@ function reportSilence({ io, command, options }: Sent, reason: string | undefine
   io.err(`${isJson(command) ? JSON.stringify({ node }) : message}\n`);
 }
 
+/** Beside the sum for all receivers, the first one's address would be misread. */
+const forPeople = <T extends Omit<PreparedTransfer, "hex">>({ receivers, ...facts }: T) =>
+  receivers === undefined ? facts : { ...facts, to: `${facts.to} and ${receivers - 1} more` };
+
 /** Aligns the later output with the lines printed first. */
 const WIDTH = "blockhash".length;
 
@@ -176,7 +183,7 @@ function announce({ io, command, prepared }: Sent, unclear: Unclear | undefined)
   if (isJson(command)) {
     return io.err(`${JSON.stringify({ sent: { txid: facts.txid, isTaken } })}\n`);
   }
-  show(io, command, facts, formatForPeople(facts, WIDTH));
+  show(io, command, facts, formatForPeople(forPeople(facts), WIDTH));
   if (!isTaken) io.err(`${printable(unclear.message)}; looking for the payment at the node\n`);
 }
 

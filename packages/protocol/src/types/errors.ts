@@ -30,21 +30,23 @@ export type ErrorCode = keyof typeof ERRORS;
 export class CodedError extends Error {
   readonly code: ErrorCode;
   readonly details: Readonly<Record<string, string | number | boolean>>;
+  readonly #action: string | undefined;
 
   constructor(
     code: ErrorCode,
     message: string,
-    options: { cause?: unknown; details?: Record<string, string | number | boolean> } = {},
+    options: { cause?: unknown; details?: Record<string, string | number | boolean>; action?: string } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = "CodedError";
     this.code = code;
     this.details = options.details ?? {};
+    this.#action = options.action;
   }
 
-  /** The operator's next step. */
+  /** The next step: the catalogue's, unless the error was given another. */
   get action(): string {
-    return ERRORS[this.code].action;
+    return this.#action ?? ERRORS[this.code].action;
   }
 }
 

@@ -25,7 +25,7 @@ export const API_ERRORS = {
     "Use 0.0.0.0, 127.0.0.1 or an address that `ip addr` lists.",
   ),
   // RPC
-  RPC_PARSE: entry("The request body is not JSON.", "Send one JSON-RPC 2.0 object or an array."),
+  RPC_PARSE: entry("The request body is not JSON.", "Send one JSON-RPC 2.0 object. A POST may also hold an array of them."),
   RPC_INVALID_REQUEST: entry(
     "The JSON is not a JSON-RPC 2.0 request.",
     'Send {"jsonrpc":"2.0","id":1,"method":"getblockcount","params":[]}.',
@@ -36,7 +36,7 @@ export const API_ERRORS = {
   ),
   RPC_INVALID_PARAMS: entry(
     "The parameters are invalid for this method.",
-    "Compare them with `time-cli rpc-help METHOD`, or with docs/reference/rpc.md.",
+    "Compare them with `time-cli rpc-help METHOD` or docs/reference/rpc.md; on a WebSocket, with docs/reference/subscriptions.md.",
   ),
   RPC_BODY_TOO_LARGE: entry(
     "The request body exceeds rpc.maxBodyBytes.",
@@ -77,7 +77,7 @@ export const API_ERRORS = {
   ),
   ADMIN_UNAUTHORIZED: entry(
     "The request's admin token is missing or wrong.",
-    "Send the token from the node's admin.tokenFile: `time-cli … --token-file FILE`, or the header Authorization: Bearer TOKEN.",
+    "Call the admin API, not the RPC port, with the token from the node's admin.tokenFile: `time-cli … --token-file FILE`, or the header Authorization: Bearer TOKEN.",
   ),
   ADMIN_REQUEST: entry(
     "The admin request has an unknown path or method, or an invalid body.",
@@ -150,7 +150,7 @@ export const API_ERRORS = {
   ),
   FUNDS_INSUFFICIENT: entry(
     "The balance of the paying addresses does not cover the amount and the fee.",
-    "Check time-cli wallet balance and list-unspent. To pay everything less the fee, use time-cli send ADDRESS all. Before you repeat a payment, check that a pending one is not that same payment.",
+    "Check time-cli wallet balance and list-unspent. If only the fee is missing, the amount `all` pays everything less the fee. Before you repeat a payment, check that a pending one is not that same payment.",
   ),
   FUNDS_FRAGMENTED: entry(
     "The amount needs more inputs than one transaction may have.",

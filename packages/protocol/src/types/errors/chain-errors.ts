@@ -6,7 +6,7 @@ export const CHAIN_ERRORS = {
   // codec
   CODEC_MALFORMED: entry(
     "The bytes do not decode as the expected type.",
-    "From a peer: no action needed, it was disconnected. From a file: restore the file. In an RPC call: see the transaction format in docs/reference/rpc.md.",
+    "In a call or command, give the transaction's hex itself, not a file name; docs/reference/rpc.md has the format. For a node's file: restore it. For a peer's message: no action is needed, it was disconnected.",
   ),
   CODEC_TOO_LARGE: entry(
     "A message, frame or record exceeds its size limit.",
@@ -190,7 +190,7 @@ export const CHAIN_ERRORS = {
   ),
   TRUST_MISMATCH: entry(
     "The chain's block at the trusted height is not the one in sync.trust (--trust).",
-    "Compare the height and hash with a source that you trust, such as `time-cli get-block-hash HEIGHT` on your own node. If the hash is right, this node's peers or data belong to another chain: configure other peers, and drop its blocks with `timed chain drop`. If the hash is wrong, restart with the right --trust: without the flag, the node keeps the previous value.",
+    "Compare the height and hash with a source that you trust, such as `time-cli get-block-hash HEIGHT` on your own node. For `time-cli verify`, then use another node. In a node's log: if the hash is right, its peers or data belong to another chain, so configure other peers, and drop its blocks with `timed chain drop`. If the hash is wrong, restart with the right --trust: without the flag, the node keeps the previous value.",
   ),
   TRUST_FILE: entry(
     "The node cannot read or write the file that stores the trusted height and hash until that block is synced.",
