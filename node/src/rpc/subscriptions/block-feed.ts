@@ -26,6 +26,8 @@ const eventOf = ({ block, certificate }: CertifiedBlock): EventOf<"blocks"> => (
   size: blockSizeBytes(block),
   round: certificate.round,
   signed: certificate.signers.map(Number).join(""),
+  parentSigned: block.lastCommit?.signers.map(Number).join("") ?? "",
+  late: (block.latePrecommits ?? []).map(({ height, validatorIndex }) => [height, validatorIndex]),
   validatorsHash: toHex(block.header.validatorsHash),
 });
 

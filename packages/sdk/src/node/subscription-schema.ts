@@ -39,6 +39,17 @@ export const EVENTS = {
       .string()
       .regex(/^[01]{1,1024}$/)
       .describe("1 for each validator in this node's certificate, in the order of getcommit"),
+    parentSigned: z
+      .string()
+      .regex(/^[01]{0,1024}$/)
+      .default("")
+      .describe(
+        "The same for the previous block, by the certificate in this one. It is equal at all nodes",
+      ),
+    late: z
+      .array(z.tuple([height, z.int().min(0)]))
+      .default([])
+      .describe("Height and validator index of the late precommits in this block"),
     validatorsHash: hash.describe("Changes with the validator set"),
   }),
   address: PaymentSchema,
