@@ -26,9 +26,10 @@ import type {
   Injection,
   LoadFacts,
   Observations,
+  SeenSoFar,
   StepFacts,
 } from "./verdict/observations.ts";
-import { injectionOf } from "./verdict/proof.ts";
+import { injectionOf, unprovedInjection } from "./verdict/proof.ts";
 import type { Reading } from "./verdict/reading.ts";
 import { Watcher } from "./watcher.ts";
 
@@ -64,6 +65,8 @@ export interface RunOptions {
   readonly stop: AbortSignal;
   readonly say: (line: string) => void;
   readonly listener?: StepListener;
+  /** Gets the function that reports what the run has seen up to the moment of its call. */
+  readonly onStart?: (seenSoFar: () => SeenSoFar) => void;
   /** Without it, the checks of an experiment's alerts are NotMeasured. */
   readonly alertSource?: AlertSource | undefined;
 }
@@ -80,6 +83,9 @@ export async function runExperiment(options: RunOptions): Promise<Observations> 
   return await new ExperimentRun(options).run();
 }
 
+/** It has an end once its faults are being cleared. */
+type OpenStep = Omit<StepFacts, "endedAtMs"> & { readonly endedAtMs?: number };
+
 class ExperimentRun {
   readonly #options: RunOptions;
   readonly #watcher: Watcher;
@@ -88,7 +94,7 @@ class ExperimentRun {
   #cutShort: string | undefined;
   #byzantineMembers: readonly Member[] = [];
   /** Faults were injected, and the step has not been recorded yet. */
-  #isInStep = false;
+  #openStep: OpenStep | undefined;
 
   constructor(options: RunOptions) {
     this.#options = options;
@@ -102,6 +108,7 @@ class ExperimentRun {
     const watcher = this.#watcher;
     let load: LoadFacts | undefined;
     let alerts: AlertFacts | undefined;
+    this.#options.onStart?.(() => this.#seenSoFar());
     try {
       const running = await this.#startLoad();
       say(`baseline: ${formatDuration(spec.baseline)} without faults`);
@@ -127,8 +134,15 @@ class ExperimentRun {
       endedAtMs,
       cutShort: stop.aborted ? whyStopped(stop) : this.#cutShort,
       isStopped: stop.aborted,
-      hasBrokenOff: this.#isInStep,
+      hasBrokenOff: this.#openStep !== undefined,
     };
+  }
+
+  #seenSoFar(): SeenSoFar {
+    const endedAtMs = this.#watcher.nowMs();
+    const open = this.#openStep === undefined ? [] : [{ endedAtMs, ...this.#openStep }];
+    const { members } = this.#options.network;
+    return { members, head: this.#watcher.head, steps: [...this.#steps, ...open], endedAtMs };
   }
 
   async #startLoad(): Promise<RunningLoad | undefined> {
@@ -198,16 +212,20 @@ class ExperimentRun {
     say(`${name}${turn}: ${what} faults at ${names.join(", ")}`);
     listener?.began({ index: spec.steps.indexOf(step), name, repetition, hits, prediction });
     this.#byzantineMembers = targetsOf(hits.filter(({ fault }) => ejectsTargets(fault)));
-    this.#isInStep = true;
+    const unproved = { injections: hits.map(unprovedInjection), viewChangesMs: [], oneWayMs: 0 };
+    const open = { name, repetition, prediction, ...unproved, backMs: {} };
+    this.#openStep = { ...open, startedAtMs: this.#watcher.nowMs() };
     const { during, ...held } = await this.#hold(step, hits, prediction);
+    this.#openStep = { ...open, ...held };
     const backMs = await this.#untilBack(held.endedAtMs);
+    this.#openStep = { ...open, ...held, backMs };
     const injections = await this.#proofs(hits, before, during);
     const isAway = (member: Member) =>
       this.#byzantineMembers.includes(member) || backMs[member.name] === undefined;
     await this.#untilLinked(network.members.filter((member) => !isAway(member)));
     const oneWayMs = Math.max(...during.map(({ rttMs }) => rttMs || 0)) / 2;
     const facts = { name, repetition, prediction, ...held, injections, oneWayMs, backMs };
-    this.#isInStep = false;
+    this.#openStep = undefined;
     listener?.ended(facts);
     return facts;
   }

@@ -25,6 +25,8 @@ import {
 } from "../plan/runner-protocol.ts";
 import { inRegions } from "../plan/targets.ts";
 import { SYSTEM_CLOCK as clock } from "../system-clock.ts";
+import type { SeenSoFar } from "../verdict/observations.ts";
+import { type Timeline, timelineSoFar } from "../verdict/report.ts";
 import { reportFilesOf } from "../verdict/report-files.ts";
 import { MeshFaults } from "./mesh-faults.ts";
 import { openOperatorPort } from "./operator-port.ts";
@@ -63,6 +65,7 @@ export class ClusterRunner {
   readonly #stop = new AbortController();
   /** Undefined before the run. */
   #mesh: MeshFaults | undefined;
+  #timeline: (() => Timeline) | undefined;
   #end: Pick<RunnerAnswer, "result" | "error"> = {};
 
   /** @param folder holds the RUNNER_FILES. */
@@ -99,23 +102,26 @@ export class ClusterRunner {
       called.resolve();
       dismissed.resolve();
     });
-    const server = await openOperatorPort(({ order, mesh = [], ...members }) => {
-      clearTimeout(silence);
-      silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
-      if (order !== "Run") stop.abort("spec.abort was set");
-      if (order === "Exit") dismissed.resolve();
-      this.#pods.observe(members);
-      if (this.#mesh !== undefined) this.#mesh.states = mesh;
-      called.resolve();
-      const { down, changes } = this.#pods;
-      return {
-        progress: this.#tracker.progress,
-        down,
-        changes,
-        mesh: this.#mesh?.wishes,
-        ...this.#end,
-      };
-    });
+    const server = await openOperatorPort(
+      ({ order, mesh = [], ...members }) => {
+        clearTimeout(silence);
+        silence = setTimeout(() => stop.abort("the operator no longer calls"), SILENCE_MS).unref();
+        if (order !== "Run") stop.abort("spec.abort was set");
+        if (order === "Exit") dismissed.resolve();
+        this.#pods.observe(members);
+        if (this.#mesh !== undefined) this.#mesh.states = mesh;
+        called.resolve();
+        const { down, changes } = this.#pods;
+        return {
+          progress: this.#tracker.progress,
+          down,
+          changes,
+          mesh: this.#mesh?.wishes,
+          ...this.#end,
+        };
+      },
+      () => this.#timeline?.(),
+    );
     this.#say("waiting for the operator");
     await called.promise;
     this.#end = await this.#run().then(
@@ -151,8 +157,11 @@ export class ClusterRunner {
     const hooks = { stop: this.#stop.signal, say: this.#say, listener: this.#tracker };
     const alertSource =
       spec.alerts && new PrometheusAlerts(spec.alerts, { namespace, name: networkName });
+    const onStart = (seenSoFar: () => SeenSoFar): void => {
+      this.#timeline = () => timelineSoFar(name, spec, seenSoFar());
+    };
     try {
-      const seen = await runExperiment({ spec, network, clock, alertSource, ...hooks });
+      const seen = await runExperiment({ spec, network, clock, alertSource, onStart, ...hooks });
       return resultOf(reportFilesOf(run, spec, seen));
     } finally {
       await network.returnLoadCoins(AbortSignal.timeout(RETURN_MS)).catch((error: unknown) => {

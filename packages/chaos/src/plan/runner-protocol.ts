@@ -7,6 +7,8 @@ import * as z from "zod";
 import { Change } from "./changes.ts";
 
 export const RUNNER_PORT = 8080;
+/** A GET of this path on that port returns the timeline so far, as JSON. An older runner refuses it. */
+export const TIMELINE_PATH = "/timeline";
 export const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
 
 /** In the directory passed to `time-cli chaos job`. */

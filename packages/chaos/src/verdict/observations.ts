@@ -203,3 +203,6 @@ export interface Observations {
   /** A step was interrupted after injection. It is not in `steps`, so any halt that it allowed is unknown. */
   readonly hasBrokenOff?: boolean;
 }
+
+/** What is known while a run goes on. Its last step may be open, and then has no proofs yet. */
+export type SeenSoFar = Pick<Observations, "members" | "head" | "steps" | "endedAtMs">;

@@ -110,10 +110,7 @@ export function injectionOf(
 ): Injection {
   const { metric, format, hasBitten, isCleared, isHealed } = proofOf(hit, prediction);
   return {
-    kind: kindOf(hit.fault),
-    fault: faultText(hit.fault),
-    members: hit.members.map(({ name }) => name),
-    power: powerOf(hit.members),
+    ...unprovedInjection(hit),
     metric,
     before: format(readings.before, readings),
     during: format(readings.during, readings),
@@ -123,3 +120,18 @@ export function injectionOf(
     isHealed: isHealed?.(readings) ?? true,
   };
 }
+
+/** A fault whose effect has not been measured yet. */
+export const unprovedInjection = (hit: Hit): Injection => ({
+  kind: kindOf(hit.fault),
+  fault: faultText(hit.fault),
+  members: hit.members.map(({ name }) => name),
+  power: powerOf(hit.members),
+  metric: "",
+  before: "",
+  during: "",
+  after: "",
+  hasBitten: false,
+  isCleared: false,
+  isHealed: false,
+});

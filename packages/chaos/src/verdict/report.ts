@@ -3,7 +3,7 @@
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
 import type { Verdict } from "./judge.ts";
-import type { HeightSeen, LoadFacts, Observations } from "./observations.ts";
+import type { HeightSeen, LoadFacts, Observations, SeenSoFar } from "./observations.ts";
 import { type BlocksSeen, fateOf } from "./payments.ts";
 import { blockTimes, haltsOf } from "./timeline.ts";
 
@@ -32,12 +32,17 @@ export interface Series {
 
 const round = (value: number): number => Math.round(value);
 
-export function seriesOf(seen: Observations): Series {
+function blockSeriesOf(seen: Pick<Observations, "head">): Omit<Series, "finality"> {
   const times = [...blockTimes(seen).values()];
   const blockInterval = times.slice(1).map((atMs, position) => ({
     atMs: round(atMs),
     ms: round(atMs - (times[position] ?? atMs)),
   }));
+  const { atMs = 0, height = 0 } = seen.head[0] ?? {};
+  return { start: { atMs: round(atMs), height }, blockInterval };
+}
+
+export function seriesOf(seen: Observations): Series {
   const final = seen.load === undefined ? [] : fateOf(seen, seen.load).final;
   const bySecond = Map.groupBy(final, ({ finalAtMs }) => Math.floor(finalAtMs / 1_000));
   const finality = [...bySecond].map(([second, payments]) => {
@@ -48,9 +53,7 @@ export function seriesOf(seen: Observations): Series {
       maxMs: round(quantile(waits, 1)),
     };
   });
-  const { atMs = 0, height = 0 } = seen.head[0] ?? {};
-  const start = { atMs: round(atMs), height };
-  return { start, blockInterval, finality: finality.toSorted((a, b) => a.atMs - b.atMs) };
+  return { ...blockSeriesOf(seen), finality: finality.toSorted((a, b) => a.atMs - b.atMs) };
 }
 
 /** Upper bounds of the histogram buckets. */
@@ -115,3 +118,24 @@ export function reportOf(run: RunName, spec: ExperimentSpec, seen: Observations,
 }
 
 export type Report = ReturnType<typeof reportOf>;
+
+/** The part of a report that the timeline shows. */
+export type Timeline = Pick<
+  Report,
+  "name" | "durationMs" | "members" | "steps" | "halts" | "alerts" | "series" | "experiment"
+>;
+
+/** The timeline of a run that goes on. Finality and alerts are known only at its end. */
+export function timelineSoFar(name: string, spec: ExperimentSpec, seen: SeenSoFar): Timeline {
+  const { members, steps, endedAtMs } = seen;
+  return {
+    name,
+    durationMs: Math.max(1, round(endedAtMs)),
+    members,
+    steps: [...steps],
+    halts: haltsOf(seen, spec),
+    alerts: null,
+    series: { ...blockSeriesOf(seen), finality: [] },
+    experiment: spec,
+  };
+}

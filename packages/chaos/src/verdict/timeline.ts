@@ -2,7 +2,7 @@
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { ExperimentSpec } from "../plan/experiment.ts";
-import type { HeightSeen, Observations, StepFacts } from "./observations.ts";
+import type { HeightSeen, Observations, SeenSoFar, StepFacts } from "./observations.ts";
 
 /** A span of time, in ms of the run. */
 export interface Span {
@@ -30,11 +30,11 @@ export function blockTimes({ head }: Pick<Observations, "head">): ReadonlyMap<nu
 }
 
 /** The time of the first block after a step's faults; undefined if there was none. */
-export const resumedAtMs = ({ head }: Observations, { endedAtMs }: StepFacts): number | undefined =>
+export const resumedAtMs = ({ head }: SeenSoFar, { endedAtMs }: StepFacts): number | undefined =>
   head.find(({ atMs }) => atMs > endedAtMs)?.atMs;
 
 /** When the chain was allowed to halt: from a fault that removes the quorum to the first block after it. */
-export function allowedHalts(seen: Observations, recoveryMs: number): readonly Span[] {
+export function allowedHalts(seen: SeenSoFar, recoveryMs: number): readonly Span[] {
   return seen.steps
     .filter(({ prediction }) => prediction === "SafeMayHalt")
     .map((step) => {
@@ -57,7 +57,7 @@ const MIN_HALT_MS = 3_000;
 const HALT_FACTOR = 5;
 
 /** So is any wait beyond `slo.noProgress`, and one that lasts through the second half of a step without a quorum. */
-export function haltsOf(seen: Observations, { slo, recovery }: ExperimentSpec): readonly Halt[] {
+export function haltsOf(seen: SeenSoFar, { slo, recovery }: ExperimentSpec): readonly Halt[] {
   const { head, steps, endedAtMs } = seen;
   const waits = head.map(({ atMs, height }, position) => ({
     fromMs: atMs,

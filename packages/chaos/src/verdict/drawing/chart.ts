@@ -2,7 +2,7 @@
 // report.json alone, and brings its own style, for light and dark. Marks differ in shape as well as in colour. Pure.
 
 import { type Content, type Markup, markup } from "../markup.ts";
-import type { Report } from "../report.ts";
+import type { Report, Timeline } from "../report.ts";
 import {
   bars,
   clockText,
@@ -68,7 +68,7 @@ function legendOf({ keys }: Panel): Content {
   });
 }
 
-function panelAt(top: number, panel: Panel, { steps, durationMs }: Report, x: Scale): Markup {
+function panelAt(top: number, panel: Panel, { steps, durationMs }: Timeline, x: Scale): Markup {
   const { title, height, body } = panel;
   const columns = timeTicks(durationMs).map((atMs) => `M${x(atMs)} 0v${height}`);
   return markup`<g transform="translate(0 ${top})">
@@ -80,7 +80,7 @@ ${body}
 </g>`;
 }
 
-function drawing(report: Report, title: Content, titleHeight: number): Markup {
+function drawing(report: Timeline, title: Content, titleHeight: number): Markup {
   const x = timeScale(report.durationMs);
   const panels = [faultPanel, alertPanel, heightPanel, intervalPanel, finalityPanel].flatMap(
     (panelOf) => panelOf(report, x) ?? [],
@@ -104,7 +104,7 @@ ${[title, drawn, times]}
 }
 
 /** An svg element for a page that shows the verdict itself. */
-export const timelineOf = (report: Report): Markup => drawing(report, false, 0);
+export const timelineOf = (report: Timeline): Markup => drawing(report, false, 0);
 
 /** chart.svg: the timeline below the verdict. */
 export function chartOf(report: Report): string {

@@ -3,7 +3,7 @@
 import { alertNamesOf } from "../../plan/alerts.ts";
 import { someOf } from "../../plan/describe.ts";
 import { type Content, markup } from "../markup.ts";
-import type { Report } from "../report.ts";
+import type { Timeline } from "../report.ts";
 import { stepLabel } from "../summary.ts";
 import type { Span } from "../timeline.ts";
 import {
@@ -24,7 +24,7 @@ const BAR = 12;
 /** In a larger network, members that the same faults hit share a row. */
 const MAX_SINGLE_ROWS = 10;
 
-type Step = Report["steps"][number];
+type Step = Timeline["steps"][number];
 
 export const spanOfStep = (step: Step): Span => ({
   fromMs: step.injectedFromMs ?? step.startedAtMs,
@@ -38,7 +38,7 @@ function row(position: number, label: string, title: string, content: Content): 
 ${content}</g>`;
 }
 
-function stepRow({ steps }: Report, x: Scale): Content {
+function stepRow({ steps }: Timeline, x: Scale): Content {
   const labels = steps.map((step) => {
     const { left, width } = extentOf(spanOfStep(step), x);
     const name = stepLabel(step, steps);
@@ -62,7 +62,7 @@ interface Group {
 }
 
 /** Includes a member that joined and left again. Members that no fault hit come last in a large network. */
-function groupsOf({ members, steps }: Report): readonly Group[] {
+function groupsOf({ members, steps }: Timeline): readonly Group[] {
   const hit = steps.map(({ injections }) => new Set(injections.flatMap((one) => one.members)));
   const names = [
     ...new Set([...members.map(({ name }) => name), ...hit.flatMap((set) => [...set])]),
@@ -84,7 +84,7 @@ function groupsOf({ members, steps }: Report): readonly Group[] {
 function memberRow(
   { names, steps }: Group,
   position: number,
-  { durationMs }: Report,
+  { durationMs }: Timeline,
   x: Scale,
 ): Content {
   const recoveries = steps.map(({ endedAtMs, backMs }) => {
@@ -98,7 +98,7 @@ function memberRow(
   ]);
 }
 
-export function faultPanel(report: Report, x: Scale): Panel {
+export function faultPanel(report: Timeline, x: Scale): Panel {
   const groups = groupsOf(report);
   const isShared = groups.some(({ names }) => names.length > 1);
   return {
@@ -119,7 +119,7 @@ export function faultPanel(report: Report, x: Scale): Panel {
 }
 
 /** Undefined if the experiment names no alerts. */
-export function alertPanel({ alerts, experiment }: Report, x: Scale): Panel | undefined {
+export function alertPanel({ alerts, experiment }: Timeline, x: Scale): Panel | undefined {
   if (alerts === null || experiment.alerts === undefined) return undefined;
   const { firing } = experiment.alerts;
   const unknown = extentsOf(alerts.gaps, x);

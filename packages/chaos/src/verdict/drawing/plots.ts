@@ -3,7 +3,7 @@
 
 import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { type Content, markup } from "../markup.ts";
-import type { Report } from "../report.ts";
+import type { Timeline } from "../report.ts";
 import type { Halt } from "../timeline.ts";
 import {
   type Axis,
@@ -35,7 +35,7 @@ const gridOf = ({ y, ticks }: Axis): Content =>
       markup`<path class="tl-grid" d="M${LEFT} ${y(value)}H${RIGHT}"/><text class="tl-tick" x="${LEFT - 10}" y="${tenths(y(value) + 4)}">${label}</text>`,
   );
 
-const haltBands = ({ halts }: Report, x: Scale): Content =>
+const haltBands = ({ halts }: Timeline, x: Scale): Content =>
   bars("tl-halt", extentsOf(halts, x), 0, HEIGHT);
 
 /** The series estimate times between two polls. Nothing happened during a halt, so such a time belongs to its end. */
@@ -43,13 +43,13 @@ const outsideHalts = (atMs: number, halts: readonly Halt[]): number =>
   halts.find(({ fromMs, toMs }) => atMs > fromMs + ROUNDING_MS && atMs < toMs)?.toMs ?? atMs;
 
 /** When each block came, beginning with the one that the run started at. */
-const blockTimesOf = ({ series, halts }: Report): readonly number[] => [
+const blockTimesOf = ({ series, halts }: Timeline): readonly number[] => [
   series.start.atMs,
   ...series.blockInterval.map(({ atMs }) => outsideHalts(atMs, halts)),
 ];
 
 /** Labels the longest halts first, as far as there is space. */
-function haltLabels({ halts }: Report, x: Scale, y: Scale): Content {
+function haltLabels({ halts }: Timeline, x: Scale, y: Scale): Content {
   const taken: (readonly [number, number])[] = [];
   return halts
     .toSorted((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs))
@@ -65,7 +65,7 @@ function haltLabels({ halts }: Report, x: Scale, y: Scale): Content {
     });
 }
 
-export function heightPanel(report: Report, x: Scale): Panel {
+export function heightPanel(report: Timeline, x: Scale): Panel {
   const { height: first } = report.series.start;
   const times = blockTimesOf(report);
   const axis = linearAxis(first, first + times.length - 1, HEIGHT);
@@ -91,7 +91,7 @@ export function heightPanel(report: Report, x: Scale): Panel {
 const limitLine = (y: number): Content =>
   markup`<path class="tl-limit" d="M${LEFT} ${y}H${RIGHT}"/>`;
 
-const limitKey = (name: string, limitMs: number, { halts }: Report): Key => {
+const limitKey = (name: string, limitMs: number, { halts }: Timeline): Key => {
   const except = halts.some(({ isAllowed }) => isAllowed) ? ", without allowed halts" : "";
   return lineKey("tl-limit", `${name} limit: ${formatDuration(limitMs)}${except}`);
 };
@@ -110,7 +110,7 @@ function levelsOf(times: readonly number[], x: Scale): ReadonlyMap<number, numbe
 }
 
 /** Each interval is a level that lasts as long as the interval did. */
-export function intervalPanel(report: Report, x: Scale): Panel {
+export function intervalPanel(report: Timeline, x: Scale): Panel {
   const { halts, durationMs, experiment } = report;
   const times = blockTimesOf(report);
   const levels = levelsOf(halts.at(-1)?.toMs === durationMs ? [...times, durationMs] : times, x);
@@ -138,7 +138,7 @@ export function intervalPanel(report: Report, x: Scale): Panel {
 }
 
 /** Undefined if no payment became final. */
-export function finalityPanel(report: Report, x: Scale): Panel | undefined {
+export function finalityPanel(report: Timeline, x: Scale): Panel | undefined {
   const { series, halts, experiment } = report;
   if (series.finality.length === 0) return undefined;
   // A point stands for the second that begins at its time.

@@ -44,7 +44,7 @@ function percent(share: number): string {
 }
 
 /** What a check measures, by the first word of its name. */
-const MEANINGS: Readonly<Record<string, string>> = {
+export const MEANINGS: Readonly<Record<string, string>> = {
   NoFork: "Different or uncertified blocks",
   NoDoubleSign: "Honest members that signed twice",
   MonotonicHeight: "Times that a height decreased",
