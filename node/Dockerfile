@@ -14,6 +14,7 @@ COPY packages/protocol/package.json packages/protocol/
 COPY packages/runtime/package.json packages/runtime/
 COPY packages/sdk/package.json packages/sdk/
 COPY packages/chaos/package.json packages/chaos/
+COPY packages/console/package.json packages/console/
 COPY node/package.json node/
 COPY operator/package.json operator/
 COPY e2e/package.json e2e/
@@ -26,6 +27,8 @@ COPY packages/protocol/src packages/protocol/src
 COPY packages/runtime/src packages/runtime/src
 COPY packages/sdk/src packages/sdk/src
 COPY packages/chaos/src packages/chaos/src
+COPY packages/console/build-page.ts packages/console/
+COPY packages/console/src packages/console/src
 COPY node/build.ts node/
 COPY node/src node/src
 RUN npm run build --workspace node

@@ -14,6 +14,7 @@ COPY packages/protocol/package.json packages/protocol/
 COPY packages/runtime/package.json packages/runtime/
 COPY packages/sdk/package.json packages/sdk/
 COPY packages/chaos/package.json packages/chaos/
+COPY packages/console/package.json packages/console/
 COPY node/package.json node/
 COPY operator/package.json operator/
 COPY e2e/package.json e2e/

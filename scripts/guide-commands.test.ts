@@ -24,10 +24,11 @@ const tests = globSync([
   "e2e/{cluster,image,process}/*.test.ts",
   "operator/src/plugin/*.test.ts",
   "e2e/bench/clusters/*.ts",
+  "e2e/tools/network/plugin-console.ts",
 ]).map(read);
 
 const pages = globSync([
-  "docs/{operations,concepts,chaos,examples,runbooks}/*.md",
+  "docs/{operations,develop,concepts,chaos,examples,runbooks}/*.md",
   "docs/{README,quickstart,ci,glossary,limitations}.md",
 ]);
 

@@ -18,7 +18,7 @@ const sources = execFileSync("git", ["ls-files", "--cached", "--others", "--excl
   encoding: "utf8",
 })
   .split("\n")
-  .filter((path) => /(?<!\.d)\.(ts|mjs)$/.test(path) && existsSync(join(ROOT, path)));
+  .filter((path) => /(?<!\.d)\.(tsx?|mjs)$/.test(path) && existsSync(join(ROOT, path)));
 
 interface Workspace {
   readonly folder: string;

@@ -16,6 +16,8 @@ const RUNTIME: Layers = { pure: [], ".": ["pure"] };
 
 const CHAOS: Layers = { plan: [], verdict: ["plan"], ".": ["plan", "verdict"] };
 
+const CONSOLE: Layers = { api: [], server: ["api"], page: ["api"] };
+
 /** What the driver may know of the consensus core. Only driver/core holds its state. */
 const CORE_API = ["api", "core-view", "conflict", "tally"].map((file) => `consensus/${file}.ts`);
 const DRIVER_BASE = ["ports", "driver/feature.ts", ...CORE_API];
@@ -113,6 +115,7 @@ export const LAYERS: Readonly<Record<string, Layers>> = {
   "packages/protocol/src": PROTOCOL,
   "packages/runtime/src": RUNTIME,
   "packages/chaos/src": CHAOS,
+  "packages/console/src": CONSOLE,
   "node/src": NODE,
   "operator/src": OPERATOR,
 };

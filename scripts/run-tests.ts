@@ -164,6 +164,7 @@ const CHECK: readonly Level[] = [
   tool("format", "biome", "check", "."),
   tool("lint", "oxlint", "--type-aware", "--deny-warnings"),
   tool("types", "tsc", "--noEmit"),
+  tool("types of the page", "tsc", "-p", "packages/console/src/page"),
   tool("dead code", "knip"),
   vitest("unit"),
 ];

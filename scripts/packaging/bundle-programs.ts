@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "esbuild";
+import { build, type Plugin } from "esbuild";
 import { ADDONS } from "./addons.ts";
 import { bundledFolders, CHECKOUT } from "./bundled-packages.ts";
 
@@ -28,10 +28,29 @@ const BUNDLE = {
 const DEFINE_REQUIRE =
   'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);';
 
+/** Puts the console's finished page in place of the module that builds it. */
+async function withBuiltPage(): Promise<{
+  readonly plugins: Plugin[];
+  readonly bundled: readonly string[];
+}> {
+  const { files, bundled } = await (
+    await import("../../packages/console/build-page.ts")
+  ).buildPage();
+  const contents = `export const buildPage = async () => (${JSON.stringify({ files, bundled: [] })});`;
+  const plugin: Plugin = {
+    name: "built-page",
+    setup: (bundler) =>
+      bundler.onLoad({ filter: /console[/\\]build-page\.ts$/ }, () => ({ contents })),
+  };
+  return { plugins: [plugin], bundled };
+}
+
 /** Returns the folders of the packages that are in the bundles. */
 export async function bundlePrograms(outdir: string): Promise<string[]> {
+  const { plugins, bundled } = await withBuiltPage();
   const { outputFiles, metafile } = await build({
     ...BUNDLE,
+    plugins,
     entryPoints: ENTRY_POINTS.map((path) => join(CHECKOUT, "node/src", path)),
     outdir,
     write: false,
@@ -45,16 +64,18 @@ export async function bundlePrograms(outdir: string): Promise<string[]> {
     // Only comments still have such characters. One of them, and V8 keeps the whole file with two bytes for each: 5 MiB.
     writeFileSync(path, text.replace(/\P{ASCII}/gu, "?"));
   }
-  return bundledFolders(metafile);
+  return [...bundledFolders(metafile), ...bundled];
 }
 
 /** Returns the folders of the packages that are in the bundle. */
 export async function bundlePlugin(outfile: string): Promise<string[]> {
+  const { plugins, bundled } = await withBuiltPage();
   const { metafile } = await build({
     ...BUNDLE,
+    plugins,
     entryPoints: [join(CHECKOUT, "operator/src/plugin/main.ts")],
     outfile,
     banner: { js: `#!/usr/bin/env node\n${DEFINE_REQUIRE}` },
   });
-  return bundledFolders(metafile);
+  return [...bundledFolders(metafile), ...bundled];
 }

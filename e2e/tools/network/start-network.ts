@@ -115,6 +115,7 @@ function nextSteps(cluster: Cluster, name: string): string {
     "What to do next (k is short for the cluster's own kubectl, kt for kubectl timecoin):",
     `  alias k='${cluster.kubectlPath} ${flags}'`,
     `  alias kt='KUBECTL=${cluster.kubectlPath} ${fromRoot("operator/bin/kubectl-timecoin")} ${flags}'`,
+    `  kt console ${name}                        prints the URL of the web console`,
     `  kt status ${name}                         members and margin; kt --help has more`,
     "  k get tcn,tcnode,pods                        the network, its members, their pods",
     `  k describe tcn ${name}                   conditions and events: what it does and why it waits`,

@@ -14,6 +14,8 @@ interface CommandOptions {
   readonly keep: boolean;
   readonly basePort?: number;
   readonly restart: boolean;
+  readonly console: boolean;
+  readonly consolePort: number;
   readonly accounts: number;
   readonly amount: string;
   readonly blockInterval?: number;
@@ -66,6 +68,7 @@ async function run(command: Command, timedEntry: string): Promise<void> {
       accounts: options.accounts,
       amount: options.amount,
       hasFaucet: true,
+      consolePort: options.console ? options.consolePort : undefined,
       corsOrigins: options.corsOrigin,
       logLevel: options.logLevel,
       parameters: blockInterval === undefined ? {} : { emptyBlockIntervalMs: blockInterval },
@@ -97,6 +100,13 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
     .option("--keep", "keep the temporary directory", false)
     .option("--base-port <port>", "first port of the range to use", wholeNumber(1, 64_000))
     .option("--restart", "restart a node that exits, instead of stopping the devnet", false)
+    .option(
+      "--console-port <port>",
+      "port of the web console; 0 for any free one",
+      wholeNumber(0, 65_535),
+      0,
+    )
+    .option("--no-console", "serve no web console")
     .option("--accounts <count>", "funded accounts", wholeNumber(0, 1000), 3)
     .option("--amount <time>", "initial TIME of each account", "1000000")
     .option("--block-interval <ms>", "time between empty blocks", millisecondsOption(1, 3_600_000))

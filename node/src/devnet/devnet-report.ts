@@ -12,6 +12,7 @@ export interface ReportOptions {
   readonly cli: string;
   /** Undefined if the devnet has no faucet. */
   readonly faucetUrl: string | undefined;
+  readonly consoleUrl?: string | undefined;
   readonly isKept: boolean;
   /** Whether a node that exits is restarted. */
   readonly restarts: boolean;
@@ -54,7 +55,7 @@ export const firstBlockReport = ({ chainId, nodes }: DevnetPlan, firstBlockMs: n
 
 /** The rest of it. */
 export function devnetReport(options: ReportOptions): string {
-  const { plan, directory, faucetUrl, isKept, restarts } = options;
+  const { plan, directory, faucetUrl, consoleUrl, isKept, restarts } = options;
   const paths = devnetPaths(directory);
   const shown = plan.nodes.slice(0, MAX_ROWS);
   const rows = shown.map((node) => ({
@@ -77,6 +78,7 @@ export function devnetReport(options: ReportOptions): string {
     "\n",
     indent(formatForPeople(accounts)),
     `\n  faucet: ${faucetUrl ?? "none, because this devnet was created without one"}\n`,
+    consoleUrl === undefined ? "" : `  console: ${consoleUrl}\n`,
     "\n  next:\n",
     indent(indent(nextSteps(options))),
     `\n  If a node exits, ${restarts ? "it is restarted" : "all are stopped; --restart restarts it instead"}.\n`,
@@ -85,7 +87,12 @@ export function devnetReport(options: ReportOptions): string {
 }
 
 /** The report for programs. */
-export function runningDevnetOf({ plan, directory, faucetUrl }: ReportOptions): RunningDevnet {
+export function runningDevnetOf({
+  plan,
+  directory,
+  faucetUrl,
+  consoleUrl,
+}: ReportOptions): RunningDevnet {
   const paths = devnetPaths(directory);
   return {
     chainId: plan.chainId,
@@ -102,5 +109,6 @@ export function runningDevnetOf({ plan, directory, faucetUrl }: ReportOptions): 
       keyFile: paths.accountKey(name),
     })),
     ...(faucetUrl === undefined ? {} : { faucetUrl }),
+    ...(consoleUrl === undefined ? {} : { consoleUrl }),
   };
 }

@@ -5,6 +5,7 @@
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
+import type { RunningConsole } from "@timecoin/console/server/start-console";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
@@ -38,6 +39,8 @@ export interface DevnetOptions {
   readonly hasFaucet?: boolean;
   /** The web pages that may use the nodes and the faucet during this run. */
   readonly corsOrigins?: readonly string[] | undefined;
+  /** Serves the console on this port; 0 for any free one. */
+  readonly consolePort?: number | undefined;
   readonly logLevel: "debug" | "info" | "warn" | "error";
   readonly parameters: NonNullable<GenesisFile["parameters"]>;
   /** Path of timed.ts or timed.js. */
@@ -124,6 +127,17 @@ function typed(path: string): string {
 const cliCommand = (timedEntry: string): string =>
   `${typed(process.execPath)} ${typed(join(dirname(timedEntry), `time-cli${extname(timedEntry)}`))}`;
 
+/** Loaded only here, so that it does not delay the first block. */
+async function openConsole(
+  directory: string,
+  plan: DevnetPlan,
+  { consolePort }: DevnetOptions,
+): Promise<RunningConsole | undefined> {
+  if (consolePort === undefined) return undefined;
+  const { startDevnetConsole } = await import("./devnet-console.ts");
+  return await startDevnetConsole(directory, plan, consolePort);
+}
+
 /** From the first child to the last: starts, reports, waits, stops. */
 async function live(
   options: DevnetOptions,
@@ -136,6 +150,7 @@ async function live(
   const stop = AbortSignal.any([options.stop, ended.signal]);
   const { nodes, death } = startAll(plan, start, { ...options, stop });
   let starting: Promise<RunningFaucet | undefined> | undefined;
+  let webConsole: RunningConsole | undefined;
   try {
     const ready = awaitFirstBlock(plan.nodes, options.firstBlockTimeoutMs, stop);
     await Promise.race([ready, death]);
@@ -145,9 +160,18 @@ async function live(
     }
     const faucetUrl = (await Promise.race([starting, death]))?.url;
     if (!options.stop.aborted) {
+      webConsole = await openConsole(directory, plan, options);
       const restarts = options.restartAfterMs !== undefined;
       const cli = cliCommand(options.timedEntry);
-      const report = { plan, directory, cli, faucetUrl, isKept, restarts };
+      const report = {
+        plan,
+        directory,
+        cli,
+        faucetUrl,
+        consoleUrl: webConsole?.url,
+        isKept,
+        restarts,
+      };
       options.out(devnetReport(report));
       options.onRunning?.(plan, directory, runningDevnetOf(report));
       await Promise.race([untilAborted(options.stop), death]);
@@ -155,6 +179,7 @@ async function live(
     options.out("==> stopping\n");
   } finally {
     ended.abort();
+    webConsole?.close();
     // From here on, exits are expected.
     death.catch(() => undefined);
     // A failure to start is already on its way to the caller.

@@ -30,7 +30,16 @@ export interface Kubectl {
    * Calls `work` with a Unix socket that leads to the port forwards of the API server, or with undefined if kubectl
    * opens none. Requests on it have the user's credentials, so it is in a directory that only the user can enter.
    */
-  proxy<T>(work: (socketPath: string | undefined) => Promise<T>): Promise<T>;
+  proxy<T>(
+    work: (socketPath: string | undefined) => Promise<T>,
+    lasting?: LastingProxy,
+  ): Promise<T>;
+}
+
+/** A proxy that runs until its work is done, and passes on GET requests for further paths. */
+export interface LastingProxy {
+  /** Regular expressions without a comma. */
+  readonly paths: readonly string[];
 }
 
 export interface Target {
@@ -41,6 +50,7 @@ export interface Target {
 
 const FORWARD_MS = 20_000;
 const PROXY_MS = 120_000;
+const NOT_GET = "^(POST|PUT|PATCH|DELETE)$";
 const FORWARD_PATHS = "^/api/v1/namespaces/[^/]+/pods/[^/]+/portforward$";
 
 type Start = (
@@ -51,6 +61,7 @@ type Start = (
 async function withProxy<T>(
   start: Start,
   work: (socketPath: string | undefined) => Promise<T>,
+  lasting: LastingProxy | undefined,
 ): Promise<T> {
   let folder: string;
   try {
@@ -59,8 +70,12 @@ async function withProxy<T>(
     return await work(undefined);
   }
   const socketPath = join(folder, "proxy");
-  const args = ["proxy", `--unix-socket=${socketPath}`, `--accept-paths=${FORWARD_PATHS}`];
-  const { child } = start(args, { timeoutMs: PROXY_MS });
+  const paths = [FORWARD_PATHS, ...(lasting?.paths ?? [])].join();
+  const args = ["proxy", `--unix-socket=${socketPath}`, `--accept-paths=${paths}`];
+  const { child } =
+    lasting === undefined
+      ? start(args, { timeoutMs: PROXY_MS })
+      : start([...args, `--reject-methods=${NOT_GET}`], {});
   try {
     for await (const line of createInterface({ input: child.stdout })) {
       if (line.includes(socketPath)) return await work(socketPath);
@@ -119,6 +134,6 @@ export function kubectlOf({ kubeconfig, context, namespace }: Target): Kubectl {
       await ended();
       throw new PluginError("PLUGIN_KUBECTL", `kubectl port-forward: no port of ${pod}`);
     },
-    proxy: (work) => withProxy(start, work),
+    proxy: (work, lasting) => withProxy(start, work, lasting),
   };
 }

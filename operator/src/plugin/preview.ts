@@ -9,6 +9,7 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { counted } from "../api/wording.ts";
 import { imageName, isPromoted } from "../desired/member-image.ts";
+import type { KubeObject } from "../kube/types.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf } from "../plan/health/health.ts";
 import { canEverStopOne } from "../plan/health/quorum.ts";
@@ -26,7 +27,14 @@ import { patchArgs } from "./changes.ts";
 import { PluginError } from "./errors.ts";
 import { columns, type Output } from "./output.ts";
 import { FACT_KINDS, reportedFacts } from "./reported-facts.ts";
-import { childrenBy, conditionIn, networkBy, type View, warningsOf } from "./view.ts";
+import {
+  childrenBy,
+  conditionIn,
+  type MemberView,
+  networkBy,
+  type View,
+  warningsOf,
+} from "./view.ts";
 
 export interface Proposal {
   readonly tag?: string;
@@ -40,18 +48,23 @@ interface Step {
   readonly why: string;
 }
 
-export async function showPlan(view: View, proposal: Proposal): Promise<Output> {
-  const network = await proposed(view, proposal);
-  const objects = await childrenBy(view, FACT_KINDS);
-  const now = reportedFacts(network, view.members, objects);
+/** @param objects the network's children of FACT_KINDS. */
+export function planOf(
+  network: TimeCoinNetwork,
+  members: readonly MemberView[],
+  objects: readonly KubeObject[],
+): { readonly steps: readonly Step[]; readonly obstacles: readonly string[] } {
+  const now = reportedFacts(network, members, objects);
   // Without the upgrade's status, every member's desired image is the spec's.
   const done = { ...network, status: { ...network.status, upgrade: undefined } };
-  const steps = stepsOf(now, reportedFacts(done, view.members, objects));
-  const notes = [
-    ...warningsOf(view.network),
-    ...voteOf(view.network, network),
-    ...obstaclesOf(now, steps),
-  ];
+  const steps = stepsOf(now, reportedFacts(done, members, objects));
+  return { steps, obstacles: obstaclesOf(now, steps) };
+}
+
+export async function showPlan(view: View, proposal: Proposal): Promise<Output> {
+  const network = await proposed(view, proposal);
+  const { steps, obstacles } = planOf(network, view.members, await childrenBy(view, FACT_KINDS));
+  const notes = [...warningsOf(view.network), ...voteOf(view.network, network), ...obstacles];
   const rows = steps.map(({ action, subject, why }, i) => [`${i + 1}.`, action, subject, why]);
   const lines = steps.length === 0 ? ["no member is started or stopped"] : columns(rows);
   return { value: { steps, notes }, lines: [...lines, ...notes] };

@@ -12,6 +12,7 @@ import { exitCodeWithoutVerdict } from "./chaos-report.ts";
 import { runChaos } from "./chaos-run.ts";
 import { type ChaosValidation, validateChaos } from "./chaos-validate.ts";
 import { completionsOf } from "./completion.ts";
+import { addConsole } from "./console/console-command.ts";
 import { diagnose } from "./diagnose.ts";
 import { PluginError } from "./errors.ts";
 import { fund } from "./fund.ts";
@@ -254,6 +255,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     .action(async (network: string, address: string, amount: string | undefined) =>
       print(await fund(io.connect(program.opts()), { network, address, amount })),
     );
+  addConsole(program, { connect: io.connect, print });
   addLogLevel(program, { connect: io.connect, print });
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);

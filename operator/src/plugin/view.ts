@@ -27,14 +27,18 @@ export const NETWORKS = KINDS[NETWORK_KIND].plural;
 
 export async function viewOf(kubectl: Kubectl, name: string): Promise<View> {
   const network = await networkBy(kubectl, ["get", NETWORKS, name]);
-  const members = (await childrenBy({ kubectl, network }, ["TimeCoinNode"]))
+  const members = membersIn(await childrenBy({ kubectl, network }, ["TimeCoinNode"]));
+  return { kubectl, network, members };
+}
+
+export function membersIn(nodes: readonly KubeObject[]): readonly MemberView[] {
+  return nodes
     .map((object) => {
       const { member, role } = NodeSpecSchema.parse(object.spec);
       const group = object.metadata.labels?.[GROUP_LABEL] ?? member.replace(/-\d+$/, "");
       return { name: member, role, group, ...parseNode(object).status };
     })
     .toSorted((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }));
-  return { kubectl, network, members };
 }
 
 /** Runs kubectl and parses the network that it prints. */

@@ -16,7 +16,8 @@ const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
   FUNDS_INSUFFICIENT: 'Check balance(). The amount "all" pays everything less the fee.',
   FUNDS_FRAGMENTED: "Call merge() first, or pay smaller amounts.",
   FEE_TOO_HIGH: "Accept the fee with the option maxFee.",
-  COIN_UNPROVEN: "Add a node that keeps all blocks to connect(). If the nodes are your own, set trustNode.",
+  COIN_UNPROVEN:
+    "Add a node that keeps all blocks to connect(). If the nodes are your own, set trustNode.",
   PAYMENT_PENDING: RESUBMIT,
   PAYMENT_UNKNOWN: RESUBMIT,
   TRUST_MISMATCH: "Check the trusted height and hash. If they are right, do not use this node.",

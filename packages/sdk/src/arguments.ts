@@ -17,10 +17,12 @@ export function satoshiOf(amount: Amount): Satoshi {
   if (typeof amount === "string")
     return withAdvice(() => orThrow(parseTime(amount), `amount ${JSON.stringify(amount)} `));
   if (typeof amount === "bigint" && amount >= 0n && amount <= MAX_SATOSHI) return amount;
-  throw advised(new CodedError(
-    "AMOUNT_INVALID",
-    'an amount is TIME as a string, such as "1.5", or satoshi as a bigint that is not negative. A number could be rounded',
-  ));
+  throw advised(
+    new CodedError(
+      "AMOUNT_INVALID",
+      'an amount is TIME as a string, such as "1.5", or satoshi as a bigint that is not negative. A number could be rounded',
+    ),
+  );
 }
 
 /** An amount in TIME, also a negative one. */
@@ -47,7 +49,10 @@ export const HashArgument = z
 export const UrlArgument = z
   .string("expected a URL as a string")
   .trim()
-  .refine((text) => !/,\s*https?:/i.test(text), { error: "give several URLs as a list", abort: true })
+  .refine((text) => !/,\s*https?:/i.test(text), {
+    error: "give several URLs as a list",
+    abort: true,
+  })
   .refine((text) => /^https?:\/\//i.test(text) && URL.canParse(text), {
     error: "expected an http:// or https:// URL",
     abort: true,

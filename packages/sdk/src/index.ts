@@ -5,7 +5,6 @@ export type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 export { CodedError } from "@timecoin/protocol/types/errors";
 export { type Amount, satoshiOf, timeOf } from "./arguments.ts";
 export { isPaymentOpen } from "./deliver-transfer.ts";
-export { isOperatingError as isTimeCoinError } from "./node-pool.ts";
 export type { Funding } from "./faucet-client.ts";
 export { formatKey, generateKey, parseKey } from "./keys.ts";
 export type { Methods } from "./methods.ts";
@@ -19,6 +18,7 @@ export {
 } from "./network.ts";
 export type { Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
+export { isOperatingError as isTimeCoinError } from "./node-pool.ts";
 export type { Receipt } from "./payer.ts";
 export type { MergeOrder, PaymentOrder, Wait } from "./payment-order.ts";
 export { generatePhrase, keyFromPhrase } from "./phrase.ts";

@@ -122,7 +122,15 @@ const Verify = Waiting.extend({
   txid: HashArgument.optional(),
   address: z.string().optional(),
   height: z.int().min(1).optional(),
-  trust: z.preprocess(blockIn, z.object({ height: z.int().min(1), hash: HashArgument }, "expected {height, hash}, or HEIGHT:HASH")).optional(),
+  trust: z
+    .preprocess(
+      blockIn,
+      z.object(
+        { height: z.int().min(1), hash: HashArgument },
+        "expected {height, hash}, or HEIGHT:HASH",
+      ),
+    )
+    .optional(),
   trustPeriodMs: TimeoutArgument.optional(),
 });
 
@@ -144,7 +152,9 @@ export async function connect(
   const { genesis: file, ...settings } = checked("the options", Settings, options);
   const text = typeof file === "string" ? file.trim() : file;
   const genesis =
-    text === undefined ? undefined : withAdvice(() => orThrow(parseGenesisFor(settings.genesisHash, text)));
+    text === undefined
+      ? undefined
+      : withAdvice(() => orThrow(parseGenesisFor(settings.genesisHash, text)));
   const genesisHash = genesis === undefined ? settings.genesisHash : toHex(genesisHashOf(genesis));
   if (genesisHash !== (settings.genesisHash ?? genesisHash))
     throw new CodedError(
@@ -330,7 +340,9 @@ export class Network {
     const receiver = address === undefined ? undefined : this.#keyHashOf(address);
     const request = { anchor: this.#anchor(trust, trustPeriodMs), txid, height, oldTrust: false };
     const client = this.#parts.pool.client(this.#budget(wait));
-    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() }).catch(rethrowAdvised);
+    return await proveFinality(client, { ...request, receiver, nowMs: Date.now() }).catch(
+      rethrowAdvised,
+    );
   }
 
   #anchor(trust: TrustedBlock | undefined, periodMs: number | undefined): Anchor {

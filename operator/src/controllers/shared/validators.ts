@@ -10,22 +10,30 @@ import { validatorNamed } from "../../desired/names.ts";
 import { childrenOf, type Reflectors } from "../../observe/stores.ts";
 import { groupRegionsOf } from "../../plan/membership/regions.ts";
 
+/** The region of its group, or its share of spec.latency. */
+export function regionOfValidator(
+  { spec }: TimeCoinNetwork,
+  name: string,
+  groupName: string | undefined,
+): string | undefined {
+  const { latency, validators } = spec;
+  const { group, index } = validatorNamed(name, groupName);
+  if (groupRegionsOf(spec).length > 0) return regionOfGroup(validators, group);
+  return regionAt(latency === undefined ? [] : (latency.regions ?? regionsOf(latency)), index);
+}
+
 /** In the order of their numbers. */
 export function validatorsOf(
   reflectors: Reflectors,
   network: TimeCoinNetwork,
 ): Assignment["members"] {
-  const { latency, validators } = network.spec;
-  const isByGroup = groupRegionsOf(network.spec).length > 0;
-  const regions = latency === undefined ? [] : (latency.regions ?? regionsOf(latency));
   const numberOf = (name: string): number => validatorNamed(name).index;
   return [...childrenOf(reflectors, "TimeCoinNode", network).values()]
     .flatMap((node) => {
       const { publicKey, nodeID: nodeId } = parseNode(node).status;
       const name = node.metadata.labels?.[MEMBER_LABEL];
       if (name === undefined || publicKey === undefined || nodeId === undefined) return [];
-      const { group, index } = validatorNamed(name, node.metadata.labels?.[GROUP_LABEL]);
-      const region = isByGroup ? regionOfGroup(validators, group) : regionAt(regions, index);
+      const region = regionOfValidator(network, name, node.metadata.labels?.[GROUP_LABEL]);
       return [{ name, publicKey, nodeId, region }];
     })
     .toSorted((a, b) => numberOf(a.name) - numberOf(b.name));

@@ -7,6 +7,7 @@
 import { API_ERRORS } from "./errors/api-errors.ts";
 import { CHAIN_ERRORS } from "./errors/chain-errors.ts";
 import { CHAOS_ERRORS } from "./errors/chaos-errors.ts";
+import { CONSOLE_ERRORS } from "./errors/console-errors.ts";
 import type { ErrorEntry } from "./errors/error-entry.ts";
 import { FAUCET_ERRORS } from "./errors/faucet-errors.ts";
 import { HISTORY_ERRORS } from "./errors/history-errors.ts";
@@ -20,6 +21,7 @@ export const ERRORS = {
   ...HISTORY_ERRORS,
   ...WALLET_ERRORS,
   ...FAUCET_ERRORS,
+  ...CONSOLE_ERRORS,
   ...LINK_ERRORS,
   ...CHAOS_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;
@@ -35,7 +37,11 @@ export class CodedError extends Error {
   constructor(
     code: ErrorCode,
     message: string,
-    options: { cause?: unknown; details?: Record<string, string | number | boolean>; action?: string } = {},
+    options: {
+      cause?: unknown;
+      details?: Record<string, string | number | boolean>;
+      action?: string;
+    } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = "CodedError";

@@ -10,6 +10,8 @@ export const RunningDevnetSchema = z.object({
   accounts: z.array(z.object({ name: z.string(), address: z.string(), keyFile: z.string() })),
   /** Absent if the devnet has no faucet. */
   faucetUrl: z.string().optional(),
+  /** With its token. Absent with --no-console. */
+  consoleUrl: z.string().optional(),
 });
 
 export type RunningDevnet = z.output<typeof RunningDevnetSchema>;

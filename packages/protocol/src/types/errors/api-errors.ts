@@ -25,7 +25,10 @@ export const API_ERRORS = {
     "Use 0.0.0.0, 127.0.0.1 or an address that `ip addr` lists.",
   ),
   // RPC
-  RPC_PARSE: entry("The request body is not JSON.", "Send one JSON-RPC 2.0 object. A POST may also hold an array of them."),
+  RPC_PARSE: entry(
+    "The request body is not JSON.",
+    "Send one JSON-RPC 2.0 object. A POST may also hold an array of them.",
+  ),
   RPC_INVALID_REQUEST: entry(
     "The JSON is not a JSON-RPC 2.0 request.",
     'Send {"jsonrpc":"2.0","id":1,"method":"getblockcount","params":[]}.',

@@ -1,0 +1,106 @@
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { OperatorBench } from "../../../test/operator-bench.ts";
+import { parseNetwork } from "../../api/network.ts";
+import { KINDS } from "../../kube/kinds.ts";
+import { collectionPath, objectPath } from "../../kube/paths.ts";
+import type { JsonObject } from "../../kube/types.ts";
+import { FACT_KINDS } from "../reported-facts.ts";
+import { membersIn } from "../view.ts";
+import { READ_PATHS } from "./cluster-reads.ts";
+import { hasWork, memberFactsOf, operatorWorkOf, summaryIn } from "./network-facts.ts";
+
+const LATENCY = { preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] };
+let bench: OperatorBench;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  bench.applyNetwork();
+  await bench.converge();
+});
+afterEach(() => bench.close());
+
+function shown() {
+  const all = (kind: keyof typeof KINDS) => bench.fake.table.all(KINDS[kind]);
+  const parsed = parseNetwork(bench.object("TimeCoinNetwork", "demo"));
+  if (!parsed.ok) throw new Error(parsed.reason);
+  // The bench's clock is not the machine's.
+  const network = {
+    ...parsed.network,
+    status: { ...parsed.network.status, observedAt: new Date().toISOString() },
+  };
+  const members = membersIn(all("TimeCoinNode"));
+  const work = operatorWorkOf(
+    network,
+    members,
+    hasWork(network) ? FACT_KINDS.flatMap(all) : undefined,
+  );
+  return { work, members: memberFactsOf(network, members, all("Pod")), network };
+}
+
+async function change(spec: JsonObject): Promise<void> {
+  await bench.patchForeign("TimeCoinNetwork", "demo", { spec });
+  await bench.reconcile();
+}
+
+it("has nothing to say of a network at rest, and names each member's version and region", async () => {
+  expect(shown().work).toMatchObject({ doing: "Complete", steps: [], help: undefined });
+  await bench.patchForeign("TimeCoinNetwork", "demo", { spec: { latency: LATENCY } });
+  const { members, network } = shown();
+  expect(members.map(({ region }) => region)).toEqual(["London", "Tokyo", "London", "Tokyo"]);
+  expect(members[0]).toMatchObject({ imageTag: network.spec.image.tag, trouble: undefined });
+});
+
+it("shows the order of a rollout that is paused, and the command that lets it go on", async () => {
+  await change({ paused: true, restartedAt: "2030-01-01T00:00:00Z" });
+  const { steps, help } = shown().work;
+  expect(steps.map(({ subject }) => subject).toSorted()).toEqual([
+    "val-0",
+    "val-1",
+    "val-2",
+    "val-3",
+  ]);
+  expect(help?.command).toMatch(
+    /^kubectl patch tcn demo --type=merge -p '\{"spec":\{"paused":false\}\}' -n /,
+  );
+});
+
+it("offers to lift a fence that has used up the margin", async () => {
+  await change({ validators: { members: [{ name: "val-2", state: "Stop" }] } });
+  await bench.settle();
+  const { work, members } = shown();
+  expect(members[2]?.trouble?.reason).toBe("Fenced");
+  expect(work.help?.command).toContain("kubectl timecoin fence demo val-2 --lift");
+});
+
+it("lists a network that it cannot read, with the reason", () => {
+  const object = { ...bench.object("TimeCoinNetwork", "demo"), spec: { chain: 5 } };
+  expect(summaryIn(object as never)).toMatchObject({
+    name: "demo",
+    warning: expect.stringContaining("chain"),
+  });
+});
+
+it("lets the proxy pass no Secret, log or exec", () => {
+  const passes = (path: string): boolean =>
+    READ_PATHS.some((pattern) => new RegExp(pattern).test(path));
+  const [pod, secret] = [KINDS.Pod, KINDS.Secret].map((kind) => ({
+    kind,
+    namespace: "a",
+    name: "b",
+  }));
+  if (pod === undefined || secret === undefined) throw new Error("two references are needed");
+  expect(
+    [collectionPath(pod), objectPath(pod), collectionPath({ kind: KINDS.TimeCoinNetwork })].map(
+      passes,
+    ),
+  ).not.toContain(false);
+  expect(
+    [
+      collectionPath(secret),
+      objectPath(secret),
+      "/api/v1/secrets",
+      objectPath(pod, "log"),
+      objectPath(pod, "exec"),
+    ].map(passes),
+  ).not.toContain(true);
+});

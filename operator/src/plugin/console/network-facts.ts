@@ -1,0 +1,143 @@
+/** A network and its members for the console, from the objects that the operator wrote. */
+import type { Condition, MemberFacts, NetworkSummary, OperatorWork } from "@timecoin/console/api";
+import { NETWORK_CONDITIONS } from "../../api/conditions.ts";
+import { withoutKstatus } from "../../api/kstatus.ts";
+import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
+import { regionOfValidator } from "../../controllers/shared/validators.ts";
+import { podName } from "../../desired/names.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { textIn } from "../../observe/object-facts.ts";
+import { planOf } from "../preview.ts";
+import { conditionIn, type MemberView, warningsOf } from "../view.ts";
+import { helpFor } from "./help.ts";
+
+/** These need attention, but are no failure. */
+const NOT_FAILURES: ReadonlySet<string> = new Set([
+  "Progressing",
+  "DisruptionBlocked",
+  "FaultTolerant",
+]);
+const WANTED: ReadonlySet<string> = new Set([
+  "Creating",
+  "NotStarted",
+  "Suspending",
+  "Suspended",
+  "Resuming",
+]);
+
+function conditionsOf({ status }: TimeCoinNetwork): readonly Condition[] {
+  const conditions = withoutKstatus(status.conditions ?? []);
+  return Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]): Condition[] => {
+    const found = conditionIn({ conditions }, type);
+    if (found === undefined || found.reason === "NotApplicable") return [];
+    const { status: value, reason, message } = found;
+    const isOpen = value === "Unknown" || NOT_FAILURES.has(type) || WANTED.has(reason);
+    return [
+      {
+        type,
+        status: value,
+        reason,
+        message,
+        tone: value === good ? "good" : isOpen ? "open" : "bad",
+      },
+    ];
+  });
+}
+
+export function summaryOf(network: TimeCoinNetwork): NetworkSummary {
+  const { name, namespace, spec, status } = network;
+  return {
+    id: `${namespace}/${name}`,
+    name,
+    namespace,
+    chainId: spec.chain.id,
+    profile: spec.chain.profile,
+    conditions: conditionsOf(network),
+    quorum: status.quorum,
+    height: status.chain?.height,
+    version: status.version,
+    doing: status.doing,
+    warning: warningsOf(network)[0]?.replace(/^warning: /, ""),
+  };
+}
+
+/** A network that cannot be read stays in the list, with the reason. */
+export function summaryIn(object: KubeObject): NetworkSummary {
+  const parsed = parseNetwork(object);
+  if (parsed.ok) return summaryOf(parsed.network);
+  const { name = "", namespace = "" } = object.metadata;
+  return {
+    id: `${namespace}/${name}`,
+    name,
+    namespace,
+    chainId: "",
+    profile: "",
+    conditions: [],
+    warning: parsed.reason,
+  };
+}
+
+export function memberFactsOf(
+  network: TimeCoinNetwork,
+  members: readonly MemberView[],
+  pods: readonly KubeObject[],
+): readonly MemberFacts[] {
+  const workers = new Map(
+    pods.map(({ metadata, spec }) => [metadata.name, textIn(spec, "nodeName")]),
+  );
+  return members.map((member) => {
+    const { name, role, group, publicKey, nodeID, image } = member;
+    const ready = conditionIn(member, "Ready");
+    return {
+      name,
+      role,
+      publicKey,
+      nodeId: nodeID,
+      region: role === "Validator" ? regionOfValidator(network, name, group) : undefined,
+      worker: workers.get(podName(network.name, name)) || undefined,
+      imageTag: /:([\w][\w.-]*)(@|$)/.exec(image ?? "")?.[1],
+      trouble:
+        ready?.status === "False" ? { reason: ready.reason, message: ready.message } : undefined,
+    };
+  });
+}
+
+/** Without a change in sight, the plan is empty, and its objects need not be read. */
+export const hasWork = ({ status }: TimeCoinNetwork): boolean =>
+  conditionIn(status, "Progressing")?.reason !== "Complete";
+
+/** @param objects of FACT_KINDS; undefined if they were not read. */
+export function operatorWorkOf(
+  network: TimeCoinNetwork,
+  members: readonly MemberView[],
+  objects: readonly KubeObject[] | undefined,
+): OperatorWork {
+  const { status } = network;
+  const { steps = [], obstacles: notes = [] } =
+    objects === undefined ? {} : planOf(network, members, objects);
+  const stopped = (status.disruptions ?? []).map(({ member }) => member);
+  // A member whose pod is replaced has left the plan, but keeps the permit until it signs again.
+  const returning = stopped
+    .filter((member) => !steps.some(({ subject }) => subject === member))
+    .map((subject) => ({
+      action: "wait for",
+      subject,
+      why: "it has a new pod, and must sign before the next one stops",
+    }));
+  const progressing = conditionIn(status, "Progressing");
+  const obstacles = conditionsOf(network).filter(
+    ({ type, tone }) => tone !== "good" && type !== "Progressing",
+  );
+  const said = [progressing?.message, ...obstacles.map(({ message }) => message)];
+  return {
+    doing: status.doing ?? progressing?.reason ?? "No status yet",
+    message: progressing?.message ?? "",
+    obstacles,
+    steps: [...returning, ...steps].map((step) => ({
+      ...step,
+      isCurrent: stopped.includes(step.subject),
+    })),
+    notes: stopped.length > 0 ? [] : notes.filter((note) => !said.includes(note)),
+    help: helpFor(network, members),
+  };
+}

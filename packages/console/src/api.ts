@@ -1,0 +1,152 @@
+// What the console's server sends to its page. A network's id is NAMESPACE/NAME. Every text may come from the cluster or
+// the chain, and is shown as text.
+
+/** Good, needs attention, or failed. The page shows each with a shape as well as a colour. */
+export type Tone = "good" | "open" | "bad";
+
+export interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+  readonly tone: Tone;
+}
+
+export interface Quorum {
+  readonly total: number;
+  readonly needed: number;
+  readonly signing: number;
+  /** How many validators the operator keeps to spare during a planned disruption. */
+  readonly reserve?: number | undefined;
+}
+
+/** A network as its operator reports it. */
+export interface NetworkSummary {
+  readonly id: string;
+  readonly name: string;
+  readonly namespace: string;
+  readonly chainId: string;
+  readonly profile: string;
+  readonly conditions: readonly Condition[];
+  readonly quorum?: Quorum | undefined;
+  readonly height?: number | undefined;
+  readonly version?: { readonly current: string; readonly target: string } | undefined;
+  readonly doing?: string | undefined;
+  /** Why this report may be out of date, or could not be read. */
+  readonly warning?: string | undefined;
+}
+
+/** What is known of a member without asking it. */
+export interface MemberFacts {
+  readonly name: string;
+  readonly role: "Validator" | "FullNode";
+  readonly publicKey?: string | undefined;
+  readonly nodeId?: string | undefined;
+  readonly region?: string | undefined;
+  readonly worker?: string | undefined;
+  readonly imageTag?: string | undefined;
+  /** Why the operator does not count it as ready. */
+  readonly trouble?: { readonly reason: string; readonly message: string } | undefined;
+}
+
+export interface RolloutStep {
+  readonly action: string;
+  readonly subject: string;
+  readonly why: string;
+  /** Its member holds the permit to be stopped. */
+  readonly isCurrent: boolean;
+}
+
+export interface OperatorWork {
+  readonly doing: string;
+  readonly message: string;
+  /** The conditions that say why it waits, or what is wrong. */
+  readonly obstacles: readonly Condition[];
+  /** What remains to be done, in order. */
+  readonly steps: readonly RolloutStep[];
+  readonly notes: readonly string[];
+  readonly help?: { readonly purpose: string; readonly command: string } | undefined;
+}
+
+export interface NetworkFacts extends NetworkSummary {
+  readonly members: readonly MemberFacts[];
+  /** Absent for a devnet. */
+  readonly operator?: OperatorWork | undefined;
+}
+
+/** A member's own claims. */
+export interface MemberPosition {
+  readonly height: number;
+  /** Blocks behind the highest member. */
+  readonly lag: number;
+  readonly blockHash: string;
+  readonly round: number;
+  readonly step: string;
+  readonly peers: number;
+  readonly version: string;
+}
+
+export interface MemberView extends MemberFacts {
+  readonly state: string;
+  readonly tone: Tone;
+  readonly detail: string;
+  /** Absent unless it responds. */
+  readonly position?: MemberPosition | undefined;
+}
+
+/** The chain as the members that respond report it. */
+export interface ChainView {
+  readonly genesisHash: string;
+  readonly height: number;
+  /** Since the last block. */
+  readonly ageMs: number;
+  readonly isHalted: boolean;
+  readonly quorum: Quorum;
+}
+
+/** One member's counters of the time from a payment's arrival to its commit. */
+export interface FinalityCounters {
+  readonly member: string;
+  readonly payments: number;
+  readonly waitedMs: number;
+}
+
+export interface NetworkView extends NetworkFacts {
+  readonly members: readonly MemberView[];
+  /** Absent if no member responds. */
+  readonly chain?: ChainView | undefined;
+  readonly finality?: FinalityCounters | undefined;
+}
+
+/** A round trip in ms; "linked" until one is measured; null without a link. */
+export type Link = number | "linked" | null;
+
+export interface LinkMatrix {
+  readonly names: readonly string[];
+  /** The links that each member reports, both in the order of `names`. Null for a member that does not respond. */
+  readonly rows: readonly (readonly Link[] | null)[];
+}
+
+export interface Experiment {
+  readonly name: string;
+  /** A verdict, or what it is doing. */
+  readonly state: string;
+  readonly tone: Tone;
+  readonly message: string;
+  readonly isRunning: boolean;
+  readonly hasTimeline: boolean;
+  readonly seed?: number | undefined;
+  readonly startedAt?: string | undefined;
+  readonly endedAt?: string | undefined;
+  readonly steps: readonly string[];
+  /** The position in `steps` of the one that began last. */
+  readonly stepIndex?: number | undefined;
+  readonly checks: readonly {
+    readonly name: string;
+    readonly meaning?: string | undefined;
+    readonly result: "Pass" | "Fail" | "NotMeasured";
+    readonly observed: string;
+    readonly limit: string;
+    readonly note?: string | undefined;
+  }[];
+}

@@ -1,0 +1,166 @@
+// The frame of the page, and which view an address shows. A devnet has neither a list of networks nor experiments.
+
+import type { ComponentChildren, JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import type { NetworkView } from "../api.ts";
+import { Address } from "./explorer/address.tsx";
+import { Block } from "./explorer/block.tsx";
+import { Overview } from "./explorer/overview.tsx";
+import { Rules } from "./explorer/rules.tsx";
+import { Search, SearchForm } from "./explorer/search.tsx";
+import { Transaction } from "./explorer/transaction.tsx";
+import { Validators } from "./explorer/validators.tsx";
+import { read, useLoad } from "./load.ts";
+import { go, pathIn, urlOf, usePath } from "./location.ts";
+import { type OpenNetwork, useOpenNetwork } from "./open-network.ts";
+import { Link } from "./parts/link.tsx";
+import { Loaded } from "./parts/loaded.tsx";
+import { Empty, Heading } from "./parts/panel.tsx";
+import { Consensus } from "./views/consensus.tsx";
+import { ExperimentPage, Experiments } from "./views/experiments.tsx";
+import { NetworkPage } from "./views/network.tsx";
+import { Networks } from "./views/networks.tsx";
+
+interface Source {
+  readonly title: string;
+  /** The id of its network, if the source is a devnet. */
+  readonly devnet: string | undefined;
+}
+
+const POLL_MS = 1_000;
+const TABS = [
+  ["", "Network"],
+  ["consensus", "Consensus"],
+  ["explorer", "Explorer"],
+  ["experiments", "Experiments"],
+] as const;
+
+function Missing(): JSX.Element {
+  return (
+    <>
+      <Heading title="No such page" />
+      <Empty>
+        The console has no view at this address. <Link to={[]}>Go to the start.</Link>
+      </Empty>
+    </>
+  );
+}
+
+function explorerPage(open: OpenNetwork, [kind, id]: readonly string[]): JSX.Element {
+  if (kind === undefined) return <Overview open={open} />;
+  if (kind === "validators") return <Validators open={open} wanted={id} />;
+  if (kind === "rules") return <Rules open={open} />;
+  if (id === undefined) return <Missing />;
+  if (kind === "blocks") return <Block key={id} open={open} id={id} />;
+  if (kind === "transactions") return <Transaction key={id} open={open} txid={id} />;
+  if (kind === "addresses") return <Address key={id} open={open} address={id} />;
+  return kind === "search" ? <Search open={open} text={id} /> : <Missing />;
+}
+
+function Views({
+  view,
+  path: [tab, ...rest],
+}: {
+  readonly view: NetworkView;
+  readonly path: readonly string[];
+}): JSX.Element {
+  const open = useOpenNetwork(view);
+  if (tab === undefined) return <NetworkPage open={open} />;
+  if (tab === "consensus") return <Consensus open={open} />;
+  if (tab === "explorer") return explorerPage(open, rest);
+  if (tab !== "experiments" || view.operator === undefined) return <Missing />;
+  return rest[0] === undefined ? (
+    <Experiments open={open} />
+  ) : (
+    <ExperimentPage open={open} name={rest[0]} />
+  );
+}
+
+function OneNetwork({
+  id,
+  path,
+}: {
+  readonly id: string;
+  readonly path: readonly string[];
+}): JSX.Element {
+  const load = useLoad(id, (signal) => read<NetworkView>(pathIn(id), signal), POLL_MS);
+  return (
+    <>
+      {load.data === undefined && load.failure !== undefined && <Heading title={id} />}
+      <Loaded load={load}>{(view) => <Views view={view} path={path} />}</Loaded>
+    </>
+  );
+}
+
+interface FrameProps extends Source {
+  readonly id: string | undefined;
+  readonly tab: string;
+  readonly children: ComponentChildren;
+}
+
+function Frame({ title, devnet, id, tab, children }: FrameProps): JSX.Element {
+  const tabs = TABS.filter(([name]) => devnet === undefined || name !== "experiments");
+  return (
+    <>
+      <a class="skip" href="#view">
+        Skip to the view
+      </a>
+      <header class="top">
+        <div class="bar">
+          <Link to={[]} class="brand">
+            <img src={urlOf(["files", "icon.svg"])} alt="" width={22} height={22} /> TimeCoin
+          </Link>
+          <nav aria-label="Views">
+            {devnet === undefined && (
+              <Link to={[]} isCurrent={id === undefined}>
+                Networks
+              </Link>
+            )}
+            {id !== undefined && devnet === undefined && <span class="where">{id}</span>}
+            {id !== undefined &&
+              tabs.map(([name, label]) => (
+                <Link
+                  key={name}
+                  to={name === "" ? pathIn(id) : pathIn(id, name)}
+                  isCurrent={name === tab}
+                >
+                  {label}
+                </Link>
+              ))}
+          </nav>
+          {id !== undefined && <SearchForm id={id} />}
+        </div>
+      </header>
+      <main id="view" tabIndex={-1}>
+        {children}
+      </main>
+      <footer>Read-only view of {title}</footer>
+    </>
+  );
+}
+
+export function App(source: Source): JSX.Element {
+  const path = usePath();
+  const [first, namespace, name, ...rest] = path;
+  const { devnet } = source;
+  const isStart = path.length === 0;
+  useEffect(() => {
+    if (isStart && devnet !== undefined) go(pathIn(devnet), "replace");
+  }, [isStart]);
+  const id = isStart
+    ? devnet
+    : first === "networks" && name !== undefined
+      ? `${namespace}/${name}`
+      : undefined;
+  return (
+    <Frame {...source} id={id} tab={rest[0] ?? ""}>
+      {id !== undefined ? (
+        <OneNetwork key={id} id={id} path={rest} />
+      ) : isStart ? (
+        <Networks />
+      ) : (
+        <Missing />
+      )}
+    </Frame>
+  );
+}

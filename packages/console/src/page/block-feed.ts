@@ -1,0 +1,68 @@
+// Keeps RecentBlocks up to date by a subscription, for as long as a network is open.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { EventOf } from "@timecoin/sdk";
+import { lightBlockAt } from "@timecoin/sdk/follow-chain";
+import { pause } from "@timecoin/sdk/pause";
+import type { Chain } from "./chain.ts";
+import { type Failure, failureOf, type Load } from "./load.ts";
+import { KEPT_BLOCKS, RecentBlocks } from "./recent-blocks.ts";
+
+const RETRY_MS = 1_000;
+
+export class BlockFeed {
+  /** The height that the members report. A feed that is far behind it, as after a sleep, skips ahead. */
+  headHeight = 0;
+  readonly #chain: Chain;
+  readonly #recent = new RecentBlocks();
+  #set = { hash: "", keys: [] as readonly string[] };
+  #failure: Failure | undefined;
+  #loadedAtMs: number | undefined;
+
+  constructor(chain: Chain) {
+    this.#chain = chain;
+  }
+
+  get load(): Load<RecentBlocks> {
+    const data = this.#loadedAtMs === undefined ? undefined : this.#recent;
+    return { data, failure: this.#failure, loadedAtMs: this.#loadedAtMs };
+  }
+
+  /** @param onLoaded called whenever it has caught up after a start. */
+  async run(signal: AbortSignal, onLoaded: () => void): Promise<void> {
+    while (!signal.aborted) {
+      await this.#follow(signal, onLoaded).catch((error: unknown) => {
+        this.#failure = failureOf(error);
+      });
+      await pause(RETRY_MS, signal);
+    }
+  }
+
+  async #follow(signal: AbortSignal, onLoaded: () => void): Promise<void> {
+    const network = await this.#chain.network();
+    const { blocks: head, baseHeight } = await network.call("getblockchaininfo");
+    const known = this.#recent.blocks.at(-1)?.height ?? 0;
+    const fromHeight = Math.max(baseHeight, known + 1, head - KEPT_BLOCKS + 1);
+    const loaded = (): void => {
+      [this.#failure, this.#loadedAtMs] = [undefined, Date.now()];
+    };
+    if (fromHeight > head) loaded();
+    for await (const event of network.blocks({ fromHeight, signal })) {
+      if (event.height < this.headHeight - 4 * KEPT_BLOCKS) return;
+      this.#recent.add(event, await this.#validatorsOf(event));
+      if (event.height >= head) loaded();
+      if (event.height === head) onLoaded();
+    }
+  }
+
+  async #validatorsOf({
+    height,
+    validatorsHash: hash,
+  }: EventOf<"blocks">): Promise<readonly string[]> {
+    if (hash === this.#set.hash) return this.#set.keys;
+    const client = { url: "the member", call: () => this.#chain.call("getlightblock", { height }) };
+    const { validators } = await lightBlockAt(client, height);
+    this.#set = { hash, keys: validators.map(({ publicKey }) => toHex(publicKey)) };
+    return this.#set.keys;
+  }
+}

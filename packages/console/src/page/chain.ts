@@ -1,0 +1,60 @@
+// A network's chain through the SDK, whose calls the console passes on to a member. Proofs are checked in this browser,
+// against a genesis that does not come from a node.
+
+import { connect, type FinalityProof, type Methods, type Network } from "@timecoin/sdk";
+import { read } from "./load.ts";
+import { pathIn, urlOf } from "./location.ts";
+
+/** The views try again themselves. */
+const TIMEOUT_MS = 1_500;
+
+export interface Proof extends FinalityProof {
+  /** The genesis is older than the trust period. */
+  readonly isTrustOld: boolean;
+}
+
+/** Keeps a result, but not a failure. */
+function once<T>(make: () => Promise<T>): () => Promise<T> {
+  let kept: Promise<T> | undefined;
+  return () =>
+    (kept ??= make().catch((error: unknown) => {
+      kept = undefined;
+      throw error;
+    }));
+}
+
+export class Chain {
+  readonly network: () => Promise<Network>;
+  /** Only proofs need the genesis, which takes long to check. */
+  readonly #anchored: () => Promise<Network>;
+
+  constructor(id: string) {
+    const url = location.origin + urlOf(["api", ...pathIn(id, "rpc")]);
+    this.network = once(() => connect(url, { timeoutMs: TIMEOUT_MS }));
+    this.#anchored = once(async () => {
+      const { genesisHash } = await this.network();
+      return await connect(url, {
+        timeoutMs: TIMEOUT_MS,
+        genesisHash,
+        genesis: await read<string>(pathIn(id, "genesis")),
+      });
+    });
+  }
+
+  async call<M extends keyof Methods>(
+    method: M,
+    params: Methods[M]["params"],
+  ): Promise<Methods[M]["result"]> {
+    return await (await this.network()).call(method, ...([params] as never));
+  }
+
+  async prove(what: { readonly height: number } | { readonly txid: string }): Promise<Proof> {
+    const network = await this.#anchored();
+    try {
+      return { ...(await network.verify(what)), isTrustOld: false };
+    } catch (error) {
+      if ((error as { code?: string }).code !== "TRUST_OLD") throw error;
+      return { ...(await network.verify({ ...what, trustPeriodMs: Infinity })), isTrustOld: true };
+    }
+  }
+}

@@ -1,0 +1,123 @@
+// The balance of an address, and its payments from the newest on.
+
+import type { Payment } from "@timecoin/sdk";
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { coins, dateTime, whole } from "../format.ts";
+import { useLoad } from "../load.ts";
+import { Loaded } from "../parts/loaded.tsx";
+import { Empty, Facts, Heading, Panel, Table } from "../parts/panel.tsx";
+import { Addresses, BlockLink, type InNetwork, TransactionLink } from "./references.tsx";
+
+const PAGE = 25;
+const POLL_MS = 3_000;
+const KINDS = { payout: "reward or returned bond", genesis: "genesis coins" } as const;
+
+function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.Element {
+  const { kind, txid, height, timeMs, amount, from, to, fee } = payment;
+  const isOut = amount.startsWith("-");
+  return (
+    <tr>
+      <th scope="row">
+        {kind === "transaction" ? <TransactionLink open={open} txid={txid} /> : KINDS[kind]}
+      </th>
+      <td>
+        <BlockLink open={open} height={height} />
+      </td>
+      <td class="whole">{dateTime(timeMs)}</td>
+      <td class="whole">
+        {kind === "transaction" && <span class="soft">{isOut ? "to " : "from "}</span>}
+        {isOut && to.length === 0 ? (
+          "itself"
+        ) : (
+          <Addresses open={open} addresses={isOut ? to : from} />
+        )}
+      </td>
+      <td class="number">{kind === "transaction" ? coins(fee.amount) : "–"}</td>
+      <td class="number">
+        <b>{isOut ? coins(amount).replace("-", "−") : `+${coins(amount)}`}</b>
+      </td>
+    </tr>
+  );
+}
+
+function History({ open, address }: InNetwork & { readonly address: string }): JSX.Element {
+  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const after = cursors.at(-1) ?? null;
+  const load = useLoad(
+    `${after}`,
+    () => open.chain.call("listpayments", { address, limit: PAGE, order: "desc", after }),
+    POLL_MS,
+  );
+  const next = load.data?.next ?? null;
+  const pager = (after !== null || next !== null) && (
+    <>
+      <button
+        type="button"
+        disabled={after === null}
+        onClick={() => setCursors(cursors.slice(0, -1))}
+      >
+        Newer
+      </button>
+      <button
+        type="button"
+        disabled={next === null}
+        onClick={() => next && setCursors([...cursors, next])}
+      >
+        Older
+      </button>
+    </>
+  );
+  return (
+    <Panel title="History" aside={pager}>
+      <Loaded load={load}>
+        {({ payments, completeFrom, completeTo, height }) => (
+          <>
+            {(completeFrom > 0 || completeTo < height - 1) && (
+              <p class="soft">
+                The member's history covers only heights {whole(completeFrom)} to{" "}
+                {whole(completeTo)}.
+              </p>
+            )}
+            {payments.length === 0 ? (
+              <Empty>No payment is known.</Empty>
+            ) : (
+              <Table
+                label="History"
+                columns={["Payment", "Block", "Time", "Other party", "#Fee", "#Change of balance"]}
+              >
+                {payments.map((payment) => (
+                  <Row key={payment.cursor} open={open} payment={payment} />
+                ))}
+              </Table>
+            )}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}
+
+export function Address({ open, address }: InNetwork & { readonly address: string }): JSX.Element {
+  const balance = useLoad(address, () => open.chain.call("getbalance", { address }), POLL_MS);
+  return (
+    <>
+      <Heading title="Address" />
+      <Loaded load={balance}>
+        {({ amount }) => (
+          <>
+            <Panel title="Summary">
+              <Facts
+                rows={[
+                  ["Address", <span class="code">{address}</span>],
+                  ["Balance", <b class="large">{coins(amount)}</b>],
+                ]}
+              />
+            </Panel>
+            <History open={open} address={address} />
+          </>
+        )}
+      </Loaded>
+    </>
+  );
+}

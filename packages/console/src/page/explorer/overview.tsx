@@ -1,0 +1,118 @@
+// The explorer's first page: the chain's figures, and its newest blocks and payments.
+
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import { coins, dateTime, whole } from "../format.ts";
+import { useLoad } from "../load.ts";
+import { Loaded } from "../parts/loaded.tsx";
+import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
+import { KEPT_BLOCKS, type RecentBlock } from "../recent-blocks.ts";
+import {
+  blockAt,
+  type FoundTransaction,
+  PaymentsTable,
+  transactionsOf,
+} from "./payments-table.tsx";
+import { BlockLink, ExplorerHeading, type InNetwork } from "./references.tsx";
+
+const ROWS = 10;
+const POLL_MS = 3_000;
+
+function NewestPayments({ open }: InNetwork): JSX.Element {
+  const latest = useRef(open);
+  latest.current = open;
+  const kept = useRef({ height: 0, payments: [] as readonly FoundTransaction[] }).current;
+  const load = useLoad(
+    "payments",
+    async () => {
+      const { chain, recent } = latest.current;
+      const blocks =
+        recent.data?.blocks.filter(
+          ({ height, payments }) => payments > 0 && height > kept.height,
+        ) ?? [];
+      const found: FoundTransaction[] = [];
+      for (const { height } of blocks.toReversed()) {
+        if (found.length === ROWS) break;
+        const { tx } = await blockAt(chain, height);
+        found.push(...(await transactionsOf(chain, tx.toReversed().slice(0, ROWS - found.length))));
+      }
+      kept.height = blocks.at(-1)?.height ?? kept.height;
+      kept.payments = [...found, ...kept.payments].slice(0, ROWS);
+      return kept.payments;
+    },
+    POLL_MS,
+  );
+  return (
+    <Loaded load={load}>
+      {(payments) =>
+        payments.length === 0 ? (
+          <Empty>None of the last {KEPT_BLOCKS} blocks has a payment.</Empty>
+        ) : (
+          <PaymentsTable open={open} transactions={payments} />
+        )
+      }
+    </Loaded>
+  );
+}
+
+function NewestBlocks({
+  open,
+  blocks,
+}: InNetwork & { readonly blocks: readonly RecentBlock[] }): JSX.Element {
+  if (blocks.length === 0) return <Empty>The chain has no block yet.</Empty>;
+  return (
+    <Table label="Newest blocks" columns={["Height", "Time", "Leader", "#Payments"]}>
+      {/* Rows stay and get new contents, so that the keyboard's focus stays too. */}
+      {blocks
+        .slice(-ROWS)
+        .toReversed()
+        .map(({ height, timeMs, leader, payments }, row) => (
+          <tr key={row}>
+            <th scope="row">
+              <BlockLink open={open} height={height} />
+            </th>
+            <td class="whole">{dateTime(timeMs).split(", ").at(-1)}</td>
+            <td class="whole">{open.nameOf(leader)}</td>
+            <td class="number">{whole(payments)}</td>
+          </tr>
+        ))}
+    </Table>
+  );
+}
+
+export function Overview({ open }: InNetwork): JSX.Element {
+  const info = useLoad("info", () => open.chain.call("getblockchaininfo", {}), POLL_MS);
+  return (
+    <>
+      <ExplorerHeading open={open} page="" />
+      <div class="halves uneven">
+        <Panel title="Newest blocks">
+          <Loaded load={open.recent}>
+            {({ blocks }) => <NewestBlocks open={open} blocks={blocks} />}
+          </Loaded>
+        </Panel>
+        <Panel title="Newest payments">
+          <Loaded load={open.recent}>{() => <NewestPayments open={open} />}</Loaded>
+        </Panel>
+      </div>
+      <Panel title="Chain">
+        <Loaded load={info}>
+          {({ genesisHash, supply, feePot, rulesVersion, baseHeight }) => (
+            <Facts
+              rows={[
+                ["Genesis hash", <span class="code">{genesisHash}</span>],
+                ["Supply", coins(supply.amount)],
+                ["Fees not yet paid out", coins(feePot.amount)],
+                ["Rules", `version ${rulesVersion}`],
+                [
+                  "Oldest kept block",
+                  baseHeight > 1 && <BlockLink open={open} height={baseHeight} />,
+                ],
+              ]}
+            />
+          )}
+        </Loaded>
+      </Panel>
+    </>
+  );
+}

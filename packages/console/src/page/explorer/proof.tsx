@@ -1,0 +1,49 @@
+// Verifies in this browser that a block or a transaction is final, and says what that rests on.
+
+import type { JSX } from "preact";
+import { useLoad } from "../load.ts";
+import { Banner } from "../parts/state.tsx";
+import type { InNetwork } from "./references.tsx";
+
+interface Props extends InNetwork {
+  /** The block as the member showed it. */
+  readonly hash: string;
+  readonly what: { readonly height: number } | { readonly txid: string };
+}
+
+/** These mean that the member showed something false. Any other failure proves nothing. */
+const DISPROOFS = new Set(["CHAIN_UNPROVEN", "TRUST_MISMATCH", "SDK_USAGE"]);
+
+export function Proof({ open, hash, what }: Props): JSX.Element {
+  const { data: proof, failure } = useLoad(JSON.stringify(what), () => open.chain.prove(what));
+  if (proof === undefined) {
+    if (failure === undefined) return <Banner tone="open" title="Verifying the signatures…" />;
+    return (
+      <Banner tone={DISPROOFS.has(failure.code) ? "bad" : "open"} title="Not verified.">
+        {failure.message}
+      </Banner>
+    );
+  }
+  if (proof.hash !== hash)
+    return (
+      <Banner tone="bad" title="Not verified.">
+        The validators signed another block than the member shows.
+      </Banner>
+    );
+  return (
+    <Banner
+      tone={proof.isTrustOld ? "open" : "good"}
+      title={
+        proof.isTrustOld
+          ? "Signatures verified in this browser."
+          : "Final, verified in this browser."
+      }
+    >
+      {proof.signedBy} signed{" "}
+      {"txid" in what ? "the block that holds this transaction id" : "this block hash"}, traced from
+      the genesis.{" "}
+      {proof.isTrustOld &&
+        "The genesis is older than the trust period, so validators that have left since could have forged this."}
+    </Banner>
+  );
+}

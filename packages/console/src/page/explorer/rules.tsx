@@ -1,0 +1,122 @@
+// The chain's active rules, a scheduled change, and the proposals that validators vote on.
+
+import { type Methods, timeOf } from "@timecoin/sdk";
+import type { JSX } from "preact";
+import { coins, shortened, some, whole } from "../format.ts";
+import { useLoad } from "../load.ts";
+import { Loaded } from "../parts/loaded.tsx";
+import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
+import { State } from "../parts/state.tsx";
+import { ExplorerHeading, type InNetwork } from "./references.tsx";
+
+type ChainRules = Methods["getrules"]["result"];
+type Change = NonNullable<ChainRules["scheduled"]>;
+
+const POLL_MS = 3_000;
+const IN_SATOSHI = new Set(["minFee", "dust", "slotReward"]);
+
+const valuesOf = (parameters: Change["parameters"]): readonly (readonly [string, string])[] =>
+  Object.entries(parameters).map(([name, value]) => [
+    name,
+    IN_SATOSHI.has(name) ? coins(timeOf(BigInt(value))) : whole(Number(value)),
+  ]);
+
+function Row({
+  change,
+  children,
+}: {
+  readonly change: Change;
+  readonly children: JSX.Element;
+}): JSX.Element {
+  const { id, version, activationHeight, parameters, admissionKey } = change;
+  const values = valuesOf(parameters).map((pair) => pair.join(" = "));
+  return (
+    <tr>
+      <th scope="row" class="code whole" title={id}>
+        {shortened(id)}
+      </th>
+      <td>
+        {[
+          `version ${version}`,
+          ...values,
+          ...(admissionKey ? [`admission key ${shortened(admissionKey)}`] : []),
+        ].join(", ")}
+      </td>
+      <td class="whole">
+        {activationHeight === 0 ? "once approved" : `height ${whole(activationHeight)}`}
+      </td>
+      <td>{children}</td>
+    </tr>
+  );
+}
+
+function Pending({
+  open,
+  rules: { scheduled, proposals, quorum },
+}: InNetwork & { readonly rules: ChainRules }): JSX.Element {
+  if (scheduled === undefined && proposals.length === 0)
+    return <Empty>No change is proposed or scheduled.</Empty>;
+  return (
+    <Table label="Pending changes" columns={["Change", "New rules", "From", "State"]}>
+      {scheduled && (
+        <Row change={scheduled}>
+          <State tone="good">Scheduled</State>
+        </Row>
+      )}
+      {proposals.map((proposal) => (
+        <Row key={proposal.id} change={proposal}>
+          <>
+            <State tone="open">
+              {proposal.power} of {quorum} approvals
+            </State>{" "}
+            <span class="soft">
+              {some(
+                proposal.approvals.map(({ publicKey }) => open.nameOf(publicKey)),
+                8,
+              )}
+            </span>
+          </>
+        </Row>
+      ))}
+    </Table>
+  );
+}
+
+export function Rules({ open }: InNetwork): JSX.Element {
+  const load = useLoad("rules", () => open.chain.call("getrules", {}), POLL_MS);
+  return (
+    <>
+      <ExplorerHeading open={open} page="rules" />
+      <Loaded load={load}>
+        {(rules) => {
+          const { version, since, parameters, admissionKey } = rules.active;
+          return (
+            <>
+              <Panel title="Pending changes">
+                <Pending open={open} rules={rules} />
+              </Panel>
+              <Panel
+                title="Active rules"
+                aside={`version ${version} since ${since === 0 ? "the genesis" : `height ${whole(since)}`}`}
+              >
+                <Facts
+                  rows={[
+                    ...valuesOf(parameters),
+                    [
+                      "admissionKey",
+                      admissionKey ? (
+                        <span class="code">{admissionKey}</span>
+                      ) : (
+                        "none: anyone who locks the bond may join"
+                      ),
+                    ],
+                  ]}
+                />
+              </Panel>
+            </>
+          );
+        }}
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,80 @@
+// Finds what a text names: a height, a block hash, a transaction id, an address or a validator.
+
+import { plainHex } from "@timecoin/protocol/types/user-text";
+import type { JSX } from "preact";
+import { useEffect } from "preact/hooks";
+import { failureOf, useLoad } from "../load.ts";
+import { go, type Path, pathIn } from "../location.ts";
+import type { OpenNetwork } from "../open-network.ts";
+import { Loaded } from "../parts/loaded.tsx";
+import { Empty, Heading } from "../parts/panel.tsx";
+import type { InNetwork } from "./references.tsx";
+
+export function SearchForm({ id }: { readonly id: string }): JSX.Element {
+  const submit = (event: SubmitEvent): void => {
+    event.preventDefault();
+    const input = (event.currentTarget as HTMLFormElement).querySelector("input");
+    const text = input?.value.trim() ?? "";
+    // A browser would resolve dots as a path.
+    if (/[^.]/.test(text)) go(pathIn(id, "explorer", "search", text));
+    if (input) input.value = "";
+  };
+  return (
+    <form role="search" onSubmit={submit}>
+      <input
+        type="search"
+        aria-label="Search the chain"
+        placeholder="Height, hash, txid or address"
+        maxLength={200}
+        spellcheck={false}
+        autocomplete="off"
+      />
+    </form>
+  );
+}
+
+const exists = (call: Promise<unknown>): Promise<boolean> =>
+  call.then(
+    () => true,
+    (error: unknown) => {
+      if (failureOf(error).code !== "RPC_NOT_FOUND") throw error;
+      return false;
+    },
+  );
+
+/** Null if it names nothing. */
+async function find({ chain, view }: OpenNetwork, text: string): Promise<Path | null> {
+  const hash = plainHex(text);
+  if (/^[0-9a-f]{64}$/.test(hash)) {
+    if (await exists(chain.call("getblock", { block: hash }))) return ["blocks", hash];
+    if (await exists(chain.call("gettransaction", { txid: hash }))) return ["transactions", hash];
+    const { members } = await chain.call("getvalidators", {});
+    return members.some(({ publicKey }) => publicKey === hash) ? ["validators", hash] : null;
+  }
+  if (/^\d[\d, ]{0,18}$/.test(text)) return ["blocks", text.replaceAll(/\D/g, "")];
+  const key = view.members.find(({ name }) => name === text.toLowerCase())?.publicKey;
+  if (key !== undefined) return ["validators", key];
+  return text.startsWith("TIME") ? ["addresses", text] : null;
+}
+
+export function Search({ open, text }: InNetwork & { readonly text: string }): JSX.Element {
+  const load = useLoad(text, () => find(open, text.trim()));
+  useEffect(() => {
+    if (load.data) go(open.to("explorer", ...load.data), "replace");
+  }, [load.data]);
+  return (
+    <>
+      <Heading title="Search" />
+      <Loaded load={load}>
+        {(found) =>
+          found === null && (
+            <Empty>
+              Nothing is known as <code>{text}</code>. Search for a height, a block hash, a
+              transaction id, an address, or a validator's name or key.
+            </Empty>
+          )
+        }
+      </Loaded>
+    </>
+  );
+}

@@ -1,0 +1,70 @@
+// Everything that the views of one network share. They draw again with each response, once a second.
+
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { FinalityCounters, NetworkView } from "../api.ts";
+import { BlockFeed } from "./block-feed.ts";
+import { Chain } from "./chain.ts";
+import { shortened } from "./format.ts";
+import type { Load } from "./load.ts";
+import { type Path, pathIn } from "./location.ts";
+import type { RecentBlocks } from "./recent-blocks.ts";
+
+/** Seconds since the Unix epoch, and a value. */
+export type Point = readonly [atSeconds: number, value: number];
+
+export interface OpenNetwork {
+  readonly view: NetworkView;
+  readonly chain: Chain;
+  readonly recent: Load<RecentBlocks>;
+  /** Mean milliseconds from a payment's arrival at a member to its commit. */
+  readonly finality: readonly Point[];
+  readonly to: (...rest: Path) => Path;
+  /** The member with this validator key, or the key itself. */
+  readonly nameOf: (publicKey: string) => string;
+}
+
+const KEPT_POINTS = 100;
+
+function useFinality(counters: FinalityCounters | undefined): readonly Point[] {
+  const kept = useRef<{ last?: FinalityCounters | undefined; points: readonly Point[] }>({
+    points: [],
+  }).current;
+  const { last } = kept;
+  if (
+    counters !== undefined &&
+    last?.member === counters.member &&
+    counters.payments > last.payments
+  ) {
+    const meanMs = (counters.waitedMs - last.waitedMs) / (counters.payments - last.payments);
+    kept.points = [...kept.points.slice(1 - KEPT_POINTS), [Date.now() / 1_000, meanMs]];
+  }
+  kept.last = counters;
+  return kept.points;
+}
+
+export function useOpenNetwork(view: NetworkView): OpenNetwork {
+  const { id, members } = view;
+  // A network that is created again under its name is another chain.
+  const genesisHash = useRef("");
+  genesisHash.current = view.chain?.genesisHash ?? genesisHash.current;
+  const [chain, feed] = useMemo(() => {
+    const made = new Chain(id);
+    return [made, new BlockFeed(made)] as const;
+  }, [id, genesisHash.current]);
+  const [, setLoads] = useState(0);
+  useEffect(() => {
+    const stop = new AbortController();
+    void feed.run(stop.signal, () => setLoads((loads) => loads + 1));
+    return () => stop.abort();
+  }, [feed]);
+  feed.headHeight = view.chain?.height ?? 0;
+  const names = new Map(members.map(({ publicKey, name }) => [publicKey, name]));
+  return {
+    view,
+    chain,
+    recent: feed.load,
+    finality: useFinality(view.finality),
+    to: (...rest) => pathIn(id, ...rest),
+    nameOf: (publicKey) => names.get(publicKey) ?? shortened(publicKey),
+  };
+}

@@ -1,0 +1,52 @@
+// Says in one sentence whether the chain decides blocks, and who is missing.
+
+import type { JSX } from "preact";
+import type { NetworkView } from "../../api.ts";
+import { duration, plural, some, whole } from "../format.ts";
+import { marginOf, toneOf } from "../parts/quorum-meter.tsx";
+import { Banner } from "../parts/state.tsx";
+
+export function ChainBanner({
+  view: { chain, members },
+}: {
+  readonly view: NetworkView;
+}): JSX.Element {
+  if (members.length === 0) return <Banner tone="open" title="The network has no members yet." />;
+  if (chain === undefined) {
+    if (members.some(({ state }) => state === "Checking"))
+      return <Banner tone="open" title="Asking the members…" />;
+    return members.every(({ state }) => state === "Suspended") ? (
+      <Banner tone="open" title="The network is suspended." />
+    ) : (
+      <Banner tone="bad" title="No member responds.">
+        So nothing is known about the chain.
+      </Banner>
+    );
+  }
+  const { height, ageMs, isHalted, quorum } = chain;
+  const silent = members
+    .filter(({ position, state }) => position === undefined && state !== "Checking")
+    .map(({ name }) => name);
+  const away = silent.length === 0 ? "" : `No response from ${some(silent)}.`;
+  const margin = marginOf(quorum);
+  if (isHalted || margin < 0) {
+    const title = isHalted
+      ? `Halted: height ${whole(height + 1)} is not decided.`
+      : "Too few validators respond and sign.";
+    return (
+      <Banner tone="bad" title={title}>
+        {isHalted && `No block for ${duration(ageMs)}. `}
+        {quorum.signing} of {plural(quorum.total, "validator")} can sign, and a block needs{" "}
+        {quorum.needed}. {away}
+      </Banner>
+    );
+  }
+  return (
+    <Banner tone={away === "" ? toneOf(quorum) : "open"} title="Deciding blocks.">
+      {margin === 0
+        ? "The loss of one more validator would halt the chain."
+        : `The chain survives the loss of ${plural(margin, "more validator")}.`}{" "}
+      {away}
+    </Banner>
+  );
+}

@@ -1,0 +1,211 @@
+// Who hears whom: each member's links with their round trips. A small network is a table. In a large one, a dot's size
+// shows the time, and a list names one member's links.
+
+import type { JSX } from "preact";
+import { useMemo, useState } from "preact/hooks";
+import type { Link, LinkMatrix } from "../../api.ts";
+import { duration, plural, some } from "../format.ts";
+import { Scroll, Table } from "../parts/panel.tsx";
+import { State } from "../parts/state.tsx";
+
+const MAX_TABLE = 12;
+const [EDGE, CELL] = [76, 12];
+const ROUND_MS = [0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
+
+/** The measured round trips, the shortest first. */
+const timesOf = ({ rows }: LinkMatrix): readonly number[] =>
+  rows
+    .flatMap((row) => row?.filter((link) => typeof link === "number") ?? [])
+    .toSorted((a, b) => a - b);
+
+/** Three round times that divide the four sizes of dots. They surround the median, so that slow links stand out in any network. */
+function boundsOf(matrix: LinkMatrix): readonly number[] {
+  const times = timesOf(matrix);
+  const medianMs = times[Math.floor(times.length / 2)] ?? 0;
+  const first = Math.min(
+    Math.max(
+      0,
+      ROUND_MS.findLastIndex((ms) => ms <= medianMs),
+    ),
+    ROUND_MS.length - 3,
+  );
+  return ROUND_MS.slice(first, first + 3);
+}
+
+const textOf = (link: Link): string =>
+  link === null ? "no link" : link === "linked" ? "linked" : duration(link);
+const cross = (x: number, y: number): string => `M${x - 3} ${y - 3}l6 6m0-6l-6 6`;
+
+interface Props {
+  readonly matrix: LinkMatrix;
+}
+
+export function linkSummary(matrix: LinkMatrix): string {
+  const links = matrix.rows.flatMap((row, own) => row?.filter((_, other) => other !== own) ?? []);
+  const times = timesOf(matrix);
+  const [median, slowest] = [times[Math.floor(times.length / 2)], times.at(-1)];
+  const missing = `${links.filter((link) => link === null).length} of ${links.length} missing`;
+  return median === undefined || slowest === undefined
+    ? missing
+    : `round trip: median ${duration(median)}, slowest ${duration(slowest)} · ${missing}`;
+}
+
+function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
+  return (
+    <Table label="Links" columns={["Reported by", ...names.map((name) => `#${name}`)]}>
+      {rows.map((row, own) => (
+        <tr key={names[own]} class={row === null ? "bad" : undefined}>
+          <th scope="row" class="whole">
+            {names[own]}
+          </th>
+          {row?.map((link, other) => (
+            <td key={names[other]} class="number">
+              {own === other ? (
+                <span class="soft">–</span>
+              ) : link === null ? (
+                <State tone="bad">no link</State>
+              ) : rows[other] === null ? (
+                <span class="soft">last seen: {textOf(link)}</span>
+              ) : (
+                textOf(link)
+              )}
+            </td>
+          )) ?? (
+            <td colSpan={names.length} class="middle">
+              <State tone="bad">No response</State>
+            </td>
+          )}
+        </tr>
+      ))}
+    </Table>
+  );
+}
+
+function Dots({ matrix }: Props): JSX.Element {
+  const { names, rows } = matrix;
+  const bounds = boundsOf(matrix);
+  const sizeOf = (link: number | "linked"): number =>
+    bounds.filter((ms) => link !== "linked" && link >= ms).length;
+  const at = (index: number): number => EDGE + (index + 0.5) * CELL;
+  const dots = ["", "", "", ""];
+  let [missing, silent] = ["", ""];
+  for (const [own, row] of rows.entries()) {
+    if (row === null) silent += `M${EDGE} ${at(own)}h${names.length * CELL}`;
+    for (const [other, link] of row?.entries() ?? []) {
+      if (own === other) continue;
+      if (link === null) missing += cross(at(other), at(own));
+      else dots[sizeOf(link)] += `M${at(other)} ${at(own)}h.01`;
+    }
+  }
+  const side = EDGE + names.length * CELL + 2;
+  return (
+    <svg
+      class="grid small"
+      width={side}
+      height={side}
+      role="img"
+      aria-label={`The links of ${names.length} members. The list beside it has those of one.`}
+    >
+      {names.map((name, index) => (
+        <g key={name}>
+          <text x={EDGE - 6} y={at(index) + 3.5} class="end">
+            {name}
+          </text>
+          <text transform={`translate(${at(index) + 3.5} ${EDGE - 6}) rotate(-90)`}>{name}</text>
+        </g>
+      ))}
+      {dots.map((d, size) => (
+        <path key={size} class={`dot size-${size}`} d={d} />
+      ))}
+      <path class="missing" d={missing} />
+      <path class="silent" d={silent} />
+    </svg>
+  );
+}
+
+function DotLegend({ matrix }: Props): JSX.Element {
+  const sizes = [...boundsOf(matrix).map((ms) => `under ${duration(ms)}`), "slower"];
+  const keys = [
+    ...sizes.map((text, size) => [`dot size-${size}`, "M7 7h.01", text]),
+    ["missing", cross(7, 7), "no link"],
+    ["silent", "M0 7h14", "no response"],
+  ];
+  return (
+    <ul class="legend">
+      {keys.map(([mark, d, text]) => (
+        <li key={mark}>
+          <svg width={14} height={14} aria-hidden="true">
+            <path class={mark} d={d} />
+          </svg>
+          {text}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function OneMember({ matrix: { names, rows } }: Props): JSX.Element {
+  const [chosen, choose] = useState(names[0] ?? "");
+  const row = rows[names.indexOf(chosen)];
+  const links = names.flatMap((name, other) =>
+    name === chosen ? [] : [{ name, link: row?.[other] ?? null }],
+  );
+  const lacking = links.filter(({ link }) => link === null).map(({ name }) => name);
+  return (
+    <div class="stack">
+      <label>
+        Links of{" "}
+        <select value={chosen} onChange={({ currentTarget }) => choose(currentTarget.value)}>
+          {names.map((name) => (
+            <option key={name}>{name}</option>
+          ))}
+        </select>
+      </label>
+      {!row ? (
+        <State tone="bad">No response</State>
+      ) : (
+        <>
+          <p>
+            {plural(links.length - lacking.length, "link")}
+            {lacking.length > 0 && `, and none to ${some(lacking, 8)}`}.
+          </p>
+          <dl class="pairs">
+            {links.map(
+              ({ name, link }) =>
+                link !== null && (
+                  <div key={name}>
+                    <dt>{name}</dt>
+                    <dd>{textOf(link)}</dd>
+                  </div>
+                ),
+            )}
+          </dl>
+        </>
+      )}
+    </div>
+  );
+}
+
+export function Links({ matrix }: Props): JSX.Element {
+  const isSmall = matrix.names.length <= MAX_TABLE;
+  // The view draws every second, and the matrix changes far less often.
+  const dots = useMemo(
+    () =>
+      !isSmall && (
+        <>
+          <DotLegend matrix={matrix} />
+          <Scroll label="Matrix of links">
+            <Dots matrix={matrix} />
+          </Scroll>
+        </>
+      ),
+    [matrix],
+  );
+  if (isSmall) return <LinkTable matrix={matrix} />;
+  return (
+    <div class="beside">
+      <div class="stack">{dots}</div>
+      <OneMember matrix={matrix} />
+    </div>
+  );
+}

@@ -1,0 +1,79 @@
+import { fakeStatus } from "@timecoin/sdk/test/fake-status";
+import { expect, it } from "vitest";
+import { liveViewOf, type Probe, type Probed } from "./live-view.ts";
+
+const KEYS = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
+
+function statusOf(
+  index: number,
+  changes: { height?: number; signed?: string[]; notSigning?: string } = {},
+): Probe {
+  const { height = 100, signed = KEYS, notSigning = null } = changes;
+  const status = fakeStatus();
+  return {
+    ...status,
+    height,
+    emptyBlockIntervalMs: 1_000,
+    sync: { ...status.sync, state: "caughtUp" },
+    validators: { ...status.validators, total: 4, quorum: 3, signedRecently: signed },
+    self: { ...status.self, validator: true, publicKey: KEYS[index] ?? null, notSigning },
+  };
+}
+
+const viewOf = (probes: readonly Probe[], ageMs = 0) =>
+  liveViewOf(
+    probes.map(
+      (probe, index): Probed => ({
+        facts: { name: `val-${index}`, role: "Validator", publicKey: KEYS[index] },
+        probe,
+      }),
+    ),
+    ageMs,
+  );
+const statesOf = ({ members }: ReturnType<typeof viewOf>) => members.map(({ state }) => state);
+
+it("does not count a member that has just signed and no longer responds", () => {
+  const view = viewOf([
+    statusOf(0),
+    statusOf(1, { height: 98 }),
+    { failure: "refused" },
+    "pending",
+  ]);
+  expect(statesOf(view)).toEqual(["Signing", "Signing", "No response", "Checking"]);
+  expect(view.chain).toMatchObject({ height: 100, isHalted: false, quorum: { signing: 3 } });
+  expect(view.members[1]?.position?.lag).toBe(2);
+});
+
+it("counts validators of other parties by their signatures", () => {
+  expect(viewOf([statusOf(0)]).chain?.quorum.signing).toBe(4);
+});
+
+it("does not take the signers from a member that is far behind", () => {
+  const signed = KEYS.slice(0, 3);
+  const view = viewOf([
+    statusOf(0, { signed }),
+    statusOf(1, { signed }),
+    statusOf(2, { signed }),
+    statusOf(3, { height: 50 }),
+  ]);
+  expect([view.chain?.quorum.signing, view.members[3]?.state]).toEqual([3, "Not signing"]);
+});
+
+it("counts in a halt who can sign, not who did", () => {
+  const signed = KEYS.slice(1);
+  const view = viewOf(
+    [
+      statusOf(0, { signed }),
+      statusOf(1, { signed }),
+      statusOf(2, { signed, notSigning: "lost" }),
+      { failure: "" },
+    ],
+    6_000,
+  );
+  expect(view.chain).toMatchObject({ isHalted: true, quorum: { signing: 2 } });
+  expect(statesOf(view)).toEqual(["Waiting", "Waiting", "Not signing", "No response"]);
+});
+
+it("knows nothing of a chain whose members are all silent", () => {
+  expect(viewOf([{ failure: "" }, "pending"]).chain).toBeUndefined();
+});
