@@ -21,6 +21,7 @@ import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts"
 import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
+import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
@@ -91,6 +92,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...PERF_BENCHMARKS,
   SUBSCRIPTIONS_BENCHMARK,
   HISTORY_BENCHMARK,
+  CONSOLE_BENCHMARK,
   SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,

@@ -11,6 +11,7 @@ import { formatFailure } from "../tools/coded-error.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
+import { withConsole } from "../tools/network/plugin-console.ts";
 import { killAllProcesses } from "../tools/network/pod-processes.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -149,7 +150,26 @@ describe("experiments on a network of four validators", () => {
       kubectl("patch", "tcx/long", "--type=merge", "-p", JSON.stringify({ spec }));
     const steps = [step("slow", "9m", { network: { delay: "20ms" } })];
     expect(await refusalOf(patch({ steps }))).toContain("only abort can be changed");
-    running.kill("SIGINT");
+    await withConsole(fixture().kube, async (ui) => {
+      await ui.follow("demo");
+      await ui.shows("Tokyo", ui.row("Members", "val-1"));
+      await ui.follow("Experiments");
+      await ui.shows("Running", ui.row("Running and finished", "long"));
+      await ui.follow("long");
+      await ui.shows("Step 1 of 1: slow.");
+      const image = ui.panel("Timeline").getByRole("img");
+      const timeline = async () => {
+        const source = new URL(`${await image.getAttribute("src")}`, ui.page.url());
+        return await (await fetch(source)).text();
+      };
+      expect(await timeline()).toMatch(/slow: .*tl-hit/s);
+      running.kill("SIGINT");
+      await ui.shows("Inconclusive.");
+      await ui.shows("Pass", ui.panel("Checks"));
+      await running;
+      expect(saved("report.html")).toContain(await timeline());
+      expect(await ui.barriers()).toEqual([]);
+    });
     const { exitCode, all } = await running;
     expect(exitCode, all).toBe(2);
     const { end, injection } = await completed("long");

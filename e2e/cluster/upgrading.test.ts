@@ -5,6 +5,7 @@ import { followGuide } from "../tools/network/guides.ts";
 import { loadVariant } from "../tools/network/image-variants.ts";
 import { isDebug, memberLogs, runLogLevel, sinceReturn } from "../tools/network/log-levels.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { withConsole } from "../tools/network/plugin-console.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
@@ -104,10 +105,33 @@ describe("a network of four validators", () => {
     await follow("upgrading", "Stop after the canary");
     const held = await follow("upgrading", "Upgrade", tags.next);
     expect(held).toMatchObject({ touched: ["demo-val-0-0"], doing: "Held" });
-    expect(await follow("upgrading", "Promote", tags.next)).toMatchObject({
-      touched: ["demo-val-1-0", "demo-val-2-0", "demo-val-3-0"],
-      doing: "Complete",
-      status: { version: { current: tags.next } },
+    await withConsole(fixture().kube, async (ui) => {
+      await ui.shows(`mixed → ${tags.next}`);
+      await ui.shows("margin 1, reserve");
+      await ui.follow("demo");
+      const operator = ui.panel("Operator");
+      await ui.shows("kubectl timecoin promote demo", operator);
+      await ui.shows(tags.next, ui.row("Members", "val-0"));
+      await ui.shows("Signing", ui.row("Members", "val-3"));
+      await ui.shows(fixture().kube.cluster.name, ui.row("Members", "val-3"));
+      expect(await operator.locator("li b").allInnerTexts()).toEqual(["val-1", "val-2", "val-3"]);
+      expect(await ui.barriers()).toEqual([]);
+      const [promoted] = await Promise.all([
+        follow("upgrading", "Promote", tags.next),
+        operator.locator("li[aria-current=step]").waitFor(),
+        ui.shows(/No response from val-[123]/),
+      ]);
+      expect(promoted).toMatchObject({
+        touched: ["demo-val-1-0", "demo-val-2-0", "demo-val-3-0"],
+        doing: "Complete",
+        status: { version: { current: tags.next } },
+      });
+      await ui.shows("Complete", operator);
+      await ui.shows(tags.next, ui.row("Members", "val-3"));
+      // The page has followed the blocks through the restarts, and verifies one against the ConfigMap's genesis.
+      await ui.shows(/^\d[\d.]* m?s$/, ui.panel("Block interval"));
+      await ui.page.locator(".heading a").click();
+      await ui.shows("verified in this browser");
     });
     expect(await fixture().kube.list("pods", "timecoin.dev/check")).toEqual([]);
     for (const { spec } of await network().pods())

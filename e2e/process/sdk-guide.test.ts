@@ -136,7 +136,9 @@ it("does the same from a page in Chromium, verifies there, and serves no other o
   expect(proof).toMatchObject({ txid, final: true, received: "3" });
 
   await page.goto(`http://127.0.0.1:${port}`);
-  await expect.poll(() => errors).toEqual([expect.stringContaining(`add http://127.0.0.1:${port} to`)]);
+  await expect
+    .poll(() => errors)
+    .toEqual([expect.stringContaining(`add http://127.0.0.1:${port} to`)]);
 });
 
 it("starts a devnet for a test in one call", async () => {

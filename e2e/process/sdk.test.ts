@@ -7,9 +7,9 @@ import {
   connect,
   formatKey,
   generateKey,
+  generatePhrase,
   isPaymentOpen,
   isTimeCoinError,
-  generatePhrase,
   keyFromPhrase,
   type Network,
   type Payment,
@@ -101,7 +101,10 @@ it("says that a payment may be made if no response arrives, and finishes it with
   const error = (await network
     .send({ from, to, amount: "2", signal: stop.signal })
     .catch((cause: unknown) => cause)) as CodedError;
-  expect(error).toMatchObject({ code: "PAYMENT_UNKNOWN", action: expect.stringContaining("submit(") });
+  expect(error).toMatchObject({
+    code: "PAYMENT_UNKNOWN",
+    action: expect.stringContaining("submit("),
+  });
   if (!isPaymentOpen(error)) throw error;
   misbehave(() => undefined);
   const { hex } = error.details;
@@ -231,7 +234,8 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
       .catch((cause: unknown) => cause);
     expect(error, String(call)).toMatchObject({ code, message: expect.stringContaining(words) });
     expect(isTimeCoinError(error) && !isPaymentOpen(error)).toBe(true);
-    if (code !== "RPC_METHOD_UNKNOWN") expect((error as CodedError).action, code).not.toMatch(/time-cli| --/);
+    if (code !== "RPC_METHOD_UNKNOWN")
+      expect((error as CodedError).action, code).not.toMatch(/time-cli| --/);
     expect(inspect(error)).not.toMatch(new RegExp(`${secret}|hunter2`));
   }
   await expect(network.call("getblockhash", { height: 1e9 })).rejects.toThrow(RemoteError);

@@ -1,0 +1,90 @@
+// The console in a browser, as tests and benchmarks use it.
+
+import axe from "axe-core";
+import type { Browser, Locator, Page } from "playwright-core";
+
+const WAIT_MS = 60_000;
+
+export class ConsolePage {
+  readonly page: Page;
+  /** Uncaught errors, violations of the content security policy, and requests to other servers. */
+  readonly problems: string[] = [];
+
+  private constructor(page: Page, origin: string) {
+    this.page = page;
+    page.setDefaultTimeout(WAIT_MS);
+    page.on("pageerror", ({ message }) => this.problems.push(message));
+    page.on("console", (message) => {
+      if (/Content Security Policy|Trusted/.test(message.text()))
+        this.problems.push(message.text());
+    });
+    page.on("request", (request) => {
+      if (!request.url().startsWith(`${origin}/`))
+        this.problems.push(`request to ${request.url()}`);
+    });
+  }
+
+  static async open(browser: Browser, url: string): Promise<ConsolePage> {
+    const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
+    const opened = new ConsolePage(await context.newPage(), new URL(url).origin);
+    await opened.page.goto(url, { waitUntil: "commit" });
+    return opened;
+  }
+
+  panel(title: string): Locator {
+    return this.page.getByRole("region", { name: title, exact: true });
+  }
+
+  /** The row of a panel's table that begins with this name. */
+  row(title: string, name: string): Locator {
+    const header = this.page.locator("th[scope=row]", {
+      hasText: new RegExp(`^\\s*${name}(?![\\w-])`),
+    });
+    return this.panel(title).locator("tbody tr", { has: header });
+  }
+
+  /** Waits until the text is visible. */
+  async shows(text: string | RegExp, within: Locator = this.page.locator("main")): Promise<void> {
+    await within
+      .getByText(text)
+      .first()
+      .waitFor()
+      .catch(async (cause: unknown) => {
+        throw new Error(`no ${String(text)} in: ${await this.page.locator("body").innerText()}`, {
+          cause,
+        });
+      });
+  }
+
+  async follow(link: string): Promise<void> {
+    await this.page.getByRole("link", { name: link, exact: true }).first().click();
+  }
+
+  async search(text: string): Promise<void> {
+    const box = this.page.getByRole("searchbox");
+    await box.fill(text);
+    await box.press("Enter");
+  }
+
+  /** What axe-core calls serious or critical, with a light and a dark theme. */
+  async barriers(): Promise<string[]> {
+    await this.page.locator(".loading").first().waitFor({ state: "detached" });
+    await this.page.evaluate(`window.axe ?? (() => { ${axe.source} })(), undefined`);
+    const found: string[] = [];
+    for (const colorScheme of ["dark", "light"] as const) {
+      await this.page.emulateMedia({ colorScheme });
+      // Only contrast depends on the theme.
+      const options = {
+        preload: false,
+        ...(colorScheme === "dark" ? { runOnly: ["color-contrast"] } : {}),
+      };
+      const { violations } = await this.page.evaluate<axe.AxeResults>(
+        `axe.run(${JSON.stringify(options)})`,
+      );
+      for (const { id, impact, nodes } of violations)
+        if (impact === "serious" || impact === "critical")
+          found.push(`${colorScheme}: ${id} at ${nodes[0]?.html}`);
+    }
+    return found;
+  }
+}
