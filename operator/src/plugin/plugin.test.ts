@@ -3,10 +3,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { OperatorBench } from "../../test/operator-bench.ts";
+import { parseNetwork } from "../api/network.ts";
 import { KINDS } from "../kube/kinds.ts";
 import type { JsonObject } from "../kube/types.ts";
 import { PluginError } from "./errors.ts";
+import { planOf } from "./preview.ts";
 import { runPlugin } from "./program.ts";
+import { FACT_KINDS } from "./reported-facts.ts";
+import { membersIn } from "./view.ts";
 
 const SPEC = { fullNodes: [{ name: "rpc", replicas: 1 }], upgrade: { canary: 0 } };
 let bench: OperatorBench;
@@ -172,6 +176,28 @@ it("keeps a fenced validator's other overrides, and does not fence one that is l
   expect((await plugin("fence", "demo", "val-2", "--lift")).text).toContain("is set to leave");
   expect(bench.object("TimeCoinNetwork", "demo")?.spec).toMatchObject({ validators: { members } });
   expect((await plugin("plan", "demo")).text).toMatch(/remove +val-2/);
+});
+
+it("calls no further member a canary once the canary has the image", async () => {
+  const image = { repository: "registry.example/timed", tag: "2.0.0" };
+  bench.applyNetwork({ spec: { ...SPEC, image, upgrade: { canary: 1, observe: "1h" } } });
+  expect((await plugin("plan", "demo")).text.match(/as a canary/g)).toHaveLength(1);
+  const parsed = parseNetwork(bench.object("TimeCoinNetwork", "demo"));
+  if (!parsed.ok) throw new Error(parsed.reason);
+  const { status } = parsed.network;
+  const target = "registry.example/timed:2.0.0";
+  const assigned = [{ image: target, members: ["val-2"] }];
+  const upgrade = {
+    stable: status.upgrade?.stable ?? "",
+    target,
+    stage: "Rolling" as const,
+    assigned,
+  };
+  const network = { ...parsed.network, status: { ...status, upgrade } };
+  const all = (kind: keyof typeof KINDS) => bench.fake.table.all(KINDS[kind]);
+  const { steps } = planOf(network, membersIn(all("TimeCoinNode")), FACT_KINDS.flatMap(all));
+  const canaries = steps.filter(({ why }) => why.endsWith("as a canary"));
+  expect(canaries.map(({ subject }) => subject)).toEqual(["val-2"]);
 });
 
 it("plans an upgrade at a height, says what it waits for, and refuses a height that has passed", async () => {

@@ -8,7 +8,7 @@ import type { ConditionState } from "../api/condition.ts";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { counted } from "../api/wording.ts";
-import { imageName, isPromoted } from "../desired/member-image.ts";
+import { imageName, imageOf, isPromoted } from "../desired/member-image.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf } from "../plan/health/health.ts";
@@ -124,7 +124,12 @@ function upgradeSteps(now: Facts, end: Facts): readonly Step[] {
   const isPrepared = status.upgrade?.target === image && status.upgrade.stage !== "Preparing";
   const workers = new Set(isPrepared ? [] : preparationOf(now).checks.map(({ worker }) => worker));
   const order = upgradeOrder(now, healthOf(now));
-  const canaries = order.filter(isVoter).slice(0, spec.upgrade.canary);
+  const hasImage = ({ member }: MemberFacts) => imageOf(now.network, member.name) === image;
+  // Those that were given the image first stay the canaries.
+  const canaries = order
+    .filter(isVoter)
+    .toSorted((a, b) => Number(hasImage(b)) - Number(hasImage(a)))
+    .slice(0, spec.upgrade.canary);
   const isHeld = spec.upgrade.hold && !isPromoted(spec);
   const outdated = new Set(outdatedMembers(end).map(({ member }) => member.name));
   const whyOf = (each: MemberFacts) => {
