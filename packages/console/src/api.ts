@@ -1,8 +1,8 @@
 // What the console's server sends to its page. A network's id is NAMESPACE/NAME. Every text may come from the cluster or
 // the chain, and is shown as text.
 
-/** Good, needs attention, or failed. The page shows each with a shape as well as a colour. */
-export type Tone = "good" | "open" | "bad";
+/** Good, in progress, needs attention, or failed. The page shows each with a shape as well as a colour. */
+export type Tone = "good" | "busy" | "open" | "bad";
 
 export interface Condition {
   readonly type: string;

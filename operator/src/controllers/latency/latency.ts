@@ -5,7 +5,7 @@
 
 import { MAX_FAULT_MS } from "@timecoin/chaos/plan/fault-spec";
 import { latencyRules } from "@timecoin/chaos/plan/regions";
-import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
+import { LATENCY_PREFIX, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { reasonOf } from "@timecoin/protocol/types/errors";
 import { type AdminCall, callAdmin } from "@timecoin/sdk/admin-client";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
@@ -28,7 +28,6 @@ import type { ReconcileOptions } from "../shared/options.ts";
 import { validatorsOf } from "../shared/validators.ts";
 import { endLeftoverFaults } from "./leftover-faults.ts";
 
-const PREFIX = "latency-";
 const CHECK_INTERVAL_MS = 3_000;
 const PARALLEL = 8;
 
@@ -41,8 +40,10 @@ export function latencyCalls(
   listed: NonNullable<NodeResponse["faults"]>,
   nowMs: number,
 ): readonly AdminCall[] {
-  const wanted = new Map(rules.map((rule) => [PREFIX + intentHash(rule).slice(0, 16), rule]));
-  const old = listed.filter(({ id }) => id.startsWith(PREFIX) && !wanted.has(id));
+  const wanted = new Map(
+    rules.map((rule) => [LATENCY_PREFIX + intentHash(rule).slice(0, 16), rule]),
+  );
+  const old = listed.filter(({ id }) => id.startsWith(LATENCY_PREFIX) && !wanted.has(id));
   const lasting = listed.filter(({ endsAtMs }) => endsAtMs - nowMs > MAX_FAULT_MS / 2);
   const due = [...wanted].filter(([name]) => lasting.every(({ id }) => id !== name));
   return [

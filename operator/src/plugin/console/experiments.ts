@@ -39,7 +39,7 @@ export function experimentOf({ name, spec, status }: TimeCoinChaos): Experiment 
   return {
     name,
     state: verdict ?? complete?.reason ?? "New",
-    tone: verdict === undefined ? "open" : TONES[verdict],
+    tone: verdict === undefined ? "busy" : TONES[verdict],
     message: (verdict === undefined ? complete : conditionIn(status, "Passed"))?.message ?? "",
     isRunning,
     hasTimeline: isRunning || status.reportRef !== undefined,

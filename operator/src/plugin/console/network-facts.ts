@@ -32,15 +32,8 @@ function conditionsOf({ status }: TimeCoinNetwork): readonly Condition[] {
     if (found === undefined || found.reason === "NotApplicable") return [];
     const { status: value, reason, message } = found;
     const isOpen = value === "Unknown" || NOT_FAILURES.has(type) || WANTED.has(reason);
-    return [
-      {
-        type,
-        status: value,
-        reason,
-        message,
-        tone: value === good ? "good" : isOpen ? "open" : "bad",
-      },
-    ];
+    const otherwise = type === "Progressing" && value === "True" ? "busy" : isOpen ? "open" : "bad";
+    return [{ type, status: value, reason, message, tone: value === good ? "good" : otherwise }];
   });
 }
 

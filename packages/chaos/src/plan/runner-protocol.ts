@@ -172,5 +172,8 @@ export type RunnerAnswer = z.output<typeof RunnerAnswer>;
 /** Prefix of the ids of an experiment's faults. A node's other faults are left alone. */
 export const FAULT_PREFIX = "chaos-";
 
+/** Prefix of the ids of the faults by which the operator applies a network's `spec.latency`. */
+export const LATENCY_PREFIX = "latency-";
+
 export const isOfExperiment = ({ id }: { readonly id: string }): boolean =>
   id.startsWith(FAULT_PREFIX);

@@ -74,6 +74,14 @@ it("counts in a halt who can sign, not who did", () => {
   expect(statesOf(view)).toEqual(["Waiting", "Waiting", "Not signing", "No response"]);
 });
 
+it("names an experiment's fault, but not the latency of the network's spec", () => {
+  const detailWith = (id: string) => {
+    const probe = { ...(statusOf(0) as object), faults: [{ id, kind: "network" }] };
+    return viewOf([probe as never]).members[0]?.detail;
+  };
+  expect(["chaos-1", "latency-1"].map(detailWith)).toEqual(["injected faults: network", ""]);
+});
+
 it("knows nothing of a chain whose members are all silent", () => {
   expect(viewOf([{ failure: "" }, "pending"]).chain).toBeUndefined();
 });

@@ -1,5 +1,6 @@
 // Judges a chain and its members from their responses to /status. Pure.
 
+import { LATENCY_PREFIX } from "@timecoin/chaos/plan/runner-protocol";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { ChainView, MemberFacts, MemberView, Tone } from "../api.ts";
 
@@ -66,10 +67,10 @@ function respondingState(
   isHalted: boolean,
 ): State {
   const { self, sync, draining } = status;
-  if (sync.state === "starting") return ["open", "Starting", sync.joining ?? ""];
+  if (sync.state === "starting") return ["busy", "Starting", sync.joining ?? ""];
   if (sync.state === "catchingUp")
-    return ["open", "Catching up", sync.joining ?? `to height ${sync.targetHeight}`];
-  if (draining) return ["open", "Draining", ""];
+    return ["busy", "Catching up", sync.joining ?? `to height ${sync.targetHeight}`];
+  if (draining) return ["busy", "Draining", ""];
   if (facts.role === "FullNode") return ["good", "Serving", ""];
   if (!self.validator) return ["open", "Not voting", "it is joining, has left, or was ejected"];
   if (self.notSigning !== null) return ["bad", "Not signing", self.notSigning];
@@ -84,7 +85,7 @@ function memberView(
   chain: ChainView | undefined,
   signers: ReadonlySet<string>,
 ): MemberView {
-  if (probe === "pending") return { ...facts, tone: "open", state: "Checking", detail: "" };
+  if (probe === "pending") return { ...facts, tone: "busy", state: "Checking", detail: "" };
   if ("failure" in probe) {
     const [tone, state, detail] = silentState(facts, probe.failure);
     return { ...facts, tone, state, detail };
@@ -92,8 +93,8 @@ function memberView(
   const { height, blockHash, round, step, peers, version, self, faults } = probe;
   const signs = signers.has(self.publicKey ?? "");
   const [tone, state, detail] = respondingState(facts, probe, signs, chain?.isHalted === true);
-  const injected =
-    faults.length === 0 ? "" : `injected faults: ${faults.map(({ kind }) => kind).join(", ")}`;
+  const kinds = faults.filter(({ id }) => !id.startsWith(LATENCY_PREFIX)).map(({ kind }) => kind);
+  const injected = kinds.length === 0 ? "" : `injected faults: ${[...new Set(kinds)].join(", ")}`;
   const lag = (chain?.height ?? height) - height;
   return {
     ...facts,

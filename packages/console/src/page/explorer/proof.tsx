@@ -17,7 +17,7 @@ const DISPROOFS = new Set(["CHAIN_UNPROVEN", "TRUST_MISMATCH", "SDK_USAGE"]);
 export function Proof({ open, hash, what }: Props): JSX.Element {
   const { data: proof, failure } = useLoad(JSON.stringify(what), () => open.chain.prove(what));
   if (proof === undefined) {
-    if (failure === undefined) return <Banner tone="open" title="Verifying the signatures…" />;
+    if (failure === undefined) return <Banner tone="busy" title="Verifying the signatures…" />;
     return (
       <Banner tone={DISPROOFS.has(failure.code) ? "bad" : "open"} title="Not verified.">
         {failure.message}

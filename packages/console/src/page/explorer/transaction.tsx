@@ -64,7 +64,7 @@ function Details({ open, found }: Props): JSX.Element {
   return (
     <>
       {blockhash === undefined ? (
-        <Banner tone="open" title="Pending.">
+        <Banner tone="busy" title="Pending.">
           No block holds it yet.
         </Banner>
       ) : (

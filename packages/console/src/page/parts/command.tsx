@@ -13,7 +13,12 @@ export function Command({ text }: { readonly text: string }): JSX.Element {
   };
   return (
     <div class="command">
-      <code>{text}</code>
+      <code>
+        {/* A line breaks between arguments, not at the hyphen of a flag. */}
+        {text.split(/(?<= )/).map((word, index) => (
+          <span key={index}>{word}</span>
+        ))}
+      </code>
       <button type="button" onClick={copy}>
         {outcome.text === text ? outcome.label : "Copy"}
       </button>

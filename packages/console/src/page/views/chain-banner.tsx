@@ -14,7 +14,7 @@ export function ChainBanner({
   if (members.length === 0) return <Banner tone="open" title="The network has no members yet." />;
   if (chain === undefined) {
     if (members.some(({ state }) => state === "Checking"))
-      return <Banner tone="open" title="Asking the members…" />;
+      return <Banner tone="busy" title="Asking the members…" />;
     return members.every(({ state }) => state === "Suspended") ? (
       <Banner tone="open" title="The network is suspended." />
     ) : (

@@ -14,11 +14,15 @@ import { State } from "../parts/state.tsx";
 const POLL_MS = 2_000;
 /** These are shown also when they are well. */
 const ALWAYS = new Set(["Ready", "Quorate"]);
+/** In these states the current version is empty because no member runs, not because versions differ. */
+const WITHOUT_MEMBERS = new Set(["Creating", "Suspending", "Suspended", "Resuming"]);
 
-export function versionText({ version }: NetworkSummary): string | undefined {
+export function versionText({ version, doing }: NetworkSummary): string | undefined {
   if (version === undefined) return undefined;
   const { current, target } = version;
-  return current === target ? current : `${current || "mixed"} → ${target}`;
+  if (current === target) return target;
+  if (current !== "") return `${current} → ${target}`;
+  return WITHOUT_MEMBERS.has(doing ?? "") ? target : `mixed → ${target}`;
 }
 
 function Conditions({
