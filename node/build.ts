@@ -3,7 +3,7 @@
  * this platform, and the notices and the SBOM of both (docs/adr/0034). An image is built on its own architecture, so
  * it gets the right addons.
  */
-import { rmSync } from "node:fs";
+import { chmodSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { copyAddons } from "../scripts/packaging/addons.ts";
 import { bundlePrograms } from "../scripts/packaging/bundle-programs.ts";
@@ -14,4 +14,7 @@ const outdir = join(import.meta.dirname, "dist");
 rmSync(outdir, { recursive: true, force: true });
 const copied = copyAddons(join(outdir, "node_modules"), process);
 const bundled = await bundlePrograms(outdir);
+// npm links these into node_modules/.bin, but makes them executable only at an install.
+for (const program of Object.values(manifest.bin))
+  chmodSync(join(import.meta.dirname, program), 0o755);
 writeBundledPackages(outdir, { name: "timed", version: manifest.version }, [...copied, ...bundled]);
