@@ -116,8 +116,19 @@ it("says what it cannot find", async () => {
   await ui.shows("has 37 characters");
   await ui.search(MARKUP);
   await ui.shows(`Nothing is known as ${MARKUP}.`);
-  await ui.page.goto(`${url}networks/local/devnet/experiments`);
-  await ui.shows("No such page");
+  await ui.search("..");
+  await ui.shows("Nothing is known as");
+  for (const path of ["experiments", "explorer/blocks/abc"]) {
+    await ui.page.goto(`${url}networks/local/devnet/${path}`);
+    await ui.shows("No such page");
+  }
+});
+
+it("starts no node if the console's port is in use", async () => {
+  const args = [programPath("timed"), "devnet", `--console-port=${new URL(url).port}`];
+  const { stdout, stderr } = await execa(process.execPath, args, { reject: false });
+  expect(stderr).toMatch(/PORT_IN_USE[^]*--console-port/);
+  expect(stdout).not.toContain("first block");
 });
 
 it("does not call a block verified that a member has falsified", async () => {

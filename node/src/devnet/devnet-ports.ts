@@ -4,6 +4,7 @@
 // port of it from before the check until its end, so that two that start at once never share one.
 
 import { createServer, type Server } from "node:net";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import { DEFAULT_PORTS } from "@timecoin/sdk/node/config";
 import { listenError } from "../adapters/http/listen-errors.ts";
 import {
@@ -44,6 +45,16 @@ async function busyFaucetPort(nodes: readonly NodePlan[]): Promise<Error | undef
   const port = faucetPortOf(nodes);
   const failure = await listenFailure(FAUCET_HOST, port);
   return failure && listenError(failure, "the faucet", FAUCET_HOST, port);
+}
+
+/** The console starts last, so a port that the user chose for it is checked first. @throws CodedError PORT_IN_USE */
+export async function checkConsolePort(port: number | undefined): Promise<void> {
+  const failure = port ? await listenFailure("127.0.0.1", port) : undefined;
+  if (failure === undefined) return;
+  const { code, message } = listenError(failure, "the console", "127.0.0.1", port ?? 0);
+  throw new CodedError(code, message, {
+    action: "Choose another --console-port, or use --no-console.",
+  });
 }
 
 export async function addressScheme(): Promise<AddressScheme> {

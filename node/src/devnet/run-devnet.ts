@@ -14,7 +14,7 @@ import { awaitFirstBlock } from "./await-first-block.ts";
 import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
-import { choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
+import { checkConsolePort, choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
 import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
 import { nodeStarter, stopNodes } from "./node-starter.ts";
@@ -66,6 +66,7 @@ interface Prepared {
 }
 
 async function preparePlan(options: DevnetOptions, directory: string): Promise<Prepared> {
+  await checkConsolePort(options.consolePort);
   const kept = readDevnet(directory);
   if (kept !== undefined) {
     const claim = await claimPorts(kept.nodes, hasFaucet(directory));

@@ -12,6 +12,7 @@ import { portsOf } from "../../desired/ports.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { textIn } from "../../observe/object-facts.ts";
 import { PluginError } from "../errors.ts";
+import type { Target } from "../kubectl.ts";
 import { openForward } from "../port-forward.ts";
 import { FACT_KINDS } from "../reported-facts.ts";
 import { membersIn } from "../view.ts";
@@ -25,6 +26,8 @@ export interface ClusterOptions {
   readonly proxy: string;
   /** Undefined for all. */
   readonly namespace: string | undefined;
+  /** The cluster as the user named it. The commands on the page name it too. */
+  readonly target: Target;
 }
 
 const KEPT_MS = 1_500;
@@ -62,7 +65,19 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
         "CONSOLE_NOT_FOUND",
         `this console shows only the namespace ${this.#options.namespace}`,
       );
-    const parsed = parseNetwork(await this.#reads.get("TimeCoinNetwork", namespace, name));
+    const object = await this.#reads
+      .get("TimeCoinNetwork", namespace, name)
+      .catch((cause: unknown) => {
+        if (!(cause instanceof CodedError) || cause.code !== "CONSOLE_NOT_FOUND") throw cause;
+        throw new CodedError(
+          "CONSOLE_NOT_FOUND",
+          `the namespace ${namespace} has no network ${name}`,
+          {
+            action: "Check the name, or start the console with another --namespace (-n).",
+          },
+        );
+      });
+    const parsed = parseNetwork(object);
     if (parsed.ok) return parsed.network;
     throw new PluginError("PLUGIN_UNREADABLE", `${id}: ${parsed.reason}`);
   }
@@ -83,15 +98,17 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
     const members = membersIn(own.filter(({ kind }) => kind === "TimeCoinNode"));
     const pods = own.filter(({ kind }) => kind === "Pod");
     const facts = { ...summaryOf(network), members: memberFactsOf(network, members, pods) };
+    const workOf = (objects?: readonly KubeObject[]) =>
+      operatorWorkOf(network, members, objects, this.#options.target);
     try {
       const objects = hasWork(network)
         ? [...own, ...(await this.#children(network, PLAN_KINDS))]
         : undefined;
-      return { ...facts, operator: operatorWorkOf(network, members, objects) };
+      return { ...facts, operator: workOf(objects) };
     } catch (cause) {
       // A user who may not list these objects still sees the rest.
       const notes = [`The order of the changes is not known: ${reasonOf(cause)}`];
-      return { ...facts, operator: { ...operatorWorkOf(network, members, undefined), notes } };
+      return { ...facts, operator: { ...workOf(), notes } };
     }
   }
 
@@ -109,10 +126,13 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
     const port = portsOf(spec.chain.profile)[which];
     return await openForward(this.#options.proxy, { namespace, pod, port }).catch(
       (cause: unknown) => {
-        const hint = reasonOf(cause).endsWith("403")
-          ? ". You need get and create on pods/portforward"
-          : "";
-        throw new Error(`no port forward: ${reasonOf(cause)}${hint}`, { cause });
+        // Without a cause, because the innermost reason is the one that is shown.
+        const reason = reasonOf(cause);
+        throw new Error(
+          reason.endsWith("403")
+            ? "you lack the rights get and create on pods/portforward"
+            : `no port forward: ${reason}`,
+        );
       },
     );
   }

@@ -51,7 +51,7 @@ async function serve(
         "kubectl proxy opens no socket in the temporary directory",
       );
     }
-    const source = new KubernetesSource({ title, proxy, namespace });
+    const source = new KubernetesSource({ title, proxy, namespace, target: options });
     try {
       // A wrong name, or missing rights, is reported here and not in the browser.
       await (network === undefined ? source.networks() : source.network(`${own}/${network}`));

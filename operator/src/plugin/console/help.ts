@@ -2,6 +2,7 @@
 import type { OperatorWork } from "@timecoin/console/api";
 import { NETWORK_CONDITIONS } from "../../api/conditions.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
+import type { Target } from "../kubectl.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
 
 type Row = readonly [reasons: readonly string[], purpose: string, command: string | undefined];
@@ -66,15 +67,23 @@ function rowsOf({ name, status }: TimeCoinNetwork, members: readonly MemberView[
   ];
 }
 
+/** For a POSIX shell. */
+const quoted = (text: string): string =>
+  /^[\w@:./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+
 export function helpFor(
   network: TimeCoinNetwork,
   members: readonly MemberView[],
+  { kubeconfig, context }: Target,
 ): OperatorWork["help"] {
+  const cluster = Object.entries({ kubeconfig, context })
+    .map(([flag, value]) => (value === undefined ? "" : ` --${flag}=${quoted(value)}`))
+    .join("");
   const { name, namespace, status } = network;
   if (warningsOf(network).some((warning) => warning.includes("no operator")))
     return {
       purpose: "See whether the operator runs",
-      command: "kubectl get pods -A -l app.kubernetes.io/name=timecoin-operator",
+      command: `kubectl get pods -A -l app.kubernetes.io/name=timecoin-operator${cluster}`,
     };
   const conditions = Object.entries(NETWORK_CONDITIONS).flatMap(([type, { good }]) => {
     const condition = conditionIn(status, type);
@@ -88,5 +97,5 @@ export function helpFor(
   const isWell = conditions.every(({ type, isGood }) => isGood || type === "FaultTolerant");
   if (row === undefined && isWell) return undefined;
   const [, purpose = "See the conditions and events", command = `describe tcn ${name}`] = row ?? [];
-  return { purpose, command: `kubectl ${command} -n ${namespace}` };
+  return { purpose, command: `kubectl ${command} -n ${namespace}${cluster}` };
 }

@@ -1,4 +1,10 @@
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { DialAgent, failureOf } from "@timecoin/console/server/dial-agent";
+import { afterEach, beforeEach, expect, it, onTestFinished } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { parseNetwork } from "../../api/network.ts";
 import { KINDS } from "../../kube/kinds.ts";
@@ -7,6 +13,7 @@ import type { JsonObject } from "../../kube/types.ts";
 import { FACT_KINDS } from "../reported-facts.ts";
 import { membersIn } from "../view.ts";
 import { READ_PATHS } from "./cluster-reads.ts";
+import { KubernetesSource } from "./cluster-source.ts";
 import { hasWork, memberFactsOf, operatorWorkOf, summaryIn } from "./network-facts.ts";
 
 const LATENCY = { preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] };
@@ -19,7 +26,7 @@ beforeEach(async () => {
 });
 afterEach(() => bench.close());
 
-function shown() {
+function shown(target = {}) {
   const all = (kind: keyof typeof KINDS) => bench.fake.table.all(KINDS[kind]);
   const parsed = parseNetwork(bench.object("TimeCoinNetwork", "demo"));
   if (!parsed.ok) throw new Error(parsed.reason);
@@ -33,6 +40,7 @@ function shown() {
     network,
     members,
     hasWork(network) ? FACT_KINDS.flatMap(all) : undefined,
+    target,
   );
   return { work, members: memberFactsOf(network, members, all("Pod")), network };
 }
@@ -70,6 +78,39 @@ it("offers to lift a fence that has used up the margin", async () => {
   const { work, members } = shown();
   expect(members[2]?.trouble?.reason).toBe("Fenced");
   expect(work.help?.command).toContain("kubectl timecoin fence demo val-2 --lift");
+});
+
+it("gives the reason of a blocked rollout once, and a command for the console's own cluster", async () => {
+  await change({ validators: { members: [{ name: "val-2", state: "Stop" }] } });
+  await bench.settle();
+  await change({ restartedAt: "2030-01-01T00:00:00Z" });
+  for (let turn = 0; turn < 60; turn++) {
+    bench.cluster.turn();
+    await bench.reconcile();
+  }
+  const { work } = shown({ context: "Ann's", kubeconfig: "/a/b" });
+  expect(JSON.stringify(work).match(/needs 3 others that sign/g)).toHaveLength(1);
+  expect(work.help?.command).toMatch(/ --kubeconfig=\/a\/b --context='Ann'\\''s'$/);
+});
+
+it("names the missing right of a port forward, and the namespace that lacks a network", async () => {
+  const proxy = join(mkdtempSync(join(tmpdir(), "console-")), "proxy");
+  const server = createServer(({ url }, response) => {
+    response.statusCode = url?.endsWith("/demo") ? 200 : 404;
+    response.end(JSON.stringify(bench.object("TimeCoinNetwork", "demo")));
+  }).on("upgrade", (_request, socket) => socket.end("HTTP/1.1 403 Forbidden\r\n\r\n"));
+  await once(server.listen(proxy), "listening");
+  const source = new KubernetesSource({ title: "", proxy, namespace: undefined, target: {} });
+  onTestFinished(() => {
+    source.close();
+    server.close();
+    rmSync(dirname(proxy), { recursive: true });
+  });
+  const member = new DialAgent(() => source.dial("a/demo", "val-0", "ops"));
+  expect(await member.send("/status", { timeoutMs: 60_000 }).catch(failureOf)).toBe(
+    "you lack the rights get and create on pods/portforward",
+  );
+  await expect(source.network("a/other")).rejects.toThrow("the namespace a has no network other");
 });
 
 it("lists a network that it cannot read, with the reason", () => {

@@ -7,6 +7,7 @@ import { regionOfValidator } from "../../controllers/shared/validators.ts";
 import { podName } from "../../desired/names.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { textIn } from "../../observe/object-facts.ts";
+import type { Target } from "../kubectl.ts";
 import { planOf } from "../preview.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
 import { helpFor } from "./help.ts";
@@ -104,6 +105,7 @@ export function operatorWorkOf(
   network: TimeCoinNetwork,
   members: readonly MemberView[],
   objects: readonly KubeObject[] | undefined,
+  target: Target = {},
 ): OperatorWork {
   const { status } = network;
   const { steps = [], obstacles: notes = [] } =
@@ -121,16 +123,25 @@ export function operatorWorkOf(
   const obstacles = conditionsOf(network).filter(
     ({ type, tone }) => tone !== "good" && type !== "Progressing",
   );
-  const said = [progressing?.message, ...obstacles.map(({ message }) => message)];
+  const doing = progressing?.message ?? "";
+  const reasons = obstacles.map(({ message }) => message).filter(Boolean);
+  // The plan and the conditions often give one reason, which is shown once.
+  const isSaid = (note: string): boolean =>
+    doing.includes(note.replace(/^\S+ waits: /, "")) ||
+    reasons.some((reason) => note.includes(reason));
+  const repeated = reasons.find((reason) => doing.endsWith(reason)) ?? "";
+  const experiment = status.experiment && [
+    `Experiment ${status.experiment.name} is running, so members may fail on purpose.`,
+  ];
   return {
     doing: status.doing ?? progressing?.reason ?? "No status yet",
-    message: progressing?.message ?? "",
+    message: doing.slice(0, doing.length - repeated.length).replace(/[:;] $/, ""),
     obstacles,
     steps: [...returning, ...steps].map((step) => ({
       ...step,
       isCurrent: stopped.includes(step.subject),
     })),
-    notes: stopped.length > 0 ? [] : notes.filter((note) => !said.includes(note)),
-    help: helpFor(network, members),
+    notes: experiment ?? (stopped.length > 0 ? [] : notes.filter((note) => !isSaid(note))),
+    help: helpFor(network, members, target),
   };
 }

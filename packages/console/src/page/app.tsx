@@ -16,6 +16,7 @@ import { type OpenNetwork, useOpenNetwork } from "./open-network.ts";
 import { Link } from "./parts/link.tsx";
 import { Loaded } from "./parts/loaded.tsx";
 import { Empty, Heading } from "./parts/panel.tsx";
+import { ChainBanner } from "./views/chain-banner.tsx";
 import { Consensus } from "./views/consensus.tsx";
 import { ExperimentPage, Experiments } from "./views/experiments.tsx";
 import { NetworkPage } from "./views/network.tsx";
@@ -51,8 +52,10 @@ function explorerPage(open: OpenNetwork, [kind, id]: readonly string[]): JSX.Ele
   if (kind === "validators") return <Validators open={open} wanted={id} />;
   if (kind === "rules") return <Rules open={open} />;
   if (id === undefined) return <Missing />;
-  if (kind === "blocks") return <Block key={id} open={open} id={id} />;
-  if (kind === "transactions") return <Transaction key={id} open={open} txid={id} />;
+  if (kind === "blocks" && /^(\d{1,15}|[0-9a-f]{64})$/i.test(id))
+    return <Block key={id} open={open} id={id} />;
+  if (kind === "transactions" && /^[0-9a-f]{64}$/i.test(id))
+    return <Transaction key={id} open={open} txid={id} />;
   if (kind === "addresses") return <Address key={id} open={open} address={id} />;
   return kind === "search" ? <Search open={open} text={id} /> : <Missing />;
 }
@@ -67,6 +70,7 @@ function Views({
   const open = useOpenNetwork(view);
   if (tab === undefined) return <NetworkPage open={open} />;
   if (tab === "consensus") return <Consensus open={open} />;
+  if (tab === "explorer" && view.doing === "Suspended") return <ChainBanner view={view} />;
   if (tab === "explorer") return explorerPage(open, rest);
   if (tab !== "experiments" || view.operator === undefined) return <Missing />;
   return rest[0] === undefined ? (

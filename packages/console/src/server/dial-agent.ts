@@ -35,7 +35,7 @@ export class DialAgent extends Agent {
   }
 }
 
-export const TOO_SLOW = "it does not respond in time";
+export const TOO_SLOW = "the request timed out";
 
 /** The reason of a failed send(), without the address that stands for the member. */
 export function failureOf(error: unknown): string {

@@ -56,7 +56,7 @@ function silentState({ trouble }: MemberFacts, failure: string): State {
   if (trouble === undefined) return ["bad", "No response", failure];
   const { reason, message } = trouble;
   return STOPPED.has(reason)
-    ? ["open", reason, message]
+    ? ["open", reason, reason === "Fenced" ? "it is stopped on purpose" : message]
     : ["bad", "No response", `${reason}: ${message}`];
 }
 

@@ -83,7 +83,7 @@ export async function startConsole(source: ConsoleSource, port: number): Promise
     throw new CodedError(
       "PORT_IN_USE",
       `the console cannot listen on ${HOST}:${port}: ${reasonOf(cause)}`,
-      { cause },
+      { cause, action: "Choose another port with --port, or on a devnet with --console-port." },
     );
   });
   return {

@@ -33,7 +33,7 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
           <Addresses open={open} addresses={isOut ? to : from} />
         )}
       </td>
-      <td class="number">{kind === "transaction" ? coins(fee.amount) : "–"}</td>
+      <td class="number">{kind === "transaction" && isOut ? coins(fee.amount) : "–"}</td>
       <td class="number">
         <b>{isOut ? coins(amount).replace("-", "−") : `+${coins(amount)}`}</b>
       </td>
@@ -84,7 +84,14 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
             ) : (
               <Table
                 label="History"
-                columns={["Payment", "Block", "Time", "Other party", "#Fee", "#Change of balance"]}
+                columns={[
+                  "Payment",
+                  "Block",
+                  "Time",
+                  "Other party",
+                  "#Fee paid",
+                  "#Change of balance",
+                ]}
               >
                 {payments.map((payment) => (
                   <Row key={payment.cursor} open={open} payment={payment} />

@@ -76,7 +76,7 @@ export function Block({ open, id }: InNetwork & { readonly id: string }): JSX.El
   return (
     <>
       <Heading title={height === undefined ? "Block" : `Block ${whole(height)}`}>
-        {height !== undefined && (
+        {height !== undefined && height <= (open.view.chain?.height ?? 0) + 1 && (
           <nav class="switch end" aria-label="Other blocks">
             {height > 1 && <Link to={open.to("explorer", "blocks", height - 1)}>← Previous</Link>}
             <Link to={open.to("explorer", "blocks", height + 1)}>Next →</Link>

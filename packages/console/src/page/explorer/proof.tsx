@@ -39,7 +39,7 @@ export function Proof({ open, hash, what }: Props): JSX.Element {
           : "Final, verified in this browser."
       }
     >
-      {proof.signedBy} signed{" "}
+      At least {proof.signedBy} signed{" "}
       {"txid" in what ? "the block that holds this transaction id" : "this block hash"}, traced from
       the genesis.{" "}
       {proof.isTrustOld &&

@@ -16,7 +16,7 @@ export function SearchForm({ id }: { readonly id: string }): JSX.Element {
     const input = (event.currentTarget as HTMLFormElement).querySelector("input");
     const text = input?.value.trim() ?? "";
     // A browser would resolve dots as a path.
-    if (/[^.]/.test(text)) go(pathIn(id, "explorer", "search", text));
+    if (text !== "") go(pathIn(id, "explorer", "search", /[^.]/.test(text) ? text : ` ${text}`));
     if (input) input.value = "";
   };
   return (
@@ -51,7 +51,7 @@ async function find({ chain, view }: OpenNetwork, text: string): Promise<Path | 
     const { members } = await chain.call("getvalidators", {});
     return members.some(({ publicKey }) => publicKey === hash) ? ["validators", hash] : null;
   }
-  if (/^\d[\d, ]{0,18}$/.test(text)) return ["blocks", text.replaceAll(/\D/g, "")];
+  if (/^(\d[, ]?){1,15}$/.test(text)) return ["blocks", text.replaceAll(/\D/g, "")];
   const key = view.members.find(({ name }) => name === text.toLowerCase())?.publicKey;
   if (key !== undefined) return ["validators", key];
   return text.startsWith("TIME") ? ["addresses", text] : null;
@@ -70,7 +70,8 @@ export function Search({ open, text }: InNetwork & { readonly text: string }): J
           found === null && (
             <Empty>
               Nothing is known as <code>{text}</code>. Search for a height, a block hash, a
-              transaction id, an address, or a validator's name or key.
+              transaction id, an address, or a validator's name or key. A hash or id needs all its
+              64 digits.
             </Empty>
           )
         }

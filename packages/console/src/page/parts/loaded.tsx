@@ -5,7 +5,7 @@ import { dateTime } from "../format.ts";
 import type { Failure, Load } from "../load.ts";
 import { Banner } from "./state.tsx";
 
-const sentence = (text: string): string =>
+export const sentence = (text: string): string =>
   text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase()).replace(/([^.!?])$/, "$1.");
 
 export const Failed = ({

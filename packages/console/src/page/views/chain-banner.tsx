@@ -1,10 +1,31 @@
 // Says in one sentence whether the chain decides blocks, and who is missing.
 
 import type { JSX } from "preact";
-import type { NetworkView } from "../../api.ts";
+import type { MemberView, NetworkView } from "../../api.ts";
 import { duration, plural, some, whole } from "../format.ts";
 import { marginOf, toneOf } from "../parts/quorum-meter.tsx";
 import { Banner } from "../parts/state.tsx";
+
+/** The reason that most members give, if they do. */
+function commonReason(members: readonly MemberView[]): string {
+  const [detail] =
+    [...Map.groupBy(members, (member) => member.detail)].find(
+      ([, same]) => 2 * same.length > members.length,
+    ) ?? [];
+  return detail ? `The reason: ${detail}.` : "";
+}
+
+/** Who is missing, and whether on purpose. */
+function awayText(members: readonly MemberView[]): string {
+  const away = members.filter(
+    ({ position, state }) => position === undefined && state !== "Checking",
+  );
+  const sentences = [...Map.groupBy(away, ({ state }) => state)].map(([state, same]) => {
+    const names = some(same.map(({ name }) => name));
+    return state === "No response" ? `No response from ${names}.` : `${state}: ${names}.`;
+  });
+  return sentences.join(" ");
+}
 
 export function ChainBanner({
   view: { chain, members },
@@ -19,15 +40,12 @@ export function ChainBanner({
       <Banner tone="open" title="The network is suspended." />
     ) : (
       <Banner tone="bad" title="No member responds.">
-        So nothing is known about the chain.
+        So the console knows nothing about the chain. {commonReason(members)}
       </Banner>
     );
   }
   const { height, ageMs, isHalted, quorum } = chain;
-  const silent = members
-    .filter(({ position, state }) => position === undefined && state !== "Checking")
-    .map(({ name }) => name);
-  const away = silent.length === 0 ? "" : `No response from ${some(silent)}.`;
+  const away = awayText(members);
   const margin = marginOf(quorum);
   if (isHalted || margin < 0) {
     const title = isHalted

@@ -9,7 +9,7 @@ import { type Load, read, useLoad } from "../load.ts";
 import { urlOf } from "../location.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Link } from "../parts/link.tsx";
-import { Loaded } from "../parts/loaded.tsx";
+import { Loaded, sentence } from "../parts/loaded.tsx";
 import { Empty, Heading, Panel, Scroll, Table } from "../parts/panel.tsx";
 import { Banner, State } from "../parts/state.tsx";
 
@@ -132,7 +132,7 @@ function Details({ one, url }: { readonly one: Experiment; readonly url: string 
   return (
     <>
       <Banner tone={tone} title={`${state}.`}>
-        {step || message}
+        {step || sentence(message)}
       </Banner>
       <Panel
         title="Timeline"

@@ -41,13 +41,21 @@ interface Props {
 }
 
 export function linkSummary(matrix: LinkMatrix): string {
-  const links = matrix.rows.flatMap((row, own) => row?.filter((_, other) => other !== own) ?? []);
+  const links = matrix.rows.flatMap(
+    (row, own) => row?.filter((_, other) => other !== own && matrix.rows[other] !== null) ?? [],
+  );
   const times = timesOf(matrix);
   const [median, slowest] = [times[Math.floor(times.length / 2)], times.at(-1)];
-  const missing = `${links.filter((link) => link === null).length} of ${links.length} missing`;
-  return median === undefined || slowest === undefined
-    ? missing
-    : `round trip: median ${duration(median)}, slowest ${duration(slowest)} · ${missing}`;
+  const silent = matrix.rows.filter((row) => row === null).length;
+  const missing = `${links.filter((link) => link === null).length} of ${links.length} links missing${silent > 0 ? " among the others" : ""}`;
+  return [
+    silent > 0 && `no response from ${plural(silent, "member")}`,
+    median !== undefined &&
+      `round trip: median ${duration(median)}, slowest ${duration(slowest ?? median)}`,
+    missing,
+  ]
+    .filter(Boolean)
+    .join(" · ");
 }
 
 function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
@@ -65,7 +73,7 @@ function LinkTable({ matrix: { names, rows } }: Props): JSX.Element {
               ) : link === null ? (
                 <State tone="bad">no link</State>
               ) : rows[other] === null ? (
-                <span class="soft">last seen: {textOf(link)}</span>
+                <span class="soft">was {textOf(link)}</span>
               ) : (
                 textOf(link)
               )}

@@ -21,7 +21,7 @@ function QuorumFigure({ chain }: { readonly chain: ChainView | undefined }): JSX
       <p>
         <b>{quorum === undefined ? "–" : String(marginOf(quorum)).replace("-", "−")}</b>{" "}
         <span class="soft">
-          {quorum?.reserve !== undefined && `against a reserve of ${quorum.reserve}`}
+          {quorum?.reserve ? `against a reserve of ${quorum.reserve}` : quorum && "to spare"}
         </span>
       </p>
       {quorum !== undefined && (

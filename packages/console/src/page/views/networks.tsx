@@ -39,13 +39,13 @@ function Conditions({
         </li>
       )}
       {shown.map(({ type, status, reason, message, tone }) => (
-        <li key={type} title={message}>
+        <li key={type}>
           <State tone={tone}>
             {status === "True"
               ? spaced(type)
               : `${status === "False" ? "Not" : "Unknown if"} ${spaced(type).toLowerCase()}`}
           </State>{" "}
-          {tone !== "good" && <span class="soft">{spaced(reason)}</span>}
+          {tone !== "good" && <small>{message || spaced(reason)}</small>}
         </li>
       ))}
     </ul>
@@ -56,7 +56,7 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
   const { id, name, namespace, chainId, profile, quorum, height } = network;
   return (
     <tr>
-      <th scope="row">
+      <th scope="row" class="whole">
         <Link to={pathIn(id)} class="large">
           {name}
         </Link>
@@ -66,7 +66,7 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
         <Conditions network={network} />
       </td>
       <td class="quorum">
-        {quorum === undefined ? (
+        {quorum === undefined || network.doing === "Suspended" ? (
           "–"
         ) : (
           <>
@@ -79,7 +79,7 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
         )}
       </td>
       <td class="number">{height === undefined ? "–" : whole(height)}</td>
-      <td class="text">{versionText(network) ?? "–"}</td>
+      <td class="version">{versionText(network) ?? "–"}</td>
     </tr>
   );
 }

@@ -92,7 +92,7 @@ function Columns({ blocks, cell, left, right }: Pick<Props, "blocks"> & Layout):
             </text>
           )}
           <text x={x(column)} y={TOP - 10} class={round === 0 ? "middle soft" : "middle strong"}>
-            {round === 0 ? "·" : round}
+            {round}
           </text>
         </g>
       ))}
