@@ -300,6 +300,7 @@ describe("the server", () => {
       "api/networks/local/other",
       "api/networks/a%2Fb/c",
       "files/constructor",
+      "files/other.js",
       "api/networks/local/devnet/experiments",
     ])
       expect((await ask(path)).status, path).toBe(404);

@@ -21,6 +21,7 @@ export async function buildPage(): Promise<BuiltPage> {
     outdir: page,
     write: false,
     minify: true,
+    splitting: true,
     jsx: "automatic",
     jsxImportSource: "preact",
     loader: { ".svg": "copy" },

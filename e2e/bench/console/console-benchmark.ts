@@ -58,14 +58,14 @@ async function measureLarge({ browser, say, scale, start }: Tools) {
   const members = Math.max(4, Math.round(MEMBERS * scale));
   say(`a devnet of ${members}`);
   await using devnet = await start(members, Math.max(1_000, LARGE_BLOCK_MS * scale));
-  const paintsMs = await paintTimesMs(browser, devnet);
+  const painted = await paintTimesMs(browser, devnet);
   const ui = await ConsolePage.open(browser, devnet.consoleUrl ?? "");
   const barriers = await barriersOf(ui, devnet);
   await ui.follow("Network");
   const frozenMs = await noticeMs(ui, devnet, "node-2", "SIGSTOP");
   const killedMs = await noticeMs(ui, devnet, "node-3", "SIGKILL");
   await ui.page.context().close();
-  return { members, paintsMs, barriers, frozenMs, killedMs };
+  return { members, ...painted, barriers, frozenMs, killedMs };
 }
 
 async function measureFast({ browser, say, scale, start }: Tools) {
@@ -115,7 +115,7 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
     figure: `first paint ${seconds(paintMs)}; a killed validator ${seconds(killedMs)}; heap ${(100 * growth).toFixed(1)} %; block interval ${(100 * change).toFixed(1)} %; ${barriers.length} serious findings`,
     pass: scale === 1 && holds.every(Boolean),
     detail: [
-      `${large.members} members painted after ${large.paintsMs.map(seconds).join(", ")}`,
+      `${large.members} members painted after ${large.paintsMs.map(seconds).join(", ")}, and their states after ${large.statesMs.map(seconds).join(", ")}`,
       `killed among them ${seconds(large.killedMs)}, among 4 ${seconds(fast.killedMs)}, frozen ${seconds(large.frozenMs)}`,
       `heap by minute ${memory.map(({ heapMB }) => heapMB.toFixed(2)).join(", ")} MB, with ${middle?.domNodes} and then ${last?.domNodes} DOM nodes`,
       `a block every ${(total(intervals.map(({ closedMs }) => closedMs)) / intervals.length).toFixed(1)} ms; with each view ${ratios.map((ratio) => ratio.toFixed(3)).join(", ")} times that`,

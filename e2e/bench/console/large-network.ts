@@ -10,24 +10,29 @@ const LOADS = 5;
 /** A new browser is busy with its own start. */
 const SETTLE_MS = 2_000;
 
-/** Resolves in the page after the frame that first has so many members, with the time since its navigation began. */
-const paintedScript = (members: number): string => `new Promise((resolve) => {
-  const look = () => document.querySelectorAll("tbody tr").length === ${members}
+/** Resolves in the page after the first frame in which the condition holds, with the time since its navigation began. */
+const paintedScript = (condition: string): string => `new Promise((resolve) => {
+  const look = () => ${condition}
     ? requestAnimationFrame(() => resolve(performance.now()))
     : requestAnimationFrame(look);
   look();
 })`;
 
 /** Each load has an empty cache. The first is also the first request that the server gets. */
-export async function paintTimesMs(browser: Browser, devnet: TestDevnet): Promise<number[]> {
-  const timesMs: number[] = [];
+export async function paintTimesMs(browser: Browser, devnet: TestDevnet) {
+  const paintsMs: number[] = [];
+  /** Until no member's row says Checking. */
+  const statesMs: number[] = [];
+  const hasRows = `document.querySelectorAll("tbody tr").length === ${devnet.nodes.length}`;
+  const hasStates = '!document.querySelector("tbody").textContent.includes("Checking")';
   for (let load = 0; load < LOADS; load++) {
     await sleep(SETTLE_MS);
     const { page } = await ConsolePage.open(browser, devnet.consoleUrl ?? "");
-    timesMs.push(await page.evaluate<number>(paintedScript(devnet.nodes.length)));
+    paintsMs.push(await page.evaluate<number>(paintedScript(hasRows)));
+    statesMs.push(await page.evaluate<number>(paintedScript(hasStates)));
     await page.context().close();
   }
-  return timesMs;
+  return { paintsMs, statesMs };
 }
 
 /** From the signal until the member's row says so. The devnet restarts a killed node; a stopped one is continued here. */

@@ -10,7 +10,7 @@ import { Rules } from "./explorer/rules.tsx";
 import { Search, SearchForm } from "./explorer/search.tsx";
 import { Transaction } from "./explorer/transaction.tsx";
 import { Validators } from "./explorer/validators.tsx";
-import { read, useLoad } from "./load.ts";
+import { type Load, read, useLoad } from "./load.ts";
 import { go, pathIn, urlOf, usePath } from "./location.ts";
 import { type OpenNetwork, useOpenNetwork } from "./open-network.ts";
 import { Link } from "./parts/link.tsx";
@@ -80,18 +80,31 @@ function Views({
   );
 }
 
-function OneNetwork({
-  id,
-  path,
-}: {
+interface NetworkProps {
   readonly id: string;
   readonly path: readonly string[];
-}): JSX.Element {
+}
+
+function Watched({
+  id,
+  path,
+  outline,
+}: NetworkProps & { readonly outline: Load<NetworkView> }): JSX.Element {
   const load = useLoad(id, (signal) => read<NetworkView>(pathIn(id), signal), POLL_MS);
   return (
+    <Loaded load={{ ...outline, ...load }}>{(view) => <Views view={view} path={path} />}</Loaded>
+  );
+}
+
+/** The members are asked after the first paint, which therefore does not depend on their number or health. */
+function OneNetwork({ id, path }: NetworkProps): JSX.Element {
+  const outline = useLoad(id, (signal) => read<NetworkView>(pathIn(id, "outline"), signal));
+  return outline.data !== undefined ? (
+    <Watched id={id} path={path} outline={outline} />
+  ) : (
     <>
-      {load.data === undefined && load.failure !== undefined && <Heading title={id} />}
-      <Loaded load={load}>{(view) => <Views view={view} path={path} />}</Loaded>
+      {outline.failure !== undefined && <Heading title={id} />}
+      <Loaded load={outline}>{() => undefined}</Loaded>
     </>
   );
 }

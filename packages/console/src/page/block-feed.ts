@@ -1,8 +1,6 @@
 // Keeps RecentBlocks up to date by a subscription, for as long as a network is open.
 
-import { toHex } from "@timecoin/protocol/codec/hex";
 import type { EventOf } from "@timecoin/sdk";
-import { lightBlockAt } from "@timecoin/sdk/follow-chain";
 import { pause } from "@timecoin/sdk/pause";
 import type { Chain } from "./chain.ts";
 import { type Failure, failureOf, type Load } from "./load.ts";
@@ -60,6 +58,7 @@ export class BlockFeed {
     validatorsHash: hash,
   }: EventOf<"blocks">): Promise<readonly string[]> {
     if (hash === this.#set.hash) return this.#set.keys;
+    const { lightBlockAt, toHex } = await import("./sdk.ts");
     const client = { url: "the member", call: () => this.#chain.call("getlightblock", { height }) };
     const { validators } = await lightBlockAt(client, height);
     this.#set = { hash, keys: validators.map(({ publicKey }) => toHex(publicKey)) };

@@ -1,7 +1,7 @@
 // A network's chain through the SDK, whose calls the console passes on to a member. Proofs are checked in this browser,
 // against a genesis that does not come from a node.
 
-import { connect, type FinalityProof, type Methods, type Network } from "@timecoin/sdk";
+import type { FinalityProof, Methods, Network } from "@timecoin/sdk";
 import { read } from "./load.ts";
 import { pathIn, urlOf } from "./location.ts";
 
@@ -30,9 +30,13 @@ export class Chain {
 
   constructor(id: string) {
     const url = location.origin + urlOf(["api", ...pathIn(id, "rpc")]);
-    this.network = once(() => connect(url, { timeoutMs: TIMEOUT_MS }));
+    this.network = once(async () => {
+      const { connect } = await import("./sdk.ts");
+      return await connect(url, { timeoutMs: TIMEOUT_MS });
+    });
     this.#anchored = once(async () => {
       const { genesisHash } = await this.network();
+      const { connect } = await import("./sdk.ts");
       return await connect(url, {
         timeoutMs: TIMEOUT_MS,
         genesisHash,

@@ -2,7 +2,6 @@
 // hidden tab asks nothing.
 
 import { pause } from "@timecoin/sdk/pause";
-import { resultOf } from "@timecoin/sdk/rpc-client";
 import { useEffect, useState } from "preact/hooks";
 import { type Path, urlOf } from "./location.ts";
 
@@ -38,6 +37,10 @@ export function failureOf(error: unknown): Failure {
   return { code, message: isOwn ? message.replace(/^\S+/, "The member") : message, action };
 }
 
+interface Refusal {
+  readonly error: { readonly message: string; readonly data: Omit<Failure, "message"> };
+}
+
 /** A response of the console's own API. */
 export async function read<T>(path: Path, signal?: AbortSignal): Promise<T> {
   const timeout = AbortSignal.timeout(REQUEST_MS);
@@ -47,9 +50,9 @@ export async function read<T>(path: Path, signal?: AbortSignal): Promise<T> {
   }).catch(() => {
     throw Object.assign(new Error(GONE.message), GONE);
   });
-  return (
-    response.ok ? await response.json() : resultOf(await response.text(), "the console")
-  ) as T;
+  if (response.ok) return (await response.json()) as T;
+  const { error } = (await response.json()) as Refusal;
+  throw Object.assign(new Error(error.message), error.data);
 }
 
 interface Repetition<T> {

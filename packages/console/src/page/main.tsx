@@ -1,6 +1,5 @@
 // The page's entry point. The server names its source in the attributes of the body.
 
-import "./without-eval.ts";
 import { render } from "preact";
 import { App } from "./app.tsx";
 

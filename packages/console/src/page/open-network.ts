@@ -45,12 +45,14 @@ function useFinality(counters: FinalityCounters | undefined): readonly Point[] {
 export function useOpenNetwork(view: NetworkView): OpenNetwork {
   const { id, members } = view;
   // A network that is created again under its name is another chain.
-  const genesisHash = useRef("");
-  genesisHash.current = view.chain?.genesisHash ?? genesisHash.current;
+  const seen = useRef({ genesisHash: "", changes: 0 }).current;
+  const { genesisHash } = view.chain ?? seen;
+  if (seen.genesisHash !== "" && seen.genesisHash !== genesisHash) seen.changes++;
+  seen.genesisHash = genesisHash;
   const [chain, feed] = useMemo(() => {
     const made = new Chain(id);
     return [made, new BlockFeed(made)] as const;
-  }, [id, genesisHash.current]);
+  }, [id, seen.changes]);
   const [, setLoads] = useState(0);
   useEffect(() => {
     const stop = new AbortController();

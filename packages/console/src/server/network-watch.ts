@@ -107,6 +107,13 @@ export class NetworkWatch {
     return chosen;
   }
 
+  /** The view before any member is asked. */
+  async outline(): Promise<NetworkView> {
+    const facts = await this.#source.network(this.#id);
+    const pending = facts.members.map((member): Probed => ({ facts: member, probe: "pending" }));
+    return { ...facts, ...liveViewOf(pending, 0), finality: undefined };
+  }
+
   async view(): Promise<NetworkView> {
     const facts = await this.#source.network(this.#id);
     const probed = await this.#probe(facts, VIEW_WAIT_MS);

@@ -1,6 +1,7 @@
 // Every response of the console, by its path after the token.
 
 import type { IncomingMessage } from "node:http";
+import { extname } from "node:path";
 import { timelineOf } from "@timecoin/chaos/verdict/drawing/chart";
 import { markup } from "@timecoin/chaos/verdict/markup";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -19,9 +20,9 @@ export interface Reply {
 /** As in Kubernetes. So a name is safe in a path, a selector and a command. */
 const NAME = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 const FILE_TYPES: ReadonlyMap<string, string> = new Map([
-  ["main.js", "text/javascript"],
-  ["style.css", "text/css"],
-  ["icon.svg", "image/svg+xml"],
+  [".js", "text/javascript"],
+  [".css", "text/css"],
+  [".svg", "image/svg+xml"],
 ]);
 /** Further networks replace the one that was opened first. */
 const MAX_WATCHES = 16;
@@ -69,6 +70,7 @@ export class Routes {
     const id = idOf(namespace, name);
     const [part = "", experiment = ""] = rest;
     if (rest.length === 0) return json(await this.#watchOf(id).view());
+    if (rest.length === 1 && part === "outline") return json(await this.#watchOf(id).outline());
     if (rest.length === 1 && part === "links") return json(await this.#watchOf(id).links());
     if (rest.length === 1 && part === "genesis") return json(await this.#source.genesis(id));
     if (rest.length === 1 && part === "experiments")
@@ -128,7 +130,7 @@ function idOf(namespace = "", name = ""): string {
 }
 
 async function fileNamed(name: string): Promise<Reply> {
-  const type = FILE_TYPES.get(name);
+  const type = FILE_TYPES.get(extname(name));
   const text = type && (await builtPage("")).files[name];
   if (type === undefined || text === undefined) throw notFound();
   return { type, text };

@@ -1,6 +1,7 @@
 // Transactions with their senders and receivers.
 
-import { type Methods, timeOf } from "@timecoin/sdk";
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import type { Chain } from "../chain.ts";
 import { coins } from "../format.ts";
@@ -46,7 +47,7 @@ export function PaymentsTable({
               <Addresses open={open} addresses={paid.map(({ address }) => address)} />
             </td>
             <td class="number">
-              {coins(timeOf(paid.reduce((sum, { satoshi }) => sum + BigInt(satoshi), 0n)))}
+              {coins(formatTime(paid.reduce((sum, { satoshi }) => sum + BigInt(satoshi), 0n)))}
             </td>
           </tr>
         );

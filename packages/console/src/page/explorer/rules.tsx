@@ -1,6 +1,7 @@
 // The chain's active rules, a scheduled change, and the proposals that validators vote on.
 
-import { type Methods, timeOf } from "@timecoin/sdk";
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import { coins, shortened, some, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
@@ -18,7 +19,7 @@ const IN_SATOSHI = new Set(["minFee", "dust", "slotReward"]);
 const valuesOf = (parameters: Change["parameters"]): readonly (readonly [string, string])[] =>
   Object.entries(parameters).map(([name, value]) => [
     name,
-    IN_SATOSHI.has(name) ? coins(timeOf(BigInt(value))) : whole(Number(value)),
+    IN_SATOSHI.has(name) ? coins(formatTime(BigInt(value))) : whole(Number(value)),
   ]);
 
 function Row({

@@ -1,0 +1,7 @@
+// What the page needs of the SDK. It is two thirds of the page's code, so it is loaded after the first paint.
+
+import "./without-eval.ts";
+
+export { toHex } from "@timecoin/protocol/codec/hex";
+export { connect } from "@timecoin/sdk";
+export { lightBlockAt } from "@timecoin/sdk/follow-chain";
