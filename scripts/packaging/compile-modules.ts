@@ -26,9 +26,10 @@ export function compileModules(compilation: Compilation): Record<string, string>
     const folder = realpathSync(join(CHECKOUT, workspace, dirname(source)));
     return { path, source: join(folder, basename(source)) };
   });
+  // Data files are named too: tsc omits one that it first reaches through a package that is not included.
   const sources = [workspace, ...included]
-    .flatMap((each) => globSync(join(each, "src/**/*.ts"), { cwd: CHECKOUT }))
-    .filter((file) => !file.endsWith(".test.ts"));
+    .flatMap((each) => globSync(join(each, "src/**/*.{ts,json}"), { cwd: CHECKOUT }))
+    .filter((file) => !file.endsWith(".test.ts") && basename(dirname(file)) !== "golden");
   const exported = exports.map(({ source }) => source).filter((file) => !file.includes("*"));
   compile([...sources, ...exported], { rootDir, outDir, paths: pathsOf(included) });
   if (included.length > 0) importLibrariesByPath(outDir);
