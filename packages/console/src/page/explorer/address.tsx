@@ -11,6 +11,14 @@ import { Addresses, BlockLink, type InNetwork, TransactionLink } from "./referen
 
 const PAGE = 25;
 const POLL_MS = 3_000;
+const COLUMNS = [
+  "Payment",
+  "Block",
+  "Time",
+  "Other party",
+  "#Fee paid",
+  "#Change of balance",
+] as const;
 const KINDS = { payout: "reward or returned bond", genesis: "genesis coins" } as const;
 
 function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.Element {
@@ -82,17 +90,7 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
             {payments.length === 0 ? (
               <Empty>No payment is known.</Empty>
             ) : (
-              <Table
-                label="History"
-                columns={[
-                  "Payment",
-                  "Block",
-                  "Time",
-                  "Other party",
-                  "#Fee paid",
-                  "#Change of balance",
-                ]}
-              >
+              <Table label="History" columns={COLUMNS}>
                 {payments.map((payment) => (
                   <Row key={payment.cursor} open={open} payment={payment} />
                 ))}
