@@ -10,7 +10,7 @@ import { State } from "../parts/state.tsx";
 
 const MAX_TABLE = 12;
 const [EDGE, CELL] = [76, 12];
-const ROUND_MS = [0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
+const LIMITS_MS = [0.2, 0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
 
 /** The measured round trips, the shortest first. */
 const timesOf = ({ rows }: LinkMatrix): readonly number[] =>
@@ -18,18 +18,18 @@ const timesOf = ({ rows }: LinkMatrix): readonly number[] =>
     .flatMap((row) => row?.filter((link) => typeof link === "number") ?? [])
     .toSorted((a, b) => a - b);
 
-/** Three round times that divide the four sizes of dots. They surround the median, so that slow links stand out in any network. */
+/** The three limits between the four sizes of dots. They lie around the median, so that slow links stand out in any network. */
 function boundsOf(matrix: LinkMatrix): readonly number[] {
   const times = timesOf(matrix);
   const medianMs = times[Math.floor(times.length / 2)] ?? 0;
   const first = Math.min(
     Math.max(
       0,
-      ROUND_MS.findLastIndex((ms) => ms <= medianMs),
+      LIMITS_MS.findLastIndex((ms) => ms <= medianMs),
     ),
-    ROUND_MS.length - 3,
+    LIMITS_MS.length - 3,
   );
-  return ROUND_MS.slice(first, first + 3);
+  return LIMITS_MS.slice(first, first + 3);
 }
 
 const textOf = (link: Link): string =>
