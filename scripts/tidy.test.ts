@@ -1,5 +1,5 @@
 // Style rules that a machine can check (docs/adr/0002).
-// This file checks module comments, marks of unfinished work, commit subjects and file names.
+// This file checks module comments, marks of unfinished work, commit subjects, file names and names of releases.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -9,6 +9,8 @@ import { describe, expect, it } from "vitest";
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_SUBJECT = 72;
+const RELEASES_PAGE = "docs/compatibility.md";
+const CHECKS_OUT_RELEASES = /^e2e\/(bench\/earlier-checkout|compatibility\/fixtures)\.ts$/;
 
 /** Every file that git tracks or would track. */
 const files = execFileSync("git", ["ls-files", "--cached", "--others", "--exclude-standard"], {
@@ -55,6 +57,27 @@ describe("tidy", () => {
     const commits = execFileSync("git", log, { cwd: root, encoding: "utf8" }).split("\n");
     const long = commits.filter((line) => line.slice(line.indexOf(" ") + 1).length > MAX_SUBJECT);
     expect(long).toEqual([]);
+  });
+
+  it("names a release by its commit only in the table of releases", () => {
+    const row = /^\| 0\.\d+\.\d+[^|]* \| ([0-9a-f]{8}) \|/gm;
+    const commits = [...read(RELEASES_PAGE).matchAll(row)].map(([, commit = ""]) => commit);
+    expect(commits.length).toBeGreaterThanOrEqual(3);
+    // A path or an anchor may contain one: fixtures are filed by commit, and old links still work.
+    const named = new RegExp(`(?<![/-])(${commits.map((each) => each.slice(0, 7)).join("|")})`);
+    const texts = files.filter((path) => /\.(md|ts|tsx|yaml|txt|tpl)$/.test(path));
+    const found = linesMatching(texts, named).map((line) => line.slice(0, line.indexOf(":")));
+    expect(found.filter((path) => !CHECKS_OUT_RELEASES.test(path))).toEqual(
+      commits.map(() => RELEASES_PAGE),
+    );
+  });
+
+  it("names no commit on a page, except as the origin of a measurement or of test vectors", () => {
+    const commit = /(?<![\w/#"-])(?=\d*[a-f])(?=[a-f]*\d)(?!ed25519)[0-9a-f]{7,12}(?![\w…"-])/;
+    const exempt = /^docs\/(benchmarks\/generated\/|adr\/0004-)/;
+    const pages = files.filter((path) => path.endsWith(".md") && !exempt.test(path));
+    const others = pages.filter((path) => path !== RELEASES_PAGE);
+    expect(linesMatching(others, commit)).toEqual([]);
   });
 
   it("gives no file a catch-all name", () => {

@@ -35,7 +35,7 @@ it("names the networks that an empty watchNamespace no longer serves", async () 
   await create("other", "foreign", { operatorClass: "another" });
 
   expect(await watching("")).not.toContain(ADVICE);
-  // This renders the variable that an empty value gave in 0e70c893.
+  // This renders the variable that an empty value gave in the rules-0 build.
   expect(await watching("*")).not.toContain(ADVICE);
   const warning = await watching("");
   expect(warning).toContain("WARNING");

@@ -1,4 +1,4 @@
-// Makes the stopped devnet of 0e70c893 with that release's programs, by their command lines only, and notes what they
+// Makes the stopped devnet of the rules-0 build with its own programs, by their command lines only, and notes what they
 // reported. Its chain has everything that the state of those rules can hold: payments, failed rounds, a second epoch
 // and an ejected validator.
 

@@ -2,5 +2,5 @@
 
 import manifest from "../package.json" with { type: "json" };
 
-/** E.g. "0.1.0". */
+/** E.g. "0.2.0". */
 export const VERSION: string = manifest.version;

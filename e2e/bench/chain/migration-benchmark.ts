@@ -164,6 +164,6 @@ async function measure(say: Say, scale: number): Promise<Measurement> {
 export const MIGRATION_BENCHMARK: Benchmark = {
   name: "chain.migration",
   target: "0 faults",
-  what: "fixtures of 0e70c893 and b1dcf56a: every block, transaction and balance is equal afterwards, and a new payment is final; also when killed at each write",
+  what: "fixtures of the rules-0 and rules-1 builds: every block, transaction and balance is equal afterwards, and a new payment is final; also when killed at each write",
   measure,
 };

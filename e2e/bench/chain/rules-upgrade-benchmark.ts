@@ -9,7 +9,7 @@ export const RULES_UPGRADE_BENCHMARK: Benchmark = {
   name: "chain.rules-upgrade",
   target:
     "on kind: no payment lost, no gap above 3 s, new nodes sync from the genesis and by snapshot. 5,000 simulated runs: 0 unsafe, 0 stuck, every planted bug found",
-  what: "a network of b1dcf56a gets this image and then rules version 2 by two edits of its spec, under 20 payments a second; simulated votes with crashes and f faulty",
+  what: "a network of the rules-1 build gets this image and then rules version 2 by two edits of its spec, under 20 payments a second; simulated votes with crashes and f faulty",
   async measure(say, scale, { part } = {}) {
     const halves = [
       ...(part?.number === 2 ? [] : [await measureUpgradeOnKind(say)]),

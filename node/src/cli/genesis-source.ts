@@ -85,7 +85,7 @@ export function readGenesisFile(path: string, { err }: Pick<CliIo, "err">): Gene
   const old = parseAsFormat0(text);
   if (old !== undefined)
     err(
-      `note: ${path} has no type, so it is read as format 1. For a network of the release 0e70c893, add "type": "${STORED_FORMATS.genesis0}" to it. Its hash is then ${toHex(genesisHashOf(old))}\n`,
+      `note: ${path} has no type, so it is read as format 1. For a network that began with rules version 0, add "type": "${STORED_FORMATS.genesis0}" to it. Its hash is then ${toHex(genesisHashOf(old))}\n`,
     );
   return orThrow(parseGenesis(text), `${path}: `);
 }

@@ -1,5 +1,6 @@
-// Reads a node's genesis file. A file without a type that 0e70c893 could have written has two readings, each with its
-// own hash (docs/operations/migrating.md). It means format 1, unless `genesisHash` or the data beside it has the other.
+// Reads a node's genesis file. A file without a type that the rules-0 build could have written has two readings, each
+// with its own hash (docs/operations/migrating.md). It means format 1, unless `genesisHash` or the data beside it has
+// the other.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";

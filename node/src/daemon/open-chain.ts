@@ -64,7 +64,7 @@ export async function openChain(config: NodeConfig): Promise<OpenChain> {
 }
 
 const doubtOf = (genesisFile: string, { genesisHash }: Reading): string =>
-  `${genesisFile} has no type, so it is read as format 1. A network of the release 0e70c893 has the hash ${toHex(genesisHash)} instead, and its nodes refuse this one (PEER_GENESIS_MISMATCH). To join such a network, stop the node, run \`timed chain drop\`, and add "type": "${STORED_FORMATS.genesis0}" to the file`;
+  `${genesisFile} has no type, so it is read as format 1. A network that began with rules version 0 has the hash ${toHex(genesisHash)} instead, and its nodes refuse this one (PEER_GENESIS_MISMATCH). To join such a network, stop the node, run \`timed chain drop\`, and add "type": "${STORED_FORMATS.genesis0}" to the file`;
 
 /** Logs the damage and the doubt that opening the chain found. */
 export function logDamage(

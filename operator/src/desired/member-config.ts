@@ -80,7 +80,7 @@ function nodeConfigOf(
     profile: network.spec.chain.profile,
     dataDir: DATA_FOLDER,
     genesisFile: GENESIS_FILE,
-    // The immutable genesis of 0e70c893 does not name its format, so its hash must select it.
+    // The immutable genesis of the rules-0 build does not name its format, so its hash must select it.
     ...(genesis.firstRules?.version === 0
       ? { genesisHash: genesis.hash, store: { migrate: true } }
       : {}),

@@ -189,7 +189,7 @@ export class GenesisReader {
     return { state: "Present", genesis, hasData, ...(isDeleting ? { deleting: true } : {}) };
   }
 
-  /** A file of 0e70c893 names no format. It is recognized by the hash that its network has recorded. */
+  /** A file of the rules-0 build names no format. It is recognized by the hash that its network has recorded. */
   #parsed(network: Network, configMap: KubeObject, claims: Found["claims"]): Parsed {
     const { uid = "", annotations = {} } = configMap.metadata;
     const hash =

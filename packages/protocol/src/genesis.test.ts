@@ -341,12 +341,12 @@ describe("the version of a genesis file", () => {
 
 describe("format 0", () => {
   const type = "timecoin/genesis/0";
-  /** As 0e70c893 computes it. */
+  /** As the rules-0 build computes it. */
   const HASH = "72153bafbb7faed83d0f3bc6e7c5ab4e9db6ee9a5c87adb4e7c7adc467960941";
   const hashIn = (result: ReturnType<typeof parseGenesis>): string =>
     result.ok ? toHex(genesisHashOf(result.value)) : result.reason;
 
-  it("has the hash of 0e70c893, also after it is formatted", () => {
+  it("has the hash of the rules-0 build, also after it is formatted", () => {
     const old = parsed({ ...FILE, type } as GenesisFile);
     expect(old.parameters).toMatchObject({ rulesVersion: 0, slotReward: 0n });
     expect(hashIn(parseGenesis(formatGenesis(old)))).toBe(HASH);

@@ -60,7 +60,8 @@ const MAX_REASONS = 5;
 
 /**
  * `type` names the file's format, which implies the first version of the rules. Format 1 is written without it,
- * because nodes of b1dcf56a refuse the field. The files of 0e70c893 have none either: see parseGenesisFor().
+ * because nodes of the rules-1 build refuse the field. The files of the rules-0 build have none either: see
+ * parseGenesisFor().
  */
 const TypedSchema = z.looseObject({ type: z.string(), parameters: z.looseObject({}).optional() });
 const OfRules0Schema = z.object({ parameters: z.object({ rulesVersion: z.literal(0) }) });
@@ -128,7 +129,7 @@ function jsonValueOf(input: unknown): Result<unknown, "GENESIS_INVALID"> {
 }
 
 /**
- * What the release 0e70c893 read in a file without a type. Undefined if the file has a type, or if that release refused
+ * What the rules-0 build read in a file without a type. Undefined if the file has a type, or if that release refused
  * it: every file that a later release has written has fields that it did not know.
  */
 export function parseAsFormat0(

@@ -1,4 +1,4 @@
-// Reads the chain database of the release 0e70c893, format 2, and converts it. Its blocks and outputs have today's
+// Reads the chain database of the rules-0 build, format 2, and converts it. Its blocks and outputs have today's
 // records. Its head has another validator state, and its address index is not sorted by value, so that is rebuilt.
 
 import { ContainerType, type ValueOf } from "@chainsafe/ssz";

@@ -37,7 +37,7 @@ import type { OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
-/** That of 0e70c893, which `timed migrate` converts (format-2.ts). No release has written 1, 3 or 4. */
+/** That of the rules-0 build, which `timed migrate` converts (format-2.ts). No release has written 1, 3 or 4. */
 export const MIGRATED_FORMAT_VERSION = 2;
 export const FORMAT_VERSION = 5;
 /** The same records, once the head has a rule state. Releases that know only format 5 cannot decode it. */

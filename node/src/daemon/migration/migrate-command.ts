@@ -23,7 +23,7 @@ export function addMigrateCommand(program: Command): void {
     .option("--genesis-file <file>", "the network's genesis.json; for a backup, its own by default")
     .option(
       "--keep-genesis-file",
-      "do not write the format's name into the genesis file, which nodes of 0e70c893 would then refuse",
+      "do not write the format's name into the genesis file, which nodes that have only rules version 0 would then refuse",
       false,
     )
     .action(async (options: MigrateOptions) => {

@@ -1,4 +1,5 @@
-// The migration of data that 0e70c893 wrote (fixtures/README.md). The benchmark chain.migration kills it at every write.
+// The migration of data that the rules-0 build wrote (fixtures/README.md). The benchmark chain.migration kills it at
+// every write.
 
 import { execFileSync } from "node:child_process";
 import {

@@ -18,7 +18,7 @@ import type { PeerBook, PeerState } from "./peer-book.ts";
 
 /** A link that was quiet for less than this is not silent, however short the rounds are. */
 const SILENT_MS = 1_000;
-/** Nodes of 0e70c893 speak version 1, and ban the sender of a report. */
+/** Nodes of the rules-0 build speak version 1, and ban the sender of a report. */
 const REACH_VERSION = 2;
 const FORWARDERS = 4;
 /** With this effort everybody forwards, in the largest set, too. */

@@ -77,7 +77,7 @@ export function whyTooOld(
 ): string | undefined {
   if (rules === undefined || newest === undefined) return undefined;
   const { version, hasVotes, scheduled } = rules;
-  if (version === 0 && newest === 0) return "it has no migration for the chains of 0e70c893";
+  if (version === 0 && newest === 0) return "it has no migration for chains of rules version 0";
   const has = supportText(newest);
   if (version > 1 && newest < version) return `${has}, and the chain follows version ${version}`;
   if (scheduled !== undefined && newest < scheduled.version)

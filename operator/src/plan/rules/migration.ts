@@ -1,7 +1,8 @@
 /**
- * A chain of rules version 0, which 0e70c893 has begun. Its nodes need two settings that images without rule changes
- * refuse (desired/member-config.ts). So a member is left as it is until a check has shown that its image knows them.
- * An ordinary rollout follows, and each new pod migrates its own data. There is no canary, because there is no way back.
+ * A chain of rules version 0, which the rules-0 build has begun. Its nodes need two settings that images without rule
+ * changes refuse (desired/member-config.ts). So a member is left as it is until a check has shown that its image knows
+ * them. An ordinary rollout follows, and each new pod migrates its own data. There is no canary, because there is no
+ * way back.
  */
 
 import type { ConditionState } from "../../api/condition.ts";
@@ -33,7 +34,7 @@ export function withMigration(facts: Facts, decision: Decision): Decision {
     ...decision,
     upgrade: {
       ...upgrade,
-      // The image of 0e70c893 never becomes the stable one.
+      // The image of the rules-0 build never becomes the stable one.
       status: facts.network.status.upgrade && upgrade.status,
       checks: [...(upgrade.checks ?? []), ...checks],
       ...(progress && { progress }),
@@ -47,9 +48,9 @@ function progressOf({ checks, network }: Facts, check: Check): ConditionState | 
   const pod = checks.find(({ name }) => name === checkName(network, check));
   if (pod?.hasPassed === true && pod.newestRules === undefined) return undefined;
   if (pod === undefined || pod.failure === "") {
-    const message = `${check.image} is pulled and checked before it migrates the data of 0e70c893`;
+    const message = `${check.image} is pulled and checked before it migrates the data of rules version 0`;
     return { status: "True", reason: "Preparing", message };
   }
-  const message = `no member gets ${check.image}: pod ${pod.name} failed: ${pod.failure}. Name an image that can migrate the data of 0e70c893, or delete that pod to try again`;
+  const message = `no member gets ${check.image}: pod ${pod.name} failed: ${pod.failure}. Name an image that can migrate the data of rules version 0, or delete that pod to try again`;
   return { status: "False", reason: "PreparationFailed", message };
 }

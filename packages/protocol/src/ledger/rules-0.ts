@@ -1,4 +1,4 @@
-// The validator state as the release 0e70c893 hashed it: rules version 0 (docs/reference/protocol.md#rule-versions).
+// The validator state as the rules-0 build hashed it: rules version 0 (docs/reference/protocol.md#rule-versions).
 // Those rules have no requests and no rewards, so their state is a part of today's: every other field keeps its first
 // value. A state in which one of those fields differs is not hashed this way, so a snapshot cannot forge them.
 

@@ -1,4 +1,4 @@
-// A network as the operator of 0e70c893 made it on its fake API server: four validators and a full node.
+// A network as the operator of the rules-0 build made it on its fake API server: four validators and a full node.
 
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
@@ -13,7 +13,7 @@ interface Stored {
   readonly ownership: Readonly<Record<string, readonly string[]>>;
 }
 
-const FILE = new URL("../../../../test/objects-of-0e70c893.json.gz", import.meta.url);
+const FILE = new URL("../../../../test/objects-of-rules-0.json.gz", import.meta.url);
 const STORED = JSON.parse(gunzipSync(readFileSync(FILE)).toString()) as readonly Stored[];
 const GENESIS = STORED.find(({ object }) => object.metadata.name === "demo-genesis")?.object;
 const HASH = GENESIS?.metadata.annotations?.["timecoin.dev/genesis-hash"];
@@ -21,7 +21,7 @@ let bench: OperatorBench;
 
 beforeEach(async () => {
   bench = await OperatorBench.start();
-  bench.cluster.newestRules.set("1.4.0", 0).set("b1dcf56a", 0);
+  bench.cluster.newestRules.set("1.4.0", 0).set("rules-1", 0);
   for (const { object, ownership } of STORED) {
     const owned = Object.entries(ownership).map(([who, paths]) => [who, new Set(paths)] as const);
     const kind = KINDS[object.kind as keyof typeof KINDS];
@@ -45,7 +45,7 @@ const status = () => bench.object("TimeCoinNetwork", "demo")?.status;
 
 it("is left alone until its image can migrate it, and then keeps its chain", async () => {
   const before = templates();
-  for (const tag of ["1.4.0", "b1dcf56a"]) {
+  for (const tag of ["1.4.0", "rules-1"]) {
     await runImage(tag);
     expect(bench.condition("Progressing")).toMatchObject({ reason: "ImageTooOld" });
     expect(bench.condition("Quorate").status).toBe("True");

@@ -66,7 +66,7 @@ describe("a new genesis", () => {
       { validators: { replicas: 4, members: [{ name: "val-1", image: `${repository}:old` }] } },
     ],
     ["no check is wanted", { upgrade: { prepare: false } }],
-  ])("is readable for b1dcf56a if %s", async (_, spec) => {
+  ])("is readable for the rules-1 build if %s", async (_, spec) => {
     expect(await settle(spec)).toBe("Complete");
     expect(genesis()).not.toMatch(/rulesVersion|"type"/);
   });
