@@ -1,7 +1,7 @@
 # Four validators on a devnet, nothing retained.
 metadata: {name: quickstart}
 spec:
-  image: {repository: timecoin/timed, tag: 0.2.0}
+  image: {repository: timecoin/timed, tag: 0.1.0}
   chain:
     id: quickstart-1
     profile: Devnet

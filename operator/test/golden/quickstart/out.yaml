@@ -397,7 +397,7 @@ spec:
               timecoin.dev/role: Validator
       containers:
         - name: timed
-          image: timecoin/timed:0.2.0
+          image: timecoin/timed:0.1.0
           imagePullPolicy: IfNotPresent
           args:
             - run
@@ -668,7 +668,7 @@ spec:
               timecoin.dev/role: Validator
       containers:
         - name: timed
-          image: timecoin/timed:0.2.0
+          image: timecoin/timed:0.1.0
           imagePullPolicy: IfNotPresent
           args:
             - run
@@ -939,7 +939,7 @@ spec:
               timecoin.dev/role: Validator
       containers:
         - name: timed
-          image: timecoin/timed:0.2.0
+          image: timecoin/timed:0.1.0
           imagePullPolicy: IfNotPresent
           args:
             - run
@@ -1210,7 +1210,7 @@ spec:
               timecoin.dev/role: Validator
       containers:
         - name: timed
-          image: timecoin/timed:0.2.0
+          image: timecoin/timed:0.1.0
           imagePullPolicy: IfNotPresent
           args:
             - run
