@@ -105,7 +105,7 @@ export class FakeNode {
       isOpen: () => this.pending.size < this.windowTxs,
       skipsQueue: (transaction) => this.skipsQueue(transaction),
       retryAfterMs: () => 1_500,
-      outbidRate: () => 20,
+      outbidRate: () => 4_000,
     },
     paymentQueue: new PaymentQueue({
       isOpen: () => this.pending.size < this.windowTxs,

@@ -4,6 +4,7 @@
  */
 
 import { rulesOf } from "@timecoin/node/internal/daemon/status/node-status";
+import { AdmittedMembers } from "@timecoin/node/internal/driver/transactions/admitted-members";
 import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
 import { Mempool } from "@timecoin/node/internal/mempool/mempool";
 import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
@@ -54,8 +55,8 @@ export class FakeChain {
     this.genesisHash = toHex(hash);
     this.#rules = { params: ledgerParamsOf(genesis, hash), verify: verifySignature };
     this.#mempool = new Mempool(this.#rules);
-    const { params } = this.#rules;
-    this.#waiting = new WaitingRequests({ mempool: this.#mempool, store: this.#store, params });
+    const parts = { ...this.#rules, mempool: this.#mempool, store: this.#store };
+    this.#waiting = new WaitingRequests({ ...parts, members: new AdmittedMembers(parts) });
     const { utxos, head } = genesisState(genesis, hash);
     this.#store.initialise(hash, [...utxos, ...coins], head, atOnce);
     this.#facts = {

@@ -98,7 +98,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
     ...ports,
     signer,
     chain,
-    pool: waitingTransactions({ ...ports, mempool, params, verifyAhead }),
+    pool: waitingTransactions({ ...ports, mempool, params, verify: rules.verify, verifyAhead }),
     evidence: new EvidencePool(rules),
     hold,
     consensus: { ...config.consensus, precisionMs, messageDelayMs },

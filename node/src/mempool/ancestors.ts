@@ -4,12 +4,11 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { BLOCK_BYTES_FLOOR } from "@timecoin/protocol/ledger/params";
-import type { PricedTx } from "@timecoin/protocol/ledger/validate-transaction";
 import type { HashHex, Transaction } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { MempoolEntry } from "./rate-order.ts";
 
-type Weighed = Pick<PricedTx, "fee" | "sizeBytes">;
+type Weighed = Pick<MempoolEntry, "fee" | "feeUnits" | "sizeBytes">;
 
 /** The parents, theirs, and so on; stops above `most`. */
 export function ancestorsFrom(parents: ReadonlySet<MempoolEntry>, most: number): Set<MempoolEntry> {
@@ -37,20 +36,21 @@ export function mostDescendants(entries: Iterable<MempoolEntry>): number {
 }
 
 /**
- * The size and fee rate (satoshi per byte) of a transaction together with its ancestors. The rate is the lower of its
- * own and the combined one, so a child that pays well does not lift a large parent that pays nothing.
+ * The size and fee rate (satoshi per fee unit) of a transaction together with its ancestors. The rate is the lower of
+ * its own and the combined one, so a child that pays well does not lift a large parent that pays nothing.
  */
 export function packageOf(
   tx: Weighed,
   ancestors: Iterable<Weighed>,
 ): { bytes: number; rate: number } {
   let bytes = tx.sizeBytes;
-  let { fee } = tx;
+  let { fee, feeUnits } = tx;
   for (const ancestor of ancestors) {
     bytes += ancestor.sizeBytes;
     fee += ancestor.fee;
+    feeUnits += ancestor.feeUnits;
   }
-  return { bytes, rate: Math.min(Number(tx.fee) / tx.sizeBytes, Number(fee) / bytes) };
+  return { bytes, rate: Math.min(Number(tx.fee) / tx.feeUnits, Number(fee) / feeUnits) };
 }
 
 /** @throws InvariantError if an entry knows others than those whose outputs it spends, or has an old rate. */

@@ -107,12 +107,19 @@ describe("a fee rate", () => {
     const pool = new Mempool({ ...world.rules, verify });
     const parent = payAll([coin(0)], 1, 10_000n);
     const child = payAll([outputOf(parent, 0)], 1, 50_000n);
-    expect(pool.feeRateOf(identify(parent), view, 0)).toBe(10_000 / 182);
+    expect(pool.feeRateOf(identify(parent), view, 0)).toBe(10_000);
     expect([pool.size, verify.mock.calls.length]).toEqual([0, 0]);
     admit(pool, parent);
-    expect(pool.feeRateOf(identify(child), view, 0)).toBe(30_000 / 182);
+    expect(pool.feeRateOf(identify(child), view, 0)).toBe(30_000);
     admit(pool, child);
-    expect(pool.get(idOf(child))?.rate).toBe(30_000 / 182);
+    expect(pool.get(idOf(child))?.rate).toBe(30_000);
+  });
+
+  it("is per fee unit: inputs cost nothing, and further outputs do", () => {
+    const outputs = Array.from({ length: 3 }, () => ({ value: 1_000n, address: coin(0).address }));
+    const rateOf = (tx: Transaction) => poolOf().feeRateOf(identify(tx), view, 0);
+    expect(rateOf(payAll([coin(0), coin(1), coin(2)], 1, 50_000n))).toBe(50_000);
+    expect(rateOf(transfer([coin(0)], outputs))).toBe(Number(coin(0).value - 3_000n) / 1.238);
   });
 
   it("is undefined for a known, a conflicting and an invalid transaction", () => {
@@ -135,7 +142,7 @@ describe("a target size", () => {
 });
 
 describe("a full mempool", () => {
-  it("gives way only to a higher fee a byte, and gives up the lowest", () => {
+  it("gives way only to a higher fee rate, and gives up the lowest", () => {
     const pool = poolOf({ maxTxs: 3 });
     const [low, middle, high] = [20_000n, 30_000n, 40_000n].map((fee, i) =>
       payAll([coin(i)], 1, fee),
@@ -205,13 +212,25 @@ describe("a full mempool", () => {
 });
 
 describe("selection", () => {
-  it("is by fee a byte, parents first", () => {
+  it("is by fee rate, parents first", () => {
     const pool = poolOf();
     const cheap = payAll([coin(0)], 1, 10_000n);
     const middle = payAll([coin(1)], 1, 30_000n);
     const dear = payAll([outputOf(cheap, 0)], 2, 60_000n);
     for (const tx of [cheap, middle, dear]) admit(pool, tx);
     expect(selected(pool, 1_000_000, 10)).toEqual([cheap, dear, middle]);
+  });
+
+  it("fills half of the block in the given order, by count or by bytes, and the rest by fee rate", () => {
+    const pool = poolOf();
+    const txs = [0, 1, 2, 3, 4, 5].map((i) => payAll([coin(i)], 1, 20_000n + BigInt(i)));
+    for (const tx of txs) admit(pool, tx);
+    const chosen = (maxTxs: number, targetBytes: number) =>
+      pool.select(10_000, maxTxs, targetBytes, pool.entries()).map(({ tx }) => txs.indexOf(tx));
+    expect(chosen(4, 10_000)).toEqual([0, 1, 5, 4]);
+    expect(chosen(10, 4 * 182)).toEqual([0, 1, 5, 4]);
+    expect(chosen(1, 10_000)).toEqual([0]);
+    expect(chosen(10, 1)).toEqual([0]);
   });
 
   it("skips a chain that does not fit, and goes on", () => {

@@ -5,6 +5,7 @@
 // - A transaction may have up to maxDescendants descendants. A block with a conflicting spend drops them all for one
 //   fee, so they must not be able to evict everything else first.
 // - When the pool is full, a new transaction enters only by evicting others with a lower fee rate.
+// - A fee rate is per fee unit, not per byte, so all that pay the required fee of rules version 2 rank alike.
 //
 // One map defines what is in the pool. Only the two functions that change it also change the indices (see
 // checkInvariants). A commit removes every transaction that conflicts with the block. The others are validated again
@@ -12,7 +13,7 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { detached } from "@timecoin/protocol/codec/transaction";
-import { BLOCK_BYTES_FLOOR, type LedgerParams } from "@timecoin/protocol/ledger/params";
+import { BLOCK_BYTES_FLOOR, feeUnitsOf, type LedgerParams } from "@timecoin/protocol/ledger/params";
 import {
   outPointKey,
   outPointText,
@@ -47,6 +48,7 @@ import {
   parentsOf,
 } from "./ancestors.ts";
 import { type MempoolEntry, RateOrder } from "./rate-order.ts";
+import { Selection } from "./selection.ts";
 
 export const DEFAULT_MEMPOOL_LIMITS = {
   maxTxs: 20_000,
@@ -65,8 +67,8 @@ export const DEFAULT_MEMPOOL_LIMITS = {
 
 export type MempoolLimits = Readonly<typeof DEFAULT_MEMPOOL_LIMITS>;
 
-/** How many transactions select() skips in a nearly full block before it stops. */
-const MAX_MISSES = 200;
+/** The part of a block that is filled by waiting time, whatever the fees. */
+const WAITING_SHARE = 1 / 2;
 
 export type AdmitErrorCode =
   | TxErrorCode
@@ -81,7 +83,7 @@ export interface Admission {
 }
 
 /** A transaction that may wait in the pool if there is capacity and its signatures are valid. */
-interface Candidate extends Pick<MempoolEntry, "parents" | "rate"> {
+interface Candidate extends Pick<MempoolEntry, "parents" | "feeUnits" | "rate"> {
   readonly priced: PricedTx;
   readonly ancestors: ReadonlySet<MempoolEntry>;
 }
@@ -163,16 +165,17 @@ export class Mempool {
   admit(named: IdentifiedTx, view: UtxoView, height: Height): Result<Admission, AdmitErrorCode> {
     const candidate = this.#price(named, view, height);
     if (!candidate.ok) return candidate;
-    const { priced, parents, ancestors, rate } = candidate.value;
+    const { priced, parents, ancestors, feeUnits, rate } = candidate.value;
     const { sizeBytes } = priced;
     const evicted = this.#evictionsFor({ rate, sizeBytes }, ancestors);
     if (evicted === undefined)
-      return fail("MEMPOOL_FULL", `pays ${rate} satoshi a byte, too little`);
+      return fail("MEMPOOL_FULL", `pays ${rate} satoshi per fee unit, too little`);
     const checked = checkWitnesses(priced, this.#rules);
     if (!checked.ok) return checked;
     const entry: MempoolEntry = {
       ...checked.value,
       tx: detached(named.tx),
+      feeUnits,
       rate,
       arrival: this.#arrivals,
       admittedHeight: height,
@@ -192,14 +195,14 @@ export class Mempool {
     if (!candidate.ok) return candidate;
     const { priced, ancestors, rate } = candidate.value;
     if (this.#evictionsFor({ rate, sizeBytes: priced.sizeBytes }, ancestors) === undefined)
-      return fail("MEMPOOL_FULL", `pays ${rate} satoshi a byte, too little`);
+      return fail("MEMPOOL_FULL", `pays ${rate} satoshi per fee unit, too little`);
     const verified = checkWitnesses(priced, this.#rules);
     return verified.ok ? ok(priced.fee) : verified;
   }
 
   /**
-   * The rate that admit() would give a transaction, in satoshi per byte. Undefined if it is known, conflicting or
-   * invalid. No signature is verified, so the sender may be unable to pay that rate.
+   * The rate that admit() would give a transaction, in satoshi per fee unit. Undefined if it is known, conflicting
+   * or invalid. No signature is verified, so the sender may be unable to pay that rate.
    */
   feeRateOf(named: IdentifiedTx, view: UtxoView, height: Height): number | undefined {
     const candidate = this.#price(named, view, height);
@@ -207,33 +210,21 @@ export class Mempool {
   }
 
   /**
-   * The transactions for a block: by fee rate, each after its ancestors, as long as they fit. A transaction is
-   * skipped if it does not fit together with its ancestors. The selection ends once it has `targetBytes`, which its
-   * last transaction and that one's ancestors may exceed.
+   * The transactions for a block, each after its ancestors. Half of it is filled from `waiting`, and the rest by fee
+   * rate. The selection ends once it has `targetBytes`, which its last transaction and that one's ancestors may exceed.
+   * @param waiting entries of this pool, in the order of their turns.
    */
-  select(maxBytes: number, maxTxs: number, targetBytes: number = maxBytes): CheckedTransaction[] {
-    const chosen = new Set<MempoolEntry>();
-    let roomBytes = maxBytes;
-    let misses = 0;
-    for (const entry of this.#byRate.highestFirst()) {
-      if (chosen.size >= maxTxs || misses >= MAX_MISSES) break;
-      if (chosen.has(entry)) continue;
-      const batch = [...ancestorsFrom(entry.parents, this.limits.maxAncestors)].filter(
-        (ancestor) => !chosen.has(ancestor),
-      );
-      // Parents arrived before their children: the order of arrival is an order of dependence.
-      batch.sort((a, b) => a.arrival - b.arrival);
-      batch.push(entry);
-      const batchBytes = batch.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
-      if (batchBytes > roomBytes || chosen.size + batch.length > maxTxs) {
-        misses += 1;
-        continue;
-      }
-      for (const part of batch) chosen.add(part);
-      roomBytes -= batchBytes;
-      if (maxBytes - roomBytes >= targetBytes) break;
-    }
-    return [...chosen];
+  select(
+    maxBytes: number,
+    maxTxs: number,
+    targetBytes: number = maxBytes,
+    waiting: Iterable<MempoolEntry> = [],
+  ): CheckedTransaction[] {
+    const selection = new Selection({ bytes: maxBytes, txs: maxTxs });
+    const bytes = Math.min(targetBytes, maxBytes);
+    selection.fill(waiting, { bytes: WAITING_SHARE * bytes, txs: WAITING_SHARE * maxTxs });
+    selection.fill(this.#byRate.highestFirst(), { bytes, txs: maxTxs });
+    return selection.entries;
   }
 
   /** After the block of `head` is committed: removes its transactions, those that conflict with them, and expired ones. */
@@ -341,7 +332,11 @@ export class Mempool {
     if (!priced.ok) return priced;
     const { maxAncestors, maxDescendants } = this.limits;
     const ancestors = ancestorsFrom(parents, maxAncestors);
-    const { bytes, rate } = packageOf(priced.value, ancestors);
+    const { inputs, outputs, payload } = tx.body;
+    const shape = { inputs: inputs.length, outputs: outputs.length, payloadBytes: payload.length };
+    const feeUnits = feeUnitsOf(shape);
+    const { fee, sizeBytes } = priced.value;
+    const { bytes, rate } = packageOf({ fee, feeUnits, sizeBytes }, ancestors);
     if (ancestors.size > maxAncestors || bytes > BLOCK_BYTES_FLOOR) {
       const most = `${maxAncestors} waiting transactions, or ${BLOCK_BYTES_FLOOR} bytes with them`;
       return fail("TX_CHAIN_TOO_LONG", `depends on more than ${most}`);
@@ -350,7 +345,7 @@ export class Mempool {
       const reason = `${maxDescendants} waiting transactions build on one of its ancestors already`;
       return fail("TX_CHAIN_TOO_LONG", reason);
     }
-    return ok({ priced: priced.value, parents, ancestors, rate });
+    return ok({ priced: priced.value, parents, ancestors, feeUnits, rate });
   }
 
   /**

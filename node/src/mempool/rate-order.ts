@@ -1,4 +1,4 @@
-// The mempool's entries by what they pay for each byte: highest first, and of equals the earlier one first.
+// The mempool's entries by what they pay for each fee unit: highest first, and of equals the earlier one first.
 // It is a sorted array. With 20,000 entries an insertion moves at most 160 KB, which costs less than the
 // signature that comes with it.
 
@@ -7,7 +7,9 @@ import type { Height, UnixMs } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 
 export interface MempoolEntry extends CheckedTransaction {
-  /** Satoshi per byte, or the combined rate with its ancestors if that is lower. Only RateOrder changes it. */
+  /** What the ledger's fee rule charges for (feeUnitsOf). */
+  readonly feeUnits: number;
+  /** Satoshi per fee unit, or the combined rate with its ancestors if that is lower. Only RateOrder changes it. */
   rate: number;
   /** Grows with every admission. */
   readonly arrival: number;

@@ -103,6 +103,9 @@ it("names the fee that passes a closed admission window", async () => {
   node.windowTxs = 0;
   expect(await call(node.facts, "estimatefee", "0.001")).toMatchObject({
     fee: { satoshi: "1000" },
-    priorityFee: { satoshi: String(210 * node.facts.admission.outbidRate()) },
+    priorityFee: { satoshi: String(node.facts.admission.outbidRate()) },
+  });
+  expect(await call(node.facts, "estimatefee", "0.001", 1, 3)).toMatchObject({
+    priorityFee: { satoshi: "4952" },
   });
 });

@@ -54,7 +54,7 @@ export interface AdmissionWindow {
   /** True if it pays clearly more than those in the window, or if `submit` would not admit it anyway. */
   skipsQueue(transaction: Transaction): boolean;
   retryAfterMs(): number;
-  /** The fee rate that skips the queue, in satoshi per byte; infinite if the window is empty. */
+  /** The fee rate that skips the queue, in satoshi per fee unit; infinite if the window is empty. */
   outbidRate(): number;
 }
 

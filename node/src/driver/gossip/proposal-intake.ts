@@ -8,6 +8,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
+import type { Transaction } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -22,6 +23,7 @@ import type { RuleSupport } from "../peers/rule-support.ts";
 import type { ForkWatch } from "../safety/fork-watch.ts";
 import type { Pace } from "../timing/pacing.ts";
 import type { Timing } from "../timing/timing.ts";
+import type { DriverPool } from "../transactions/waiting-transactions.ts";
 import {
   CompactProposals,
   type CompactProposalsOptions,
@@ -39,6 +41,7 @@ export interface ProposalIntakeOptions extends CompactProposalsOptions {
   readonly forks: Pick<ForkWatch, "past">;
 
   readonly support: Pick<RuleSupport, "refuse">;
+  readonly pool: Pick<DriverPool, "get" | "refuseJoin">;
   readonly pace: Pick<Pace, "received">;
   readonly loop: Pick<CoreLoop, "feed">;
 }
@@ -124,8 +127,9 @@ export class ProposalIntake implements ProposalSink {
 
   /** The block may be valid, so the core must not see it as invalid. It is accepted with a polka, or by catch-up. */
   #isUnsupported({ block, polc }: ProposalMessage): boolean {
-    const { support } = this.#options;
-    return polc === undefined && block.transactions.some((tx) => support.refuse(tx) !== undefined);
+    const { support, pool } = this.#options;
+    const refuse = (tx: Transaction) => support.refuse(tx) ?? pool.refuseJoin(tx);
+    return polc === undefined && block.transactions.some((tx) => refuse(tx) !== undefined);
   }
 
   #arrived({ height, round, proposerIndex }: Proposal): void {

@@ -19,8 +19,7 @@ function node() {
     target: { bytes: BLOCK_TXS * TX_BYTES, heightMs: 800 },
   });
   const add = (admittedHeight: number, rate = 1, source: Source = "clients", peerId?: string) => {
-    const fee = BigInt(Math.ceil(rate * TX_BYTES));
-    const entry = { sizeBytes: TX_BYTES, fee, admittedHeight } as MempoolEntry;
+    const entry = { sizeBytes: TX_BYTES, rate, admittedHeight } as MempoolEntry;
     backlog.add({
       entry,
       source,
@@ -28,6 +27,7 @@ function node() {
       admittedAtMs: 0,
       passedBlocks: 0,
       isOutbidding: false,
+      resendsUntil: Infinity,
       isAnnounced: false,
       forHeight: 0,
     });
@@ -105,6 +105,16 @@ describe("the admission window", () => {
     expect(window.skipsQueue(paying(20))).toBe(true);
     expect(window.retryAfterMs()).toBe(800);
   });
+
+  it.each(["clients", "validators"] as const)(
+    "of the %s lets nothing pass for free on a chain without fees",
+    (source) => {
+      const { window, add } = node();
+      add(0, 0, source);
+      expect([0, 1].map((rate) => window.outbids(paying(rate), source))).toEqual([false, true]);
+      expect(window.outbidRate()).toBe(source === "clients" ? 1 : Infinity);
+    },
+  );
 
   it.each(["validators", "untrusted"] as const)(
     "bounds one flooding peer among the %s, and leaves another its share",

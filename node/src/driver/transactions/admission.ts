@@ -24,6 +24,8 @@ const VALIDATORS_BLOCKS = 2 * WINDOW_BLOCKS;
  * the window's rate, so the price grows with the excess.
  */
 const OUTBID_FACTOR = 2;
+/** One satoshi. Twice the rate of a window without fees would let everything pass. */
+const MIN_OUTBID_RATE = 1;
 const MIN_RETRY_MS = 100;
 
 /** What the RPC asks before it submits a client's transaction. */
@@ -37,7 +39,7 @@ export interface Admission {
   skipsQueue(tx: Transaction): boolean;
   /** When the window is expected to open. */
   retryAfterMs(): number;
-  /** The fee rate that outbids the window, in satoshi per byte; infinite if the window is empty. */
+  /** The fee rate that outbids the window, in satoshi per fee unit; infinite if the window is empty. */
   outbidRate(): number;
   readonly windowBytes: number;
   /** Of the clients' transactions. */
@@ -86,7 +88,7 @@ export class AdmissionWindow implements Admission {
   }
 
   outbidRate(): number {
-    return OUTBID_FACTOR * this.#options.backlog.feeRateOf("clients");
+    return this.#outbidRateOf("clients");
   }
 
   /** Also true if the transaction has no price, because the mempool would refuse it. */
@@ -95,9 +97,9 @@ export class AdmissionWindow implements Admission {
     return rate === undefined || this.isOutbidding(rate, source);
   }
 
-  /** @param rate in satoshi per byte. */
+  /** @param rate in satoshi per fee unit. */
   isOutbidding(rate: number, source: Source): boolean {
-    return rate >= OUTBID_FACTOR * this.#options.backlog.feeRateOf(source);
+    return rate >= this.#outbidRateOf(source);
   }
 
   /**
@@ -140,6 +142,10 @@ export class AdmissionWindow implements Admission {
       this.#scale = Math.min(this.#scale, takenBytes / this.#shareBytes());
     else if (leftBytes === 0) this.#scale = Math.min(1, this.#scale * IDLE_REGROWTH);
     else if (own.length > 0) this.#scale = Math.min(1, this.#scale * REGROWTH);
+  }
+
+  #outbidRateOf(source: Source): number {
+    return Math.max(MIN_OUTBID_RATE, OUTBID_FACTOR * this.#options.backlog.feeRateOf(source));
   }
 
   /** This node's share of a block of the target's size. */

@@ -18,6 +18,8 @@ export interface Pending {
   readonly passedBlocks: number;
   /** It paid more than the others of its source, enough to pass a closed window. */
   readonly isOutbidding: boolean;
+  /** From this height on, this node does not send it again (tx-flow.ts). */
+  readonly resendsUntil: Height;
   /** Whether this node has announced it by gossip. */
   isAnnounced: boolean;
   /** The height whose leader it was last forwarded to; 0 while it has to be forwarded; Infinity if it never will be. */
@@ -26,13 +28,14 @@ export interface Pending {
 
 interface Totals {
   bytes: number;
-  fees: number;
+  /** The sum of each fee rate times its bytes. */
+  rates: number;
 }
 
 const noTotals = (): Record<Source, Totals> => ({
-  clients: { bytes: 0, fees: 0 },
-  untrusted: { bytes: 0, fees: 0 },
-  validators: { bytes: 0, fees: 0 },
+  clients: { bytes: 0, rates: 0 },
+  untrusted: { bytes: 0, rates: 0 },
+  validators: { bytes: 0, rates: 0 },
 });
 
 export class Backlog {
@@ -53,17 +56,17 @@ export class Backlog {
     return this.#bytesOfPeer.get(peerId) ?? 0;
   }
 
-  /** Satoshi per byte, over all pending transactions of a source; Infinity if it has none. */
+  /** The mean fee rate of the pending bytes of a source; Infinity if it has none. */
   feeRateOf(source: Source): number {
-    const { bytes, fees } = this.#totals[source];
-    return bytes === 0 ? Infinity : fees / bytes;
+    const { bytes, rates } = this.#totals[source];
+    return bytes === 0 ? Infinity : rates / bytes;
   }
 
   add(pending: Pending): void {
     const { entry, source, peerId } = pending;
     this.#records.push(pending);
     this.#totals[source].bytes += entry.sizeBytes;
-    this.#totals[source].fees += Number(entry.fee);
+    this.#totals[source].rates += entry.rate * entry.sizeBytes;
     if (peerId !== undefined)
       this.#bytesOfPeer.set(peerId, this.bytesOfPeer(peerId) + entry.sizeBytes);
   }

@@ -52,8 +52,9 @@ export interface LeaderForwardingOptions {
 const isDue = ({ source, forHeight }: Pending): boolean =>
   source !== "validators" && forHeight === 0;
 
-const isSentFor = ({ forHeight }: Pending, height: Height): boolean =>
-  forHeight > 0 && forHeight <= height;
+/** Whether it is sent again if the block of `height` leaves it out. */
+const isSentFor = ({ forHeight, resendsUntil }: Pending, height: Height): boolean =>
+  forHeight > 0 && forHeight <= height && height < resendsUntil;
 
 export class LeaderForwarding {
   readonly #options: LeaderForwardingOptions;

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { RecentIds } from "./tx-relay.ts";
+import { RecentIds } from "./recent-ids.ts";
 
 it("knows the last ones, and forgets the rest", () => {
   const ids = new RecentIds(100);

@@ -4,9 +4,15 @@
 // - while the chain is nearly idle, so that any node can show the transaction as pending;
 // - by nodes that are not validators;
 // - for overdue transactions, so that censoring leaders and missing links only delay them.
+//
+// Half of a block goes by waiting time: first what entered the network here, then what validators sent. So a node's own
+// blocks bound the wait of what it admits, whatever its peers do and whatever others pay.
+//
+// Nodes admit a transaction at different heights, so it expires at different heights. It must not return from the
+// nodes that still hold it: only its entry node sends it again throughout its life (#resendsUntil).
 
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";
-import type { CertifiedBlock, Round, Transaction } from "@timecoin/protocol/types/chain";
+import type { CertifiedBlock, Height, Round, Transaction } from "@timecoin/protocol/types/chain";
 import { MAX_TX_IDS } from "@timecoin/protocol/types/limits";
 import type { Input } from "../../consensus/api.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
@@ -14,9 +20,10 @@ import type { Metrics } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { allToAllMs } from "../peers/all-to-all.ts";
 import { AdmissionWindow } from "./admission.ts";
-import { Backlog, type Pending } from "./backlog.ts";
+import { Backlog, type Pending, type Source } from "./backlog.ts";
 import { BlockTarget, type BlockTargetOptions, PAYMENT_BYTES } from "./block-target.ts";
 import { LeaderForwarding, type LeaderForwardingOptions } from "./leader-forwarding.ts";
+import { RecentIds } from "./recent-ids.ts";
 import { TxAnnouncements, type TxAnnouncementsOptions } from "./tx-announcements.ts";
 import type { DriverPool } from "./waiting-transactions.ts";
 
@@ -30,6 +37,8 @@ const OVERDUE_BLOCKS = 4;
 const FULL_BLOCK_WEIGHT = 1 / 4;
 /** Bounds the time for which one frame holds up consensus. */
 const MAX_URGENT_FRAME_BYTES = 64 * 1024;
+/** Between this many and twice as many ids of expired transactions are remembered. */
+const EXPIRED_IDS = 20_000;
 
 /** How a transaction reached this node. */
 export type Arrival =
@@ -53,6 +62,7 @@ export class TxFlow {
   readonly #backlog = new Backlog();
   readonly #announcements: TxAnnouncements;
   readonly #forwarding: LeaderForwarding;
+  readonly #expired = new RecentIds(EXPIRED_IDS);
   /** By peer, until the next commit. */
   readonly #urgentBytesLeft = new Map<string, number>();
   #isBusy = false;
@@ -90,9 +100,9 @@ export class TxFlow {
     return 2 * records.filter(({ isAnnounced }) => isAnnounced).length >= records.length;
   }
 
-  /** Candidates for a new block, best first, parents before children. */
+  /** Candidates for a new block, parents before children. */
   select(round: Round): ReturnType<DriverPool["select"]> {
-    return this.#options.pool.select(round, this.target.bytesIn(round));
+    return this.#options.pool.select(round, this.target.bytesIn(round), this.#waiting());
   }
 
   /** How many announced transactions to request from a peer now, while `senders` peers have some to offer. */
@@ -137,6 +147,7 @@ export class TxFlow {
       admittedAtMs,
       passedBlocks: this.#passedBlocks,
       isOutbidding: this.admission.isOutbidding(entry.rate, source),
+      resendsUntil: this.#resendsUntil(entry, source),
       isAnnounced: false,
       forHeight: source === "validators" && arrival.by === "gossip" ? Infinity : 0,
     };
@@ -162,7 +173,9 @@ export class TxFlow {
   /** A block is final, and the mempool has removed its transactions. */
   committed({ block: { transactions }, certificate: { height, round } }: CertifiedBlock): void {
     const txBytes = transactions.reduce((sum, tx) => sum + transactionSizeBytes(tx), 0);
-    const own = this.#sweep().filter(({ source }) => source !== "validators");
+    const gone = this.#sweep();
+    const own = gone.filter(({ source }) => source !== "validators");
+    this.#noteExpired(height, gone);
     this.#urgentBytesLeft.clear();
     this.#isBusy = transactions.length >= BUSY_TXS;
     this.target.committed({ height, round, txs: transactions.length, txBytes });
@@ -170,7 +183,7 @@ export class TxFlow {
     if (this.#isValidator()) this.#forwarding.committed(height);
     this.#passedBlocks += 2 * txBytes < this.target.bytes ? 1 : FULL_BLOCK_WEIGHT;
     this.#committedAtMs = this.#options.clock.monotonicMs();
-    this.#announcePassedOver();
+    this.#announcePassedOver(height);
     this.#measure();
   }
 
@@ -193,13 +206,40 @@ export class TxFlow {
     this.#announcements.stop();
   }
 
+  /** The pending transactions in the order of their turns. */
+  *#waiting(): Iterable<MempoolEntry> {
+    const { records } = this.#backlog;
+    for (const { entry, source } of records)
+      if (source !== "validators" && this.#isPending(entry)) yield entry;
+    for (const { entry, source } of records)
+      if (source === "validators" && this.#isPending(entry)) yield entry;
+  }
+
+  /**
+   * A peer's transaction is sent again for half of its life, and not at all if it has expired here before. It is still
+   * accepted then, because its client may have sent it again.
+   */
+  #resendsUntil({ id, admittedHeight }: MempoolEntry, source: Source): Height {
+    if (source === "clients") return Infinity;
+    return admittedHeight + (this.#expired.has(id) ? 0 : this.#options.pool.ttlBlocks / 2);
+  }
+
+  /** @param gone in the order of arrival. */
+  #noteExpired(height: Height, gone: readonly Pending[]): void {
+    for (const { entry } of gone) {
+      if (entry.admittedHeight + this.#options.pool.ttlBlocks >= height) return;
+      this.#expired.add(entry.id);
+    }
+  }
+
   /** The oldest first, and repeatedly: a peer with a full window or mempool may have dropped them. */
-  #announcePassedOver(): void {
+  #announcePassedOver(height: Height): void {
     const nowMs = this.#options.clock.monotonicMs();
     const isAgain = nowMs - this.#announcedAgainAtMs >= 2 * this.target.budgetMs;
     let again = isAgain ? MAX_TX_IDS : 0;
     for (const pending of this.#backlog.records) {
       if (pending.passedBlocks > this.#passedBlocks - OVERDUE_BLOCKS) break;
+      if (height >= pending.resendsUntil) continue;
       if (pending.isAnnounced && again-- > 0) {
         this.#announcements.add(pending.entry.id);
         this.#announcedAgainAtMs = nowMs;
@@ -214,7 +254,11 @@ export class TxFlow {
   }
 
   #sweep(): readonly Pending[] {
-    return this.#backlog.sweep((entry) => this.#options.pool.get(entry.id) === entry);
+    return this.#backlog.sweep((entry) => this.#isPending(entry));
+  }
+
+  #isPending(entry: MempoolEntry): boolean {
+    return this.#options.pool.get(entry.id) === entry;
   }
 
   #isIdle(): boolean {

@@ -23,6 +23,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
 import type { RuleSupport } from "../peers/rule-support.ts";
 import { LateResponses } from "./late-responses.ts";
+import { RecentIds } from "./recent-ids.ts";
 import type { Arrival, TxFlow } from "./tx-flow.ts";
 import { RESPONSE_MS, TxWants, type WantLimits } from "./tx-wants.ts";
 import type { TxPool } from "./waiting-transactions.ts";
@@ -369,28 +370,5 @@ export class TxRelay implements Feature<TxType> {
       else if (peer !== undefined && this.#isFault(peer, taken.code))
         this.#relayedInvalid(peer, taken.code);
     }
-  }
-}
-
-/** Remembers between `most` and twice as many of the latest ids, in two sets that take turns. */
-export class RecentIds {
-  readonly #most: number;
-  #newer = new Set<HashHex>();
-  #older = new Set<HashHex>();
-
-  constructor(most: number) {
-    this.#most = most;
-  }
-
-  add(id: HashHex): void {
-    if (this.#newer.size >= this.#most) {
-      this.#older = this.#newer;
-      this.#newer = new Set();
-    }
-    this.#newer.add(id);
-  }
-
-  has(id: HashHex): boolean {
-    return this.#newer.has(id) || this.#older.has(id);
   }
 }

@@ -46,6 +46,7 @@ function poolWithTwoRegistered() {
     mempool,
     store,
     params,
+    verify: rules.verify,
     clock,
     metrics: new RecordedMetrics(),
   });

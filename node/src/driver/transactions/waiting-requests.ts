@@ -15,11 +15,13 @@ import type { MemberRequest } from "@timecoin/protocol/types/member-request";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Store } from "../../ports.ts";
+import type { AdmittedMembers } from "./admitted-members.ts";
 
 export interface WaitingRequestsOptions {
   readonly mempool: Pick<Mempool, "get" | "has" | "remove">;
   readonly store: Pick<Store, "head" | "utxo">;
   readonly params: LedgerParams;
+  readonly members: Pick<AdmittedMembers, "refuse">;
 }
 
 function keysOf(request: MemberRequest): HashHex[] {
@@ -74,8 +76,9 @@ export class WaitingRequests {
   }
 
   #refusal(request: MemberRequest): string | undefined {
-    const { store, params } = this.#options;
+    const { store, params, members } = this.#options;
     const head = store.head();
-    return head === undefined ? undefined : refuseRequest(request, { head, view: store, params });
+    if (head === undefined) return undefined;
+    return refuseRequest(request, { head, view: store, params }) ?? members.refuse(request);
   }
 }

@@ -17,6 +17,7 @@ import type { LabelsOf } from "@timecoin/protocol/types/metrics";
 import type { Mempool } from "../../mempool/mempool.ts";
 import type { MempoolEntry } from "../../mempool/rate-order.ts";
 import type { Clock, Metrics, Store } from "../../ports.ts";
+import { AdmittedMembers } from "./admitted-members.ts";
 import { PoolRules } from "./pool-rules.ts";
 import { WaitingRequests } from "./waiting-requests.ts";
 
@@ -36,14 +37,22 @@ export interface DriverPool extends TxPool {
   /** Those of the next block. */
   readonly params: LedgerParams;
   readonly sizeBytes: number;
+  /** An entry expires after more blocks than this, at the earliest. */
+  readonly ttlBlocks: number;
   /** Witness ids in the pool, at most `limit`. */
   ids(limit: number): readonly HashHex[];
-  /** Satoshi per byte, without a signature check; undefined if `admit` would refuse the transaction. */
+  /** Satoshi per fee unit, without a signature check; undefined if `admit` would refuse the transaction. */
   feeRateOf(tx: Transaction): number | undefined;
   /** The fee of a transaction that `admit` would keep, or why it would be refused. It changes nothing. */
   check(tx: Transaction): Result<Satoshi>;
-  /** Candidates for a block of `round` up to about `targetBytes`, best first, parents before children. */
-  select(round: Round, targetBytes?: number): readonly CheckedTransaction[];
+  /** Why no block may let this transaction's member join, although the ledger would (admitted-members.ts). */
+  refuseJoin(tx: Transaction): string | undefined;
+  /** Candidates for a block of `round` up to about `targetBytes`, parents before children (Mempool.select). */
+  select(
+    round: Round,
+    targetBytes?: number,
+    waiting?: Iterable<MempoolEntry>,
+  ): readonly CheckedTransaction[];
   /** A block is final: its transactions and all that conflict with them leave. */
   committed(applied: AppliedBlock, block: Block): void;
   drop(witnessIds: readonly Uint8Array[]): void;
@@ -53,6 +62,7 @@ export interface WaitingTransactionsOptions {
   readonly mempool: Mempool;
   readonly store: Store;
   readonly params: LedgerParams;
+  readonly verify: TxRules["verify"];
   readonly clock: Clock;
   readonly metrics: Metrics;
   readonly verifyAhead?: DriverPool["verifyAhead"];
@@ -81,7 +91,8 @@ function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
 
 export function waitingTransactions(options: WaitingTransactionsOptions): DriverPool {
   const { mempool, store } = options;
-  const requests = new WaitingRequests(options);
+  const members = new AdmittedMembers(options);
+  const requests = new WaitingRequests({ ...options, members });
   const rules = new PoolRules(options);
   const { arrived, evicted, measure, measureFinality } = poolMetrics(options);
   return {
@@ -94,6 +105,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     get sizeBytes() {
       return mempool.sizeBytes;
     },
+    ttlBlocks: mempool.limits.ttlBlocks,
     has: (witnessId: HashHex) => mempool.has(witnessId),
     get: (witnessId: HashHex) => mempool.get(witnessId),
     verifyAhead: options.verifyAhead,
@@ -115,11 +127,12 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
       if (refusal !== undefined) return fail("TX_MEMBERSHIP", refusal);
       return mempool.check(identified, store, store.head()?.height ?? 0);
     },
+    refuseJoin: (tx: Transaction) => members.refuseIn(tx),
     ids: (limit: number) => [...mempool.entries()].slice(0, limit).map(({ id }) => id),
     feeRateOf: (tx: Transaction) =>
       mempool.feeRateOf(identify(tx), store, store.head()?.height ?? 0),
-    select: (round: Round, targetBytes?: number) =>
-      mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, targetBytes),
+    select: (round: Round, ...wanted) =>
+      mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, ...wanted),
     committed({ head }: AppliedBlock, block: Block) {
       const removal = mempool.removeCommitted(block.transactions.map(idsOf), head);
       for (const entry of removal.committed) measureFinality(entry);

@@ -5,7 +5,7 @@ import { MAX_SATOSHI } from "@timecoin/protocol/codec/amount";
 import { encodeTransaction, transactionSizeBytes } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
+import { feeUnitsOf, requiredFee, TX_VERSION } from "@timecoin/protocol/ledger/params";
 import type { Transaction, TxOutput } from "@timecoin/protocol/types/chain";
 import { CodedError, fail } from "@timecoin/protocol/types/errors";
 import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/types/limits";
@@ -171,7 +171,7 @@ const estimateFee = defineMethod({
     const estimate = { fee: amounts(fee), size, rulesVersion };
     const rate = facts.admission.outbidRate();
     if (facts.admission.isOpen() || !Number.isFinite(rate)) return estimate;
-    const outbidding = BigInt(Math.ceil(rate) * size);
+    const outbidding = BigInt(Math.ceil(Math.ceil(rate) * feeUnitsOf({ inputs, outputs })));
     return { ...estimate, priorityFee: amounts(outbidding > fee ? outbidding : fee) };
   },
 });

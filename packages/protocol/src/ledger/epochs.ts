@@ -13,3 +13,9 @@ export const beginsEpoch = (height: Height): boolean => height % EPOCH_BLOCKS ==
  */
 export const leadsFrom = (height: Height): Height =>
   EPOCH_BLOCKS * (Math.floor(height / EPOCH_BLOCKS) + 2) + 1;
+
+/** The heights for which leadsFrom() returns `leadHeight`. */
+export const registrationHeightsOf = (leadHeight: Height): { first: Height; last: Height } => ({
+  first: Math.max(1, leadHeight - 1 - 2 * EPOCH_BLOCKS),
+  last: leadHeight - 2 - EPOCH_BLOCKS,
+});

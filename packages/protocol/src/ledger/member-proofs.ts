@@ -17,7 +17,7 @@ import { isTorsionFreeNative } from "../crypto/keys.ts";
 import type { VerifyFunction } from "../crypto/verify/verify.ts";
 import { type OutPoint, PRECOMMIT } from "../types/chain.ts";
 import { CodedError, fail, ok, type Result } from "../types/errors.ts";
-import type { MemberRequest } from "../types/member-request.ts";
+import type { MemberRequest, RegisterRequest } from "../types/member-request.ts";
 import type { LedgerParams } from "./params.ts";
 
 export function requestIn(payload: Uint8Array): Result<MemberRequest, "TX_PAYLOAD"> {
@@ -33,12 +33,17 @@ export interface ProofRules extends Pick<LedgerParams, "genesisHash" | "admissio
   readonly verify: VerifyFunction;
 }
 
-/** Whether the keys of `request` signed it for the transaction that spends `firstInput`. */
-export function isProved(
-  request: MemberRequest,
-  firstInput: OutPoint,
+/** Whether the admission key signed this registration, or there is no such key. */
+export const isAdmitted = (
+  request: RegisterRequest,
   { genesisHash, admissionKey, verify }: ProofRules,
-): boolean {
+): boolean =>
+  admissionKey === undefined ||
+  verify(request.admission, admissionSignBytes(genesisHash, request), admissionKey);
+
+/** Whether the keys of `request` signed it for the transaction that spends `firstInput`. */
+export function isProved(request: MemberRequest, firstInput: OutPoint, rules: ProofRules): boolean {
+  const { genesisHash, verify } = rules;
   const { publicKey, signature } = request;
   switch (request.kind) {
     case "register": {
@@ -48,8 +53,7 @@ export function isProved(
         [publicKey, nodeKey].every(isTorsionFreeNative) &&
         verify(signature, signBytes, publicKey) &&
         verify(nodeSignature, signBytes, nodeKey) &&
-        (admissionKey === undefined ||
-          verify(request.admission, admissionSignBytes(genesisHash, request), admissionKey))
+        isAdmitted(request, rules)
       );
     }
     case "ready":

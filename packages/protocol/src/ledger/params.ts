@@ -89,16 +89,24 @@ export interface TxShape {
 const FEE_UNIT_BYTES = 1_000;
 
 /**
- * The lowest valid fee. From rules version 2 on it pays for bytes and for the growth of the state: each output counts
- * as 1,000 bytes, except one for each input and one for the change. So a payment to one address costs minFee, however
- * many coins it spends.
+ * What rules version 2 charges for, in bytes: the encoded size and the growth of the state. Each output counts as
+ * 1,000 bytes, except one for each input and one for the change. So a payment to one address has the least weight,
+ * however many coins it spends.
  */
-export function requiredFee(shape: TxShape, rules: FeeRules): Satoshi {
-  if ((rules.rulesVersion ?? 1) < 2) return minimumFee(shape.outputsSum, rules);
-  const { inputs, outputs, payloadBytes = 0 } = shape;
+function feeWeightOf({ inputs, outputs, payloadBytes = 0 }: Omit<TxShape, "outputsSum">): number {
   // The encoded size: offsets and version, inputs with their witnesses, outputs.
   const sizeBytes = 22 + 132 * inputs + 28 * outputs + payloadBytes;
-  const weight = sizeBytes + FEE_UNIT_BYTES * (outputs - inputs - 1);
+  return Math.max(FEE_UNIT_BYTES, sizeBytes + FEE_UNIT_BYTES * (outputs - inputs - 1));
+}
+
+/** How many times minFee a transaction costs under rules version 2; at least 1. Nodes rank fees per such unit. */
+export const feeUnitsOf = (shape: Omit<TxShape, "outputsSum">): number =>
+  feeWeightOf(shape) / FEE_UNIT_BYTES;
+
+/** The lowest valid fee. From rules version 2 on it is minFee for each fee unit, rounded up. */
+export function requiredFee(shape: TxShape, rules: FeeRules): Satoshi {
+  if ((rules.rulesVersion ?? 1) < 2) return minimumFee(shape.outputsSum, rules);
+  const weight = feeWeightOf(shape);
   if (weight <= FEE_UNIT_BYTES) return rules.minFee;
   const unit = BigInt(FEE_UNIT_BYTES);
   return (rules.minFee * BigInt(weight) + unit - 1n) / unit;

@@ -117,7 +117,7 @@ export const CHAIN_ERRORS = {
     "Send the same bytes again once the earlier transactions are in a block.",
   ),
   MEMPOOL_FULL: entry(
-    "The mempool is full, and every pending transaction pays at least as much per byte.",
+    "The mempool is full, and every pending transaction pays at least the same fee rate.",
     "Send the same bytes again later. A replacement with a higher fee must spend the same inputs: another node may hold this one, and both could become final.",
   ),
   BLOCK_VERSION: entry(
