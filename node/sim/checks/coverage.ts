@@ -29,6 +29,8 @@ export const COUNTERS = [
   /** A client found its node's admission window closed; a high fee passed such a window. */
   "closedWindows",
   "outbids",
+  /** A validator's own block was too full for a payment that it had admitted. */
+  "missedTurns",
   /** A payment was forwarded to a coming leader; forwarded again; announced by gossip after that. */
   "forwards",
   "forwardsAgain",

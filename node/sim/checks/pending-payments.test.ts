@@ -1,7 +1,7 @@
 // The check knows which payments must still become final, and detects a node that keeps one to itself or holds too many.
 
-import { witnessIdOf } from "@timecoin/protocol/crypto/ids";
-import type { Block, Transaction } from "@timecoin/protocol/types/chain";
+import { idsOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
+import type { Block, Transaction, TransactionIds } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";
 import { chainOf, keyOf, payment, paymentAfter } from "../world/chain.ts";
 import { BUSY_CHAIN } from "../world/flood-payments.ts";
@@ -14,8 +14,8 @@ const chain = chainOf(4, BUSY_CHAIN);
 const spend = (from: number, to = from) => payment(chain, { from, to, outputs: 1 });
 const BLOCK_MS = 200;
 
-/** Validator 0 with all of its links, and blocks that validator 1 proposes. */
-function scene() {
+/** Validator 0 with all of its links, and blocks that `leader` proposes. */
+function scene(leader = 1) {
   const subjects = new Set<string>();
   const report = (what: string) => subjects.add(what.split(":")[0] ?? "");
   const payments = new PendingPayments({
@@ -24,17 +24,19 @@ function scene() {
     coverage: new Coverage(),
     report,
   });
-  const mempool = { sizeBytes: 0 };
+  const held: TransactionIds[] = [];
+  const mempool = { sizeBytes: 0, entries: () => held };
   const peers = chain.nodeIds.slice(1).map((id) => ({ id, version: 4 }));
   const node = { mempool, chain: { nextContext: () => ({ leaderOrder: [0, 1, 2, 3] }) } };
-  const machine = { options: { index: 0 }, peers, node } as unknown as Machine;
+  const machine = { options: { index: 0 }, height: 0, peers, node } as unknown as Machine;
   let height = 0;
   const admit = (tx: Transaction) => {
+    held.push(idsOf(tx));
     payments.submitted(tx);
     payments.admitted(machine, tx, true);
   };
   const commit = (...transactions: readonly Transaction[]) => {
-    const header = { height: ++height, proposer: keyOf(chain, 1).publicKey };
+    const header = { height: ++height, proposer: keyOf(chain, leader).publicKey };
     const block = { header, transactions } as Block;
     payments.signs(machine, height);
     payments.decided(block);
@@ -82,6 +84,24 @@ describe("an admitted payment", () => {
     expect(reported()).toEqual(expected);
   });
 });
+
+it.each([
+  { ahead: 0, blocks: 2 },
+  { ahead: 8, blocks: 3 },
+])(
+  "a payment behind $ahead others is late at block $blocks of its own node",
+  ({ ahead, blocks }) => {
+    const { admit, commit, reported } = scene(0);
+    const older = Array.from({ length: ahead }, (_, wallet) => spend(wallet));
+    for (const tx of [...older, spend(ahead)]) admit(tx);
+    // The first block may have been built before the admission.
+    commit(...older);
+    for (let height = 2; height < blocks; height++) commit();
+    expect(reported()).toEqual([]);
+    commit();
+    expect(reported()).toEqual(["inclusion"]);
+  },
+);
 
 it("a node may neither admit nor hold more than a few blocks", () => {
   const { mempool, admit, commit, reported } = scene();

@@ -1,5 +1,6 @@
 // Follows each payment that an honest node admits from a client, for as long as that process runs.
 // - It becomes final, unless a conflicting payment does, or new rules forbid it. A run does not end before that.
+//   inclusion.ts checks by when.
 // - If blocks leave it out, the node forwards it again, and later announces it by gossip. Either would make up for the
 //   lack of the other, so each is checked by the frames that the node sends.
 // - A node admits no more than its window from clients, and its mempool stays within a few blocks.
@@ -14,6 +15,7 @@ import type { Block, Height, Transaction } from "@timecoin/protocol/types/chain"
 import type { Chain } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Coverage } from "./coverage.ts";
+import { type Deadline, Inclusion } from "./inclusion.ts";
 import type { Laws } from "./laws.ts";
 
 /** A node that takes part in this many heights in a row must forward its oldest payment in one of them, or lead one. */
@@ -35,6 +37,7 @@ interface Admitted {
   readonly witnessId: string;
   /** What it takes of the node's window; 0 if it did not have to wait for that. */
   readonly windowBytes: number;
+  readonly deadline: Deadline;
   forwards: number;
   isAnnounced: boolean;
   /** The node has had all of its links since the admission. Otherwise it may have had nobody to send to. */
@@ -52,6 +55,7 @@ export interface PendingPaymentsOptions {
 }
 
 export class PendingPayments {
+  readonly inclusion: Inclusion;
   readonly #options: PendingPaymentsOptions;
   /** By witness id. */
   readonly #pending = new Map<string, Admitted>();
@@ -72,6 +76,7 @@ export class PendingPayments {
 
   constructor(options: PendingPaymentsOptions) {
     this.#options = options;
+    this.inclusion = new Inclusion(options);
   }
 
   /** Payments that must still become final. */
@@ -98,11 +103,14 @@ export class PendingPayments {
       this.#report(machine, "window", `admits a payment beside ${usedBytes} pending bytes`);
     const { nodeIds } = this.#options.chain;
     const links = machine.peers.filter(({ id }) => nodeIds.includes(id));
+    const signedHeight = this.#signedHeights.get(machine) ?? 0;
+    const builtHeight = Math.max(this.#decidedHeight + 1, machine.height + 1, signedHeight);
     this.#pending.set(witnessId, {
       machine,
       txid,
       witnessId,
       windowBytes: isInWindow ? transactionSizeBytes(tx) : 0,
+      deadline: this.inclusion.deadlineOf(machine, txid, builtHeight),
       forwards: 0,
       isAnnounced: false,
       isLinked: links.length > 0 && links.length === nodeIds.length - 1,
@@ -137,16 +145,19 @@ export class PendingPayments {
   decided({ header, transactions }: Block): void {
     this.#decidedHeight = header.height;
     const { isNew } = this.#options.laws.at(header.height + 1);
-    if (transactions.length === 0 && !isNew) return;
     for (const tx of transactions) {
       const txid = toHex(txidOf(tx.body));
       for (const coin of coinsOf(tx)) this.#spentBy.set(coin, txid);
       // A node sizes its window by the last block, which may hold what no client has offered.
       this.#largestBytes = Math.max(this.#largestBytes, transactionSizeBytes(tx));
     }
-    for (const { txid, witnessId } of this.#pending.values()) {
+    for (const payment of this.#pending.values()) {
+      const { txid, witnessId } = payment;
       if (isNew && !this.#isSettled(txid)) this.#outlaw(txid, header.height + 1);
-      if (!this.#isSettled(txid)) continue;
+      if (!this.#isSettled(txid)) {
+        this.inclusion.leftOut(header, payment);
+        continue;
+      }
       this.#pending.delete(witnessId);
       if (this.#hasLost(txid)) this.#overdue.delete(witnessId);
     }

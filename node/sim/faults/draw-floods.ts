@@ -12,6 +12,12 @@ const OUTBIDS = 0.3;
 const LARGE = 0.12;
 const LARGE_PAYMENTS = 24;
 const LARGE_OUTPUTS = 128;
+/** How often the load lasts, and for how many blocks: some turns of each leader. */
+const STEADY = 0.35;
+const STEADY_TURNS = 3;
+const MOST_STEADY_BLOCKS = 30;
+/** How often the chain under such a load asks for no fee. */
+const FREE = 0.25;
 
 export function drawFloods(
   { nodes, culprits }: Pick<FaultPlan, "culprits"> & { readonly nodes: number },
@@ -25,7 +31,7 @@ export function drawFloods(
   const count = Math.floor(wallets / entries.length);
   // With more entry nodes each has fewer wallets, and needs longer chains to fill its window.
   const depth = rng.pick([1, 2]) * Math.ceil(entries.length / 4);
-  return entries.map((machine, i) => ({
+  const floods = entries.map((machine, i) => ({
     machine,
     atMs: rng.int(BEGIN_MS),
     wallets: { first: CLIENT_WALLETS.first + i * count, count },
@@ -33,4 +39,8 @@ export function drawFloods(
     outputs: isLarge ? LARGE_OUTPUTS : 1,
     outbids: rng.chance(OUTBIDS),
   }));
+  if (isLarge || !rng.chance(STEADY)) return floods;
+  const blocks = Math.min(MOST_STEADY_BLOCKS, STEADY_TURNS * nodes + 4);
+  const isFree = rng.chance(FREE);
+  return floods.map((flood) => ({ ...flood, blocks, isFree }));
 }

@@ -19,8 +19,11 @@ export interface FloodClientOptions {
   readonly time: VirtualClock;
   readonly machine: Machine;
   readonly coverage: Coverage;
-  /** @param isInWindow false if the payment passes a closed window. */
-  readonly submit: (tx: Transaction, isInWindow: boolean) => void;
+  /**
+   * Returns whether the node admits the payment.
+   * @param isInWindow false if it passes a closed window.
+   */
+  readonly submit: (tx: Transaction, isInWindow: boolean) => boolean;
 }
 
 export class FloodClient {

@@ -80,6 +80,10 @@ export interface Flood extends MachineAt {
   readonly outputs: number;
   /** Its first wallet pays a high fee instead, once the window has closed. */
   readonly outbids: boolean;
+  /** If set, the client keeps the window full for so many blocks with payments of its own mix (steady-client.ts). */
+  readonly blocks?: number;
+  /** The chain asks for no fee. */
+  readonly isFree?: boolean;
 }
 
 export interface MachineError {

@@ -1,7 +1,7 @@
 // Transactions for the blocks around an activation (rules.ts): those that the rules on only one side of it allow.
 // Each spends a wallet of its own, so only the rules decide whether a node admits it.
 
-import { registerPayload } from "@timecoin/protocol/crypto/member-request";
+import { readyPayload, registerPayload } from "@timecoin/protocol/crypto/member-request";
 import type { Law } from "@timecoin/protocol/test/naive/naive-law";
 import { priceFault } from "@timecoin/protocol/test/naive/naive-ledger";
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
@@ -21,6 +21,8 @@ export interface Probe {
 export class RuleProbes {
   readonly #chain: Chain;
   readonly #wallets: number[];
+  /** The wallets whose registrations were handed out. */
+  readonly #registered: number[] = [];
 
   constructor(chain: Chain, wallets: Wallets) {
     this.#chain = chain;
@@ -36,12 +38,28 @@ export class RuleProbes {
       return { tx, isAllowed: (law) => priceFault(tx, spend.fee, law) === undefined };
     });
     const closes = laws[0].admissionKey === undefined && laws[1].admissionKey !== undefined;
-    const probes = [...payments, ...(closes ? [this.#registration(from)] : [])].filter(
+    const registration = closes ? [this.#registration(from)] : [];
+    const probes = [...payments, ...registration].filter(
       ({ isAllowed }) => isAllowed(laws[0]) !== isAllowed(laws[1]),
     );
     if (probes.length === 0) return undefined;
     this.#wallets.shift();
-    return rng.pick(probes);
+    const probe = rng.pick(probes);
+    if (registration.includes(probe)) this.#registered.push(from);
+    return probe;
+  }
+
+  /** The ready request of the first key that tried to register, if `law` has closed the chain to it. */
+  unadmitted(law: Law, blockHash: Uint8Array): Probe | undefined {
+    const [registered] = this.#registered;
+    if (registered === undefined || law.admissionKey === undefined) return undefined;
+    const from = this.#wallets.shift();
+    if (from === undefined) return undefined;
+    this.#registered.shift();
+    const { genesisHash } = this.#chain;
+    const payload = (firstInput: OutPoint) =>
+      readyPayload(soundKey(8, registered), { genesisHash, firstInput, blockHash });
+    return { tx: requesting(this.#chain, from, payload), isAllowed: () => false };
   }
 
   /** Payments that together overfill a block of 64 KiB. */
@@ -51,7 +69,7 @@ export class RuleProbes {
       .map((from) => payment(this.#chain, { ...HEAVY, from, to: from }));
   }
 
-  /** Of a validator that has no admission, and never becomes ready. */
+  /** Of a validator that has no admission. */
   #registration(wallet: number): Probe {
     const { genesisHash, genesis } = this.#chain;
     const owner = new Uint8Array(20);

@@ -254,9 +254,11 @@ class RulesRun extends Simulation {
         for (const one of this.machines) one.submit(tx);
       }
     }
-    const probe = this.#probes.between(laws, this.#rng);
+    const law = this.checks.decisions.laws.at(height + 1);
+    const blockHash = machine.store.head()?.blockHash ?? this.chain.genesisHash;
+    const probe = this.#probes.unadmitted(law, blockHash) ?? this.#probes.between(laws, this.#rng);
     if (probe === undefined || !machine.isUp) return;
-    const isAllowed = probe.isAllowed(this.checks.decisions.laws.at(height + 1));
+    const isAllowed = probe.isAllowed(law);
     // The check of pending payments knows no requests.
     const isPayment = probe.tx.body.payload.length === 0;
     const isAdmitted = isPayment ? this.submit(machine, probe.tx, false) : machine.submit(probe.tx);

@@ -23,6 +23,7 @@ import {
   isSlow,
 } from "../faults/plan.ts";
 import { drawSides, Plot, splitting } from "../faults/plot.ts";
+import { SteadyClient } from "../faults/steady-client.ts";
 import { UntrustedPeer } from "../faults/untrusted-peer.ts";
 import { type Processors, TimedProcesses } from "../timed/timed-processes.ts";
 import { type Chain, chainOf } from "../world/chain.ts";
@@ -99,7 +100,8 @@ export const simulate = (options: SimulationOptions): RunReport => new Simulatio
 /** The chain that the seed and its plan call for. */
 function chainFor({ seed, nodes = 4, faulty }: SimulationOptions, plan: FaultPlan): Chain {
   const age = faulty !== "f+1" && seed % RUNS_PER_SHORT_AGE === 0 ? SHORT_AGE : {};
-  const parameters = { ...age, rulesVersion: plan.rulesVersion };
+  const fees = plan.floods.some(({ isFree }) => isFree) ? { minFee: 0n, feePermille: 0 } : {};
+  const parameters = { ...age, ...fees, rulesVersion: plan.rulesVersion };
   if (!isBusy(plan)) return chainOf(nodes, { parameters });
   return chainOf(nodes, { ...BUSY_CHAIN, parameters: { ...BUSY_CHAIN.parameters, ...parameters } });
 }
@@ -115,7 +117,7 @@ export class Simulation extends CheckedRun {
   readonly #twins = new Map<number, TwinLinks>();
   /** Machines whose disk was in trouble since their process started. */
   readonly #troubled = new Set<Machine>();
-  readonly #clients: FloodClient[] = [];
+  readonly #clients: (FloodClient | SteadyClient)[] = [];
   #target: number;
   #isHealed = false;
   /** A height or the target has changed since completeness was last judged. */
@@ -245,8 +247,11 @@ export class Simulation extends CheckedRun {
     const machine = this.machines[flood.machine];
     if (machine === undefined || !checks.isHonest(machine)) return;
     const submit = (tx: Transaction, isInWindow: boolean) => this.submit(machine, tx, isInWindow);
-    const { coverage } = checks;
-    this.#clients.push(new FloodClient(flood, { chain, time, machine, coverage, submit }));
+    const { coverage, payments } = checks;
+    const { seed, chain: given } = this.#options;
+    const world = { chain, time, machine, coverage, submit, seed, inclusion: payments.inclusion };
+    const Client = flood.blocks === undefined ? FloodClient : SteadyClient;
+    this.#clients.push(new Client(flood, { ...world, mayApprove: given === undefined }));
   }
 
   /** Returns whether the node admits the payment. */

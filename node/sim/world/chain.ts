@@ -196,7 +196,7 @@ function keyBytes(kind: number, index: number): Uint8Array {
   return bytes;
 }
 
-const walletKey = (index: number): SigningKey => fakeKey(keyBytes(3, index));
+export const walletKey = (index: number): SigningKey => fakeKey(keyBytes(3, index));
 const nodeKey = (index: number): Uint8Array => keyBytes(2, index);
 
 /** A joiner's keys are real, because the ledger checks that they are valid points. */

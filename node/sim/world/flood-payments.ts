@@ -1,8 +1,12 @@
 // The chain of a run under load, and the payments that flood it. Its blocks hold few transactions, so admission windows
 // close after a few dozen payments and the run stays cheap.
 
+import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Transaction } from "@timecoin/protocol/types/chain";
-import { type Chain, type ChainOptions, paymentAfter, WALLETS } from "./chain.ts";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
+import { type Chain, type ChainOptions, paymentAfter, WALLETS, walletKey } from "./chain.ts";
 
 /** Consecutive wallets. */
 export interface Wallets {
@@ -35,3 +39,41 @@ export function paymentsOf(chain: Chain, wallet: number, depth: number): readonl
 
 export const walletsIn = ({ first, count }: Wallets): number[] =>
   Array.from({ length: count }, (_, i) => first + i);
+
+/** An unspent output, and the wallet that owns it. */
+export interface Coin extends Pick<Utxo, "outPoint" | "value"> {
+  readonly wallet: number;
+}
+
+export interface CoinSpend {
+  readonly coins: readonly Coin[];
+  readonly to: number;
+  /** Two are equal parts. Of more, all but the first are small. */
+  readonly outputs: number;
+  readonly fee: bigint;
+  readonly payload?: Uint8Array;
+}
+
+const SMALL_OUTPUT = 2_000n;
+
+/** Spends coins of any wallets to one wallet. */
+export function spendOf({ genesisHash }: Chain, spend: CoinSpend): Transaction {
+  const { coins, to, outputs: count, fee, payload = new Uint8Array(0) } = spend;
+  const address = keyHashOf(walletKey(to).publicKey);
+  const total = coins.reduce((sum, { value }) => sum + value, -fee);
+  const part = count === 2 ? total / 2n : SMALL_OUTPUT;
+  const others = Array.from({ length: count - 1 }, () => ({ value: part, address }));
+  const outputs = [{ value: total - part * BigInt(count - 1), address }, ...others];
+  const body = { version: 1, inputs: coins.map(({ outPoint }) => outPoint), outputs, payload };
+  const signBytes = txSignBytes(genesisHash, txidOf(body));
+  const witnesses = coins
+    .map(({ wallet }) => walletKey(wallet))
+    .map((key) => ({ publicKey: key.publicKey, signature: key.sign(signBytes) }));
+  return { body, witnesses };
+}
+
+/** The outputs of a transaction that pays `wallet` alone. */
+export function coinsOf({ body }: Transaction, wallet: number): Coin[] {
+  const txid = txidOf(body);
+  return body.outputs.map(({ value }, index) => ({ outPoint: { txid, index }, value, wallet }));
+}

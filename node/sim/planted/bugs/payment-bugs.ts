@@ -1,6 +1,6 @@
 // Planted bugs in the path of a payment from its entry node to a block: admission windows, forwarding and gossip.
 
-import { bug, edit, type PlantedBug } from "../planted-bug.ts";
+import { bug, edit, ofRules, type PlantedBug } from "../planted-bug.ts";
 
 const ADMISSION = "driver/transactions/admission.ts";
 const FORWARDING = "driver/transactions/leader-forwarding.ts";
@@ -30,5 +30,28 @@ export const PAYMENT_BUGS: readonly PlantedBug[] = [
   bug(
     "payments are forwarded to a leader of version 3",
     edit(FORWARDING, "const FORWARDING_VERSION = 4;", "const FORWARDING_VERSION = 3;"),
+  ),
+  bug("a block is filled by fee alone", edit(FLOW, ", this.#waiting());", ");")),
+  bug(
+    "a leader's own transactions wait behind those of other validators",
+    edit(
+      FLOW,
+      'if (source !== "validators" && this.#isPending(entry))',
+      "if (this.#isPending(entry))",
+    ),
+  ),
+  bug(
+    "fees are ranked per byte",
+    edit("mempool/mempool.ts", "feeUnitsOf(shape);", "named.sizeBytes;"),
+  ),
+  bug(
+    "a payment without a fee outbids a window without fees",
+    edit(ADMISSION, "const MIN_OUTBID_RATE = 1;", "const MIN_OUTBID_RATE = 0;"),
+  ),
+  ofRules(
+    bug(
+      "a member that registered before the admission key changed may join",
+      edit("driver/transactions/admitted-members.ts", "isAdmitted(registration, rules)", "true"),
+    ),
   ),
 ];
