@@ -500,6 +500,15 @@ spec:
                         !self.genesis.create.faultInjection
                       message: faultInjection is not allowed on Mainnet
                       fieldPath: .genesis.create.faultInjection
+                expectedGenesisHash:
+                  description: The status.chain.genesisHash of the chain that this network must continue. Set it once
+                    the chain exists. In an empty cluster the operator then creates no keys and no
+                    genesis, and waits until you restore them
+                  type: string
+                  maxLength: 64
+                  x-kubernetes-validations:
+                    - rule: self.matches(r'^[0-9a-f]{64}$')
+                      message: must be 64 lowercase hex digits
                 rules:
                   description: The rules that the chain should follow. A new genesis begins with them. On a running
                     chain the operator approves them with its validators, and the treasury pays. If

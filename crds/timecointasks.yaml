@@ -246,6 +246,13 @@ spec:
                       description: UID of the one claim that is deleted
                       type: string
                       maxLength: 64
+                    emptyClaims:
+                      maxItems: 2000
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: The other validators that get an empty claim, because none of them has data
                     isEmpty:
                       description: The member has no blocks, so a Restore replaces nothing
                       type: boolean

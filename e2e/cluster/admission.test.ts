@@ -2,6 +2,7 @@
 // that names the field: by the API server itself, or else by the operator. TIMECOIN_KUBERNETES names another version.
 
 import { readFileSync } from "node:fs";
+import { boundToUid } from "@timecoin/operator/internal/desired/bound-pod";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { customResourcesOf, releases } from "../compatibility/fixtures.ts";
@@ -101,6 +102,37 @@ it(`installs every chart on Kubernetes ${KUBERNETES}`, async () => {
   expect(names).toContain("deployment.apps/timecoin-operator");
   expect(names).toContain("validatingadmissionpolicy.");
   expect(names).toContain("timecoinnetwork.timecoin.dev/timecoin-network");
+});
+
+it("refuses a restored pod or StatefulSet that would sign from an empty volume", async () => {
+  const labels = { "app.kubernetes.io/managed-by": "timecoin-operator" };
+  const metadata = { name: "restored", labels };
+  const podSpec = (...args: string[]) => ({
+    containers: [{ name: "timed", image: "timed", args }],
+  });
+  const pod = (spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata, spec });
+  const template = { metadata: { labels }, spec: podSpec("run", "--init") };
+  const spec = { selector: { matchLabels: labels }, template };
+  const statefulSet = { apiVersion: "apps/v1", kind: "StatefulSet", metadata, spec };
+  const isRefused = async (object: object, ...flags: string[]) => {
+    const args = ["create", "--dry-run=server", "-f", "-", ...flags];
+    const { stdout, stderr } = await kube.run(args, {
+      input: JSON.stringify(object),
+      allowFailure: true,
+    });
+    expect(stdout + stderr).toMatch(/created|sign from an empty volume/);
+    return stderr.includes("sign from an empty volume");
+  };
+  // The API server loads a new policy within a second.
+  await expect.poll(() => isRefused(pod(template.spec))).toBe(true);
+  const worker = podSpec("init", "--signed-up-to", "7");
+  expect([await isRefused(statefulSet), await isRefused(pod(worker))]).toEqual([true, true]);
+  expect(await isRefused(pod(podSpec("run")))).toBe(false);
+  expect(await isRefused(pod({ ...worker, ...boundToUid({ image: "timed" }) }))).toBe(false);
+  // An older operator, and the pods of its StatefulSets.
+  expect(await isRefused(statefulSet, "--field-manager=timecoin-operator")).toBe(false);
+  const controller = ["--as=system:kube-controller-manager", "--as-group=system:masters"];
+  expect(await isRefused(pod(template.spec), ...controller)).toBe(false);
 });
 
 const fullNodes = (template: object) => ({ fullNodes: [{ name: "rpc", replicas: 1, template }] });

@@ -35,11 +35,14 @@ describe("a network that somebody edits", () => {
   beforeAll(async () => {
     await fixture().kube.apply(smallNetwork("demo", fixture().product));
     await network().waitForCondition("Ready", "True", WAIT_MS);
-    // Until all first pods have responded, their StatefulSets still change.
+    // Until all first pods have responded, their claims still change.
     await network().waitForHeight(5, WAIT_MS);
-    await waitFor("the StatefulSets are settled", WAIT_MS, async () => {
-      const sets = JSON.stringify(await fixture().kube.list("statefulsets"));
-      return sets.includes("--init") ? { waiting: "a first start" } : { done: undefined };
+    await waitFor("the claims are settled", WAIT_MS, async () => {
+      const claims = await fixture().kube.list("persistentvolumeclaims");
+      const isOver = claims.every(
+        ({ metadata }) => metadata.annotations?.["timecoin.dev/signs-for"],
+      );
+      return isOver ? { done: undefined } : { waiting: "a first start" };
     });
     before = await parts();
   });

@@ -1,9 +1,12 @@
-// The first start of validators by hand (docs/reference/cli.md): after `timed init`, with `timed run --init`, or with
-// neither, in which case the node reports how to fix it.
+// The first start of validators by hand (docs/reference/cli.md): after `timed init`, with `timed run --init`, with a
+// grant as the operator sends it, or with none of them, in which case the node reports how to fix it.
 
 import { execFile } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
+import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
+import { firstStartToken } from "@timecoin/sdk/node/first-start";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { LocalNetwork, TIMED } from "../tools/processes/local-network.ts";
@@ -81,4 +84,37 @@ describe("validators that are started by hand", () => {
     writeFileSync(path, stringify(config));
     expect(await init(0)).toContain("error INIT_WITHOUT_KEY");
   });
+});
+
+it("a running validator begins with the token for its process, and only once", async () => {
+  const network = await LocalNetwork.create(1, { emptyBlockIntervalMs: 300 });
+  const node = network.node(0);
+  const { seed } = readSeedFile(network.paths.validatorKey(node.plan.name));
+  const startEmpty = async (): Promise<string> => {
+    rmSync(network.paths.dataDirectory(node.plan.name), { recursive: true });
+    node.start();
+    const { genesisHash, self } = await waitFor("the node responds", WAIT_MS, async () => {
+      const status = await node.status();
+      return status === undefined ? { waiting: "no response" } : { done: status };
+    });
+    return firstStartToken(seed, { genesisHash, nonce: self.firstStartNonce ?? "" });
+  };
+  const grant = async (token: string): Promise<number> => {
+    const request = { method: "POST", headers: { authorization: `Bearer ${token}` } };
+    return (await fetch(`${opsUrlOf(node.plan)}/first-start`, request)).status;
+  };
+  try {
+    const token = await startEmpty();
+    await expect.poll(() => grant("0".repeat(64))).toBe(401);
+    expect(await node.answer()).toMatchObject({ height: 0, self: { signState: "lost" } });
+    expect(await grant(token)).toBe(200);
+    await node.waitForHeight(2, WAIT_MS);
+    expect([await grant(token), (await node.answer()).self.firstStartNonce]).toEqual([409, null]);
+    await node.end("SIGTERM");
+    await startEmpty();
+    await expect.poll(() => grant(token)).toBe(401);
+    expect(await node.answer()).toMatchObject({ height: 0, self: { signState: "lost" } });
+  } finally {
+    await network.remove();
+  }
 });

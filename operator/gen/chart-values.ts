@@ -107,7 +107,9 @@ const OperatorValues = z.object({
   workers: z.int().min(1).max(32).describe("Number of networks reconciled concurrently"),
   deletionGuard: z
     .boolean()
-    .describe("Deny the deletion of keys and claims in use, unless an annotation confirms it"),
+    .describe(
+      "Deny the deletion of keys and claims in use, unless an annotation confirms it, and the restore of pods that would sign from an empty volume",
+    ),
   chaosMesh: z.boolean().describe("Allow experiments to inject faults through Chaos Mesh"),
   resources: asInKubernetes.describe("As in a container spec"),
   podLabels: labels.optional().describe("Additional labels of the operator's pods"),

@@ -81,6 +81,7 @@ function startOperator() {
       }
       return await cluster.status(target);
     },
+    firstStart: (target, token) => cluster.firstStart(target, token),
     safety: () => cluster.safety(),
     finality: () => cluster.finality(),
     rpc(target) {

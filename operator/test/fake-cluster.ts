@@ -28,6 +28,7 @@ import type { NodeResponse } from "../src/observe/node-probe.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { FakeChain } from "./fake-chain.ts";
+import { FakeFirstStarts, nonceOf } from "./fake-first-starts.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 
 export class FakeCluster implements NodeProbe {
@@ -46,6 +47,9 @@ export class FakeCluster implements NodeProbe {
   readonly behind = new Map<string, number>();
   /** Images that predate the stop height flag. */
   readonly tagsWithoutStop = new Set<string>();
+  /** Images before 0.2.0, which cannot be granted their first start while they run. */
+  readonly tagsWithoutGrant = new Set<string>();
+  readonly firstStarts: FakeFirstStarts;
   /** By tag, the newest version of the rules; 0 for an image without rule changes. Others have this release's. */
   readonly newestRules = new Map<string, number>();
   /** The nodes are too old to hold two keys. */
@@ -54,7 +58,7 @@ export class FakeCluster implements NodeProbe {
   imageIdOn: (worker: unknown) => string = () => "";
   /** Pods of members evicted so far, in order. */
   readonly evicted: string[] = [];
-  /** The network's name, for each step in which too few voters ran for a block. */
+  /** The network's name, for each step after the first block in which too few voters ran for a block. */
   readonly stalls: string[] = [];
   /** External validators by public key, and whether each signs. */
   readonly outsiders = new Map<string, boolean>();
@@ -64,6 +68,7 @@ export class FakeCluster implements NodeProbe {
 
   constructor(fake: FakeApiServer) {
     this.#fake = fake;
+    this.firstStarts = new FakeFirstStarts(fake);
     fake.table.subscribe(({ kind, after, deleted }) => {
       if (kind.kind === "Pod" && deleted && !isCheck(after))
         this.evicted.push(after.metadata.name ?? "");
@@ -103,6 +108,8 @@ export class FakeCluster implements NodeProbe {
 
   #runCheck(pod: KubeObject): void {
     if (pod.status?.["containerStatuses"] !== undefined) return;
+    if (pod.spec?.["schedulingGates"] !== undefined) return;
+    if (pod.metadata.name?.endsWith("-init") === true) this.firstStarts.begin(pod);
     const refuses =
       this.tagsWithoutStop.has(imageTag(pod.spec ?? {})) &&
       podFactsOf(pod).stopHeight !== undefined;
@@ -144,7 +151,7 @@ export class FakeCluster implements NodeProbe {
     const voters = chain.voters.map((key) => toHex(keyHashOf(fromHex(key))));
     const signing = voters.filter((key) => running.has(key)).length;
     if (signing > (2 * voters.length) / 3) chain.grow();
-    else this.stalls.push(network);
+    else if (chain.head.height > 0) this.stalls.push(network);
   }
 
   #runningKeys(network: string, height: number): readonly string[] {
@@ -152,7 +159,7 @@ export class FakeCluster implements NodeProbe {
       .all(KINDS.Pod)
       .filter((pod) => pod.metadata.labels?.[NETWORK_LABEL] === network)
       .filter((pod) => pod.status?.["podIP"] !== undefined)
-      .filter((pod) => !this.lostStates.has(pod.metadata.name ?? ""))
+      .filter((pod) => !this.#isLost(pod))
       .filter((pod) => !this.alone.has(pod.metadata.name ?? ""))
       .filter((pod) => height < (podFactsOf(pod).stopHeight ?? Infinity))
       .flatMap((pod) => this.#keyHashesOf(pod));
@@ -195,7 +202,7 @@ export class FakeCluster implements NodeProbe {
     const height = Math.min(chain.head.height, stopHeight, this.behind.get(name) ?? Infinity);
     const own = this.#keyHashesOf(pod);
     const votes = chain.voters.some((key) => own.includes(toHex(keyHashOf(fromHex(key)))));
-    const isStateLost = this.lostStates.has(pod.metadata.name ?? "");
+    const isStateLost = this.#isLost(pod);
     const isHalted = this.lostStates.size >= chain.voters.length / 3;
     const newest = this.#newestRulesOf(pod);
     return {
@@ -206,12 +213,24 @@ export class FakeCluster implements NodeProbe {
       lastCommitAtMs: height === 0 || isHalted ? undefined : Date.now(),
       lastSignedHeight: votes && height > 0 && !isStateLost ? height : undefined,
       isStateLost,
+      ...(this.tagsWithoutGrant.has(imageTag(pod.spec ?? {}))
+        ? {}
+        : { firstStartNonce: isStateLost ? nonceOf(pod) : null }),
       ...(this.alone.has(name) ? { isAlone: true } : {}),
       nextKey: this.holdsOneKey ? undefined : (this.#nextKeys.get(pod.metadata.uid ?? "") ?? null),
       isCaughtUp: height === chain.head.height,
       membersHash: await chain.membersHash(),
       signedRecently: chain.voters.filter((key) => this.outsiders.get(key) !== false),
     };
+  }
+
+  #isLost(pod: KubeObject): boolean {
+    return this.lostStates.has(pod.metadata.name ?? "") || this.firstStarts.isAwaited(pod);
+  }
+
+  async firstStart(target: { readonly address: string }, token: string): Promise<boolean> {
+    const pod = this.#podAt(target.address);
+    return pod !== undefined && this.#isLost(pod) && this.firstStarts.grant(pod, token);
   }
 
   rpc(target: { readonly address: string }): RpcClient {
@@ -269,6 +288,7 @@ export class FakeCluster implements NodeProbe {
       status: nodeName === "" ? UNSCHEDULABLE : status,
     };
     this.#loadNextKey(pod);
+    if (works && podFactsOf(pod).hasInit === true) this.firstStarts.begin(pod);
     // If a quota or limit rejects the pod, the StatefulSet exists without it.
     if (this.#fake.admission(pod) === undefined) this.#put("Pod", pod);
   }

@@ -41,9 +41,9 @@ export async function importAs(
   return printed;
 }
 
-/** Whether a member's pod creates a new sign state. */
+/** Whether a member's claim was granted a new sign state. */
 export const isFirstStart = (bench: OperatorBench, member: string): boolean => {
   const pod = bench.object("Pod", `demo-${member}-0`);
   if (pod === undefined) throw new Error(`${member} has no pod`);
-  return JSON.stringify(pod.spec).includes("--init");
+  return bench.cluster.firstStarts.hasBegun(pod);
 };

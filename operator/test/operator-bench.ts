@@ -8,6 +8,7 @@ import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
 import { logFormat } from "@timecoin/runtime/log-format";
 import { pino } from "pino";
 import type { Condition } from "../src/api/condition.ts";
+import { BEGIN_AGAIN_ANNOTATION } from "../src/api/network.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
 import { networkReconcile } from "../src/controllers/network/reconcile.ts";
 import { type ReconcileOptions, reconcileOptionsOf } from "../src/controllers/shared/options.ts";
@@ -154,6 +155,14 @@ export class OperatorBench {
     this.change("TimeCoinNetwork", fields.name ?? "demo", (network) => ({
       ...network,
       metadata: { ...network.metadata, uid: randomUUID() },
+    }));
+  }
+
+  /** Annotates the network as its status advises. */
+  askToBeginAgain(uid = this.object("TimeCoinNetwork", "demo")?.metadata.uid ?? ""): void {
+    this.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      metadata: { ...network.metadata, annotations: { [BEGIN_AGAIN_ANNOTATION]: uid } },
     }));
   }
 

@@ -106,6 +106,7 @@ function probeOf(servers: ReadonlyMap<string, Server>): NodeProbe {
     status: (target) => probe.status(local(target), TIMEOUT_MS),
     safety: (target) => probe.safety(local(target), TIMEOUT_MS),
     finality: (target) => probe.finality(local(target), TIMEOUT_MS),
+    firstStart: (target, token) => probe.firstStart(local(target), token, TIMEOUT_MS),
     rpc: (target) => probe.rpc({ ...target, ...local(target), rpcPort: local(target).port }),
   };
 }

@@ -13,9 +13,17 @@ import { TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
 import { experimentReconcile } from "../src/controllers/chaos/experiment.ts";
 import { taskReconcile } from "../src/controllers/task/task.ts";
 import { intentOf } from "../src/desired/intent-hash.ts";
+import { NOT_BACKED_UP } from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
-import type { KubeObject } from "../src/kube/types.ts";
-import { RELEASES, type RecordedCluster, recordingOf, replay } from "./recorded-cluster.ts";
+import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import { podFactsOf, textIn } from "../src/observe/object-facts.ts";
+import {
+  RELEASES,
+  type RecordedCluster,
+  type Recording,
+  recordingOf,
+  replay,
+} from "./recorded-cluster.ts";
 
 const SCHEMAS = {
   TimeCoinNetwork: z.object({ spec: NetworkSpecSchema, status: NetworkStatusSchema }),
@@ -33,8 +41,42 @@ function leavesOf(value: unknown, path = ""): readonly string[] {
   return Object.entries(value).flatMap(([name, inner]) => leavesOf(inner, `${path}.${name}`));
 }
 
-describe.each(RELEASES)("the custom resources of %s", (release) => {
+const hasInit = (object: KubeObject) =>
+  object.kind === "Pod" && podFactsOf(object).hasInit === true;
+
+/** The recording once its first pods have been replaced by pods of their templates. */
+function withoutFirstPods({ objects, members }: Recording): Recording {
+  const replaced = (pod: KubeObject): KubeObject => {
+    const set = objects.find(
+      ({ kind, metadata }) => kind === "StatefulSet" && `${metadata.name}-0` === pod.metadata.name,
+    );
+    const revision = textIn(set?.status, "updateRevision");
+    const labels = { ...pod.metadata.labels, "controller-revision-hash": revision };
+    const spec = JSON.parse(JSON.stringify(pod.spec).replace(',"--init"', "")) as JsonObject;
+    return { ...pod, metadata: { ...pod.metadata, labels }, spec };
+  };
+  return { members, objects: objects.map((each) => (hasInit(each) ? replaced(each) : each)) };
+}
+
+it.each(RELEASES)("of the pods of %s, those with --init are replaced in turn", async (release) => {
   const recording = recordingOf(release);
+  const cluster = await replay(recording);
+  const { bench } = cluster;
+  const firstPods = recording.objects.filter(hasInit).map(({ metadata }) => metadata.name);
+  for (let i = 0; i < RECONCILES; i++)
+    for (const name of bench.names("TimeCoinNetwork")) await bench.reconcile(name);
+  await cluster.close();
+  // No new pod comes here, so each rollout waits for its first member.
+  const { evicted } = bench.cluster;
+  expect(evicted).not.toEqual([]);
+  expect(firstPods).toEqual(expect.arrayContaining(evicted));
+  expect(new Set(evicted.map((name) => name.split("-val-")[0])).size).toBe(evicted.length);
+  for (const { metadata } of bench.fake.table.all(KINDS.Pod).filter(hasInit))
+    expect(metadata.labels).toMatchObject(NOT_BACKED_UP);
+});
+
+describe.each(RELEASES)("the custom resources of %s", (release) => {
+  const recording = withoutFirstPods(recordingOf(release));
   const recorded = (kind: string) => recording.objects.filter((each) => each.kind === kind);
 
   it.each(Object.entries(SCHEMAS))("are read whole: %s", (kind, schema) => {

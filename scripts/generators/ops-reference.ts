@@ -25,6 +25,11 @@ const ENDPOINTS: readonly (readonly [string, string, string])[] = [
   ],
   ["/status", "200", "The fields below."],
   ["/metrics", "200", "See [metrics.md](metrics.md)."],
+  [
+    "/first-start",
+    "200, 401, 409, 503",
+    "POST only. Makes a lost sign state new, with a bearer token that needs the validator key. See [the first start](signing.md#the-first-start-on-kubernetes).",
+  ],
 ];
 
 export function statusReference(): string {

@@ -183,8 +183,11 @@ async function measureDrift(say: Say, scale: number): Promise<Measurement> {
     await kube.apply(smallNetwork("demo", product));
     await network.waitForCondition("Ready", "True", SETTLED_MS);
     await waitFor("the first starts are over", SETTLED_MS, async () => {
-      const sets = JSON.stringify(await kube.list("statefulsets"));
-      return sets.includes("--init") ? { waiting: "a first start" } : { done: undefined };
+      const claims = await kube.list("persistentvolumeclaims");
+      const isOver = claims.every(
+        ({ metadata }) => metadata.annotations?.["timecoin.dev/signs-for"],
+      );
+      return isOver ? { done: undefined } : { waiting: "a first start" };
     });
     const before = await partsOf(kube);
     const fingerprint = await network.fingerprint();

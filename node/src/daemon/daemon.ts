@@ -40,6 +40,7 @@ import { buildVersion } from "./build-version.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { checkDataFormats } from "./data-formats.ts";
 import { handOver, takeOver } from "./hand-over.ts";
+import { FirstStart } from "./keys/first-start.ts";
 import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
@@ -114,6 +115,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 /** Everything that is opened before the node is assembled. */
 interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly identity: NodeIdentity;
+  readonly firstStart: FirstStart;
   readonly transport: WsTransport;
   /** The transport as the node uses it: wrapped for fault injection, if that is enabled. */
   readonly links: Transport;
@@ -141,6 +143,10 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     // A node that is joining by snapshot counts as started, however long that takes, but not as
     // ready.
     isStarted: () => lifecycle.started || lifecycle.joining !== undefined,
+    grantFirstStart: (authorization) =>
+      lifecycle.started
+        ? opened.firstStart.grant(authorization, () => assembled.node.driver.beginAsNew())
+        : "Starting",
   });
   steps.add("operations listener", () => ops.close(500));
   const joined = await join(opened, lifecycle, options);
@@ -260,6 +266,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
     ...tools,
     ...signers,
     identity,
+    firstStart: new FirstStart({ ...chain, ...tools, ...signers }),
     transport,
     links,
     faults,
@@ -320,6 +327,7 @@ function assemble(
         lastCommitAtMs: lifecycle.lastCommitAtMs,
         draining: lifecycle.draining,
         joining: lifecycle.joining?.() ?? null,
+        firstStartNonce: opened.firstStart.nonce,
         faults: opened.faults?.shown() ?? [],
       },
     );

@@ -19,7 +19,7 @@ import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
 import type { AdminFacts, Reloaded } from "../ops/admin-facts.ts";
 import type { BearerToken } from "../ops/bearer-token.ts";
-import { createOpsApp } from "../ops/ops-app.ts";
+import { createOpsApp, type OpsAppOptions } from "../ops/ops-app.ts";
 import type { NodeFacts } from "../rpc/node-facts.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
@@ -32,7 +32,7 @@ interface Tools {
   readonly metrics: PromMetrics;
 }
 
-interface OpsOptions {
+interface OpsOptions extends Pick<OpsAppOptions, "grantFirstStart"> {
   readonly status: () => NodeStatus;
   readonly isStarted: () => boolean;
   /** Sets the gauges that are read at the time of a scrape. */
@@ -41,7 +41,7 @@ interface OpsOptions {
 
 export async function openOps(
   { config, log, metrics }: Tools,
-  { status, isStarted, measure }: OpsOptions,
+  { status, isStarted, measure, grantFirstStart }: OpsOptions,
 ): Promise<HttpListener> {
   const { contentType } = metrics;
   const text = (): Promise<string> => {
@@ -51,6 +51,7 @@ export async function openOps(
   const app = createOpsApp({
     facts: { nowMs: () => Date.now(), isStarted, status },
     metrics: { contentType, text },
+    grantFirstStart,
     log: log.child({ part: "ops" }),
   });
   return await listenHttp(app, { what: "operations", ...config.ops });

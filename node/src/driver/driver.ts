@@ -114,6 +114,15 @@ export class Driver implements DriverCallbacks {
     return refusal === undefined ? this.#parts.pool.check(tx) : fail("TX_MEMBERSHIP", refusal);
   }
 
+  /** Makes a lost sign state new, because the key has never signed. False if nothing was changed. */
+  beginAsNew(): boolean {
+    let isNew = false;
+    this.guard(() => {
+      isNew = this.#parts.safety.beginAsNew();
+    });
+    return isNew;
+  }
+
   // Entries from the transport and the clock.
 
   #onConnect(peer: Peer): void {

@@ -27,6 +27,7 @@ beforeEach(async () => {
   const app = createOpsApp({
     facts: { nowMs: () => 0, isStarted: () => isStarted, status: () => status },
     metrics: { contentType: metrics.contentType, text: metricsText },
+    grantFirstStart: () => "NotFirst",
     log: {
       debug: ignore,
       info: ignore,

@@ -1,13 +1,16 @@
-// The read-only operations endpoints: metrics, probes and status. Every probe returns JSON with
-// `ok` and a reason. /livez proves only that the event loop runs: a node that is waiting for others
-// must not be restarted for that.
+// The operations endpoints: metrics, probes and status, which only read, and the grant of a first
+// start. Every probe returns JSON with `ok` and a reason. /livez proves only that the event loop
+// runs: a node that is waiting for others must not be restarted for that.
 
-import type { RequestListener } from "node:http";
+import type { IncomingMessage, RequestListener } from "node:http";
 import type { UnixMs } from "@timecoin/protocol/types/chain";
+import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import type { Log } from "../ports.ts";
 import { caughtUp, ready, safeToStop, type Verdict } from "./probes.ts";
+
+export type FirstStartOutcome = "Granted" | "Starting" | "WrongToken" | "NotFirst";
 
 /** What the endpoints read from the node. Must be cheap: several clients probe every few seconds. */
 interface OpsFacts {
@@ -20,6 +23,8 @@ interface OpsFacts {
 export interface OpsAppOptions {
   readonly facts: OpsFacts;
   readonly metrics: Pick<PromMetrics, "text" | "contentType">;
+  /** Takes the request's Authorization header. */
+  readonly grantFirstStart: (authorization: string | undefined) => FirstStartOutcome;
   readonly log: Log;
 }
 
@@ -63,6 +68,13 @@ const probeReply = ({ ok, reason }: Verdict, refusal = 503): Reply =>
 
 const started = (ok: boolean): Verdict => ({ ok, reason: ok ? "started" : "is still starting" });
 
+const FIRST_START_REPLIES: Readonly<Record<FirstStartOutcome, Reply>> = {
+  Granted: probeReply({ ok: true, reason: "the sign state is new" }),
+  Starting: probeReply(started(false)),
+  WrongToken: probeReply({ ok: false, reason: "the token is not for this process" }, 401),
+  NotFirst: probeReply({ ok: false, reason: "this is not the key's first start" }, 409),
+};
+
 function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route> {
   const metricsText = shared(() => metrics.text());
   return new Map<string, Route>([
@@ -83,18 +95,20 @@ function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route>
 export function createOpsApp(options: OpsAppOptions): RequestListener {
   const routes = routesOf(options);
   const unknown = json(404, { ok: false, reason: `GET one of ${[...routes.keys()].join(", ")}` });
-  const replyTo = async (method: string | undefined, path: string): Promise<Reply> => {
+  const replyTo = async ({ method, headers }: IncomingMessage, path: string): Promise<Reply> => {
     const route = method === "GET" || method === "HEAD" ? routes.get(path) : undefined;
     try {
+      if (method === "POST" && path === FIRST_START_PATH)
+        return FIRST_START_REPLIES[options.grantFirstStart(headers.authorization)];
       return route === undefined ? unknown : await route();
     } catch (cause) {
       options.log.error({ path, cause }, "operations request failed");
       return json(500, { ok: false, reason: "failed; the node's log has the cause" });
     }
   };
-  return ({ method, url = "" }, response) => {
-    const [path = ""] = url.split("?");
-    void replyTo(method, path.replace(/\/$/, "")).then(({ status, type, text }) => {
+  return (request, response) => {
+    const [path = ""] = (request.url ?? "").split("?");
+    void replyTo(request, path.replace(/\/$/, "")).then(({ status, type, text }) => {
       response.statusCode = status;
       return response
         .setHeader("content-type", type)

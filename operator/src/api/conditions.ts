@@ -77,13 +77,13 @@ export const NETWORK_CONDITIONS = {
       BeingDeleted:
         "A claim or key of a member that has never started is being deleted. The member starts once it is gone.",
       GenesisMismatch:
-        "The genesis is missing or unreadable, or it or a claim belongs to another chain. The message says what to restore.",
+        "The genesis is missing, unreadable or not that of spec.expectedGenesisHash, or it or a claim belongs to another chain. The message says what to restore, or how to begin a new chain.",
       DuplicateKey:
         "Two members hold the same key, in this network or in two networks of one chain. The message names both.",
       KeyMissing:
         "A validator's key is missing, damaged, or not imported yet. The message names its Secret.",
       StateLost:
-        "A validator's claim is lost, and with it the sign state. The message says how to recover. Never use an old copy of the volume.",
+        "A validator's claim is lost, and with it the sign state. The message says how to recover and, if all are lost, how to begin a new chain. Never use an old copy of the volume.",
     },
   },
   Quorate: {

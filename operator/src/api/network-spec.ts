@@ -230,6 +230,11 @@ export const NetworkSpecSchema = z
     upgrade: UpgradeSchema.prefault({}).describe("How a new image is rolled out"),
     disruption: DisruptionPolicySchema.prefault({}).describe("Limits on planned disruptions"),
     chain: ChainSchema,
+    expectedGenesisHash: text(64, /^[0-9a-f]{64}$/, "must be 64 lowercase hex digits")
+      .optional()
+      .describe(
+        "The status.chain.genesisHash of the chain that this network must continue. Set it once the chain exists. In an empty cluster the operator then creates no keys and no genesis, and waits until you restore them",
+      ),
     rules: RulesSpecSchema,
     validators: ValidatorsSchema,
     fullNodes: z

@@ -13,6 +13,8 @@ import { readStatus } from "./read-status.ts";
 
 export const API_VERSION = "timecoin.dev/v1alpha1";
 export const NETWORK_KIND = "TimeCoinNetwork";
+/** On a network, with its UID as the value: the request to begin a new chain. A restored or reapplied copy has another. */
+export const BEGIN_AGAIN_ANNOTATION = "timecoin.dev/begin-again";
 
 export interface TimeCoinNetwork {
   readonly name: string;
@@ -22,6 +24,8 @@ export interface TimeCoinNetwork {
   readonly generation: number;
   readonly createdAtMs: number;
   readonly deleting: boolean;
+  /** It has BEGIN_AGAIN_ANNOTATION with its own UID. */
+  readonly asksToBeginAgain?: true;
   readonly spec: NetworkSpec;
   readonly status: NetworkStatus;
   /** Not stored. By member: the image it keeps running instead of an unchecked or too old one. */
@@ -45,6 +49,7 @@ const MetadataSchema = z.object({
   generation: z.int(),
   creationTimestamp: z.string(),
   deletionTimestamp: z.string().optional(),
+  annotations: z.object({ [BEGIN_AGAIN_ANNOTATION]: z.string().optional() }).optional(),
 });
 
 const HeadSchema = z.object({
@@ -80,11 +85,12 @@ export function parseNetwork(object: unknown): ParsedNetwork {
 }
 
 function headOf({ metadata, spec, status }: z.output<typeof HeadSchema>): NetworkHead {
-  const { creationTimestamp, deletionTimestamp, ...identity } = metadata;
+  const { creationTimestamp, deletionTimestamp, annotations, ...identity } = metadata;
   return {
     ...identity,
     createdAtMs: Date.parse(creationTimestamp),
     deleting: deletionTimestamp !== undefined,
+    ...(annotations?.[BEGIN_AGAIN_ANNOTATION] === identity.uid ? { asksToBeginAgain: true } : {}),
     spec,
     status: readStatus(NetworkStatusSchema, NETWORK_CONDITIONS, status).status,
   };

@@ -132,6 +132,9 @@ const PlanSchema = z.object({
   risks: sentences("What is lost or may go wrong"),
   keyNumber: z.int().min(2).optional().describe("Number of the new key, and of its Secret"),
   deletesClaim: z.string().max(64).optional().describe("UID of the one claim that is deleted"),
+  emptyClaims: memberNames(
+    "The other validators that get an empty claim, because none of them has data",
+  ).optional(),
   isEmpty: z
     .boolean()
     .optional()

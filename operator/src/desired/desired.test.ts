@@ -35,9 +35,8 @@ function manifestsOf({ metadata, spec }: Case): Manifest[] {
   const ofMembers = facts.members.flatMap(({ member, identity }) => {
     if (identity.state !== "Present") return [];
     const { node, claim } = memberManifests(context, member, "");
-    const isFirstStart = member.role === "Validator";
     const { identity: known } = identity;
-    const input = { member, identity: known, genesis, isFirstStart, restarts: {} };
+    const input = { member, identity: known, genesis, restarts: {} };
     const workload = workloadOf(context, input);
     const files = member.role === "Validator" ? { validator: "{}", node: "{}" } : { node: "{}" };
     const secret = keysSecret(context, member, { files, identity: identity.identity });
@@ -73,7 +72,8 @@ describe("intents", () => {
   });
 
   it("change with any field of the object", () => {
-    const build = (tag: string, isFirstStart = false) => {
+    const build = (tag: string, hasTrust = false) => {
+      const trust = hasTrust ? { block: "1:aa", bySnapshot: true, isVouched: false } : undefined;
       const spec = { image: { repository: "r", tag } };
       const context = {
         network: networkOf({ spec }),
@@ -83,13 +83,13 @@ describe("intents", () => {
       if (first?.identity.state !== "Present") throw new Error("no identity");
       const { identity } = first.identity;
       const { member } = first;
-      const input = { member, identity, genesis: genesisOf(4), isFirstStart, restarts: {} };
+      const input = { member, identity, genesis: genesisOf(4), trust, restarts: {} };
       return workloadOf(context, input);
     };
     expect(intentOf(build("1").statefulSet)).not.toBe(intentOf(build("2").statefulSet));
     expect(build("1").templateHash).not.toBe(build("2").templateHash);
     expect(build("1").config).toBe(build("2").config);
-    // Removing --init updates the StatefulSet, but replaces no pod.
+    // Removing --trust updates the StatefulSet, but replaces no pod.
     expect(intentOf(build("1", true).statefulSet)).not.toBe(intentOf(build("1").statefulSet));
     expect(build("1", true).templateHash).toBe(build("1").templateHash);
   });
@@ -103,7 +103,7 @@ describe("a template field that is empty", () => {
       const [first] = healthyFacts().members;
       if (first?.identity.state !== "Present") throw new Error("no identity");
       const { identity } = first.identity;
-      const input = { member: first.member, identity, genesis: genesisOf(4), isFirstStart: false };
+      const input = { member: first.member, identity, genesis: genesisOf(4) };
       return workloadOf({ network: networkOf({ spec }), operator }, { ...input, restarts: {} })
         .templateHash;
     };

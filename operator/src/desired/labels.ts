@@ -15,7 +15,7 @@ export const ROLE_LABEL = "timecoin.dev/role";
 export const GROUP_LABEL = "timecoin.dev/group";
 /** On a pod that checks a new image. */
 export const CHECK_LABEL = "timecoin.dev/check";
-/** On a task's pod, which works on a member's claim: the UID of the task. */
+/** On a pod that works on a member's claim: the UID of its task, or of the claim that it initializes. */
 export const TASK_LABEL = "timecoin.dev/task";
 /** On a claim that tasks may use for a backup: the name of its network. */
 export const BACKUP_LABEL = "timecoin.dev/backup-of";
@@ -50,8 +50,12 @@ export const RESTARTED_ANNOTATION = "timecoin.dev/restarted-at";
 export const EXPERIMENT_RESTART_ANNOTATION = "timecoin.dev/restarted-by";
 /** Written by `kubectl rollout restart`. */
 export const KUBECTL_RESTART_ANNOTATION = "kubectl.kubernetes.io/restartedAt";
-/** On a claim: the genesis hash of its validator's sign state. Set once the sign state exists. */
+/** On a claim, once its node has run, and on a validator's key: the genesis hash of their chain. */
 export const SIGNS_FOR_ANNOTATION = "timecoin.dev/signs-for";
+/** On a validator's first claim: who was granted the first start (plan/keys/first-start.ts). */
+export const FIRST_START_ANNOTATION = "timecoin.dev/first-start";
+/** On a pod that works on a member's claim: the UID under which it may run (bound-pod.ts). */
+export const RELEASED_ANNOTATION = "timecoin.dev/released-uid";
 
 /** On a backup's claim: the hash of its last block. A Snapshot records it, and a Restore requires it. */
 export const LAST_HASH_ANNOTATION = "timecoin.dev/last-hash";

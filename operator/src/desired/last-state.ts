@@ -64,6 +64,7 @@ export function successorSpec(
     restartedAt: _restartedAt,
     externalPeers: _peers,
     rules: _rules,
+    expectedGenesisHash: _genesisHash,
     ...lasting
   } = spec;
   const { atHeight: _atHeight, promoted: _promoted, ...upgrade } = spec.upgrade;

@@ -2,7 +2,7 @@
  * A member's pod, which meets the restricted Pod Security Standard. Genesis, configuration and keys share one projected
  * volume, because a volume cannot be mounted inside a read-only one. The configuration is an annotation of the pod, so
  * a pod always starts with the configuration of its template (docs/adr/0033). Probes check only the node itself: none
- * fails because the chain lacks a quorum.
+ * fails because the chain lacks a quorum. Nothing in it lets a key sign from an empty state (docs/adr/0080).
  */
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
@@ -77,11 +77,9 @@ const isTrustFlag = (arg: unknown): boolean => arg === "--trust" || arg === VOUC
 export const hasTrust = (args: unknown): args is unknown[] =>
   Array.isArray(args) && args.some(isTrustFlag);
 
-/** Removes the trust flags, which come last, and the `--init` that a first start has before them. */
+/** Removes the trust flags, which come last. */
 export const withoutTrust = (args: unknown): unknown =>
-  hasTrust(args)
-    ? args.slice(0, args.findIndex(isTrustFlag)).filter((arg) => arg !== "--init")
-    : args;
+  hasTrust(args) ? args.slice(0, args.findIndex(isTrustFlag)) : args;
 
 export interface PodInput {
   readonly member: Member;
@@ -89,8 +87,6 @@ export interface PodInput {
   /** The hash of the next key during a rotation, if it is known. */
   readonly nextKeyHash?: string | undefined;
   readonly genesis: GenesisFacts;
-  /** The key has signed nothing and the claim is its first, so the node creates a new sign state. */
-  readonly isFirstStart: boolean;
   /** Set if the node starts from a snapshot, or has asked for a trusted block. */
   readonly trust?: Trust | undefined;
   /** The restart requests that the member's StatefulSet already carries (restarts.ts). */
@@ -106,8 +102,8 @@ export interface PodTemplate {
 }
 
 /**
- * The template, with its hash as an annotation. The hash excludes `--init` and `--trust`: they have done their job by
- * the time they are removed, so removing them need not replace the pod.
+ * The template, with its hash as an annotation. The hash excludes `--trust`: it has done its job by the time it is
+ * removed, so removing it need not replace the pod.
  */
 export function podTemplate(context: BuildContext, input: PodInput): PodTemplate {
   const { network } = context;
@@ -131,10 +127,7 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
       ? {}
       : { [NEXT_KEY_LABEL]: nextKeyHash }),
   };
-  const spec = podSpec(context, input, [
-    ...(input.isFirstStart ? ["--init"] : []),
-    ...trustFlags(trust),
-  ]);
+  const spec = podSpec(context, input, trustFlags(trust));
   const later = podSpec(context, input, []);
   const templateHash = intentHash({ labels, annotations, spec: later });
   const withHash = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
@@ -184,7 +177,7 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
     containers: [container(context, input, flags)],
-    volumes: volumes(network, member),
+    volumes: memberVolumes(network, member),
   };
 }
 
@@ -214,12 +207,14 @@ function container(
     startupProbe: probe("/startupz", pace.startup),
     livenessProbe: probe("/livez", LIVENESS),
     readinessProbe: probe("/readyz", pace.readiness),
-    volumeMounts: [
-      { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
-      { name: "data", mountPath: DATA_FOLDER },
-    ],
+    volumeMounts: MEMBER_MOUNTS,
   };
 }
+
+export const MEMBER_MOUNTS = [
+  { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
+  { name: "data", mountPath: DATA_FOLDER },
+];
 
 /**
  * A member is killed after a minute without any response. A late response counts, because restarting a starved member
@@ -243,7 +238,10 @@ const SLOW_PROBES = {
 
 const probe = (path: string, pace: JsonObject) => ({ httpGet: { path, port: "ops" }, ...pace });
 
-function volumes(owner: BuildContext["network"], member: Member): readonly JsonObject[] {
+export function memberVolumes(
+  owner: BuildContext["network"],
+  member: Member,
+): readonly JsonObject[] {
   const { name: network } = owner;
   const hasToken = hasFaultInjection(owner);
   const keyNumber = nextKeyNumberOf(owner, member);

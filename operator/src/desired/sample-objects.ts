@@ -43,7 +43,7 @@ export function sampleObjectsOf(context: BuildContext, members: readonly Member[
   const firsts = members
     .filter((member) => members.find(({ group }) => group === member.group) === member)
     .map((member) => {
-      const input = { member, identity: IDENTITY, genesis, isFirstStart: true, restarts: {} };
+      const input = { member, identity: IDENTITY, genesis, restarts: {} };
       const { statefulSet } = workloadOf(context, input);
       const { claim, node } = memberManifests(context, member, "");
       return { mostLikelyRejected: [statefulSet, podOf(statefulSet), claim], node };

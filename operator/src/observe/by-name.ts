@@ -4,7 +4,7 @@
  */
 import type { Manifest } from "../api/manifest.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
-import { NETWORK_LABEL } from "../desired/labels.ts";
+import { BACKUP_LABEL, NETWORK_LABEL } from "../desired/labels.ts";
 import { claimName, genesisName, type Member } from "../desired/names.ts";
 import { TerminalError } from "../kube/controller/controller.ts";
 import { eachLimited } from "../kube/each-limited.ts";
@@ -30,13 +30,19 @@ export async function genesisObjectOf(
   return known ?? (await readIfThere(http, ref));
 }
 
+interface KnownClaims {
+  readonly members: readonly Member[];
+  readonly known: Children;
+  readonly hasGenesis: boolean;
+}
+
 /** `known`, plus the validator claims that it lacks. A network that never had a genesis has lost none. */
 export async function claimsOf(
   http: Http,
   network: TimeCoinNetwork,
-  { members, known }: { readonly members: readonly Member[]; readonly known: Children },
+  { members, known, hasGenesis }: KnownClaims,
 ): Promise<Children> {
-  if (network.status.chain === undefined) return known;
+  if (network.status.chain === undefined && !hasGenesis) return known;
   const claims = new Map(known);
   const missing = members
     .filter(({ role }) => role === "Validator")
@@ -48,6 +54,15 @@ export async function claimsOf(
     if (claim !== undefined) claims.set(name, claim);
   });
   return claims;
+}
+
+/** The claims that hold backups of the network. They have none of its labels, so the stores lack them. */
+export async function backupsOf(
+  http: Pick<KubeHttp, "list">,
+  { name, namespace }: Pick<TimeCoinNetwork, "name" | "namespace">,
+): Promise<readonly KubeObject[]> {
+  const labelSelector = `${BACKUP_LABEL}=${name}`;
+  return (await http.list({ kind: KINDS.PersistentVolumeClaim, namespace, labelSelector })).items;
 }
 
 /**

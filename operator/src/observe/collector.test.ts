@@ -30,6 +30,7 @@ function bench(probe: Partial<NodeProbe> = {}, clock: Clock = systemClock) {
     clock,
     probe: {
       status: async () => RESPONSE,
+      firstStart: async () => false,
       safety: async () => undefined,
       finality: () => Promise.resolve(undefined),
       rpc: () => {

@@ -18,6 +18,7 @@ import {
   type ProbeTarget,
   rpcClientOf,
   type SafetyResponse,
+  sendFirstStart,
 } from "./node-probe.ts";
 import {
   agreeingMembers,
@@ -58,6 +59,8 @@ export interface NodeProbe {
   status(target: ProbeTarget, budgetMs: number): Promise<NodeResponse | undefined>;
   safety(target: ProbeTarget, budgetMs: number): Promise<SafetyResponse | undefined>;
   finality(target: ProbeTarget, budgetMs: number): Promise<FinalityFacts | undefined>;
+  /** True if the node has accepted the token. */
+  firstStart(target: ProbeTarget, token: string, budgetMs: number): Promise<boolean>;
   /** A client for the node's JSON-RPC. */
   rpc(target: CollectorTarget): RpcClient;
 }
@@ -128,6 +131,7 @@ export function httpProbe(): NodeProbe {
     status: (target, budgetMs) => askStatus(target, { agent, budgetMs }),
     safety: (target, budgetMs) => askSafeToStop(target, { agent, budgetMs }),
     finality: (target, budgetMs) => askFinality(target, { agent, budgetMs }),
+    firstStart: (target, token, budgetMs) => sendFirstStart(target, token, { agent, budgetMs }),
     rpc: ({ address, rpcPort }) => rpcClientOf({ address, port: rpcPort }, RPC_MS),
   };
 }
@@ -236,6 +240,22 @@ export class NodeCollector {
   clientsOf(networkKey: string): ReadonlyMap<string, RpcClient> {
     const { targets = [] } = this.#networks.get(networkKey) ?? {};
     return new Map(targets.map((target) => [target.member, this.#options.probe.rpc(target)]));
+  }
+
+  /** The member's status now; undefined if it does not run or respond. */
+  async statusNow(networkKey: string, member: string): Promise<NodeResponse | undefined> {
+    const target = this.#targetOf(networkKey, member);
+    return target && (await this.#options.probe.status(target, RPC_MS));
+  }
+
+  /** True if the member has accepted the token. */
+  async sendFirstStart(networkKey: string, member: string, token: string): Promise<boolean> {
+    const target = this.#targetOf(networkKey, member);
+    return target !== undefined && (await this.#options.probe.firstStart(target, token, RPC_MS));
+  }
+
+  #targetOf(networkKey: string, member: string): CollectorTarget | undefined {
+    return this.#networks.get(networkKey)?.targets.find((each) => each.member === member);
   }
 
   /** Probes until `signal` aborts. Never rejects. */

@@ -230,7 +230,7 @@ function managerOf(path: Path, others: readonly JsonObject[]): string | undefine
 
 /**
  * Whether the pod was created from a template that someone edited and the operator has since repaired. Its annotations
- * would not show that. A first pod is exempt: `--init` and `--trust` are removed from the template while it runs.
+ * would not show that. A first pod is exempt: `--trust` is removed from the template while it runs.
  */
 export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
   const { updateRevision, observedGeneration } = statefulSet.status ?? {};
@@ -241,7 +241,7 @@ export function isStray(pod: KubeObject, statefulSet: KubeObject): boolean {
 }
 
 /**
- * Whether the pod matches the template except for `--init` or `--trust`. Only here are values compared. That cannot
+ * Whether the pod matches the template except for `--trust`. Only here are values compared. That cannot
  * loop, because the next pod is not a first one. A webhook may have changed the registry, pinned a digest or added
  * variables.
  */
@@ -249,14 +249,13 @@ function isFirstPodOf(pod: KubeObject, { spec }: KubeObject): boolean {
   const actual = nodeContainerIn(pod.spec) ?? {};
   const wanted = nodeContainerIn(objectIn(objectIn(spec, "template"), "spec")) ?? {};
   const variables = listIn(wanted, "env").map(({ name }) => name);
-  const programOf = (container: JsonObject, ...more: readonly string[]) =>
+  const programOf = (container: JsonObject) =>
     JSON.stringify([
       textIn(container, "image").replaceAll(/^.*\/|@.*$/g, ""),
-      [container["command"], withoutTrust(container["args"]), more].flat(),
+      [container["command"], withoutTrust(container["args"])].flat(),
       listIn(container, "env").filter(({ name }) => variables.includes(name)),
     ]);
-  const more = hasTrust(actual["args"]) ? [] : ["--init"];
-  return programOf(actual) === programOf(wanted, ...more);
+  return hasTrust(actual["args"]) && programOf(actual) === programOf(wanted);
 }
 
 /**

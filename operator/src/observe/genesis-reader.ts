@@ -78,6 +78,12 @@ function mismatchOf(
   return `it has ${field} ${terms[field]}, and spec.chain says ${wanted[field]}. ${remedyOf({ status })}`;
 }
 
+function unexpectedOf({ spec }: Network, { hash }: GenesisFacts): string | undefined {
+  const { expectedGenesisHash = hash } = spec;
+  if (expectedGenesisHash === hash) return undefined;
+  return `it is that of chain ${hash}, and spec.expectedGenesisHash is ${expectedGenesisHash}. Correct the field, or remove this chain and restore that one, as docs/operations/restore.md says`;
+}
+
 /** What to do if the genesis and the spec disagree. */
 function remedyOf({ status }: Pick<Network, "status">): string {
   const remedy =
@@ -176,7 +182,10 @@ export class GenesisReader {
       const reason = `it is of chain ${state.genesis.chainId}, and spec.chain.id is ${network.spec.chain.id}. ${remedyOf(network)}`;
       return { state: "Invalid", uid, reason };
     }
-    const reason = mismatchOf(network, state) ?? otherChainOf(network, state.genesis, claims);
+    const reason =
+      unexpectedOf(network, state.genesis) ??
+      mismatchOf(network, state) ??
+      otherChainOf(network, state.genesis, claims);
     if (reason !== undefined) return { state: "Invalid", uid, reason };
     const own = asSeenBy(network, state);
     const { hash, firstClaims, firstMembers } = own;

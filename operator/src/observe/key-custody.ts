@@ -9,6 +9,7 @@ import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/
 import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
 import type { Identity } from "../desired/context.ts";
 import { type KeyFiles, NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
+import { SIGNS_FOR_ANNOTATION } from "../desired/labels.ts";
 import { keysName, type Member } from "../desired/names.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
@@ -81,10 +82,12 @@ export class KeyCustody {
     wipe(loaded.seeds);
     const { identity, deleting } = loaded;
     const createdAt = secret.metadata.creationTimestamp;
+    const signsFor = secret.metadata.annotations?.[SIGNS_FOR_ANNOTATION];
     const facts = {
       state: "Present",
       identity,
       createdAt,
+      ...(signsFor === undefined ? {} : { signsFor }),
       ...(deleting ? { deleting } : {}),
     } as const;
     this.#remembered.set(key, { facts, readMs: nowMs, version });

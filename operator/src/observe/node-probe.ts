@@ -5,6 +5,7 @@
  */
 import { type Agent } from "node:http";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
+import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { probe } from "@timecoin/sdk/ops-client";
 import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -23,6 +24,8 @@ export interface NodeResponse {
   readonly isCatchingUp?: true;
   /** It does not know what its key has signed. */
   readonly isStateLost: boolean;
+  /** Null if it refuses a first start. Undefined from a node that is too old to be granted one. */
+  readonly firstStartNonce?: string | null | undefined;
   /** The validator key that it holds beside its own; null for none. Undefined from a node that is too old to hold two. */
   readonly nextKey?: string | null | undefined;
   readonly isCaughtUp?: boolean;
@@ -84,6 +87,11 @@ const StatusSchema = z.object({
   self: z.object({
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
+    firstStartNonce: z
+      .string()
+      .regex(/^[0-9a-f]{32}$/)
+      .nullish()
+      .catch(null),
     nextPublicKey: z.string().nullish(),
   }),
   peers: z.object({ connected: z.int() }).optional().catch(undefined),
@@ -112,6 +120,7 @@ export async function askStatus(
     ...((parsed.data.sync?.targetHeight ?? 0) > height + NEAR_BLOCKS ? { isCatchingUp: true } : {}),
     ...(parsed.data.peers?.connected === 0 ? { isAlone: true } : {}),
     isStateLost: self.signState === "lost",
+    firstStartNonce: self.firstStartNonce,
     nextKey: self.nextPublicKey,
     isCaughtUp: parsed.data.sync?.state === "caughtUp",
     membersHash: validators?.listHash ?? validators?.membersHash,
@@ -131,6 +140,20 @@ export async function askSafeToStop(
   if (response?.status !== 409) return undefined;
   const parsed = SafetySchema.safeParse(parseJson(response.text));
   return { safe: false, reason: parsed.success ? parsed.data.reason : "no reason given" };
+}
+
+/** Grants the node its first start. True if it has accepted. */
+export async function sendFirstStart(
+  target: ProbeTarget,
+  token: string,
+  { agent, budgetMs }: ProbeOptions,
+): Promise<boolean> {
+  const post = { method: "POST", headers: { authorization: `Bearer ${token}` } };
+  const response = await probe(urlOf(target, FIRST_START_PATH), {
+    fetch: (url, request) => fetchWith(agent)(url, { ...request, ...post }),
+    timeoutMs: budgetMs,
+  });
+  return response?.status === 200;
 }
 
 /** The counters of finality in the node's /metrics. */

@@ -5,12 +5,15 @@
 import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
+import { RELEASE_GATE } from "../desired/bound-pod.ts";
 import { intentOf } from "../desired/intent-hash.ts";
 import {
   CHECK_LABEL,
+  FIRST_START_ANNOTATION,
   KEY_NUMBER_ANNOTATION,
   NEXT_KEY_ANNOTATION,
   NEXT_KEY_LABEL,
+  RELEASED_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
@@ -61,6 +64,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     deleting: pod.metadata.deletionTimestamp !== undefined,
     running: own.some(isRunning),
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
+    ...initIn(pod.spec),
     nodeName: textIn(pod.spec, "nodeName"),
     waiting: waitingReason([...stuckInitContainers(pod), ...own, ...containers], conditions),
     noNode: schedulerMessage(conditions),
@@ -104,6 +108,11 @@ function stopHeightIn(container: JsonObject | undefined): Pick<PodFacts, "stopHe
     arg.startsWith(STOP_FLAG),
   );
   return flag === undefined ? {} : { stopHeight: Number(flag.slice(STOP_FLAG.length)) };
+}
+
+function initIn(podSpec: JsonObject | undefined): Pick<PodFacts, "hasInit"> {
+  const args = nodeContainerIn(podSpec)?.["args"];
+  return Array.isArray(args) && args.includes("--init") ? { hasInit: true } : {};
 }
 
 const isNode = (container: JsonObject) => textIn(container, "name") === "timed";
@@ -162,8 +171,16 @@ export const workerFactsOf = (pods: Iterable<KubeObject>): readonly WorkerFacts[
     const message = hasPassed
       ? textIn(end, "message").trim().slice(0, MAX_MESSAGE_CHARS)
       : noNode || checkFailure(pod, state) || waiting;
-    return [{ name, uid, task, isOnClaim, createdAtMs, deleting, hasPassed, hasFailed, message }];
+    const outcome = { hasPassed, hasFailed, message };
+    return [{ name, uid, task, isOnClaim, createdAtMs, deleting, ...outcome, ...bindingOf(pod) }];
   });
+
+function bindingOf({ metadata, spec }: KubeObject): Pick<WorkerFacts, "binding"> {
+  const { [RELEASED_ANNOTATION]: released = metadata.uid } = metadata.annotations ?? {};
+  if (released !== metadata.uid) return { binding: "Copy" };
+  const isGated = listIn(spec, "schedulingGates").some(({ name }) => name === RELEASE_GATE);
+  return isGated ? { binding: "Gated" } : {};
+}
 
 const MAX_MESSAGE_CHARS = 400;
 
@@ -239,7 +256,9 @@ export function nodeFactsOf(node: KubeObject, parsedNodes: ParsedNodes): MemberF
 }
 
 export function claimFactsOf(claim: KubeObject): ClaimFacts {
+  const firstStart = claim.metadata.annotations?.[FIRST_START_ANNOTATION];
   return {
+    ...(firstStart === undefined ? {} : { firstStart }),
     uid: claim.metadata.uid ?? "",
     deleting: claim.metadata.deletionTimestamp !== undefined,
     signsFor: claim.metadata.annotations?.[SIGNS_FOR_ANNOTATION] ?? "",
@@ -257,6 +276,7 @@ export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
   if (statefulSet.metadata.deletionTimestamp !== undefined) return { intent: "", observed: false };
   const observed = statefulSet.status?.["observedGeneration"];
   return {
+    ...initIn(objectIn(objectIn(statefulSet.spec, "template"), "spec")),
     intent: intentOf(statefulSet) ?? "",
     observed: typeof observed === "number" && observed >= (statefulSet.metadata.generation ?? 0),
   };

@@ -25,7 +25,9 @@ import type {
   PodFacts,
   WorkloadFacts,
 } from "../plan/facts.ts";
-import { claimsOf, genesisObjectOf } from "./by-name.ts";
+import { isFirstClaim } from "../plan/facts.ts";
+import { findsNoData } from "../plan/keys/custody.ts";
+import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, chainStatesOf, currentKeysOf } from "./chain-facts.ts";
 import type { CollectedResponse, CollectorTarget, NodeCollector } from "./collector.ts";
 import { awaitsCordons, cordonsOf } from "./cordons.ts";
@@ -86,7 +88,11 @@ export async function observe(
       : await genesisObjectOf(options.http, network, stored.configMaps);
   const genesis = await readGenesis(options, network, { object: genesisObject, live: stored });
   const members = membersNow(network, genesis, stored);
-  const claims = await claimsOf(options.http, network, { members, known: stored.claims });
+  const claims = await claimsOf(options.http, network, {
+    members,
+    known: stored.claims,
+    hasGenesis: from === "Everything" && genesis.state === "Present",
+  });
   const live = { ...stored, claims };
   const keys =
     from === "Stores"
@@ -98,7 +104,15 @@ export async function observe(
   const tasks = tasksOn(options.reflectors, key);
   const held = withHeldImages(await options.namespaces.withFacts(network), members, live);
   const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
-  return factsFrom(options, { ...found, genesisObject });
+  const observation = factsFrom(options, { ...found, genesisObject });
+  return from === "Stores" ? observation : await withBackup(options, observation);
+}
+
+async function withBackup({ http }: ObserveOptions, seen: Observation): Promise<Observation> {
+  const { facts } = seen;
+  if (facts.genesis.state !== "Missing" && !findsNoData(facts)) return seen;
+  const [backup] = await backupsOf(http, facts.network);
+  return { ...seen, facts: { ...facts, backup: backup?.metadata.name } };
 }
 
 async function readGenesis(
@@ -191,7 +205,7 @@ interface ReadContext extends Identities {
   readonly network: TimeCoinNetwork;
   readonly key: string;
   readonly live: LiveObjects;
-
+  readonly genesis: GenesisState;
   readonly chainStates: ReadonlyMap<string, ChainState>;
   readonly current: ReadonlySet<string> | undefined;
 }
@@ -208,19 +222,21 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     identity.state === "Present" ? identity.createdAt : undefined,
     live.configMaps.get(genesisName(network.name))?.metadata.creationTimestamp,
   ];
+  const claimFacts = claim && claimFactsOf(claim);
   return {
     member,
     chainState: read.chainStates.get(member.name) ?? "Unknown",
     isKeyCurrent: read.current?.has(member.name),
     identity,
     nextIdentity: read.nextIdentities?.get(member.name),
-    claim: claim && claimFactsOf(claim),
+    claim: claimFacts,
     workload: statefulSet && workloadFacts(statefulSet),
     wanted: undefined,
     pod: pod && podFacts(pod, statefulSet, mountsMadeAt),
     ...responseFactsOf(
       read.options.collector.responseOf(read.key, member.name, pod?.metadata.uid ?? ""),
       read.options.clock.monotonicMs(),
+      isFirstClaim(read.genesis, member, claimFacts),
     ),
     node: node === undefined ? undefined : nodeFactsOf(node, read.options.parsedNodes),
   };
@@ -242,7 +258,8 @@ function podFacts(
   // The kubelet reads an immutable Secret or ConfigMap once. A pod that crashes on a wrong one never sees the right one.
   const crashes = !facts.running && !facts.deleting && facts.restarts > 0;
   const stale = crashes && mountsMadeAt.some((time) => Date.parse(time ?? "") > facts.createdAtMs);
-  return stray || stale || hasEditedImage(pod) ? { ...facts, templateHash: "" } : facts;
+  const mustGo = stray || stale || hasEditedImage(pod) || facts.hasInit === true;
+  return mustGo ? { ...facts, templateHash: "" } : facts;
 }
 
 /**
@@ -272,6 +289,7 @@ function hasFence(statefulSet: KubeObject | undefined): boolean {
 export function responseFactsOf(
   collected: CollectedResponse | undefined,
   nowMs: number,
+  isOnFirstClaim = false,
 ): Pick<MemberFacts, "response" | "safety"> {
   if (collected === undefined) return { response: undefined, safety: undefined };
   const { status, safety, receivedAtMs, signedAtMs, aloneSinceMs } = collected;
@@ -292,7 +310,10 @@ export function responseFactsOf(
             lastSignedHeight: status.lastSignedHeight,
             signedAgeMs: signedAtMs === undefined ? undefined : nowMs - signedAtMs,
             isCatchingUp: status.isCatchingUp,
-            isStateLost: status.isStateLost,
+            isStateLost: status.isStateLost && !isOnFirstClaim,
+            ...(status.isStateLost && isOnFirstClaim
+              ? { uninitialized: { nonce: status.firstStartNonce } }
+              : {}),
             firstHeight: collected.firstHeight ?? status.height,
             aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
             rules: status.rules,

@@ -11,7 +11,7 @@ import type { Check } from "../desired/check-pod.ts";
 import type { Health } from "./health/health.ts";
 
 export interface Decision {
-  /** The spec is refused and nothing exists yet, so nothing is created. */
+  /** Nothing exists yet, and nothing is created: the spec is refused, or the genesis must be restored first. */
   readonly isHeld: boolean;
   /** The ttl has expired and no data is at risk: the network is deleted, and nothing else is done. */
   readonly isExpired: boolean;
@@ -22,6 +22,9 @@ export interface Decision {
   readonly markClaims: readonly string[];
   readonly applyWorkloads: readonly string[];
   readonly genesis: GenesisDecision;
+  readonly firstStarts: readonly FirstStartStep[];
+  /** Restored pods that must not run, and pods that have initialized their claim. */
+  readonly removePods: readonly { readonly name: string; readonly uid: string }[];
   readonly evict: Eviction | undefined;
   readonly scale: ScaleStep | undefined;
   /** The chain does not have the validators of the spec yet. */
@@ -113,6 +116,13 @@ export type GenesisDecision =
   | { readonly kind: "Restore" }
   /** After fresh reads have shown that no claim and no running pod is left. */
   | { readonly kind: "Replace" };
+
+export type FirstStartStep = { readonly member: string } & (
+  | { readonly kind: "Grant"; readonly nonce: string }
+  /** The steps for a node image before 0.2.0, in this order. */
+  | { readonly kind: "Stop" | "CreatePod" }
+  | { readonly kind: "ReleasePod"; readonly pod: { readonly name: string; readonly uid: string } }
+);
 
 export interface Eviction {
   readonly member: string;

@@ -22,6 +22,8 @@ export type IdentityFacts =
       readonly deleting?: boolean;
       /** When the Secret was created, in RFC 3339. */
       readonly createdAt?: string | undefined;
+      /** The genesis hash of a chain that the key has served. */
+      readonly signsFor?: string;
     }
   | { readonly state: "Missing" }
   | { readonly state: "Damaged"; readonly reason: string }
@@ -32,6 +34,8 @@ export interface ClaimFacts {
   readonly deleting: boolean;
   /** Genesis hash of the data on the claim, including a validator's sign state; "" before its node has run. */
   readonly signsFor: string;
+  /** Who was granted the first start on it (keys/first-start.ts); absent if nobody was. */
+  readonly firstStart?: string;
 }
 
 export interface WorkloadFacts {
@@ -41,6 +45,8 @@ export interface WorkloadFacts {
   readonly observed: boolean;
   /** What others have added to its pod template, e.g. "kubectl-patch has written nodeSelector". The operator leaves it. */
   readonly additions?: string;
+  /** Its template has `--init`, from an operator before 0.2.0. */
+  readonly hasInit?: true;
 }
 
 export interface PodFacts {
@@ -54,9 +60,11 @@ export interface PodFacts {
   readonly running: boolean;
   /**
    * "" if the pod must be replaced regardless of its hash: it or its template was edited, it crashes and predates its
-   * key or genesis, or it lacks a trusted block.
+   * key or genesis, it lacks a trusted block, or it has `--init`.
    */
   readonly templateHash: string;
+  /** It has `--init`, from an operator before 0.2.0. */
+  readonly hasInit?: true;
   readonly nodeName: string;
   /** Why it waits, e.g. ImagePullBackOff; "" while it runs. */
   readonly waiting: string;
@@ -94,10 +102,12 @@ export interface CheckFacts {
   readonly noNode?: string;
 }
 
-/** A pod that works for a task. */
+/** A pod that works for a task, or initializes a first claim. */
 export interface WorkerFacts extends Omit<CheckFacts, "failure"> {
-  /** UID of its task. */
+  /** UID of its task, or of that claim. */
   readonly task: string;
+  /** Gated: it waits for its release. Copy: a pod with another UID was released (desired/bound-pod.ts). */
+  readonly binding?: "Gated" | "Copy";
   /** It mounts a member's claim. One that checks a backup does not. */
   readonly isOnClaim: boolean;
   readonly createdAtMs: number;
@@ -132,6 +142,11 @@ export interface ResponseFacts {
   readonly signedAgeMs: number | undefined;
   /** It does not know what its key has signed, and waits for blocks before it signs. */
   readonly isStateLost: boolean;
+  /**
+   * Set instead of `isStateLost` on a first claim. The nonce is null if the node refuses a first start, and undefined
+   * if its image is too old to be granted one.
+   */
+  readonly uninitialized?: { readonly nonce: string | null | undefined };
   /** The chain's height when this pod first responded. A signature up to it may be of an earlier pod. */
   readonly firstHeight: number;
   /** How long its responses have shown no peer; undefined while it has one. */
@@ -251,6 +266,8 @@ export interface Facts {
   readonly nowMs: number;
   readonly network: TimeCoinNetwork;
   readonly genesis: GenesisState;
+  /** The name of a claim with a backup of this network. Looked for only if a new chain might begin. */
+  readonly backup?: string | undefined;
   readonly chain: ChainFacts | undefined;
   /** Why the API server refused the dry run of the next objects; undefined if it did not. */
   readonly refusal: string | undefined;
@@ -290,6 +307,17 @@ const WITH_VOTE: ReadonlySet<ChainState> = new Set(["Unknown", "Voting", "Leavin
 /** Whether its vote counts. While the validator set is unknown, every validator is assumed to vote. */
 export const isVoter = (subject: MemberFacts) =>
   isValidator(subject) && WITH_VOTE.has(subject.chainState);
+
+/** Whether the genesis names this claim for the member, and no sign state is known to be on it. */
+export const isFirstClaim = (
+  genesis: GenesisState,
+  { name }: Member,
+  claim: ClaimFacts | undefined,
+): boolean =>
+  genesis.state === "Present" &&
+  claim !== undefined &&
+  genesis.genesis.firstClaims[name] === claim.uid &&
+  claim.signsFor !== genesis.genesis.hash;
 
 /** Its fence has taken effect: its pod is the gated one that never starts. */
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>

@@ -12,7 +12,15 @@ import { type Facts, type MemberFacts } from "./facts.ts";
 import { causesOf, failures } from "./health/failing.ts";
 import { faultTolerantState, healthOf, quorateState, reportedQuorate } from "./health/health.ts";
 import { dataAtRisk } from "./keys/at-risk.ts";
-import { claimsToApply, claimsToMark, genesisDecision, keysToCreate } from "./keys/custody.ts";
+import {
+  claimsToApply,
+  claimsToMark,
+  genesisDecision,
+  keysToCreate,
+  mayAskToBeginAgain,
+  traceOfGenesis,
+} from "./keys/custody.ts";
+import { firstStartSteps, podsToRemove } from "./keys/first-start.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle/lifecycle.ts";
 import { planScaling, type ScalingDecision, type ScalingInput } from "./membership/scaling.ts";
@@ -68,14 +76,17 @@ function planRunning(all: Facts): Decision {
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
   // Secrets are not watched, and each reconcile costs a request for every missing key.
   const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
-  const isBusy = !awaitsKeys && (change.status === "True" || quorate.status !== "True");
+  // Whatever is created now would be in the way of the restore.
+  const awaitsRestore = traceOfGenesis(facts) !== undefined && mayAskToBeginAgain(facts);
+  const isBusy =
+    !awaitsKeys && !awaitsRestore && (change.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && hasNeverStarted(facts);
   const isAtRest = change.reason === "Complete" && chainHealth.quorate.status === "True";
   const experiment = planExperiment(all, accepted, isAtRest);
   return {
-    isHeld,
+    isHeld: isHeld || awaitsRestore,
     isExpired:
       facts.nowMs >= (expiryMsOf(facts.network) ?? Number.POSITIVE_INFINITY) &&
       dataAtRisk(all) === undefined,
@@ -84,6 +95,8 @@ function planRunning(all: Facts): Decision {
     markClaims: namesOf(claimsToMark(facts)),
     applyWorkloads: [...missing, ...rollout.update],
     genesis: accepted.status === "True" ? genesisDecision(facts) : { kind: "Keep" },
+    firstStarts: firstStartSteps(facts),
+    removePods: podsToRemove(facts),
     evict: rollout.evict,
     scale,
     isScaling: scaling.progress !== undefined,

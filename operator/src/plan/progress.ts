@@ -11,6 +11,7 @@ import { isStuck, whatFails } from "./health/failing.ts";
 import { healthOf } from "./health/health.ts";
 import { canEverStopOne } from "./health/quorum.ts";
 import { isAtRisk } from "./keys/at-risk.ts";
+import { awaitsFirstStart } from "./keys/first-start.ts";
 import type { ScalingDecision } from "./membership/scaling.ts";
 import type { RolloutDecision } from "./permits/rollout.ts";
 import { membersToUpdate, outdatedMembers } from "./permits/rollout.ts";
@@ -60,6 +61,7 @@ function membersProgress(
     (each) =>
       (isVoter(each) || each.member.role === "FullNode") &&
       (each.workload === undefined ||
+        awaitsFirstStart(facts, each) ||
         (isNew && each.pod?.ready !== true && !isStopped(facts, each))),
   );
   const outdated = membersToUpdate(facts).length;

@@ -14,7 +14,7 @@ import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from ".
 import { takesPart } from "../plan/health/failing.ts";
 import { credibleHeight, quorumFigures } from "../plan/health/health.ts";
 import { provenOf } from "../plan/health/trusted-block.ts";
-import { hasEnded } from "../plan/keys/custody.ts";
+import { findsNoData } from "../plan/keys/custody.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
 import { sharesOf } from "../plan/membership/shares.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
@@ -122,7 +122,7 @@ function chainStatus(facts: Facts, { health, genesis }: Assessment): Pick<Networ
     if (before?.genesisHash !== undefined) return { chain: before };
     return genesis.kind === "Create" ? { chain: {} } : {};
   }
-  if (hasEnded(facts)) return {};
+  if (findsNoData(facts)) return {};
   const genesisHash = facts.genesis.genesis.hash;
   // Members without a vote are the only witnesses of a chain that they are about to join.
   const height = facts.members.some(isVoter) ? credibleHeight(facts) : health.height;

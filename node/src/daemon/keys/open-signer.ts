@@ -26,7 +26,7 @@ export interface SignerOptions {
 }
 
 const LOST =
-  "this key's past signatures are unknown: its data was lost, or the validator was never initialised (`timed init` before its first start). It follows the chain, and signs once the others have produced enough further blocks. If no validator was initialised, no block can be produced: run `timed init --signed-up-to 0` on each, and restart them";
+  "this key's past signatures are unknown: its data was lost, or the validator was never initialised (`timed init` before its first start; on Kubernetes the operator grants the first start in a moment). It follows the chain, and signs once the others have produced enough further blocks. If no validator was initialised, no block can be produced: run `timed init --signed-up-to 0` on each, and restart them";
 
 export interface Signers {
   /** Undefined for a node without a validator key. */

@@ -62,6 +62,7 @@ export interface ProcessStatus {
   readonly lastCommitAtMs: number | null;
   readonly draining: boolean;
   readonly joining: string | null;
+  readonly firstStartNonce?: string | null;
   /** Faults injected through the admin API. */
   readonly faults: NodeStatus["faults"];
 }
@@ -104,6 +105,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       lastSignedHeight: signers.lastSignedHeight,
       signsFrom: signing.fromHeight,
       signState: signStateOf(options),
+      firstStartNonce: lifecycle.firstStartNonce ?? null,
       notSigning: notSigning(options),
       clockOffsetMs: signing.clockOffsetMs ?? null,
     },

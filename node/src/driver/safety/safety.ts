@@ -72,6 +72,15 @@ export class Safety implements Feature<"heightReports"> {
     this.#listener.onHoldReviewed();
   }
 
+  /** The key's holder asserts that it has never signed. False if a signature of it was seen nevertheless. */
+  beginAsNew(): boolean {
+    const { hold, signer } = this.#options;
+    if (signer?.isLost !== true || !hold.neverVoted()) return false;
+    signer.beginAsNew();
+    this.reviewHold();
+    return true;
+  }
+
   /** A key without a sign state stops waiting once it is proven never to have signed. */
   #recognizeNewKey(): void {
     const { chain, peers, hold, signer, isHeadRecent } = this.#options;

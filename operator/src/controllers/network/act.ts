@@ -11,6 +11,7 @@ import type { Work } from "./apply.ts";
 import { applyMembers, applyShared } from "./apply.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { createKeys, settleGenesis } from "./keys/create-once.ts";
+import { grantFirstStarts, removeFirstStartPods } from "./keys/first-start.ts";
 import { keepReservations } from "./keys/reserve.ts";
 import { followRotations } from "./keys/rotated-keys.ts";
 import { keepGroupObjects } from "./membership/group-objects.ts";
@@ -33,6 +34,8 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const isIdle = spec.paused || awaitsCrd(facts.network);
   if (isIdle || decision.findings.accepted.status !== "True")
     await refusals.isDone(restoreReplicas(options, facts.network));
+  if (!isIdle)
+    await attempt("remove restored pods", () => removeFirstStartPods(options, view, decision));
   if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(options, view, decision));
   if (!hasKeys && hasNeverStarted(facts)) return;
@@ -56,6 +59,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
     ...work,
     decision: { ...decision, applyWorkloads },
   });
+  await attempt("grant first starts", () => grantFirstStarts(options, view, decision));
   await attempt("restore the labels of a pod", () => keepPodLabels(options, view, object));
   await attempt("keep the groups", () => keepGroupObjects(options, view));
   if (!mayStop) return;

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { z } from "zod";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
 import type { NetworkStatus } from "../../api/network-status.ts";
@@ -21,16 +20,6 @@ const image = (tag: string): Partial<NetworkSpecInput> => ({
 const statusOf = () => (bench.object("TimeCoinNetwork", "demo")?.status ?? {}) as NetworkStatus;
 
 const reasons = () => bench.events.map(({ reason }) => reason);
-
-/** Arguments of a member's container, as its StatefulSet or its pod has them. */
-function argsOf(kind: "StatefulSet" | "Pod", name: string): readonly string[] {
-  const spec: unknown = bench.object(kind, name)?.spec;
-  const pod = kind === "Pod" ? PodSpec.parse(spec) : StatefulSetSpec.parse(spec).template.spec;
-  return pod.containers.flatMap(({ args }) => args);
-}
-
-const PodSpec = z.object({ containers: z.array(z.object({ args: z.array(z.string()) })) });
-const StatefulSetSpec = z.object({ template: z.object({ spec: PodSpec }) });
 
 describe("a network", () => {
   it("comes up, is Ready, and another reconcile writes nothing", async () => {
@@ -184,52 +173,6 @@ describe("full nodes", () => {
   });
 });
 
-describe("a sign state", () => {
-  const SIGNS_FOR = "timecoin.dev/signs-for";
-
-  it("may be begun by the first pod of a validator only, on the claim that the genesis names", async () => {
-    bench.applyNetwork();
-    for (let i = 0; i < 20 && bench.names("StatefulSet").length < 4; i++) {
-      bench.cluster.turn();
-      await bench.reconcile();
-    }
-    const uid = bench.object("PersistentVolumeClaim", "demo-val-1-data")?.metadata.uid;
-    const named = bench.object("ConfigMap", "demo-genesis")?.data?.["first-claims.json"] ?? "";
-    expect(JSON.parse(named)).toMatchObject({ "val-1": uid });
-    // No node has responded yet.
-    expect(argsOf("StatefulSet", "demo-val-1")).toContain("--init");
-    await bench.converge();
-    const genesis = bench.object("ConfigMap", "demo-genesis")?.metadata.annotations;
-    const claim = bench.object("PersistentVolumeClaim", "demo-val-1-data");
-    expect(claim?.metadata.annotations?.[SIGNS_FOR]).toBe(genesis?.["timecoin.dev/genesis-hash"]);
-    expect(argsOf("StatefulSet", "demo-val-1")).not.toContain("--init");
-    expect(bench.cluster.evicted).toEqual([]);
-    expect(bench.condition("Progressing").reason).toBe("Complete");
-  });
-
-  it("is never begun on a claim that is recreated, nor twice on the first", async () => {
-    bench.applyNetwork();
-    await bench.converge();
-    const claim = bench.object("PersistentVolumeClaim", "demo-val-2-data");
-    if (claim === undefined) throw new Error("no claim");
-    bench.remove("Pod", "demo-val-2-0");
-    bench.remove("StatefulSet", "demo-val-2");
-    bench.remove("TimeCoinNode", "demo-val-2");
-    await bench.converge();
-    expect(argsOf("Pod", "demo-val-2-0")).not.toContain("--init");
-    bench.remove("Pod", "demo-val-2-0");
-    bench.remove("StatefulSet", "demo-val-2");
-    bench.remove("PersistentVolumeClaim", "demo-val-2-data");
-    const { labels = {} } = claim.metadata;
-    const metadata = { name: "demo-val-2-data", namespace: "chain", labels };
-    await bench.createForeign("PersistentVolumeClaim", { ...claim, metadata });
-    await bench.converge();
-    expect(bench.names("StatefulSet")).toContain("demo-val-2");
-    expect(argsOf("Pod", "demo-val-2-0")).not.toContain("--init");
-    expect(argsOf("StatefulSet", "demo-val-2")).not.toContain("--init");
-  });
-});
-
 describe("losses", () => {
   it("a deleted TimeCoinNode is recreated and nobody leaves", async () => {
     bench.applyNetwork();
@@ -275,7 +218,7 @@ describe("losses", () => {
     expect(bench.condition("Accepted").reason).toBe("KeyMissing");
   });
 
-  it("a network that comes back without any claim gets a new genesis with its old keys", async () => {
+  it("a network that comes back without any claim gets a new genesis on request, with its old keys", async () => {
     bench.applyNetwork();
     await bench.converge();
     const genesis = bench.object("ConfigMap", "demo-genesis");
@@ -294,6 +237,7 @@ describe("losses", () => {
     const { uid = "" } = bench.object("TimeCoinNetwork", "demo")?.metadata ?? {};
     bench.reapplyNetwork();
     await bench.collect(uid);
+    bench.askToBeginAgain();
     await bench.converge();
     const next = bench.object("ConfigMap", "demo-genesis");
     const hash = "timecoin.dev/genesis-hash";

@@ -10,7 +10,7 @@ import { observeForPlan } from "../../observe/observe.ts";
 import type { Decision } from "../../plan/decision.ts";
 import { withLastingSuspension } from "../../plan/lifecycle/lifecycle.ts";
 import { plan } from "../../plan/plan.ts";
-import { isReportedRefused } from "../../plan/validation/spec-checks.ts";
+import { hasNeverStarted, isReportedRefused } from "../../plan/validation/spec-checks.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { assess } from "../../status/conditions.ts";
 import type { NetworkView } from "../shared/build.ts";
@@ -107,7 +107,7 @@ async function planNetwork(
 ): Promise<Planned | undefined> {
   if (isReportedRefused(network)) {
     const cached = await planFrom(options, network, "Stores");
-    if (cached?.decision.isHeld === true) return cached;
+    if (cached?.decision.isHeld === true && hasNeverStarted(cached.view.facts)) return cached;
   }
   return await planFrom(options, network, "Everything");
 }

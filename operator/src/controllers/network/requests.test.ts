@@ -7,7 +7,7 @@ import type { JsonObject } from "../../kube/types.ts";
 
 const MEMBERS = 50;
 /** The client's burst. Beyond it the members would wait for the operator, and not for the machine. */
-const BURST = 1_000;
+const BURST = 1_200;
 
 let bench: OperatorBench;
 beforeAll(async () => {
@@ -50,7 +50,7 @@ function podStatusAfter(seconds: number, index: number): JsonObject {
   };
 }
 
-it("writes eight times for each member, and a few times for the network", async () => {
+it("writes nine times for each member, and a few times for the network", async () => {
   bench.applyNetwork({ spec: { validators: { replicas: MEMBERS } } });
   for (let i = 0; i < 20 && bench.names("StatefulSet").length < MEMBERS; i++) {
     if (bench.names("ConfigMap").length === 0) bench.cluster.turn();
@@ -65,12 +65,17 @@ it("writes eight times for each member, and a few times for the network", async 
   expect(bench.condition("Ready").status).toBe("True");
   expect(bench.fake.seen.length).toBeLessThan(BURST);
   const writes = Object.entries(takeRequests()).filter(([name]) => !/^(get|list) /.test(name));
-  expect({ ...Object.fromEntries(writes), events: bench.events.length }).toEqual({
+  expect({
+    ...Object.fromEntries(writes),
+    events: bench.events.map(({ reason }) => reason),
+  }).toEqual({
     "create secrets": MEMBERS + 1,
     "create timecoinkeyreservations": MEMBERS,
-    // The second writes end the first start: the claim is marked, and the StatefulSet loses --init.
+    // The first start is recorded on each claim. Then claim and key are marked with their chain.
+    "patch persistentvolumeclaims": MEMBERS,
+    "patch secrets": MEMBERS,
     "apply persistentvolumeclaims": 2 * MEMBERS,
-    "apply statefulsets": 2 * MEMBERS,
+    "apply statefulsets": MEMBERS,
     "apply timecoinnodes": MEMBERS,
     "apply timecoinnodes/status": MEMBERS,
     "dry run": 11,
@@ -83,7 +88,7 @@ it("writes eight times for each member, and a few times for the network", async 
     "apply networkpolicies": 1,
     "apply poddisruptionbudgets": 3,
     "apply timecoinnetworks/status": 8,
-    events: 3,
+    events: ["GenesisCreated", "CommitsFresh"],
   });
 });
 

@@ -51,6 +51,7 @@ class StarvedNetwork {
       clock: this.clock,
       probe: {
         status: ({ address }, budgetMs) => this.#response(address, budgetMs),
+        firstStart: async () => false,
         safety: async () => undefined,
         finality: () => Promise.resolve(undefined),
         rpc: () => {

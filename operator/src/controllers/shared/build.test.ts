@@ -3,6 +3,7 @@ import { healthyFacts } from "../../../test/facts-fixture.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import type { GenesisFacts } from "../../desired/context.ts";
 import { workloadOf } from "../../desired/desired.ts";
+import type { Trust } from "../../desired/pod-template.ts";
 import { WorkloadCache } from "./build.ts";
 
 const { network, genesis: state, members } = healthyFacts();
@@ -11,7 +12,7 @@ if (state.state !== "Present" || first?.identity.state !== "Present") throw new 
 const { genesis } = state;
 const operator = { namespace: "o", clusterDomain: "cluster.local" };
 const { member } = first;
-const input = { member, identity: first.identity.identity, isFirstStart: true, restarts: {} };
+const input = { member, identity: first.identity.identity, restarts: {} };
 const cache = new WorkloadCache();
 const build = (own: TimeCoinNetwork) => cache.builder({ network: own, operator }, genesis)(input);
 
@@ -20,14 +21,14 @@ it("builds nothing again for a status that was written again", () => {
   expect(build({ ...network, resourceVersion: "99", status })).toBe(build(network));
 });
 
-it.each<[string, TimeCoinNetwork, GenesisFacts, boolean]>([
-  ["spec", { ...network, spec: { ...network.spec, suspend: true } }, genesis, true],
-  ["genesis", network, { ...genesis, hash: "ab".repeat(32) }, true],
-  ["first start", network, genesis, false],
-])("follows a change of the %s", (_, own, chain, isFirstStart) => {
+it.each<[string, TimeCoinNetwork, GenesisFacts, Trust | undefined]>([
+  ["spec", { ...network, spec: { ...network.spec, suspend: true } }, genesis, undefined],
+  ["genesis", network, { ...genesis, hash: "ab".repeat(32) }, undefined],
+  ["trusted block", network, genesis, { block: "1:aa", bySnapshot: true, isVouched: false }],
+])("follows a change of the %s", (_, own, chain, trust) => {
   const before = build(network);
   const context = { network: own, operator };
-  const after = cache.builder(context, chain)({ ...input, isFirstStart });
+  const after = cache.builder(context, chain)({ ...input, trust });
   expect(after).not.toEqual(before);
-  expect(after).toEqual(workloadOf(context, { ...input, isFirstStart, genesis: chain }));
+  expect(after).toEqual(workloadOf(context, { ...input, trust, genesis: chain }));
 });

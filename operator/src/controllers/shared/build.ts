@@ -29,7 +29,7 @@ import type { Observation } from "../../observe/observation.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
 import { usableIdentity } from "../../plan/facts.ts";
 import { trustFor } from "../../plan/health/trusted-block.ts";
-import { isFirstClaim } from "../../plan/keys/custody.ts";
+import { isStoppedForInit } from "../../plan/keys/first-start.ts";
 import { heldDown } from "../../plan/permits/experiments.ts";
 import { awaitsMigratingImage } from "../../plan/rules/migration.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
@@ -73,15 +73,17 @@ function desiredWorkloads(options: BuildOptions, observation: Observation): Map<
     const { member, claim } = subject;
     const identity = usableIdentity(genesis, subject);
     if (identity === undefined || awaitsMigratingImage(facts, subject)) continue;
-    const isFirstStart = isFirstClaim(genesis, member, claim);
     const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
     const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
     const wanted = withTrustIfNeeded(network.name, member.name, live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      return buildOne({ member, identity, nextKeyHash, isFirstStart, trust, restarts });
+      return buildOne({ member, identity, nextKeyHash, trust, restarts });
     });
-    const isDown = heldDown(network).includes(member.name) || isHeldByTask(network, member.name);
+    const isDown =
+      heldDown(network).includes(member.name) ||
+      isHeldByTask(network, member.name) ||
+      isStoppedForInit(facts, subject);
     workloads.set(member.name, isDown ? withoutPod(wanted) : wanted);
   }
   return workloads;

@@ -185,7 +185,7 @@ function manifestsToTry(
   return podless === undefined ? [] : [podOf(podless.statefulSet)];
 }
 
-/** Not if the member's pod was created from this template: then only a first-start flag is being removed. */
+/** Not if the member's pod was created from this template: then only a trusted block or the replica changes. */
 function needsDryRun({ wanted, workload, pod }: MemberFacts): boolean {
   if (wanted === undefined || wanted.intent === workload?.intent) return false;
   return (workload?.intent ?? "") === "" || pod?.templateHash !== wanted.templateHash;

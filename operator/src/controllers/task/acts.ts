@@ -19,6 +19,7 @@ import { deleteClaim, refuseStaleDecision, wouldLoseClaim } from "../shared/guar
 import { createMemberKeys } from "../shared/member-keys.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
+import { releasePod } from "../shared/release-pod.ts";
 import { openTreasury } from "../shared/treasury.ts";
 import type { TaskAction } from "./steps.ts";
 import { backupClaim, readerPod, workerPod } from "./worker-pod.ts";
@@ -41,6 +42,10 @@ export async function perform(
   if (act.kind === "RemoveWorker") {
     const { name, uid } = act.worker;
     await http.evict({ namespace, name }, { uid }).catch(unless(isNotFound, isConflict));
+    return undefined;
+  }
+  if (act.kind === "ReleaseWorker") {
+    await releasePod(options, view, act.worker).catch(unless(isNotFound, isConflict));
     return undefined;
   }
   if (act.kind === "NoteHash") return await recordHash(options, task, act.lastHash);

@@ -166,7 +166,9 @@ function restoreOf(input: ProposalInput): Proposal {
   const keepsClaim = claim !== undefined && deletesClaim === undefined;
   const isEmpty = keepsClaim && validResponse(facts, subject, STALE_MS)?.height === 0;
   const isSpare = copies >= needed && quorateState(facts, health, ROUND_MS).status === "True";
+  const emptyClaims = source === "Backup" ? claimsToCreate(facts, subject) : [];
   const fields = {
+    ...(emptyClaims.length === 0 ? {} : { emptyClaims }),
     ...(deletesClaim === undefined ? {} : { deletesClaim }),
     ...(isEmpty ? { isEmpty } : {}),
     ...(keepsClaim && !isEmpty && !isSpare ? { keepsOldChain: true } : {}),
@@ -174,9 +176,16 @@ function restoreOf(input: ProposalInput): Proposal {
   return { members: [name], ...fields, ...restoreText(input, fields) };
 }
 
+/** If no other validator has data, those without a claim get an empty one, so that one task restores them all. */
+function claimsToCreate({ members }: Facts, subject: MemberFacts): string[] {
+  const others = members.filter((each) => each !== subject && isVoter(each));
+  if (others.some(({ claim }) => (claim?.signsFor ?? "") !== "")) return [];
+  return others.filter(({ claim }) => claim === undefined).map(({ member }) => member.name);
+}
+
 function restoreText(
   { facts, spec: { source = "Peers", backup }, subject, findings }: ProposalInput,
-  { deletesClaim, isEmpty, keepsOldChain }: Partial<TaskPlan>,
+  { deletesClaim, isEmpty, keepsOldChain, emptyClaims }: Partial<TaskPlan>,
 ): Pick<TaskPlan, "steps" | "risks"> {
   const { member, claim } = subject;
   const { name } = member;
@@ -203,6 +212,11 @@ function restoreText(
         ? `Replace the chain on ${data}. All else on it stays, a sign state too.`
         : `${claim === undefined ? "Make" : "Delete and make again"} ${data}, empty.`,
       fill,
+      ...(emptyClaims === undefined
+        ? []
+        : [
+            `Create empty claims for ${emptyClaims.join(", ")}, which sync from ${name}. No validator signs until a RecoverQuorum task has run.`,
+          ]),
     ],
     risks: [
       ...(claim === undefined || isEmpty === true ? [] : oldChain),

@@ -64,3 +64,17 @@ it("one validator that lies moves neither the decided height nor the trusted blo
   const facts = withResponse(honest, "val-0", { height: HEIGHT + 5, blockHash: "bb" });
   expect(provenOf(facts)).toEqual({ decidedHeight: HEIGHT, trustedBlock: `${HEIGHT}:aa` });
 });
+
+it("begins no second history on restored claims, but starts a chain on its first ones", () => {
+  const atHeight0 = (uid?: string) =>
+    withMembers(chainState(4, 4), (each) => ({
+      ...each,
+      claim: each.claim && { ...each.claim, uid: uid ?? each.claim.uid },
+      response: each.response && { ...each.response, height: 0 },
+    }));
+  expect(recoveryOf(atHeight0())).toMatchObject({ signedUpTo: 0 });
+  expect(recoveryOf(atHeight0("restored"))).toMatchObject({
+    reason: "Unsafe",
+    message: expect.stringContaining("second history"),
+  });
+});

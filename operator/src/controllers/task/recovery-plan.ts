@@ -47,10 +47,21 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
       `block ${decided} was decided, and the members have blocks only up to ${top}. Continuing would rewrite the chain. Restore a claim or a backup with that block, or start a new chain`,
     );
   }
+  if (top === 0 && !hasNeverRun(facts, lost)) {
+    return unsafe(
+      "no member has a block, and the validators are not on their first claims. Continuing would begin a second history with the same genesis. Restore a backup first (docs/operations/restore.md), or begin a new chain by deleting the network and its claims",
+    );
+  }
   const behind = voters.filter((each) => responseOf(each)?.height !== top);
   if (behind.length > 0) return waiting(`${namesOf(behind).join(", ")} must catch up first`);
   return planFor(namesOf(lost.slice(0, lacking)), { top, total: health.total, lost: lost.length });
 }
+
+/** A copied genesis names no first claims, so this task is the only way to start its chain. */
+const hasNeverRun = ({ genesis, network }: Facts, lost: readonly MemberFacts[]): boolean =>
+  network.spec.chain.genesis.from !== undefined ||
+  (genesis.state === "Present" &&
+    lost.every(({ member, claim }) => genesis.genesis.firstClaims[member.name] === claim?.uid));
 
 function planFor(
   members: string[],

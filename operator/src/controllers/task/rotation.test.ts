@@ -272,6 +272,7 @@ describe("after a rotation", () => {
     await applyAgain(() => {
       for (const name of bench.names("PersistentVolumeClaim"))
         bench.remove("PersistentVolumeClaim", name);
+      bench.askToBeginAgain();
     });
     expect(chain()).not.toBe(before);
     expectNewKeyVotes();

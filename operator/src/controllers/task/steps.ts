@@ -41,6 +41,7 @@ export type TaskAction =
   | { readonly kind: "CountOwners" | "ScaleDown" | "ReadClaim"; readonly subject: MemberFacts }
   | { readonly kind: "EndChain"; readonly configMap: Manifest }
   | { readonly kind: "NoteHash"; readonly lastHash: string }
+  | { readonly kind: "ReleaseWorker"; readonly worker: WorkerFacts }
   | { readonly kind: "RemoveWorker"; readonly worker: WorkerFacts };
 
 export interface Step extends TaskState {
@@ -230,6 +231,8 @@ function working({ facts, task, findings }: TaskInput, subjects: readonly Member
         ...running(`pod ${name} starts`),
         act: { kind: "StartWorker", subject, lastHash: findings.lastHash },
       };
+    if (worker.binding === "Gated")
+      return { ...running(`pod ${name} starts`), act: { kind: "ReleaseWorker", worker } };
     if (worker.hasFailed)
       return failed(
         `pod ${name} has failed: ${worker.message}. To try again, delete that pod`,
@@ -275,6 +278,13 @@ function starting(input: TaskInput, subjects: readonly MemberFacts[]): Step {
   const { task } = input;
   const recording = recordingHash(input);
   if (recording !== undefined) return ended(input, recording);
+  const subject = input.facts.members.find(
+    ({ member, claim }) => claim === undefined && input.plan.emptyClaims?.includes(member.name),
+  );
+  if (subject !== undefined) {
+    const message = `creating the claim of ${subject.member.name}`;
+    return ended(input, { ...running(message), act: { kind: "MakeClaim", subject } });
+  }
   const away = subjects.find((each) => !isBack(input, each));
   if (away === undefined && task.spec.action === "RotateKey")
     return running("the key is changed next", { step: "Rotating" });

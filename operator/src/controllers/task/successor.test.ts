@@ -86,6 +86,8 @@ beforeEach(async () => {
   });
   bench.applyNetwork();
   await bench.converge();
+  // Some claims end two blocks earlier.
+  for (let i = 0; i < 2; i++) bench.cluster.turn();
 });
 afterEach(() => bench.close());
 

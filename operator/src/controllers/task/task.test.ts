@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { genesisOf, networkOf } from "../../../test/facts-fixture.ts";
+import { isFirstStart } from "../../../test/key-holder.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench, type TaskFields } from "../../../test/task-bench.ts";
 import { BACKUP_LABEL } from "../../desired/labels.ts";
@@ -242,7 +243,7 @@ describe("a restore", () => {
     tasks.apply(RESTORE);
     await tasks.finish();
     expect(bench.condition("Accepted").status).toBe("True");
-    expect(JSON.stringify(bench.object("Pod", "demo-val-2-0"))).not.toContain("--init");
+    expect(isFirstStart(bench, "val-2")).toBe(false);
   });
 
   it("deletes no claim while the chain is halted", async () => {
@@ -320,12 +321,10 @@ it("a pod that trusts a block is no stray, also if it is set to stop at a height
     member: validatorNamed("val-0"),
     identity,
     genesis: genesisOf(4),
-    isFirstStart: false,
     restarts: {},
   };
   const { template } = podTemplate(context, {
     ...input,
-    isFirstStart: true,
     trust: { block: "1:aa", bySnapshot: false, isVouched: true },
   });
   const pod = {

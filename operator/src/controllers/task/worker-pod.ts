@@ -6,6 +6,7 @@
 import type { JsonObject, Manifest } from "../../api/manifest.ts";
 import { API_VERSION } from "../../api/network.ts";
 import { TASK_KIND, type TimeCoinTask } from "../../api/task.ts";
+import { boundToUid } from "../../desired/bound-pod.ts";
 import { CHECK_REQUESTS } from "../../desired/check-pod.ts";
 import { claim } from "../../desired/claim.ts";
 import type { BuildContext } from "../../desired/context.ts";
@@ -102,9 +103,10 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
   const backup = { name: "backup", mountPath: BACKUP_FOLDER, readOnly: spec.action !== "Snapshot" };
   return taskPod(context, task, {
     ...work,
+    isBound: !work.isCheck,
+    image: pinnedImageOf(network, work.member.name),
     annotations: { [CONFIG_ANNOTATION]: work.config },
     container: {
-      image: pinnedImageOf(network, work.member.name),
       args: argsOf(task, work),
       ...envOf(task, work),
       volumeMounts: [
@@ -135,9 +137,10 @@ export function readerPod(
   return taskPod(context, task, {
     member,
     isCheck,
+    isBound: false,
+    image: pinned(network, imageName(network.spec.image)),
     annotations: {},
     container: {
-      image: pinned(network, imageName(network.spec.image)),
       args: ["chain", "last-state", "--data-dir", DATA_FOLDER, "--work-dir", WORK_FOLDER, ...files],
       volumeMounts: [
         { name: "etc", mountPath: CONFIG_FOLDER, readOnly: true },
@@ -158,6 +161,9 @@ export function readerPod(
 }
 
 interface PodParts extends Pick<Work, "member" | "isCheck"> {
+  /** It writes to a claim, so no copy of it may run. */
+  readonly isBound: boolean;
+  readonly image: string;
   readonly annotations: Readonly<Record<string, string>>;
   readonly container: JsonObject;
   readonly spec: JsonObject;
@@ -173,6 +179,13 @@ function taskPod(context: BuildContext, task: TimeCoinTask, parts: PodParts): Ma
   const scheduling = schedulingOf(network.name, member, template);
   // A check runs beside the member, so anti-affinity rules could leave it no node.
   const { affinity: _, topologySpreadConstraints: __, ...anywhere } = scheduling;
+  const container = {
+    image: parts.image,
+    imagePullPolicy: network.spec.image.pullPolicy,
+    resources: { ...template.resources, ...(isCheck ? { requests: CHECK_REQUESTS } : {}) },
+    securityContext: CONTAINER_SECURITY,
+    terminationMessagePolicy: "FallbackToLogsOnError",
+  };
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -192,16 +205,8 @@ function taskPod(context: BuildContext, task: TimeCoinTask, parts: PodParts): Ma
       ...podBasics(context),
       ...(isCheck ? anywhere : scheduling),
       restartPolicy: "Never",
-      containers: [
-        {
-          name: CONTAINER_NAME,
-          imagePullPolicy: network.spec.image.pullPolicy,
-          resources: { ...template.resources, ...(isCheck ? { requests: CHECK_REQUESTS } : {}) },
-          securityContext: CONTAINER_SECURITY,
-          terminationMessagePolicy: "FallbackToLogsOnError",
-          ...parts.container,
-        },
-      ],
+      ...(parts.isBound ? boundToUid(container) : {}),
+      containers: [{ name: CONTAINER_NAME, ...container, ...parts.container }],
       ...parts.spec,
     },
   };

@@ -53,10 +53,10 @@ export interface Call {
 
 const RETRY_BACKOFF = { baseMs: 100, maxMs: 5_000 };
 /**
- * The burst covers the creation of a network of fifty, at about 13 requests per member (requests.test.ts).
+ * The burst covers the creation of a network of fifty, at about 22 requests per member (requests.test.ts).
  * The rate bounds sustained load. The API server also has its own limits.
  */
-const RATE = { ratePerSecond: 50, burst: 1_000 };
+const RATE = { ratePerSecond: 50, burst: 1_200 };
 /** No retry starts later than this after the first attempt, so that a worker does not sleep for long. */
 const MAX_RETRY_WAIT_MS = 10_000;
 /** Bounds the rate limiter's backlog: at 50/s, at most about 500 calls wait. */

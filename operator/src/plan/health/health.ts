@@ -143,6 +143,11 @@ export function quorateState(facts: Facts, health: Health, graceMs = 0): Conditi
   const notYet = notStarted(facts, health);
   if (notYet !== undefined) return notYet;
   const limitMs = blockLimitMs(facts) + graceMs;
+  // Old blocks that they have just synced look like fresh ones.
+  if (total - lostStates(facts).length < needed) {
+    const message = `no block can be decided${whoWaits(facts)}`;
+    return { status: "False", reason: "NoRecentCommit", message };
+  }
   const ageMs = credibleCommitAgeMs(facts);
   if (ageMs !== undefined && ageMs <= limitMs) {
     const message = `blocks are decided; ${shareOf(needed, total, "validator", ["is", "are"])} needed for that`;
@@ -216,7 +221,11 @@ function whoWaits(facts: Facts): string {
       ? `; the sign state of ${names} is lost, so it waits for blocks`
       : `; the sign states of ${names} are lost, so they wait for blocks`;
   if (rest >= quorumOf(total)) return wait;
-  return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or run a TimeCoinTask RecoverQuorum, or end this chain by deleting the network and then its claims`;
+  const hasBlocks = (highestHeight(facts, STALE_MS) ?? 0) > 0;
+  const repair = hasBlocks
+    ? "run a TimeCoinTask RecoverQuorum"
+    : "restore a backup as docs/operations/restore.md says";
+  return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or ${repair}, or end this chain by deleting the network and then its claims`;
 }
 
 /** Why validator pods are not running, if one of them gives a reason. */

@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { assessed, genesisOf, healthyFacts, withMembers } from "../../../test/facts-fixture.ts";
-import type { Facts, MemberFacts } from "../facts.ts";
-import { isFirstClaim } from "./custody.ts";
+import { type Facts, isFirstClaim, type MemberFacts } from "../facts.ts";
 
 /** A network that has just been applied: nothing is there but its object. */
 function newFacts(): Facts {
@@ -87,7 +86,7 @@ describe("what is lost", () => {
   it.each([
     [1, "a Restore task with source Peers", false],
     [2, "recovery.md#the-quorum-is-lost", false],
-    [4, "backup.md#all-claims-are-lost", true],
+    [4, "restore.md", true],
   ])("the way back from %i lost claims of 4 is %s", (lost, way, isAllLost) => {
     const facts = withMembers(healthyFacts({ status: { chain: {} } }), (member, index) =>
       index < lost ? { ...member, claim: undefined } : member,
@@ -97,8 +96,9 @@ describe("what is lost", () => {
     expect(message.includes("new chain")).toBe(isAllLost);
   });
 
-  it("a genesis is replaced if all claims are gone and nothing runs", () => {
-    const gone = withMembers(healthyFacts(), (member) => ({
+  it("the genesis of a Devnet is replaced if all claims are gone and nothing runs", () => {
+    const devnet = healthyFacts({ spec: { chain: { id: "demo-1", profile: "Devnet" } } });
+    const gone = withMembers(devnet, (member) => ({
       ...member,
       claim: undefined,
       workload: undefined,
@@ -107,7 +107,7 @@ describe("what is lost", () => {
     }));
     expect(assessed(gone).genesis.kind).toBe("Replace");
     expect(assessed(gone).applyClaims).toEqual([]);
-    const running = withMembers(healthyFacts(), (member) => ({ ...member, claim: undefined }));
+    const running = withMembers(devnet, (member) => ({ ...member, claim: undefined }));
     expect(assessed(running).genesis.kind).toBe("Wait");
     const keyless = without(gone, "val-0", { identity: { state: "Missing" } });
     expect(assessed(keyless).genesis.kind).toBe("Keep");
@@ -156,16 +156,16 @@ describe("what is lost", () => {
 
 describe("the first claim of a validator", () => {
   const member = { name: "val-1", group: "val", index: 1, role: "Validator" } as const;
-  const genesis = genesisOf(4);
+  const genesis = { state: "Present", genesis: genesisOf(4) } as const;
   const first = { uid: "val-1-claim", deleting: false, signsFor: "" };
 
   it("is the one that the genesis names, until its node has responded", () => {
     expect(isFirstClaim(genesis, member, first)).toBe(true);
     expect(isFirstClaim(genesis, member, { ...first, uid: "made-again" })).toBe(false);
-    expect(isFirstClaim(genesis, member, { ...first, signsFor: genesis.hash })).toBe(false);
+    expect(isFirstClaim(genesis, member, { ...first, signsFor: genesis.genesis.hash })).toBe(false);
     expect(isFirstClaim(genesis, member, { ...first, signsFor: "another genesis" })).toBe(true);
-    expect(isFirstClaim(genesis, { ...member, role: "FullNode" }, first)).toBe(false);
-    expect(isFirstClaim({ ...genesis, firstClaims: {} }, member, first)).toBe(false);
+    expect(isFirstClaim(genesis, { ...member, name: "rpc-1" }, first)).toBe(false);
+    expect(isFirstClaim({ state: "Missing" }, member, first)).toBe(false);
     expect(isFirstClaim(genesis, member, undefined)).toBe(false);
   });
 

@@ -1,26 +1,18 @@
 /**
- * Custody of keys, claims and the genesis (docs/adr/0015).
+ * Custody of keys, claims and the genesis (docs/adr/0015 and 0080).
  *
  * 1. Keys are created only while no genesis names them. (Validators that join later get theirs in roster-steps.ts.)
  * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one
  * and is never replaced by an empty one.
  * 3. A genesis is replaced only if the network was applied again and finds no validator claim and no chain data. Then
  * nobody holds a vote of the old chain, and a fresh nonce makes the old votes worthless in the new one.
- * 4. A sign state is initialized only on the claim that the genesis names, and only until it is known to exist.
+ * 4. Beside any trace of an earlier chain, a new one begins only on request, or for a Devnet without a backup.
  */
 
-import type { GenesisFacts } from "../../desired/context.ts";
-import type { Member } from "../../desired/names.ts";
 import type { GenesisDecision } from "../decision.ts";
-import {
-  type ClaimFacts,
-  type Facts,
-  isValidator,
-  isVoter,
-  type MemberFacts,
-  STALE_MS,
-} from "../facts.ts";
+import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
+import { awaitsFirstStart } from "./first-start.ts";
 import { importsKeys } from "./imported.ts";
 
 /** Validators whose claim existed when the genesis was created, and is gone now. */
@@ -39,8 +31,9 @@ export function claimsWithoutGenesis(facts: Facts): readonly MemberFacts[] {
   return holders.some(isValidator) ? holders.filter(isValidator) : holders;
 }
 
-/** Whether a genesis existed and is lost: chain data exists, or workloads that ran from it. */
+/** Whether a genesis existed and is lost: chain data exists, workloads that ran from it, or another trace. */
 export const hasLostGenesis = (facts: Facts): boolean =>
+  traceOfGenesis(facts) !== undefined ||
   claimsWithoutGenesis(facts).length > 0 ||
   orphanedWorkloads(facts).length > 0 ||
   (facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined);
@@ -67,6 +60,8 @@ export function membersOfAnotherChain(facts: Facts): readonly MemberFacts[] {
 export function isGenesisRestorable(facts: Facts): boolean {
   const { genesis } = facts;
   if (genesis.state !== "Missing" || genesis.remembered === undefined) return false;
+  const { expectedGenesisHash = genesis.remembered } = facts.network.spec;
+  if (expectedGenesisHash !== genesis.remembered) return false;
   const claims = claimsWithoutGenesis(facts);
   return claims.length > 0 && claims.every(({ claim }) => claim?.signsFor === genesis.remembered);
 }
@@ -90,6 +85,8 @@ export function keysToCreate(facts: Facts): readonly MemberFacts[] {
 /** Members whose claim may be created or kept as intended. */
 export function claimsToApply(facts: Facts): readonly MemberFacts[] {
   if (mayHaveForeignClaims(facts)) return [];
+  // A full node would mark its empty claim as data of the chain, and then the chain could not begin again.
+  if (findsNoData(facts) && lostMembers(facts).length > 0) return [];
   const { genesis } = facts;
   const mayCreate = genesis.state === "Missing" && !hasLostGenesis(facts);
   return facts.members.filter((member) => {
@@ -122,29 +119,14 @@ export function genesisDecision(facts: Facts): GenesisDecision {
   return { kind: "Create" };
 }
 
-/**
- * Whether the validator has never run on this claim: the genesis names the claim, and its node has not responded yet.
- * Only then may it initialize a new sign state.
- */
-export function isFirstClaim(
-  genesis: GenesisFacts,
-  { name, role }: Member,
-  claim: ClaimFacts | undefined,
-): boolean {
-  if (role !== "Validator" || claim === undefined) return false;
-  return genesis.firstClaims[name] === claim.uid && claim.signsFor !== genesis.hash;
-}
-
-/**
- * Members whose unmarked claim now holds data of this chain. A validator responds only after it has initialized or
- * loaded its sign state.
- */
+/** Members whose unmarked claim now holds data of this chain. */
 export function claimsToMark(facts: Facts): readonly MemberFacts[] {
   const { genesis } = facts;
   if (genesis.state !== "Present") return [];
   return facts.members
     .filter(({ claim }) => claim !== undefined && claim.signsFor !== genesis.genesis.hash)
-    .filter((member) => validResponse(facts, member, STALE_MS) !== undefined);
+    .filter((member) => validResponse(facts, member, STALE_MS) !== undefined)
+    .filter((member) => !awaitsFirstStart(facts, member));
 }
 
 /**
@@ -152,9 +134,44 @@ export function claimsToMark(facts: Facts): readonly MemberFacts[] {
  * network that has had such a claim has `status.chain`, and waits for its claims instead. Example: a single validator
  * has no claim while someone moves its volume.
  */
-export function hasEnded({ genesis, members, network }: Facts): boolean {
+export function findsNoData({ genesis, members, network }: Facts): boolean {
   if (network.status.chain !== undefined) return false;
   // The claim of a full node may be the last copy of the chain, and it is of no use without the genesis.
   if (genesis.state === "Present" && genesis.hasData === true) return false;
   return members.filter(isValidator).every(({ claim }) => claim === undefined);
+}
+
+/** The request counts only until this network has a chain, so it begins at most one. */
+export const mayAskToBeginAgain = ({ network }: Facts): boolean =>
+  network.status.chain?.genesisHash === undefined;
+
+/** Whether a new chain may begin although there was an earlier one. */
+function mayBeginAgain(facts: Facts): boolean {
+  const { spec, asksToBeginAgain } = facts.network;
+  if (spec.expectedGenesisHash !== undefined) return false;
+  // An external genesis is only copied again.
+  if (spec.chain.genesis.from !== undefined) return true;
+  if (asksToBeginAgain === true && mayAskToBeginAgain(facts)) return true;
+  return spec.chain.profile === "Devnet" && facts.backup === undefined;
+}
+
+const hasEnded = (facts: Facts): boolean => findsNoData(facts) && mayBeginAgain(facts);
+
+/** What, besides claims and workloads, shows that the missing genesis must be restored; undefined if nothing does. */
+export function traceOfGenesis(facts: Facts): string | undefined {
+  const { genesis, network, backup, members } = facts;
+  if (genesis.state !== "Missing" || mayBeginAgain(facts)) return undefined;
+  const { expectedGenesisHash, template } = network.spec;
+  if (expectedGenesisHash !== undefined)
+    return `spec.expectedGenesisHash names chain ${expectedGenesisHash}`;
+  if (backup !== undefined) return `claim ${backup} holds a backup of a chain`;
+  // With this policy the genesis is meant to go with its network, and the keys to stay.
+  if (template.storage.deletionPolicy === "Delete") return undefined;
+  const { genesisHash } = network.status.chain ?? {};
+  if (genesisHash !== undefined) return `this network has run chain ${genesisHash}`;
+  for (const { member, identity } of members) {
+    if (identity.state === "Present" && identity.signsFor !== undefined)
+      return `the key of ${member.name} has served chain ${identity.signsFor}`;
+  }
+  return undefined;
 }

@@ -111,9 +111,12 @@ const candidatesOf = (facts: Facts) =>
 function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
   const untouched = facts.members.filter((member) => !isAtRisk(facts, member));
   const idle = untouched.filter((each) => each.pod?.running !== true || hasStoppedAtHeight(each));
-  const update = untouched
+  const isFree = (each: MemberFacts) =>
+    untouched.includes(each) && (idle.includes(each) || !podOutdated(each));
+  // With `--init`, the next pod would sign from whatever claim it finds.
+  const update = facts.members
     .filter(patchPending)
-    .filter((member) => idle.includes(member) || !podOutdated(member));
+    .filter((each) => isFree(each) || each.workload?.hasInit === true);
   const stuck = idle.find(
     (member) => podOutdated(member) && member.pod?.deleting === false && isWritten(member),
   );

@@ -5,6 +5,7 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
+import { BEGIN_AGAIN_ANNOTATION } from "../../api/network.ts";
 import { counted } from "../../api/wording.ts";
 import { claimName, genesisName, keysName } from "../../desired/names.ts";
 import { type Facts, isValidator } from "../facts.ts";
@@ -13,8 +14,10 @@ import {
   claimsWithoutGenesis,
   isGenesisRestorable,
   lostMembers,
+  mayAskToBeginAgain,
   membersOfAnotherChain,
   orphanedWorkloads,
+  traceOfGenesis,
 } from "../keys/custody.ts";
 import { membersKnown } from "../keys/external-validators.ts";
 import { keysImported } from "../keys/imported.ts";
@@ -29,8 +32,18 @@ const refused = (reason: ConditionState["reason"], message: string): ConditionSt
   message,
 });
 
-const START_NEW_CHAIN =
-  "To begin a new chain, delete the network and all of its claims, those of full nodes and of former validators too, and apply it again";
+const RESTORE_GUIDE = "docs/operations/restore.md";
+
+/** The sentence that says how to begin a new chain from here. */
+function howToBeginAgain(facts: Facts): string {
+  const { name, namespace, uid, spec } = facts.network;
+  const first = spec.expectedGenesisHash === undefined ? "" : "remove spec.expectedGenesisHash, ";
+  const hasClaims = facts.members.some(({ claim }) => (claim?.signsFor ?? "") !== "");
+  const hasData = facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined;
+  if (mayAskToBeginAgain(facts) && !hasClaims && !hasData && orphanedWorkloads(facts).length === 0)
+    return `To begin a new chain instead, ${first}run: kubectl annotate --overwrite -n ${namespace} tcn ${name} ${BEGIN_AGAIN_ANNOTATION}=${uid}`;
+  return `To begin a new chain, ${first}delete the network and all of its claims, those of full nodes and of former validators too, apply it again, and follow its status`;
+}
 
 const names = (list: readonly { readonly member: { readonly name: string } }[]) =>
   list.map(({ member }) => member.name).join(", ");
@@ -56,21 +69,28 @@ function genesisPresent(facts: Facts): ConditionState | undefined {
     const hash = holders[0]?.claim?.signsFor;
     return refused(
       "GenesisMismatch",
-      `${claimsOf(holders, "holds", "hold")} the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${START_NEW_CHAIN}`,
+      `${claimsOf(holders, "holds", "hold")} the data of chain ${hash}, and ConfigMap ${name} with its genesis is gone: restore it. ${howToBeginAgain(facts)}`,
     );
   }
   const { claimWithData } = facts.genesis;
   if (claimWithData !== undefined) {
     return refused(
       "GenesisMismatch",
-      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${START_NEW_CHAIN}`,
+      `claim ${claimWithData} of a former member holds the data of a chain, and ConfigMap ${name} with its genesis is gone: restore it. ${howToBeginAgain(facts)}`,
     );
   }
   const orphans = orphanedWorkloads(facts);
-  if (orphans.length === 0) return undefined;
+  if (orphans.length > 0) {
+    return refused(
+      "GenesisMismatch",
+      `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${howToBeginAgain(facts)}`,
+    );
+  }
+  const trace = traceOfGenesis(facts);
+  if (trace === undefined) return undefined;
   return refused(
     "GenesisMismatch",
-    `ConfigMap ${name} is gone while ${names(orphans)} ran from it: restore it; the members keep running. ${START_NEW_CHAIN}`,
+    `${trace}, and ConfigMap ${name} with its genesis is missing: restore the keys and the genesis, as ${RESTORE_GUIDE} says. ${howToBeginAgain(facts)}`,
   );
 }
 
@@ -136,7 +156,7 @@ function signStatePresent(facts: Facts): ConditionState | undefined {
 function recoveryAdvice(facts: Facts, lost: number): string {
   const { total, needed } = healthOf(facts);
   if (lost === total)
-    return `Bring back the volumes themselves, or follow docs/operations/backup.md#all-claims-are-lost. ${START_NEW_CHAIN}`;
+    return `Bring back the volumes themselves, or restore a backup as ${RESTORE_GUIDE} says. ${howToBeginAgain(facts)}`;
   if (total - lost < needed)
     return "The others are not a quorum: bring back the volumes themselves, or follow docs/operations/recovery.md#the-quorum-is-lost";
   return "For one validator at a time, run a Restore task with source Peers, or make an empty claim as docs/operations/recovery.md#a-claim-that-is-gone says";

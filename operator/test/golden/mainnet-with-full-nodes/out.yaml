@@ -331,7 +331,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 0e80e80416951888f166fba32a6559970ef1fc87161f9304da8246849cba0460
+    timecoin.dev/intent: 725f675288ef5b7a260a2db57e8339d8214cfb134e84a734c9117aee15783456
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -413,7 +413,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358
@@ -590,7 +589,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 708090dc1d287c54fd78bd0d2cf4a181c9c1c4c5c2376174af44f79d82b7cdcd
+    timecoin.dev/intent: 39fdf59a4c86b2601ee6d1eb11e29840bfc04a69be85e3938b4c63760f91b50c
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -672,7 +671,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358
@@ -849,7 +847,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 63f4b011694cd94f0d34cb9f70c564405209f69e48cbda0366a94116f72b789d
+    timecoin.dev/intent: 5fb6cf3559030d4cd1b31bcba1b7ffabb6073483a7293b4186ff4c78912b1c1a
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -931,7 +929,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358
@@ -1108,7 +1105,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 8483ecbc1152ed3fccd303f45fcb4c89089b530017c8bbc8ceb2831dc1bc9ead
+    timecoin.dev/intent: 060ecb93bb3b59d4253b41c33bd1486eca1e7f329dfdf4f99e6a7026a9361f44
 spec:
   replicas: 1
   serviceName: main-p2p
@@ -1190,7 +1187,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358

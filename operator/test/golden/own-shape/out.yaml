@@ -373,7 +373,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 348cd20bdb409ff0d45ae736380491ecc723d6d725e24d0819fa024bc825509b
+    timecoin.dev/intent: 4f9fc55e1426e5a128db51079571cd145c6135a09c8912921b4bebbb7e0abd70
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -481,7 +481,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358

@@ -323,7 +323,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: f676853db98e7015f701c98d6c6bd2547dfe5b959a7ec4f8b4d5eeb415212b31
+    timecoin.dev/intent: 0a11e130546188e81b000259d31dd2d278592d0d78d38e2b2b2478a9e7e36e11
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -403,7 +403,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=716
@@ -594,7 +593,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 7b95363e9ba9028633a811d0887786185a3b17db845389e5248a484a38df8af8
+    timecoin.dev/intent: 8ec7b8f9d1be0fe442c7846d08148b4b9764563de349a60e31dee2863bb3e585
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -674,7 +673,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=716
@@ -865,7 +863,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 85454e7f9b0bf6408d1c82c35a3a6f3197eaedb9003e078a9aa5cd3d2424d761
+    timecoin.dev/intent: 5a6c4aa56e4a9d1870bd4d819ac92febbf5cb475b1b24d93b341a5a6a6975f91
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -945,7 +943,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=716
@@ -1136,7 +1133,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: 3c17bd9091e58c8e6d52f6c542cee2265d1750fbced8dbe67031af42581a726f
+    timecoin.dev/intent: 84a17f98a7d083d1c92914eb6c198b522a1fa96939bfdc674459726bed3b37af
 spec:
   replicas: 1
   serviceName: quickstart-p2p
@@ -1216,7 +1213,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=716

@@ -302,7 +302,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: dbeb2c885441376909f63a68ff9c2257c51fa2db14dfd4882fa3abbdd8031d0b
+    timecoin.dev/intent: 641d5dca26aae75f8b0a6d5c37f872f45fc0845339bce7d483c2f09d5ee97df9
 spec:
   replicas: 1
   serviceName: solo-p2p
@@ -379,7 +379,6 @@ spec:
             - run
             - --config
             - /etc/timecoin/config.yaml
-            - --init
           env:
             - name: NODE_OPTIONS
               value: --max-old-space-size=358

@@ -98,6 +98,12 @@ export const NodeStatusSchema = z.object({
       .describe(
         "The key's sign state: new (it has never signed), kept (its last signature is known), lost (unknown, so it waits); null without a key",
       ),
+    firstStartNonce: z
+      .string()
+      .nullish()
+      .describe(
+        "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null. Absent before 0.2.0",
+      ),
     notSigning: z
       .string()
       .nullable()

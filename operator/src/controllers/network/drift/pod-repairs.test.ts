@@ -128,9 +128,16 @@ describe("a validator's first pod", () => {
     ["--max-old-space-size", "--inspect", [POD]],
     ["registry.example/", "mirror.example/cache/", []],
   ])("that was made with %s changed to %s: replaced are %j", async (from, to, evicted) => {
-    const text = JSON.stringify(bench.object("Pod", POD)?.spec).replace(from, to);
-    expect(text).toContain("--init");
-    bench.change("Pod", POD, (pod) => ({ ...pod, spec: JSON.parse(text) as JsonObject }));
+    // As a pod that started with a trusted block, which its template no longer has.
+    const text = JSON.stringify(bench.object("Pod", POD)?.spec)
+      .replace('config.yaml"]', 'config.yaml","--trust","1:aa"]')
+      .replace(from, to);
+    expect(text).toContain("--trust");
+    bench.change("Pod", POD, ({ metadata, ...pod }) => ({
+      ...pod,
+      metadata: { ...metadata, labels: { ...metadata.labels, "controller-revision-hash": "a" } },
+      spec: JSON.parse(text) as JsonObject,
+    }));
     await bench.converge();
     expect(bench.cluster.evicted).toEqual(evicted);
   });

@@ -7,11 +7,10 @@ it("a network is the same after a death at any write of its creation", async () 
   const { end, deaths, failures } = await crashTrial(CHANGES.create);
   expect(failures).toEqual([]);
   expect(deaths).toBeGreaterThan(20);
-  // Every first pod begins its sign state, and no later one would.
-  const beginning = end.filter((line) => line.includes('"--init"'));
-  expect(beginning.map((line) => line.split(" ", 2).join(" "))).toEqual([
-    "Pod demo-val-0-0",
-    "Pod demo-val-1-0",
+  const granted = end.filter((line) => line.includes('"timecoin.dev/first-start"'));
+  expect(granted.map((line) => line.split(" ", 2)[1])).toEqual([
+    "demo-val-0-data",
+    "demo-val-1-data",
   ]);
   expect(end).toContain("stopped: ");
   // A key for each, and one treasury.

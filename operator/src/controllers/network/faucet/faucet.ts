@@ -28,7 +28,7 @@ import {
   podState,
   refillTermsOf,
 } from "../../../plan/faucet/faucet.ts";
-import { hasEnded } from "../../../plan/keys/custody.ts";
+import { findsNoData } from "../../../plan/keys/custody.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { awaitsCrd } from "../../shared/old-crd.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
@@ -138,7 +138,7 @@ async function checkFaucet(options: ReconcileOptions, subject: Subject): Promise
   const { network, genesis } = view.facts;
   const fault = faucetFault(faucet, network.spec.chain.profile);
   if (fault !== undefined) return fault;
-  if (genesis.state !== "Present" || hasEnded(view.facts))
+  if (genesis.state !== "Present" || findsNoData(view.facts))
     return notReady("WaitingForChain", "the network has no genesis");
   const genesisHash = genesis.genesis.hash;
   const context = contextOf(options, view);

@@ -21,7 +21,7 @@ const toldHash = () =>
   objectIn(bench.object("TimeCoinNetwork", "demo")?.status, "chain")["genesisHash"];
 const claims = () => bench.names("PersistentVolumeClaim");
 
-/** Deletes the network, then the claims that are named, and applies it again. */
+/** Deletes the network, then the claims that are named, and applies it again. Without claims it asks for a new chain. */
 async function applyAnew(fields: NetworkFields, without: readonly string[] = []): Promise<void> {
   const uid = networkUid();
   bench.remove("TimeCoinNetwork", "demo");
@@ -29,6 +29,7 @@ async function applyAnew(fields: NetworkFields, without: readonly string[] = [])
   for (const claim of without) bench.remove("PersistentVolumeClaim", claim);
   bench.applyNetwork();
   bench.reapplyNetwork(fields);
+  if (claims().length === 0) bench.askToBeginAgain();
   await bench.converge();
 }
 
@@ -146,6 +147,7 @@ describe("a network that is applied again keeps its genesis for the last claim w
         metadata: { labels: null },
       });
       bench.applyNetwork(fields);
+      bench.askToBeginAgain();
       await bench.converge();
       expect(genesisText()).toBe(genesis);
       expect(bench.condition("Accepted").reason).toBe(reason);
@@ -180,6 +182,7 @@ describe("a network that is applied again keeps its genesis for the last claim w
     for (const claim of claims().filter((name) => name !== "demo-rpc-0-data"))
       bench.remove("PersistentVolumeClaim", claim);
     bench.applyNetwork();
+    bench.askToBeginAgain();
     await bench.converge();
     expect(genesisText()).toBe(genesis);
     expect(bench.condition("Accepted").message).toContain("belongs to network moved");

@@ -1,11 +1,18 @@
 /**
  * Gives prune protection to objects that were made without it: by an older operator, by a restore, or by hand. It needs
  * no network object, so it also reaches what a deleted network has left. Only metadata is patched, so no pod restarts.
+ * A validator's key also gets the hash of its chain, so that no new chain begins beside a restored one unasked.
  * Nothing is patched more than once an hour, and a refusal holds up nothing else.
  */
 
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";
-import { BACKUP_LABEL, MEMBER_LABEL, ROSTER_ANNOTATION } from "../../../desired/labels.ts";
+import {
+  GENESIS_HASH_ANNOTATION,
+  MEMBER_LABEL,
+  ROLE_LABEL,
+  ROSTER_ANNOTATION,
+  SIGNS_FOR_ANNOTATION,
+} from "../../../desired/labels.ts";
 import { chaosSecretName, genesisName, keysName, treasuryName } from "../../../desired/names.ts";
 import { missingProtection } from "../../../desired/prune-protection.ts";
 import { parseRoster } from "../../../desired/roster.ts";
@@ -14,7 +21,8 @@ import { isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { describeRefusal, isRefusal } from "../../../kube/refusal.ts";
-import type { KubeObject } from "../../../kube/types.ts";
+import type { JsonObject, KubeObject } from "../../../kube/types.ts";
+import { backupsOf } from "../../../observe/by-name.ts";
 import { listIn, objectIn, textIn } from "../../../observe/object-facts.ts";
 import { childOf, childrenOf } from "../../../observe/stores.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
@@ -69,13 +77,7 @@ async function protectAll(options: ReconcileOptions, subject: Subject): Promise<
   const isSearchDue = hasBegun && pace.isDue(search, HOUR_MS);
   if (isSearchDue) {
     await forEachSecret(options, subject, protect);
-    const labelSelector = `${BACKUP_LABEL}=${name}`;
-    const backups = await http.list({
-      kind: KINDS.PersistentVolumeClaim,
-      namespace,
-      labelSelector,
-    });
-    await eachLimited(backups.items, PARALLEL, (claim) =>
+    await eachLimited(await backupsOf(http, subject), PARALLEL, (claim) =>
       protect({ ...claim, kind: KINDS.PersistentVolumeClaim.kind }),
     );
   }
@@ -89,8 +91,13 @@ async function protectOne(
   { kind, metadata }: KubeObject,
 ): Promise<void> {
   const { name = "", uid, deletionTimestamp } = metadata;
-  const missing = deletionTimestamp === undefined ? missingProtection(metadata) : undefined;
-  if (missing === undefined || !pace.isDue(`protection of ${uid}`, HOUR_MS)) return;
+  const protection = missingProtection(metadata);
+  const mark = kind === "Secret" ? missingMark(metadata, network) : undefined;
+  const turn = `protection of ${uid}/${mark}`;
+  if (deletionTimestamp !== undefined || (protection ?? mark) === undefined) return;
+  if (!pace.isDue(turn, HOUR_MS)) return;
+  const annotations = { ...objectIn(protection, "annotations"), [SIGNS_FOR_ANNOTATION]: mark };
+  const missing: JsonObject = { ...protection, ...(mark === undefined ? {} : { annotations }) };
   const { namespace } = network;
   const ref = { kind: KINDS[kind as keyof typeof KINDS], namespace, name };
   try {
@@ -99,12 +106,24 @@ async function protectOne(
     if (isNotFound(error)) return;
     throw error;
   }
-  pace.note(`protection of ${uid}`);
+  pace.note(turn);
+  if (protection === undefined) return;
   actionLog.did("protected an object from pruning", {
     network: `${namespace}/${network.name}`,
     object: `${kind} ${name}`,
     reason: "it had the instance label, or lacked an annotation",
   });
+}
+
+/** The genesis hash that a validator's key lacks. */
+function missingMark(
+  { labels, annotations }: KubeObject["metadata"],
+  { genesis }: Subject,
+): string | undefined {
+  const hash = genesis?.metadata.annotations?.[GENESIS_HASH_ANNOTATION];
+  const isMissing =
+    labels?.[ROLE_LABEL] === "Validator" && annotations?.[SIGNS_FOR_ANNOTATION] !== hash;
+  return isMissing ? hash : undefined;
 }
 
 /**

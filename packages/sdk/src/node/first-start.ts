@@ -1,0 +1,22 @@
+// The token that grants a running validator its first start (docs/adr/0080). Only a holder of the
+// validator key can compute it, and it is valid for one process on one chain.
+
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { toHex } from "@timecoin/protocol/codec/hex";
+
+export const FIRST_START_PATH = "/first-start";
+
+/** Both in hex, as in the node's /status. */
+export interface FirstStartChallenge {
+  readonly genesisHash: string;
+  readonly nonce: string;
+}
+
+export function firstStartToken(
+  validatorSeed: Uint8Array,
+  { genesisHash, nonce }: FirstStartChallenge,
+): string {
+  const message = new TextEncoder().encode(`timecoin/first-start ${genesisHash} ${nonce}`);
+  return toHex(hmac(sha256, validatorSeed, message));
+}
