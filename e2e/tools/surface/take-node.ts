@@ -147,6 +147,7 @@ async function takePayments(chain: Chain): Promise<void> {
   await runLines(relaying, [
     ..."get-best-block-hash get-tx-out-set-info estimate-fee masternode-list".split(" "),
     "get-block-header: 1",
+    "get-rules",
     `get-transaction-finality: ${txid}`,
     `decode-raw-transaction: ${hex}`,
     `list-payments: ${address}`,
@@ -287,6 +288,7 @@ export async function takeNode(
       takeExits(chain),
     ]);
     run.entries.push(...more);
+    await untilLinked(node);
     await takeAdmin(chain);
   } finally {
     const [exitCode] = await Promise.all([node.stop(), follower?.stop()]);
@@ -295,27 +297,4 @@ export async function takeNode(
   await takeExit(run, "no node", `time-cli --json --rpc-url ${node.urls.rpc} uptime`);
   const halt = await outputOf(folder, "timed halt show --json --data-dir validator".split(" "));
   return [...run.entries, ...valueEntries("json timed halt show", JSON.parse(halt))];
-}
-
-/** The shortest experiment. Its verdict depends on the machine's load; the shape of its output does not. */
-export async function takeExperiment(folder: string): Promise<NamedEntry[]> {
-  const steps = [
-    { name: "rest", for: "1s", faults: [{ target: { count: 1 }, clock: { skew: "10ms" } }] },
-  ];
-  writeFileSync(
-    join(folder, "rest.yaml"),
-    JSON.stringify({ baseline: "1s", allowQuorumLoss: true, steps }),
-  );
-  const command = "time-cli --json chaos run rest.yaml --devnet --validators 1 --out report";
-  const { stdout, stderr } = await start(folder, command.split(" "));
-  if (stdout === "") throw new Error(`${command} printed no result: ${stderr}`);
-  const result = JSON.parse(stdout) as { readonly checks: readonly object[] };
-  // Which fields a step has, and whether a check has samples, depends on what the run observed.
-  const checks = result.checks.map((check) => ({ ...check, samples: undefined }));
-  const stable: unknown = JSON.parse(JSON.stringify({ ...result, checks, members: [], steps: [] }));
-  const plan = await start(folder, "time-cli --json chaos validate rest.yaml".split(" "));
-  return [
-    ...valueEntries("json time-cli chaos run", stable),
-    ...valueEntries("json time-cli chaos validate", JSON.parse(plan.stdout)),
-  ];
 }

@@ -5,8 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Entry, Surface } from "./surface.ts";
 import { takeCommands } from "./take-commands.ts";
+import { takeExperiment } from "./take-experiment.ts";
 import { takeFiles } from "./take-files.ts";
-import { takeExperiment, takeNode } from "./take-node.ts";
+import { takeNode } from "./take-node.ts";
 import { takeOperator, takePlugin } from "./take-operator.ts";
 import { takeReference } from "./take-reference.ts";
 

@@ -2,6 +2,7 @@
 // lazily.
 
 import { join } from "node:path";
+import type { Report } from "@timecoin/chaos/verdict/report";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { printable } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
@@ -23,6 +24,12 @@ interface RunOptions {
 /** A reason may quote Prometheus, which must not be able to control the terminal. */
 const textOf = (lines: readonly string[]): string =>
   lines.map((line) => `${printable(line)}\n`).join("");
+
+/** What `chaos run --json` prints. */
+export function runOutputOf(report: Report, directory: string): object {
+  const { experiment: _, series: __, ...short } = report;
+  return { ...short, directory };
+}
 
 async function run(io: CliIo, file: string, command: Command): Promise<void> {
   const { runChaos } = await import("../../devnet/chaos/run-command.ts");
@@ -47,8 +54,7 @@ async function run(io: CliIo, file: string, command: Command): Promise<void> {
     `open:   ${join(directory, "report.html")}`,
     `again:  ${replay}`,
   ]);
-  const { experiment: _, series: __, ...short } = report;
-  show(io, command, { ...short, directory }, text);
+  show(io, command, runOutputOf(report, directory), text);
   throw new CommandEnd(VERDICT_CODES[outcome]);
 }
 
