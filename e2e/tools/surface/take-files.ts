@@ -7,8 +7,12 @@ import * as chaosBuilder from "@timecoin/chaos/plan/builder";
 import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import * as client from "@timecoin/operator/internal/client/client";
 import { GenesisFileSchema } from "@timecoin/protocol/genesis";
+import * as sdk from "@timecoin/sdk";
+import { Network } from "@timecoin/sdk/network";
 import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import { EVENTS } from "@timecoin/sdk/node/subscription-schema";
+import * as sdkTesting from "@timecoin/sdk/testing";
 import { parse } from "yaml";
 import * as z from "zod";
 import { manifestOf, ROOT, readText } from "./programs.ts";
@@ -84,11 +88,18 @@ function* packageEntries(): Generator<NamedEntry> {
         yield [`packages ${name}${subpath.slice(1)}`, {}];
     }
   }
-  const documented = { "@timecoin/client": client, "@timecoin/node/chaos-builder": chaosBuilder };
+  const documented = {
+    "@timecoin/client": client,
+    "@timecoin/node/chaos-builder": chaosBuilder,
+    "@timecoin/sdk": sdk,
+    "@timecoin/sdk/testing": sdkTesting,
+  };
   for (const [name, module] of Object.entries(documented)) {
     for (const [key, value] of Object.entries(module))
       yield [`packages ${name} exports ${key}`, { type: typeof value }];
   }
+  for (const method of Object.getOwnPropertyNames(Network.prototype))
+    yield [`packages @timecoin/sdk Network.${method}`, {}];
 }
 
 function zodEntries(name: string, schema: z.ZodType, io: Direction): Generator<NamedEntry> {
@@ -108,4 +119,6 @@ export function* takeFiles(): Generator<NamedEntry> {
   yield* zodEntries("files genesis", GenesisFileSchema, "input");
   yield* zodEntries("config file", NodeConfigSchema, "input");
   yield* zodEntries("http status schema", NodeStatusSchema, "output");
+  for (const [topic, schema] of Object.entries(EVENTS))
+    yield* zodEntries(`rpc subscription ${topic}`, schema, "output");
 }
