@@ -29,7 +29,29 @@ export interface DevnetFacts extends ChainFacts {
   }[];
   /** A payment that the first node had accepted and that was not final. */
   readonly waitingTxid: string;
+  /** Absent for the rules-1 build, which has neither wallets nor an SDK. */
+  readonly clients?: ClientFacts;
 }
+
+/** What wallets and programs had stored when the devnet stopped. */
+export interface ClientFacts {
+  /** What `wallet balance` printed for WALLET. */
+  readonly walletBalance: object;
+  /** Of draft.json, which spends the wallet's coin and is not signed yet. */
+  readonly draftTxid: string;
+  /** The SDK's prepare() returned it, and it was never submitted. */
+  readonly prepared: { readonly txid: string; readonly hex: string };
+  /** A follower of `address` stopped at `cursor`. `rest` has the txids of the later payments. */
+  readonly follower: {
+    readonly address: string;
+    readonly cursor: string;
+    readonly rest: readonly string[];
+  };
+  /** The arguments of `send-to-address` with which the first node's wallet paid, and that payment. */
+  readonly request: { readonly args: readonly string[]; readonly txid: string };
+}
+
+export const WALLET = ["my.wallet", "--passphrase-file", "passphrase"] as const;
 
 /** Its fixture is only a devnet, which needs `timed migrate`. */
 export const FIRST_RELEASE = "0e70c893";

@@ -1,17 +1,18 @@
-// Makes a stopped devnet with the programs of a checkout, by their command lines only, and notes what they reported.
+// Makes a stopped devnet with the command lines and the SDK of a checkout, and notes what they reported.
 // It has two validators of the genesis and one that joined, so no block is decided unless all three sign.
 
-import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { adminUrlOf, type NodePlan, planNodes, rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import type * as Sdk from "@timecoin/sdk";
 import { parse, stringify } from "yaml";
 import { DaemonProcess } from "../tools/processes/daemon-process.ts";
 import { LocalNode } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
 import { waitFor } from "../tools/wait-for.ts";
-import type { DevnetFacts } from "./fixtures.ts";
+import { type ClientFacts, type DevnetFacts, WALLET } from "./fixtures.ts";
 
 const WAIT_MS = 120_000;
 /** Below the ports that devnets choose: the saved addresses of peers must not lead to the nodes of another test. */
@@ -33,12 +34,14 @@ class DevnetProcess extends DaemonProcess {
 }
 
 class Maker {
+  readonly #sdk: URL;
   readonly #timed: string;
   readonly #cli: string;
   readonly #directory: string;
   readonly #nodes: readonly [LocalNode, LocalNode, LocalNode];
 
   constructor(checkout: string, directory: string) {
+    this.#sdk = pathToFileURL(join(checkout, "packages/sdk/src/index.ts"));
     this.#timed = join(checkout, "node/src/timed.ts");
     this.#cli = join(checkout, "node/src/time-cli.ts");
     this.#directory = directory;
@@ -55,9 +58,12 @@ class Maker {
       const txids = [];
       for (const amount of ["12.5", "0.001"])
         txids.push(await this.#pay(addresses[1] ?? "", amount));
+      await this.#vote();
+      txids.push(await this.#pay(addresses[1] ?? "", "7"));
       await this.#changeValidators();
       await this.#ban();
-      return await this.#stop(addresses, txids);
+      const clients = await this.#useClients(addresses[1] ?? "");
+      return { ...(await this.#stop(addresses, txids)), clients };
     } finally {
       await Promise.all(this.#nodes.map((node) => node.end("SIGKILL")));
     }
@@ -82,7 +88,7 @@ class Maker {
   /** `timed devnet` until its second block. Returns the addresses of its accounts. */
   async #begin(): Promise<readonly string[]> {
     const devnet = new DevnetProcess(`${this.#directory}.log`);
-    const shape = ["-n", "2", "--block-interval", "300", "--base-port", `${BASE_PORT}`];
+    const shape = ["-n", "2", "--block-interval", "1500", "--base-port", `${BASE_PORT}`];
     devnet.start([this.#timed, "devnet", "--dir", this.#directory, ...shape]);
     try {
       await this.#nodes[0].waitForHeight(2, WAIT_MS);
@@ -92,28 +98,88 @@ class Maker {
     return readDevnet(this.#directory)?.accounts.map(({ address }) => address) ?? [];
   }
 
-  /** The first node gets a next key and an admin API. The third gets keys and a configuration like the second's. */
+  /** The first node gets a next key and a wallet. The third gets keys and a configuration like the second's. */
   async #prepare(): Promise<void> {
     const path = (file: string) => join(this.#directory, file);
     const configOf = (name: string) =>
       parse(readFileSync(path(`${name}/config.yaml`), "utf8")) as Config;
     mkdirSync(path("node-3"));
-    for (const file of ["node-1/next-key", "node-3/validator-key", "node-3/node-key"])
+    for (const file of [
+      "node-1/next-key",
+      "node-3/validator-key",
+      "node-3/node-key",
+      "node-1/wallet-key",
+    ])
       await this.#ask("keys", "generate", `${file}.json`);
-    writeFileSync(path("node-1/admin-token"), randomBytes(32).toString("hex"), { mode: 0o600 });
     const first = configOf("node-1");
     first.keys["nextValidatorKeyFile"] = "next-key.json";
-    first.admin = {
-      tokenFile: "admin-token",
-      port: Number(new URL(adminUrlOf(this.#nodes[0].plan)).port),
-    };
+    first.admin = { ...first.admin, walletKeyFile: "wallet-key.json", allowPayments: true };
     writeFileSync(path("node-1/config.yaml"), stringify(first));
     const { host, p2pPort } = this.#nodes[2].plan;
     const third = configOf("node-2");
     third.p2p = { ...third.p2p, host, advertise: `${host}:${p2pPort}` };
     third.rpc = { ...third.rpc, host };
     third.ops = { ...third.ops, host };
+    delete third.admin;
     writeFileSync(path("node-3/config.yaml"), stringify(third));
+  }
+
+  /** One change takes effect, and another keeps an open approval. */
+  async #vote(): Promise<void> {
+    const vote = (node: string, ...args: readonly string[]) => {
+      const keys = [
+        "--key",
+        "accounts/account-3.json",
+        "--validator-key",
+        `${node}/validator-key.json`,
+      ];
+      return this.#ask("governance", ...args, ...keys);
+    };
+    const rules = () =>
+      this.#nodes[0].rpc<{ active: { since: number }; proposals: { id: string }[] }>("getrules");
+    await vote("node-1", "propose", "--set", "minFee=0.002", "--set", "slotReward=50");
+    await vote("node-2", "approve", (await rules()).proposals[0]?.id ?? "");
+    await waitFor("the change is active", WAIT_MS, async () =>
+      (await rules()).active.since > 0 ? { done: undefined } : { waiting: "scheduled" },
+    );
+    await vote("node-2", "propose", "--set", "slotReward=60");
+  }
+
+  /** `address` is that of the second account. */
+  async #useClients(address: string): Promise<ClientFacts> {
+    const [first] = this.#nodes;
+    writeFileSync(join(this.#directory, "passphrase"), "fixture passphrase", { mode: 0o600 });
+    const { address: walletAddress = "" } = await this.#ask("wallet", "create", ...WALLET);
+    await this.#ask("wallet", "new-address", ...WALLET);
+    await this.#pay(walletAddress, "40");
+    const from = ["--from", WALLET[0], "--out", "draft.json"];
+    const { txid: draftTxid = "" } = await this.#ask("draft-payment", address, "2", ...from);
+
+    const { testnetAddress = "" } = await this.#ask("keys", "show", "node-1/wallet-key.json");
+    await this.#pay(testnetAddress, "30");
+    const args = [address, "4", "--request-id", "order-1"];
+    const { txid = "" } = await this.#ask("send-to-address", ...args, ...this.#admin());
+    await first.rpc("waitfortransaction", [txid, 20_000]);
+
+    const sdk = (await import(this.#sdk.href)) as typeof Sdk;
+    const network = await sdk.connect(rpcUrlOf(first.plan));
+    const key = sdk.parseKey(
+      readFileSync(join(this.#directory, "accounts/account-2.json"), "utf8"),
+    );
+    const prepared = await network.prepare({ from: key, to: testnetAddress, amount: "1.5" });
+    const { payments } = await network.call("listpayments", { address });
+    const [, last, ...rest] = payments;
+    return {
+      walletBalance: await this.#ask("wallet", "balance", WALLET[0]),
+      draftTxid,
+      prepared,
+      follower: { address, cursor: last?.cursor ?? "", rest: rest.map((each) => each.txid) },
+      request: { args, txid },
+    };
+  }
+
+  #admin(): readonly string[] {
+    return ["--admin-url", adminUrlOf(this.#nodes[0].plan), "--token-file", "node-1/admin-token"];
   }
 
   async #changeValidators(): Promise<void> {
@@ -141,19 +207,13 @@ class Maker {
   }
 
   async #ban(): Promise<void> {
-    const admin = [
-      "--admin-url",
-      adminUrlOf(this.#nodes[0].plan),
-      "--token-file",
-      "node-1/admin-token",
-    ];
     await this.#ask(
       "set-ban",
       "192.0.2.0/24",
       `${TEN_YEARS_SECONDS}`,
       "--reason",
       "a fixture",
-      ...admin,
+      ...this.#admin(),
     );
   }
 
@@ -173,6 +233,8 @@ class Maker {
       ["getvalidators"],
       ["getbonds"],
       ["listbanned"],
+      ["getrules"],
+      ...addresses.map((address) => ["listpayments", address] as const),
       ...addresses.map((address) => ["getbalance", address] as const),
       ...txids.map((txid) => ["gettransaction", txid] as const),
       ...[1, height].map((each) => ["getblock", each] as const),

@@ -10,11 +10,11 @@ import { Progress } from "../tools/progress.ts";
 import { installOperatorOf } from "./other-checkout.ts";
 
 const NAMESPACE = "fixture";
-const WAIT_MS = 240_000;
+const WAIT_MS = 480_000;
 const API_VERSION = "timecoin.dev/v1alpha1";
 const KINDS = [
   "timecoinnetworks,timecoinnodes,timecoingroups,timecointasks,timecoinchaos,timecoinkeyreservations",
-  "statefulsets,pods,persistentvolumeclaims,secrets,configmaps,services,serviceaccounts",
+  "statefulsets,deployments,pods,persistentvolumeclaims,secrets,configmaps,services,serviceaccounts",
   "poddisruptionbudgets,networkpolicies,ingresses",
 ].join(",");
 
@@ -25,6 +25,7 @@ function networkSpecs(faucet: Faucet): Readonly<Record<string, object>> {
     busy: {
       chain: { id: "busy-1", profile: "Devnet", genesis: { create } },
       validators: { replicas: 4 },
+      faucet: {},
       template: { resources: { requests: { cpu: "20m", memory: "96Mi" } } },
     },
     plain: {
@@ -83,6 +84,11 @@ async function run(kube: KubeAccess, image: InstalledProduct): Promise<readonly 
   await busy.waitForCondition("Ready", "True", WAIT_MS);
   await faucet.send(busy, Faucet.newAddress(), "1");
 
+  await wait("tcn/busy", "jsonpath={.status.faucet.reason}=Ready");
+  const rules = { version: 2, parameters: { maxSilentBlocks: 100_000 } };
+  await kube.run(["patch", "tcn/busy", "--type=merge", "-p", JSON.stringify({ spec: { rules } })]);
+  await busy.waitForRest(WAIT_MS);
+
   const networkRef = { name: "busy" };
   const faults = [{ target: { all: true }, network: { delay: "20ms" } }];
   await create("TimeCoinChaos", "slow-links", {
@@ -130,7 +136,11 @@ async function answersOf(networks: readonly NetworkHandle[]): Promise<object> {
     const port = network.name === "plain" ? 24000 : 24100;
     const call = (method: string, ...params: readonly unknown[]) =>
       network.kube.rpc(network.name, port + 1, method, params);
+    const path = "jsonpath={.status.faucet.address}";
+    const { stdout: faucet } = await network.kube.run(["get", `tcn/${network.name}`, "-o", path]);
     const rpc = {
+      ...(faucet === "" ? {} : { getbalance: await call("getbalance", faucet) }),
+      getrules: await call("getrules"),
       getvalidators: await call("getvalidators"),
       getblockhash: await call("getblockhash", 1),
     };

@@ -7,8 +7,9 @@ import { join } from "node:path";
 import { readDevnet } from "@timecoin/node/devnet/devnet-files";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { choosePorts, type PortClaim } from "@timecoin/node/devnet/devnet-ports";
+import { connect } from "@timecoin/sdk";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type DevnetFacts, fixturePaths, releases } from "../compatibility/fixtures.ts";
+import { type DevnetFacts, fixturePaths, releases, WALLET } from "../compatibility/fixtures.ts";
 import { addressFlags, clockAt, YEAR_MS } from "../compatibility/stored-devnet.ts";
 import { LocalNode, TIME_CLI, TIMED } from "../tools/processes/local-network.ts";
 import { run } from "../tools/run-command.ts";
@@ -60,7 +61,7 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
   const start = ["run", "--config", "node-1/config.yaml"];
   const restore = ["chain", "restore", "-d", "node-2/data", ...backup];
 
-  it.each([
+  const unknownVersions: readonly (readonly [string, string, readonly string[]])[] = [
     ["node-1/data/bans.json", json("bans"), start],
     ["node-1/data/peers.json", json("peers"), start],
     ["node-1/data/sign-state", json("sign-state"), start],
@@ -68,22 +69,28 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     ["node-1/data/halted.json", json("halt"), ["halt", "clear", "-d", "node-1/data"]],
     ["node-2/data/pending-trust.json", json("pending-trust"), restore],
     ["backup/backup.json", json("backup"), restore],
-  ])("refuses %s of an unknown version, and leaves it", async (file, text, args) => {
-    const path = join(directory, file);
-    const original = existsSync(path) ? readFileSync(path) : undefined;
-    writeFileSync(path, text);
-    expect(await program(TIMED, ...args)).toMatch(/FORMAT_VERSION.*\/2 of another release/);
-    expect(readFileSync(path, "utf8")).toBe(text);
-    if (original === undefined) rmSync(path);
-    else writeFileSync(path, original);
-  });
+  ];
+
+  // What is refused does not depend on the release.
+  it.each(release === releases()[0] ? unknownVersions : [])(
+    "refuses %s of an unknown version, and leaves it",
+    async (file, text, args) => {
+      const path = join(directory, file);
+      const original = existsSync(path) ? readFileSync(path) : undefined;
+      writeFileSync(path, text);
+      expect(await program(TIMED, ...args)).toMatch(/FORMAT_VERSION.*\/2 of another release/);
+      expect(readFileSync(path, "utf8")).toBe(text);
+      if (original === undefined) rmSync(path);
+      else writeFileSync(path, original);
+    },
+  );
 
   it("restores its backup into the second node", async () => {
     const blocks = `blocks 1 to ${facts.height}; the last has the hash ${facts.blockHash}`;
     expect(await program(TIMED, ...restore)).toBe(`restored ${blocks}\n`);
   });
 
-  it("has the same blocks, payments, balances, validators and bans", async () => {
+  it("has the same blocks, payments, balances, validators, rules and bans", async () => {
     // Alone it has no quorum, so nothing changes yet.
     first.start(...addressFlags(first.plan), "--p2p-peers=", "--store-audit=full");
     await waitFor("the RPC listens", WAIT_MS, async () => ({ done: await first.rpc("uptime") }));
@@ -106,6 +113,42 @@ describe.each(releases())("the devnet of %s, a year later", (release) => {
     }
     const waited = await first.rpc("waitfortransaction", [facts.waitingTxid, 20_000]);
     expect(waited).toMatchObject({ finality: { final: true } });
+  });
+
+  describe.each(facts.clients === undefined ? [] : [facts.clients])("its clients", (clients) => {
+    async function cli(...args: readonly string[]): Promise<unknown> {
+      const all = [clock, TIME_CLI, "--json", "-r", rpcUrlOf(first.plan), ...args];
+      const { stdout } = await run(process.execPath, all, { cwd: directory, timeoutMs: WAIT_MS });
+      return JSON.parse(stdout);
+    }
+
+    it("continue after a stored cursor, and submit a prepared payment", async () => {
+      const { follower, prepared } = clients;
+      const network = await connect(rpcUrlOf(first.plan));
+      expect(await network.submit(prepared)).toMatchObject({ txid: prepared.txid });
+      const seen: string[] = [];
+      for await (const { txid } of network.payments(follower.address, { after: follower.cursor })) {
+        seen.push(txid);
+        if (txid === prepared.txid) break;
+      }
+      expect(seen).toEqual([...follower.rest, facts.waitingTxid, prepared.txid]);
+    });
+
+    it("open the wallet, and sign its draft", async () => {
+      expect(await cli("wallet", "balance", WALLET[0])).toMatchObject(clients.walletBalance);
+      const sign = ["sign-payment", "draft.json", "--key", ...WALLET, "--genesis", "genesis.json"];
+      expect(await cli(...sign, "--out", "signed.hex")).toMatchObject({ txid: clients.draftTxid });
+      const hex = readFileSync(join(directory, "signed.hex"), "utf8").trim();
+      const network = await connect(rpcUrlOf(first.plan));
+      expect(await network.submit(hex)).toMatchObject({ txid: clients.draftTxid });
+    });
+
+    it("are not paid twice by the node's wallet for one request id", async () => {
+      const [, url = ""] = /"admin":"([^"]+)"/.exec(first.log()) ?? [];
+      const admin = ["--admin-url", url, "--token-file", "node-1/admin-token"];
+      const { args, txid } = clients.request;
+      expect(await cli("send-to-address", ...args, ...admin)).toMatchObject({ txid });
+    });
   });
 
   it("lets an account pay with its old key, and has reported no damage", async () => {
