@@ -57,7 +57,8 @@ export async function replay({ objects, members }: Recording): Promise<RecordedC
   const servers = new Map<string, Server>();
   for (const { metadata, status } of pods)
     servers.set(textIn(status, "podIP"), await serve(members[metadata.name ?? ""]));
-  const recordedAtMs = Math.max(
+  // The members were read one after another. By a later clock, the first one's chain would seem to have stopped.
+  const recordedAtMs = Math.min(
     ...Object.values(members).map(({ status }) => status.lastCommitAtMs),
   );
   const bench = await OperatorBench.start({
