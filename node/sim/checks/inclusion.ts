@@ -2,7 +2,7 @@
 // the other validators and the links do:
 // - Each block that a validator builds takes half a block of what it has admitted, oldest first. So the transactions
 //   that are ahead of a new one at its admission say which of that validator's blocks must hold it at the latest.
-// - Nothing passes a closed window for free, and twice the highest pending fee passes it with any number of inputs.
+// - Nothing passes a closed window for free, and twice the highest fee rate passes it with any number of inputs.
 // The limits are stated here, and not imported: the product's may be the bug.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
@@ -74,7 +74,7 @@ export class Inclusion {
     report(`inclusion: validator ${index} leaves ${txid} out of ${blocks}`);
   }
 
-  /** A closed window has admitted this transaction, or holds back one with twice the highest pending fee. */
+  /** A closed window has admitted this transaction, or holds back one with twice the highest fee rate. */
   bids(machine: Machine, { body }: Transaction, passes: boolean): void {
     const { report } = this.#options;
     const txid = toHex(txidOf(body));

@@ -105,15 +105,18 @@ export class SteadyClient {
     if (this.#blocksLeft <= this.#urgentAtBlocksLeft) this.#offerUrgent();
   }
 
-  /** A payment with several inputs, at just over twice the highest fee that the node holds. */
+  /** A payment with several inputs, at just over twice the highest fee rate that the node holds. */
   #offerUrgent(): void {
     const { machine, chain, submit, inclusion } = this.#options;
     const { node } = machine;
     if (node === undefined || this.#coins.length < MOST_INPUTS) return;
     this.#urgentAtBlocksLeft = -Infinity;
     const coins = this.#coins.splice(0, MOST_INPUTS);
-    const fees = [...node.mempool.entries()].map(({ fee }) => fee);
-    const highest = fees.reduce((a, b) => (a > b ? a : b), this.#required({ coins, outputs: 1 }));
+    const rates = [...node.mempool.entries()].map(({ fee, tx: { body } }) => {
+      const leastUnits = Math.max(1, body.outputs.length - body.inputs.length - 1);
+      return fee / BigInt(leastUnits) + 1n;
+    });
+    const highest = rates.reduce((a, b) => (a > b ? a : b), this.#required({ coins, outputs: 1 }));
     const fee = 2n * highest + 1n;
     if (fee > LEAST_VALUE) return;
     const tx = spendOf(chain, { coins, outputs: 1, fee, to: this.#wallet });
