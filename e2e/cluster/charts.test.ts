@@ -1,14 +1,17 @@
 // The charts as their users meet them: they lint, the network chart renders what the API server takes,
 // and the operator that they install lacks the rights that would be dangerous.
 
-import { readFileSync } from "node:fs";
-import { describe, expect, it } from "vitest";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { chartRules, plainRules, rulesOf } from "../tools/monitoring/shipped.ts";
 import { blocksOf, runCommands } from "../tools/network/guides.ts";
-import { KubeAccess } from "../tools/network/kube-access.ts";
+import { KubeAccess, type KubeJson } from "../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../tools/network/operator-release.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { writeInstallFiles } from "../tools/release/charts.ts";
 import { run } from "../tools/run-command.ts";
 import { useCluster } from "./setup.ts";
 
@@ -213,13 +216,27 @@ ${block}cat rules.yaml`;
     }
   });
 
-  it("keeps the CRDs when their chart is removed", async () => {
-    const rendered = await template("timecoin-crds");
-    const crds = rendered
-      .split(/^---$/m)
-      .filter((text) => text.includes("kind: CustomResourceDefinition"));
-    expect(crds).toHaveLength(6);
-    for (const crd of crds) expect(crd).toContain("helm.sh/resource-policy: keep");
+  it("keep the CRDs in an uninstall, and the CRDs and the namespace in a prune of install.yaml", async () => {
+    const files = mkdtempSync(join(tmpdir(), "timecoin-install-"));
+    onTestFinished(() => rmSync(files, { recursive: true }));
+    const charts = ["timecoin-crds", "timecoin-operator"].map((chart) => fromRoot("charts", chart));
+    await helm("package", ...charts, "--version=1.0.0", `--destination=${files}`);
+    await writeInstallFiles({ helm: fixture().kube.cluster.helmPath, version: "1.0.0" }, files);
+    const objects = parseAllDocuments(readFileSync(join(files, "install.yaml"), "utf8")).map(
+      (document) => document.toJS() as KubeJson,
+    );
+    const kindsWith = (annotation: string, option: string): unknown[] =>
+      objects
+        .filter(({ metadata }) => metadata.annotations?.[annotation]?.split(",").includes(option))
+        .map(({ kind }) => kind);
+    const crds = Array.from({ length: 6 }, () => "CustomResourceDefinition");
+    expect(kindsWith("helm.sh/resource-policy", "keep")).toEqual(crds);
+    for (const [annotation, option] of [
+      ["kustomize.toolkit.fluxcd.io/prune", "disabled"],
+      ["argocd.argoproj.io/sync-options", "Prune=false"],
+      ["argocd.argoproj.io/sync-options", "Delete=false"],
+    ] as const)
+      expect(kindsWith(annotation, option)).toEqual(["Namespace", ...crds]);
   });
 
   it.each([

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { z } from "zod";
 import { crdOf, DEFINITIONS, generateCrds } from "./crd.ts";
 import { operatorFiles } from "./generate.ts";
@@ -22,10 +23,15 @@ describe("generated files", () => {
     expect(readFileSync(new URL(path, root), "utf8")).toBe(text);
   });
 
-  it("keep their CRDs when the chart is removed", () => {
-    const copies = operatorFiles().filter(({ path }) => path.startsWith("charts/timecoin-crds/"));
-    expect(copies).toHaveLength(generateCrds().length);
-    for (const { text } of copies) expect(text).toContain("helm.sh/resource-policy: keep");
+  it.each(generateCrds())("$path is kept in a prune by Argo CD or Flux", ({ text }) => {
+    expect(parse(text)).toMatchObject({
+      metadata: {
+        annotations: {
+          "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+          "kustomize.toolkit.fluxcd.io/prune": "disabled",
+        },
+      },
+    });
   });
 });
 

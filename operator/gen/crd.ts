@@ -31,6 +31,7 @@ import {
 import type { Rule } from "../src/api/schema-parts.ts";
 import { MAX_TASK_NAME, TASK_KIND, TaskSpecSchema, TaskStatusSchema } from "../src/api/task.ts";
 import { HEIGHT_IS_AHEAD } from "../src/api/upgrade-spec.ts";
+import { PRUNE_PROTECTION } from "../src/desired/prune-protection.ts";
 import { type Schema, structuralFaults, structuralSchemaOf } from "./structural-schema.ts";
 
 interface Column {
@@ -243,7 +244,8 @@ export function crdOf(definition: Definition): Schema {
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: `${plural}.${GROUP}` },
+    // Deleting a CRD deletes all objects of its kind.
+    metadata: { name: `${plural}.${GROUP}`, annotations: PRUNE_PROTECTION },
     spec: {
       group: GROUP,
       scope: definition.scope ?? "Namespaced",

@@ -16,7 +16,7 @@ const ROOT = join(import.meta.dirname, "../..");
 const KEEP = "    helm.sh/resource-policy: keep\n";
 
 function chartCopy({ path, text }: GeneratedFile): GeneratedFile {
-  const kept = text.replace("metadata:\n", `metadata:\n  annotations:\n${KEEP}`);
+  const kept = text.replace("\n  annotations:\n", `\n  annotations:\n${KEEP}`);
   // Rules and patterns contain braces that Helm would read as template actions.
   const escaped = kept.replaceAll("{{", '{{ "{{" }}');
   return { path: `charts/timecoin-crds/templates/${basename(path)}`, text: escaped };

@@ -2,9 +2,12 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: timecoingroups.timecoin.dev
   annotations:
     helm.sh/resource-policy: keep
-  name: timecoingroups.timecoin.dev
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   group: timecoin.dev
   scope: Namespaced

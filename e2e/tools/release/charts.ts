@@ -2,6 +2,7 @@
 
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PRUNE_PROTECTION } from "@timecoin/operator/internal/desired/prune-protection";
 import { parseDocument, stringify } from "yaml";
 import { logPath } from "../cluster/cache.ts";
 import { fromRoot } from "../network/product-images.ts";
@@ -67,7 +68,7 @@ export async function releaseChart(
 
 /** Writes install.yaml and its kustomization from the archives in `files`. */
 export async function writeInstallFiles(
-  { helm, version }: ChartTarget,
+  { helm, version }: Pick<ChartTarget, "helm" | "version">,
   files: string,
 ): Promise<void> {
   const render = async (chart: Chart, ...values: string[]): Promise<string> => {
@@ -83,7 +84,8 @@ export async function writeInstallFiles(
     stringify({
       apiVersion: "v1",
       kind: "Namespace",
-      metadata: { name: INSTALL_NAMESPACE, labels },
+      // A prune must not delete what others have put into it, such as a network or a pull Secret.
+      metadata: { name: INSTALL_NAMESPACE, labels, annotations: PRUNE_PROTECTION },
     }),
     await render("timecoin-crds"),
     await render("timecoin-operator", "--set-string", "watchNamespace=*"),

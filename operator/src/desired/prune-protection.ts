@@ -10,7 +10,8 @@ import { INSTANCE_LABEL, MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "./l
 const SYNC_OPTIONS = "argocd.argoproj.io/sync-options";
 const KEEP_OPTIONS = ["Prune=false", "Delete=false"];
 
-const ANNOTATIONS: Readonly<Record<string, string>> = {
+/** The annotations with which Argo CD and Flux keep an object that they would otherwise delete. */
+export const PRUNE_PROTECTION: Readonly<Record<string, string>> = {
   // Prune applies to a sync, and Delete to the deletion of the Application.
   [SYNC_OPTIONS]: KEEP_OPTIONS.join(),
   // Without it the Application stays OutOfSync.
@@ -30,7 +31,7 @@ export function pruneProtected(manifest: Manifest): Manifest {
   const metadata = {
     ...manifest.metadata,
     labels: withoutInstance(labels),
-    annotations: { ...annotations, ...ANNOTATIONS },
+    annotations: { ...annotations, ...PRUNE_PROTECTION },
   };
   return { ...manifest, metadata };
 }
@@ -52,7 +53,7 @@ export function missingProtection({
   annotations = {},
 }: Pick<ManifestMeta, "labels" | "annotations">): JsonObject | undefined {
   const wanted = {
-    ...ANNOTATIONS,
+    ...PRUNE_PROTECTION,
     ...annotations,
     [SYNC_OPTIONS]: withKeepOptions(annotations[SYNC_OPTIONS] ?? ""),
   };
