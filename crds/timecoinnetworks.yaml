@@ -120,14 +120,16 @@ spec:
                       description: Image of the node, without its tag
                     tag:
                       type: string
-                      maxLength: 128
+                      maxLength: 200
                       x-kubernetes-validations:
-                        - rule: self.matches(r'^[A-Za-z0-9_][A-Za-z0-9._-]*$')
-                          message: must be the tag of an image, e.g. 1.4.0
-                      description: Tag of the image. A change is rolled out one member at a time, as configured in
-                        spec.upgrade
+                        - rule: self.matches(r'^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}(@sha256:[0-9a-f]{64})?$')
+                          message: "must be the tag of an image, e.g. 1.4.0, optionally followed by @sha256: and 64 hex
+                            digits"
+                      description: Tag of the image. TAG@sha256:… also pins it, as digest does. A change is rolled out one
+                        member at a time, as configured in spec.upgrade
                     digest:
-                      description: Digest of the image. If set, it pins the image and overrides the tag
+                      description: Digest of the image. If set, it decides what runs, and a new tag is ignored until the
+                        digest changes too
                       type: string
                       maxLength: 71
                       x-kubernetes-validations:
@@ -162,6 +164,11 @@ spec:
                   required:
                     - repository
                     - tag
+                  x-kubernetes-validations:
+                    - rule: "!has(self.digest) || !self.tag.contains('@') || self.tag.endsWith(self.digest)"
+                      message: differs from the digest in spec.image.tag. Remove spec.image.digest, or name the same
+                        digest in both
+                      fieldPath: .digest
                   description: The image that all members run
                 upgrade:
                   description: How a new image is rolled out

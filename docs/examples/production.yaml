@@ -5,7 +5,7 @@ kind: TimeCoinNetwork
 metadata:
   name: production
 spec:
-  # Change: your node image. Add `digest` to pin it.
+  # Change: your node image. To pin it, write the tag as TAG@sha256:DIGEST.
   image:
     repository: registry.example/timecoin/timed
     tag: 0.2.0

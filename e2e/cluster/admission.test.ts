@@ -94,7 +94,7 @@ it(`installs every chart on Kubernetes ${KUBERNETES}`, async () => {
   const { gitVersion } = JSON.parse((await kube.run(["get", "--raw", "/version"])).stdout);
   expect(gitVersion).toContain(`v${KUBERNETES}`);
   await install("timecoin-operator");
-  const image = `spec.image.repository=${product.repository},spec.image.tag=${product.tag}`;
+  const image = `spec.image.repository=${product.repository},spec.image.tag=${product.tag}@sha256:${"a".repeat(64)}`;
   await install("timecoin-network", "--set-string", `${image},spec.operatorClass=nobody`);
   const kinds = "crd,deployment,validatingadmissionpolicy,tcn";
   const names = (await kube.run(["get", kinds, "-o", "name"])).stdout;
@@ -319,6 +319,18 @@ describe("an invalid spec", () => {
       },
       "the images of individual members",
     ],
+    [
+      "two digests",
+      {
+        image: {
+          ...product,
+          tag: `2@sha256:${"a".repeat(64)}`,
+          digest: `sha256:${"b".repeat(64)}`,
+        },
+      },
+      "differs from the digest in spec.image.tag",
+    ],
+    ["a digest that is none", { image: { ...product, tag: "2@sha256:a" } }, "followed by @sha256:"],
     ["a duration that is none", { ttl: "1d" }, "must be a duration such as"],
     ["a duration out of bounds", { upgrade: { observe: "1 h 1ms" } }, "between 1s and 1h"],
     ["intervals in the wrong order", intervals("1.5 s", "1499ms"), "must not be above emptyBlock"],

@@ -123,6 +123,8 @@ export const NETWORK_CONDITIONS = {
       Switching:
         "The chain has reached spec.upgrade.atHeight. The members are switching to the new image.",
       Held: "spec.upgrade.hold stops further members from getting the new image.",
+      DigestUnchanged:
+        "spec.image has a new tag beside a digest that the network already has under another tag. The tag is ignored, and no member restarts for it.",
       ...UPGRADE_FAULTS,
       ...SUSPENSION,
       ...PAUSED,
@@ -249,6 +251,7 @@ export const NETWORK_CONDITIONS = {
         "Degraded",
         "RolledBack",
         "RulesRefused",
+        "DigestUnchanged",
       ),
       ...same(
         "ScaleRefused",

@@ -31,18 +31,21 @@ export const MAX_NETWORK_NAME = 24;
 const REPOSITORY =
   /^([a-zA-Z0-9][a-zA-Z0-9.-]*(:[0-9]+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*$/;
 
-const ImageSchema = z.object({
+const TWO_DIGESTS =
+  "differs from the digest in spec.image.tag. Remove spec.image.digest, or name the same digest in both";
+
+const ImageFields = z.object({
   repository: text(
     255,
     REPOSITORY,
     "must be an image without its tag, e.g. registry.example/timed",
   ).describe("Image of the node, without its tag"),
   tag: text(
-    128,
-    /^[A-Za-z0-9_][A-Za-z0-9._-]*$/,
-    "must be the tag of an image, e.g. 1.4.0",
+    200,
+    /^[A-Za-z0-9_][A-Za-z0-9._-]{0,127}(@sha256:[0-9a-f]{64})?$/,
+    "must be the tag of an image, e.g. 1.4.0, optionally followed by @sha256: and 64 hex digits",
   ).describe(
-    "Tag of the image. A change is rolled out one member at a time, as configured in spec.upgrade",
+    "Tag of the image. TAG@sha256:… also pins it, as digest does. A change is rolled out one member at a time, as configured in spec.upgrade",
   ),
   digest: text(
     71,
@@ -50,7 +53,9 @@ const ImageSchema = z.object({
     "must be sha256: and 64 hex digits, as the registry shows it",
   )
     .optional()
-    .describe("Digest of the image. If set, it pins the image and overrides the tag"),
+    .describe(
+      "Digest of the image. If set, it decides what runs, and a new tag is ignored until the digest changes too",
+    ),
   pullPolicy: z
     .enum(["IfNotPresent", "Always", "Never"])
     .default("IfNotPresent")
@@ -62,6 +67,17 @@ const ImageSchema = z.object({
     .describe("Secrets with registry credentials, in the same namespace")
     .meta(mapByName),
 });
+
+const ImageSchema = ImageFields.refine(
+  ({ tag, digest }) => digest === undefined || !tag.includes("@") || tag.endsWith(`@${digest}`),
+  { message: TWO_DIGESTS, path: ["digest"] },
+).meta(
+  rules({
+    rule: "!has(self.digest) || !self.tag.contains('@') || self.tag.endsWith(self.digest)",
+    message: TWO_DIGESTS,
+    fieldPath: ".digest",
+  }),
+);
 
 const AllocationSchema = z.object({
   address: text(

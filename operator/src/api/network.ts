@@ -30,6 +30,8 @@ export interface TimeCoinNetwork {
   readonly status: NetworkStatus;
   /** Not stored. By member: the image it keeps running instead of an unchecked or too old one. */
   readonly heldImages?: Readonly<Record<string, string>>;
+  /** Not stored. The tag of the stored spec, if `spec.image.tag` is the one that its digest is known by instead. */
+  readonly ignoredTag?: string;
   /** Not stored. Set if a task has ended the chain. */
   readonly lastBlock?: { readonly height: number; readonly hash: string };
   /** Not stored. */
@@ -78,10 +80,20 @@ export type ParsedNetwork =
 export function parseNetwork(object: unknown): ParsedNetwork {
   const parsed = ObjectSchema.safeParse(object);
   if (parsed.success)
-    return { ok: true, network: { ...headOf(parsed.data), spec: parsed.data.spec } };
+    return { ok: true, network: { ...headOf(parsed.data), spec: withPlainTag(parsed.data.spec) } };
   const faults = parsed.error.issues.map((issue) => `${issue.path.join(".")}: ${issue.message}`);
+  return { ok: false, reason: faults.slice(0, 5).join("; "), network: parseNetworkHead(object) };
+}
+
+function parseNetworkHead(object: unknown): NetworkHead | undefined {
   const head = HeadSchema.safeParse(object).data;
-  return { ok: false, reason: faults.slice(0, 5).join("; "), network: head && headOf(head) };
+  return head && headOf(head);
+}
+
+/** TAG@DIGEST means the same as the two fields, and only those are used from here on. */
+function withPlainTag(spec: NetworkSpec): NetworkSpec {
+  const [tag = "", digest] = spec.image.tag.split("@");
+  return digest === undefined ? spec : { ...spec, image: { ...spec.image, tag, digest } };
 }
 
 function headOf({ metadata, spec, status }: z.output<typeof HeadSchema>): NetworkHead {

@@ -9,6 +9,15 @@ import type { UpgradeStatus } from "../api/upgrade-status.ts";
 export const imageName = ({ repository, tag, digest }: NetworkSpec["image"]): string =>
   digest === undefined ? `${repository}:${tag}` : `${repository}:${tag}@${digest}`;
 
+/** "" if the image has none. */
+export function tagIn(reference: string): string {
+  const [image = ""] = reference.split("@", 1);
+  const colon = image.lastIndexOf(":");
+  return colon > image.lastIndexOf("/") ? image.slice(colon + 1) : "";
+}
+
+export const digestIn = (reference: string): string | undefined => reference.split("@")[1];
+
 /** The image and members of the switch in an upgrade at a height; undefined before the switch. */
 export const switchedIn = (upgrade: UpgradeStatus | undefined) =>
   upgrade?.stopHeight === undefined ? undefined : upgrade.assigned?.[0];

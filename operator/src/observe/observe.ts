@@ -36,6 +36,7 @@ import { foundRoster, membersNow } from "./found-members.ts";
 import { sourceFaultOf } from "./genesis-source.ts";
 import { withHeldImages } from "./held-images.ts";
 import { type Identities, identitiesOf } from "./identities.ts";
+import { withKnownTag } from "./ignored-tag.ts";
 import { withEnd } from "./last-state.ts";
 import {
   checkFactsOf,
@@ -145,7 +146,7 @@ type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
 export function factsFrom(options: FactSources, found: Found): Observation {
   const { genesis, genesisObject, live, leftovers, experiments = [], tasks = [] } = found;
   const network = withKeptFences(
-    withKeptPins(withEnd(found.network, genesis, live), live),
+    withKeptPins(withKnownTag(withEnd(found.network, genesis, live), live), live),
     live.statefulSets,
   );
   const key = `${network.namespace}/${network.name}`;

@@ -7,26 +7,31 @@ import { nodeContainerIn, objectIn, textIn } from "./object-facts.ts";
 
 type Children = ReadonlyMap<string, KubeObject>;
 
+export interface ImageHolders {
+  readonly statefulSets: Children;
+  readonly pods: Children;
+}
+
+/** The node's image in each workload and pod. */
+export function imagesIn({ statefulSets, pods }: ImageHolders): readonly string[] {
+  const templates = [...statefulSets.values()].map((each) => objectIn(each.spec, "template"));
+  return [
+    ...templates.map((each) => objectIn(each, "spec")),
+    ...[...pods.values()].map((pod) => pod.spec),
+  ].map((podSpec) => textIn(nodeContainerIn(podSpec), "image"));
+}
+
 const tagged = (image: string) => image.replace(/@.*/, "");
 
 /**
  * If the status is lost, the pins are recovered from the workloads and pods (a suspended network has only workloads).
  * Every digest that the spec does not name is a pin, including that of an image which an upgrade is about to replace.
  */
-export function withKeptPins(
-  network: TimeCoinNetwork,
-  { statefulSets, pods }: { readonly statefulSets: Children; readonly pods: Children },
-): TimeCoinNetwork {
+export function withKeptPins(network: TimeCoinNetwork, live: ImageHolders): TimeCoinNetwork {
   const { spec, status } = network;
   if (status.observedAt !== undefined) return network;
-  const templates = [...statefulSets.values()].map((each) => objectIn(each.spec, "template"));
   const named = [imageName(spec.image), ...spec.validators.members.map(({ image }) => image)];
-  const found = [
-    ...templates.map((each) => objectIn(each, "spec")),
-    ...[...pods.values()].map((pod) => pod.spec),
-  ]
-    .map((podSpec) => textIn(nodeContainerIn(podSpec), "image"))
-    .filter((image) => image.includes("@") && !named.includes(image));
+  const found = imagesIn(live).filter((image) => image.includes("@") && !named.includes(image));
   // A tag has one pin: the first.
   const pinnedImages = found.filter(
     (image, i) => found.findIndex((each) => tagged(each) === tagged(image)) === i,

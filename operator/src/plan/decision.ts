@@ -60,6 +60,8 @@ export interface Findings {
   readonly upgrade: ConditionState | undefined;
   /** upgrade/lost-status.ts: the state of an upgrade at a height whose status is lost. */
   readonly lostUpgrade?: ConditionState;
+  /** upgrade/digest-unchanged.ts: the spec has a new tag beside an old digest. */
+  readonly digestUnchanged?: ConditionState | undefined;
   /** rules/: why the chain does not follow spec.rules, and an image of the spec that cannot run it. */
   readonly vote?: ConditionState | undefined;
   readonly imageTooOld?: ConditionState | undefined;

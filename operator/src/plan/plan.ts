@@ -31,6 +31,7 @@ import { withTask } from "./permits/tasks.ts";
 import { changeInProgress } from "./progress.ts";
 import { withRules } from "./rules/rules.ts";
 import { planAtHeight } from "./upgrade/at-height.ts";
+import { withIgnoredTag } from "./upgrade/digest-unchanged.ts";
 import { withLostUpgrade } from "./upgrade/lost-status.ts";
 import { withOwnImages } from "./upgrade/own-image.ts";
 import { planUpgrade } from "./upgrade/upgrade.ts";
@@ -54,6 +55,7 @@ export function plan(facts: Facts): Decision {
   decision = withLifecycle(facts, decision);
   decision = withTask(facts, decision);
   decision = withLostUpgrade(facts, decision);
+  decision = withIgnoredTag(facts, decision);
   decision = withReservations(facts, decision);
   return withRules(facts, decision);
 }

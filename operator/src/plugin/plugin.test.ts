@@ -90,6 +90,18 @@ it("plans a vote for a change of spec.rules", async () => {
   expect(text).toContain("the validators vote");
 });
 
+it("warns of a new tag beside the old digest, and plans a tag with a new one", async () => {
+  const digestOf = (digit: string) => `sha256:${digit.repeat(64)}`;
+  const image = { repository: "registry.example/timed", tag: "1.4.0", digest: digestOf("a") };
+  bench.applyNetwork({ spec: { ...SPEC, image } });
+  await bench.settle();
+  expect((await plugin("plan", "demo", "--tag", "9.9.9")).text).toMatch(
+    /^no member is started or stopped\nwarning: the tag 9.9.9 is ignored/,
+  );
+  const { text } = await plugin("plan", "demo", "--tag", `9.9.9@${digestOf("b")}`);
+  expect([text.match(/replace/g)?.length, text.includes("is ignored")]).toEqual([5, false]);
+});
+
 it("shows a tree with the margin, and warns of a stale status", async () => {
   const { text } = await plugin("status", "demo");
   expect(text).toContain("│  └─ val-3  Ready  SignedRecently  registry.example/timed:1.4.0");

@@ -19,6 +19,7 @@ import { isToLeave, sharesOf } from "../plan/membership/shares.ts";
 import { mayStop } from "../plan/permits/arbiter.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/permits/rollout.ts";
 import { isSetToStop, planAtHeight } from "../plan/upgrade/at-height.ts";
+import { digestUnchanged } from "../plan/upgrade/digest-unchanged.ts";
 import { lostUpgrade } from "../plan/upgrade/lost-status.ts";
 import { preparationOf } from "../plan/upgrade/preparation.ts";
 import { planUpgrade, upgradeOrder } from "../plan/upgrade/upgrade.ts";
@@ -58,7 +59,9 @@ export function planOf(
   // Without the upgrade's status, every member's desired image is the spec's.
   const done = { ...network, status: { ...network.status, upgrade: undefined } };
   const steps = stepsOf(now, reportedFacts(done, members, objects));
-  return { steps, obstacles: obstaclesOf(now, steps) };
+  const ignored = digestUnchanged(now.network);
+  const warnings = ignored === undefined ? [] : [`warning: ${ignored.message}`];
+  return { steps, obstacles: [...warnings, ...obstaclesOf(now, steps)] };
 }
 
 export async function showPlan(view: View, proposal: Proposal): Promise<Output> {
@@ -79,8 +82,12 @@ function voteOf(before: TimeCoinNetwork, { spec: { rules } }: TimeCoinNetwork): 
     : [];
 }
 
+/** A tag with a digest replaces spec.image.digest. */
+const tagPatch = (tag: string): string =>
+  JSON.stringify({ spec: { image: tag.includes("@") ? { tag, digest: null } : { tag } } });
+
 async function proposed({ kubectl, network }: View, proposal: Proposal): Promise<TimeCoinNetwork> {
-  const { tag, filename, patch = tag && JSON.stringify({ spec: { image: { tag } } }) } = proposal;
+  const { tag, filename, patch = tag && tagPatch(tag) } = proposal;
   if (patch === undefined && filename === undefined) return network;
   // An apply rejects an unknown field, but a patch only warns about it.
   const args =

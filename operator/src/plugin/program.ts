@@ -64,7 +64,10 @@ const COMMANDS: readonly Row[] = [
     usage: "plan <network>",
     what: "show which members the spec, or a change to it, would stop, and in which order; changes nothing",
     options: [
-      new Option("--tag <tag>", "with this image tag").conflicts(["patch", "filename"]),
+      new Option("--tag <tag>", "with this image tag, or TAG@sha256:…").conflicts([
+        "patch",
+        "filename",
+      ]),
       new Option("-p, --patch <json>", "with this merge patch").conflicts("filename"),
       new Option("-f, --filename <file>", "with the network in this file"),
     ],

@@ -86,6 +86,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ resuming }) => resuming,
     // The chain's rules, if no member is changing: plan/rules/.
     ({ change, imageTooOld, vote }) => change.reason === "Complete" && (imageTooOld ?? vote),
+    ({ change, digestUnchanged }) => change.reason === "Complete" && digestUnchanged,
     // A fault of the spec, or else the change in progress: plan/progress.ts.
     ({ change, drain }) => ({
       ...change,

@@ -43,6 +43,7 @@ function faultOf(
   // A secret store may deliver the imported keys after the network was created.
   const awaitsImport = Accepted.reason === "KeyMissing" && hasNeverStarted(facts);
   if (Accepted.status === "False" && !awaitsImport) return Accepted;
+  if (findings.digestUnchanged !== undefined) return findings.digestUnchanged;
   if (progress?.status === "False" && progress.reason in UPGRADE_FAULTS) return progress;
   if (findings.imageTooOld !== undefined) return findings.imageTooOld;
   if (findings.vote?.reason === "RulesRefused") return findings.vote;

@@ -9,6 +9,7 @@ import { KSTATUS_TYPES, stalled } from "../api/kstatus.ts";
 import type { NetworkHead } from "../api/network.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
+import { tagIn } from "../desired/member-image.ts";
 import { endpointsOf } from "../desired/services.ts";
 import { type Facts, isStopped, isValidator, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { takesPart } from "../plan/health/failing.ts";
@@ -65,7 +66,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     groups: groupsOf(facts, assessment),
     version: {
       current: currentVersion(facts),
-      target: network.spec.image.tag,
+      target: network.ignoredTag ?? network.spec.image.tag,
     },
     ...(assessment.upgrade.status === undefined ? {} : { upgrade: assessment.upgrade.status }),
     ...(pinnedImages.length === 0 ? {} : { pinnedImages }),
@@ -182,15 +183,9 @@ function groupsOf(facts: Facts, assessment: Assessment): NonNullable<NetworkStat
 function currentVersion(facts: Facts): string {
   const { spec, status } = facts.network;
   const pods = facts.members.filter((each) => !isStopped(facts, each)).map(({ pod }) => pod);
-  const tags = new Set(pods.flatMap((pod) => (pod === undefined ? [] : [tagOf(pod.image)])));
+  const tags = new Set(pods.flatMap((pod) => (pod === undefined ? [] : [tagIn(pod.image)])));
   const before = spec.suspend ? "" : (status.version?.current ?? "");
   const [tag = before] = tags;
   const isProven = tag === before || pods.every((pod) => pod?.running === true);
   return tags.size <= 1 && isProven ? tag : "";
-}
-
-function tagOf(reference: string): string {
-  const [image = ""] = reference.split("@", 1); // a digest may follow
-  const colon = image.lastIndexOf(":");
-  return colon > image.lastIndexOf("/") ? image.slice(colon + 1) : "";
 }

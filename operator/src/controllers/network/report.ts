@@ -204,6 +204,12 @@ const ANNOUNCED: Readonly<Partial<Record<ConditionType, Condition["status"]>>> =
   ScaleRefused: "True",
 };
 
+const PROGRESS_FAULTS: ReadonlySet<string> = new Set([
+  ...Object.keys(UPGRADE_FAULTS),
+  "RulesRefused",
+  "DigestUnchanged",
+]);
+
 function recordTransitions(
   { events }: ReconcileOptions,
   object: NetworkObject,
@@ -213,9 +219,7 @@ function recordTransitions(
   }: { readonly previous: readonly Condition[]; readonly next: readonly Condition[] },
 ): void {
   for (const condition of next) {
-    const isFault =
-      condition.type === "Progressing" &&
-      (condition.reason in UPGRADE_FAULTS || condition.reason === "RulesRefused");
+    const isFault = condition.type === "Progressing" && PROGRESS_FAULTS.has(condition.reason);
     const bad = isFault ? condition.status : ANNOUNCED[condition.type as ConditionType];
     const before = previous.find(({ type }) => type === condition.type);
     if (bad === undefined || before?.reason === condition.reason) continue;

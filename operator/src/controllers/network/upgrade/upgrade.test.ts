@@ -161,6 +161,14 @@ describe("what the check pods resolve", () => {
     expect(bench.cluster.evicted).toHaveLength(6);
   });
 
+  it("keeps its tag if the spec names that digest beside another", async () => {
+    bench.cluster.imageIdOn = () => `${REPOSITORY}@${ONE}`;
+    await upgradeTo("1.4.1");
+    await upgradeTo(`9.9.9@${ONE}`);
+    expect(bench.condition("Progressing").reason).toBe("DigestUnchanged");
+    expect([images(), bench.cluster.evicted.length]).toEqual([[`${REPOSITORY}:1.4.1@${ONE}`], 4]);
+  });
+
   describe("stays pinned", () => {
     const PIN = `${REPOSITORY}:1.4.1@${ONE}`;
     const apply = (tag: string, more: object = {}) =>
