@@ -4354,6 +4354,23 @@ spec:
                   type: string
                   maxLength: 40
                   format: date-time
+                operator:
+                  description: The operator that serves the network. Another of the same class takes over after three
+                    minutes without a new observedAt or renewedAt
+                  type: object
+                  properties:
+                    namespace:
+                      type: string
+                      maxLength: 63
+                      description: Namespace in which it is installed
+                    renewedAt:
+                      type: string
+                      maxLength: 40
+                      format: date-time
+                      description: When it took the network, or last renewed that while observedAt did not change
+                  required:
+                    - namespace
+                    - renewedAt
                 doing:
                   description: Human-readable summary of what the operator is doing, or what is wrong. Complete when
                     healthy

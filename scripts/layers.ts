@@ -89,7 +89,9 @@ const NODE: Layers = {
 };
 
 const OPERATOR_CORE = ["api", "desired", "plan", "kube", "observe", "controllers/shared"];
-const CONTROLLERS = ["network", "task", "chaos", "latency"].map((name) => `controllers/${name}`);
+const CONTROLLERS = ["network", "task", "chaos", "latency", "serving"].map(
+  (name) => `controllers/${name}`,
+);
 
 const OPERATOR: Layers = {
   api: [],
@@ -103,6 +105,7 @@ const OPERATOR: Layers = {
   "controllers/task": OPERATOR_CORE,
   "controllers/chaos": OPERATOR_CORE,
   "controllers/latency": OPERATOR_CORE,
+  "controllers/serving": [...OPERATOR_CORE, "controllers/network"],
   monitoring: ["api", "kube"],
   ".": [...OPERATOR_CORE, "status", "monitoring", ...CONTROLLERS],
 

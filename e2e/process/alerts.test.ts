@@ -94,6 +94,7 @@ it("passes promtool's check with the metrics of both programs, and queries no ot
   const operator = new OperatorMetrics({
     watchAges: () => new Map([["Pod", 1]]),
     isLeader: () => true,
+    networksServedElsewhere: () => 0,
     eventsDropped: () => 0,
     objectSeries: () => [],
   });

@@ -29,6 +29,7 @@ export interface ScrapeSources {
   /** Seconds since each watch last heard from the API server, by kind. */
   watchAges(): ReadonlyMap<string, number>;
   isLeader(): boolean;
+  networksServedElsewhere(): number;
   eventsDropped(): number;
   objectSeries(): readonly Series[];
 }
@@ -80,6 +81,7 @@ export class OperatorMetrics implements ControllerMetrics, NetworkObserver {
     const [sources, own] = [this.#sources, this.#process];
     for (const [kind, seconds] of sources.watchAges()) own.watch_age_seconds.set({ kind }, seconds);
     own.leader.set(Number(sources.isLeader()));
+    own.networks_served_elsewhere.set(sources.networksServedElsewhere());
     own.events_dropped.set(sources.eventsDropped());
     for (const gauge of Object.values(this.#objects)) gauge.reset();
     for (const [name, labels, value] of sources.isLeader() ? sources.objectSeries() : [])

@@ -13,11 +13,14 @@ import { askRunner } from "./controllers/chaos/runner.ts";
 import { latencyReconcile } from "./controllers/latency/latency.ts";
 import { networkReconcile } from "./controllers/network/reconcile.ts";
 import { standbyReconcile } from "./controllers/network/standby.ts";
+import { onlyServed } from "./controllers/serving/only-served.ts";
+import { servingReconcile } from "./controllers/serving/reconcile.ts";
+import { Serving } from "./controllers/serving/serving.ts";
 import { type ReconcileOptions, reconcileOptionsOf } from "./controllers/shared/options.ts";
 import { taskReconcile, taskSources } from "./controllers/task/task.ts";
 import { type Clock, type Random, systemClock } from "./kube/clock.ts";
 import type { Endpoint } from "./kube/connection/endpoint.ts";
-import { Controller, type ControllerOptions } from "./kube/controller/controller.ts";
+import { Controller, type ControllerOptions, type Source } from "./kube/controller/controller.ts";
 import { keyOf } from "./kube/controller/store.ts";
 import { EventRecorder } from "./kube/events.ts";
 import { KubeHttp } from "./kube/http.ts";
@@ -57,6 +60,7 @@ export function buildOperator(options: OperatorOptions): Operator {
   const metrics: OperatorMetrics = new OperatorMetrics({
     watchAges: () => watchAges(reflectors, clock),
     isLeader: () => !config.leaderElection || elector.isLeader(),
+    networksServedElsewhere: () => serving.servedElsewhere,
     eventsDropped: () => events.dropped,
     objectSeries: () => objectSeries(storedObjects(reflectors), config.operatorClass),
   });
@@ -84,7 +88,9 @@ export function buildOperator(options: OperatorOptions): Operator {
     },
     { logger, pauses: clock, memory: clock },
   );
-  const shared = { clock, random, logger, metrics, workers: config.workers };
+  const policies = reflectors.NetworkPolicy.store;
+  const serving = new Serving({ namespace: config.leaseNamespace, clock, policies });
+  const shared = { clock, random, logger, metrics, workers: config.workers, serving };
   const controller: Controller = networkController(reconcileOptions, shared);
   const running = {
     config,
@@ -93,11 +99,7 @@ export function buildOperator(options: OperatorOptions): Operator {
     reflectors,
     collector,
     events,
-    controllers: [
-      controller,
-      ...chaosControllers(reconcileOptions, shared),
-      taskController(reconcileOptions, shared),
-    ],
+    controllers: [controller, ...otherControllers(reconcileOptions, shared)],
     standby: standbyController(reconcileOptions, shared, standbyEnd.signal),
     standbyEnd,
     elector,
@@ -114,43 +116,72 @@ const reporterOf = ({ instance }: OperatorConfig) => ({
   instance,
 });
 
-type Shared = Omit<ControllerOptions, "name" | "sources" | "reconcile">;
+interface Shared extends Omit<ControllerOptions, "name" | "sources" | "reconcile"> {
+  readonly serving: Serving;
+}
 
-const chaosControllers = (reconcileOptions: ReconcileOptions, shared: Shared): Controller[] => [
+const networkSource = ({ reflectors }: ReconcileOptions): Source => ({
+  reflector: reflectors.TimeCoinNetwork,
+  keysOf: (object) => [keyOf(object)],
+});
+
+/** Whether this operator serves a network also depends on its NetworkPolicy, so every controller waits for that cache. */
+const policySource = ({ reflectors }: ReconcileOptions): Source => ({
+  reflector: reflectors.NetworkPolicy,
+  keysOf: () => [],
+});
+
+/** It has its own workers, so that slow reconciles delay no renewal. */
+const servingController = (
+  options: ReconcileOptions,
+  { clock, random, logger, serving }: Shared,
+): Controller =>
+  new Controller({
+    clock,
+    random,
+    logger,
+    name: "serving",
+    sources: [networkSource(options), policySource(options)],
+    reconcile: servingReconcile(options, serving),
+  });
+
+const otherControllers = (options: ReconcileOptions, shared: Shared): Controller[] => [
+  servingController(options, shared),
+  taskController(options, shared),
   new Controller({
     ...shared,
     name: "experiment",
-    sources: experimentSources(reconcileOptions.reflectors),
-    reconcile: experimentReconcile({ ...reconcileOptions, askRunner }),
+    sources: [...experimentSources(options.reflectors), policySource(options)],
+    reconcile: onlyServed(
+      options,
+      shared.serving,
+      "TimeCoinChaos",
+      experimentReconcile({ ...options, askRunner }),
+    ),
   }),
   new Controller({
     ...shared,
     name: "latency",
-    sources: [
-      {
-        reflector: reconcileOptions.reflectors.TimeCoinNetwork,
-        keysOf: (object) => [keyOf(object)],
-      },
-    ],
-    reconcile: latencyReconcile(reconcileOptions),
+    sources: [networkSource(options), policySource(options)],
+    reconcile: onlyServed(options, shared.serving, "TimeCoinNetwork", latencyReconcile(options)),
   }),
 ];
 
-const taskController = (reconcileOptions: ReconcileOptions, shared: Shared): Controller =>
+const taskController = (options: ReconcileOptions, shared: Shared): Controller =>
   new Controller({
     ...shared,
     name: "task",
-    sources: taskSources(reconcileOptions.reflectors),
-    reconcile: taskReconcile(reconcileOptions),
+    sources: taskSources(options.reflectors),
+    reconcile: onlyServed(options, shared.serving, "TimeCoinTask", taskReconcile(options)),
   });
 
-const networkController = (reconcileOptions: ReconcileOptions, shared: Shared): Controller =>
+const networkController = (options: ReconcileOptions, shared: Shared): Controller =>
   new Controller({
     ...shared,
     name: "network",
     maxRestMs: 250,
-    sources: sourcesOf(reconcileOptions.reflectors),
-    reconcile: networkReconcile(reconcileOptions),
+    sources: sourcesOf(options.reflectors),
+    reconcile: onlyServed(options, shared.serving, "TimeCoinNetwork", networkReconcile(options)),
   });
 
 /** The standby only reads, so the reconcile metrics do not count it. */

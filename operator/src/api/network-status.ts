@@ -39,6 +39,17 @@ export const NetworkStatusSchema = z.object({
     .describe(
       "When the operator last observed the network. Updated at least once a minute; an older value means that the status is stale",
     ),
+  operator: z
+    .object({
+      namespace: z.string().max(63).describe("Namespace in which it is installed"),
+      renewedAt: dateTime.describe(
+        "When it took the network, or last renewed that while observedAt did not change",
+      ),
+    })
+    .optional()
+    .describe(
+      "The operator that serves the network. Another of the same class takes over after three minutes without a new observedAt or renewedAt",
+    ),
   doing: z
     .string()
     .max(128)

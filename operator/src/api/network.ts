@@ -85,7 +85,7 @@ export function parseNetwork(object: unknown): ParsedNetwork {
   return { ok: false, reason: faults.slice(0, 5).join("; "), network: parseNetworkHead(object) };
 }
 
-function parseNetworkHead(object: unknown): NetworkHead | undefined {
+export function parseNetworkHead(object: unknown): NetworkHead | undefined {
   const head = HeadSchema.safeParse(object).data;
   return head && headOf(head);
 }

@@ -6,6 +6,7 @@
  * check pods open no connections.
  */
 
+import { z } from "zod";
 import type { JsonObject, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { NamespaceFacts } from "../api/platform-spec.ts";
@@ -18,7 +19,10 @@ import { type Member, policyName } from "./names.ts";
 import { adminPortOf, portsOf } from "./ports.ts";
 import { withoutEmpty } from "./without-empty.ts";
 
-const OPERATOR_PODS = { matchLabels: { "app.kubernetes.io/name": "timecoin-operator" } };
+const NAME_LABEL = "app.kubernetes.io/name";
+const NAMESPACE_LABEL = "kubernetes.io/metadata.name";
+const OPERATOR_NAME = "timecoin-operator";
+const OPERATOR_PODS = { matchLabels: { [NAME_LABEL]: OPERATOR_NAME } };
 
 export const tcp = (port: number): JsonObject[] => [{ protocol: "TCP", port }];
 const udpAndTcp = (port: number): JsonObject[] => [{ protocol: "UDP", port }, ...tcp(port)];
@@ -28,18 +32,31 @@ export const DNS_RULES = [
   { ports: udpAndTcp(53) },
   // A policy applies to the target port, not the Service's port.
   {
-    to: [
-      { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "openshift-dns" } } },
-    ],
+    to: [{ namespaceSelector: { matchLabels: { [NAMESPACE_LABEL]: "openshift-dns" } } }],
     ports: udpAndTcp(5353),
   },
 ];
 
 export function operatorPodsOf({ namespace }: BuildContext["operator"]): JsonObject {
   const namespaceSelector =
-    namespace === undefined ? {} : { matchLabels: { "kubernetes.io/metadata.name": namespace } };
+    namespace === undefined ? {} : { matchLabels: { [NAMESPACE_LABEL]: namespace } };
   return { namespaceSelector, podSelector: OPERATOR_PODS };
 }
+
+const AdmittedOperator = z.object({
+  podSelector: z.object({ matchLabels: z.object({ [NAME_LABEL]: z.literal(OPERATOR_NAME) }) }),
+  namespaceSelector: z.object({ matchLabels: z.object({ [NAMESPACE_LABEL]: z.string() }) }),
+});
+const Ingress = z.object({
+  ingress: z.array(z.object({ from: z.array(z.unknown()).default([]) })),
+});
+
+/** The namespaces whose operators the spec of a stored policy admits by name. */
+export const admittedOperators = (spec: unknown): readonly string[] =>
+  (Ingress.safeParse(spec).data?.ingress ?? [])
+    .flatMap(({ from }) => from)
+    .flatMap((peer) => AdmittedOperator.safeParse(peer).data ?? [])
+    .map(({ namespaceSelector }) => namespaceSelector.matchLabels[NAMESPACE_LABEL]);
 
 export function networkPolicy(context: BuildContext, members: readonly Member[]): Manifest {
   const { network, operator } = context;

@@ -26,6 +26,9 @@ export const DURATION_BUCKETS = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.
 /** About the process. Every replica exports them. */
 export const PROCESS_METRICS = {
   leader: gauge("1 in the active replica, 0 in a standby."),
+  networks_served_elsewhere: gauge(
+    "Networks of its class that this operator leaves alone, because another operator serves them.",
+  ),
   reconcile_total: counter(
     "Reconciles, by result: success, requeue_after, conflict, error or terminal.",
     "controller",

@@ -55,6 +55,7 @@ let isLeader = true;
 const metrics = new OperatorMetrics({
   watchAges: () => new Map(),
   isLeader: () => isLeader,
+  networksServedElsewhere: () => 0,
   eventsDropped: () => 0,
   objectSeries: () =>
     objectSeries({ networks: [], members: [], experiments: [], tasks: [], ...objects }, "default"),

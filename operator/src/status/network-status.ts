@@ -49,6 +49,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
   return {
     observedGeneration: network.generation,
     observedAt: rfc3339(nowMs),
+    ...(network.status.operator === undefined ? {} : { operator: network.status.operator }),
     doing,
     ...chainStatus(facts, assessment),
     ...rulesStatus(assessment),

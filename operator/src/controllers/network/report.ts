@@ -67,6 +67,25 @@ export async function writeUnobserved(
   if (!sameJson(subject.network.status, next)) await putStatus(options, subject, next);
 }
 
+/** Names the operator that serves the network, and leaves the rest of the status. False if the CRD lacks the field. */
+export async function writeOperator(
+  options: ReconcileOptions,
+  subject: Subject,
+  operator: NonNullable<NetworkStatus["operator"]>,
+): Promise<boolean> {
+  const { network } = subject;
+  const intent = intentOf(network, { ...network.status, operator });
+  try {
+    if (awaitsCrd(network)) await tryStatus(options.http, KINDS.TimeCoinNetwork, intent);
+    await applyStatus(options.http, KINDS.TimeCoinNetwork, intent);
+    return true;
+  } catch (error) {
+    if (!(error instanceof OldCrd)) throw error;
+    await reportOldCrd(options, subject, error);
+    return false;
+  }
+}
+
 /** The status stays as it was before the write, so no part of a permit is left. */
 async function reportOldCrd(
   options: ReconcileOptions,
