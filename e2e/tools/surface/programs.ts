@@ -52,6 +52,8 @@ export function start(
     env: { NODE_COMPILE_CACHE: join(ROOT, "node_modules/.cache/surface") },
     stdin: "ignore",
     timeout: LONGEST_RUN_MS,
+    // By default a program is killed 5 s after SIGTERM, and its exit code would depend on the machine's speed.
+    forceKillAfterDelay: LONGEST_RUN_MS,
     reject: false,
   });
 }
