@@ -5,8 +5,8 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { counted, shareOf } from "../api/wording.ts";
 import type { UpgradeDecision } from "./decision.ts";
-import type { Facts } from "./facts.ts";
-import { isStopped, isVoter } from "./facts.ts";
+import type { Facts, MemberFacts } from "./facts.ts";
+import { isFirstClaim, isStopped, isVoter } from "./facts.ts";
 import { isStuck, whatFails } from "./health/failing.ts";
 import { healthOf } from "./health/health.ts";
 import { canEverStopOne } from "./health/quorum.ts";
@@ -61,8 +61,7 @@ function membersProgress(
     (each) =>
       (isVoter(each) || each.member.role === "FullNode") &&
       (each.workload === undefined ||
-        awaitsFirstStart(facts, each) ||
-        (isNew && each.pod?.ready !== true && !isStopped(facts, each))),
+        (isNew && !hasStarted(facts, each) && !isStopped(facts, each))),
   );
   const outdated = membersToUpdate(facts).length;
   if (disruptions.length > 0 || (outdated > 0 && canRoll(facts))) {
@@ -79,6 +78,13 @@ function membersProgress(
   }
   if (progress !== undefined) return { status: "True", reason: "Scaling", message: progress };
   return { status: "False", reason: "Complete", message: completeText(facts) };
+}
+
+/** A validator on its first claim is ready before it is granted its first start. */
+function hasStarted(facts: Facts, subject: MemberFacts): boolean {
+  const { member, claim, pod, response } = subject;
+  if (pod?.ready !== true || awaitsFirstStart(facts, subject)) return false;
+  return response !== undefined || !isFirstClaim(facts.genesis, member, claim);
 }
 
 const canRoll = (facts: Facts) => canEverStopOne(healthOf(facts).total);
