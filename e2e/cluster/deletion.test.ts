@@ -1,11 +1,11 @@
 // What deletion leaves, and what it never takes: keys, treasury, genesis and claims stay; applied again the chain
-// goes on; without the claims it is a new chain of the same members.
+// goes on; without the claims it waits, and on request it is a new chain of the same members.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { describe, expect, it } from "vitest";
-import { followGuide } from "../tools/network/guides.ts";
+import { blocksOf, followGuide, runCommands } from "../tools/network/guides.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
@@ -26,8 +26,9 @@ describe("deleting a network", () => {
   const keysOf = (statuses: readonly NodeStatus[]) =>
     statuses.map(({ self }) => self.publicKey ?? "").sort();
 
+  const spec = { validators: SINGLE, chain: { id: "kept", profile: "Testnet" } };
   const apply = async (): Promise<void> => {
-    await fixture().kube.apply(smallNetwork("kept", fixture().product, { validators: SINGLE }));
+    await fixture().kube.apply(smallNetwork("kept", fixture().product, spec));
     await network().waitForCondition("Quorate", "True", WAIT_MS);
   };
 
@@ -68,13 +69,20 @@ describe("deleting a network", () => {
     for (const status of await members()) expect(status.genesisHash).toBe(genesisHash);
   });
 
-  it("makes a new genesis with the same identities if all claims are gone", async () => {
+  it("waits if all claims are gone, and on request makes a new genesis with the same identities", async () => {
     const { kube } = fixture();
     await network().delete();
     await kube.run(["delete", "persistentvolumeclaims", "-l", selector, "--wait=true"], {
       timeoutMs: WAIT_MS,
     });
-    await apply();
+    await kube.apply(smallNetwork("kept", fixture().product, spec));
+    const reason = 'jsonpath={.status.conditions[?(@.type=="Accepted")].reason}';
+    await expect
+      .poll(async () => (await kube.run(["get", "tcn", "kept", "-o", reason])).stdout)
+      .toBe("StateLost");
+    const [request] = blocksOf("recovery", "Begin again");
+    await runCommands(kube, `NETWORK=kept\n${request}`, { member: "val-0", timeoutMs: WAIT_MS });
+    await network().waitForCondition("Quorate", "True", WAIT_MS);
     await network().waitForHeight(1, WAIT_MS);
     const statuses = await members();
     for (const status of statuses) expect(status.genesisHash).not.toBe(genesisHash);

@@ -6,6 +6,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { promisify } from "node:util";
 import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
+import { httpProbe } from "@timecoin/operator/internal/observe/collector";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
@@ -107,7 +108,11 @@ it("a running validator begins with the token for its process, and only once", a
     const token = await startEmpty();
     await expect.poll(() => grant("0".repeat(64))).toBe(401);
     expect(await node.answer()).toMatchObject({ height: 0, self: { signState: "lost" } });
-    expect(await grant(token)).toBe(200);
+    // As the operator sends it.
+    const target = { address: "127.0.0.1", port: Number(new URL(opsUrlOf(node.plan)).port) };
+    const probe = httpProbe();
+    expect((await probe.status(target, WAIT_MS))?.firstStartNonce).toMatch(/^[0-9a-f]{32}$/);
+    expect(await probe.firstStart(target, token, WAIT_MS)).toBe(true);
     await node.waitForHeight(2, WAIT_MS);
     expect([await grant(token), (await node.answer()).self.firstStartNonce]).toEqual([409, null]);
     await node.end("SIGTERM");
