@@ -48,6 +48,7 @@ import { OPERATOR_FAILOVER_BENCHMARKS } from "./operator/failover-benchmarks.ts"
 import { LOG_LEVEL_BENCHMARK } from "./operator/log-level-benchmark.ts";
 import { OPERATOR_PLANNER_BENCHMARKS } from "./operator/planner-benchmarks.ts";
 import { OPERATOR_RACES_BENCHMARKS } from "./operator/races-benchmarks.ts";
+import { OPERATOR_RESTORE_BENCHMARKS } from "./operator/restore-model-benchmarks.ts";
 import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
 import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
@@ -69,6 +70,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...OPERATOR_PLANNER_BENCHMARKS,
+  ...OPERATOR_RESTORE_BENCHMARKS,
   ...OPERATOR_CRASH_BENCHMARKS,
   ...OPERATOR_COST_BENCHMARKS,
   ...OPERATOR_CHANGE_BENCHMARKS,

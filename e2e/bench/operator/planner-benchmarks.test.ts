@@ -2,10 +2,18 @@ import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { GUARDS } from "./planner-benchmarks.ts";
+import { RESTORE_FAULTS } from "./restore-model-benchmarks.ts";
 
 it("removes only guards that are in the operator's source", () => {
   const stale = Object.values(GUARDS).filter(
     ([file, guard]) => !readFileSync(fromRoot("operator/src/plan", file), "utf8").includes(guard),
   );
+  expect(stale).toEqual([]);
+});
+
+it("plants only faults of restores that fit the operator's source", () => {
+  const stale = Object.values(RESTORE_FAULTS)
+    .flat()
+    .filter(([file, text]) => !readFileSync(fromRoot("operator/src", file), "utf8").includes(text));
   expect(stale).toEqual([]);
 });

@@ -61,6 +61,13 @@ const EVENTS = {
     await run(world, 3 + (a % 3));
     await world.recoverQuorum();
   },
+  async beginAgain(world) {
+    const moment = world.now;
+    world.lose(ALL);
+    world.restore(moment, ofKinds("Secret", "ConfigMap", "TimeCoinNetwork"), false);
+    world.askToBeginAgain();
+    await run(world, 5);
+  },
   recoverQuorum: (world) => world.recoverQuorum(),
   applyFromGit: (world) => world.applyFromGit(),
   pin: (world) => world.pin(),

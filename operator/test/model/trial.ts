@@ -3,19 +3,11 @@
  * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by the
  * benchmark operator.planner.
  */
-import { registerHooks } from "node:module";
 import type { Counts } from "./histories.ts";
+import { plantFault } from "./plant-fault.ts";
 
 const [states, file, guard = "", replacement = ""] = process.argv.slice(2);
-registerHooks({
-  load(url, context, next) {
-    const loaded = next(url, context);
-    if (!url.endsWith(`/src/plan/${file}`)) return loaded;
-    const source = Buffer.from(loaded.source as Uint8Array).toString();
-    if (!source.includes(guard)) throw new Error(`${file} has no "${guard}"`);
-    return { ...loaded, source: source.replace(guard, replacement) };
-  },
-});
+if (file !== undefined) plantFault(`plan/${file}`, guard, replacement);
 const { checkHistories } = await import("./histories.ts");
 const numRuns = 50;
 let counts: Counts | undefined;

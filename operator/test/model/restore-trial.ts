@@ -1,0 +1,22 @@
+/**
+ * `node restore-trial.ts HISTORIES [FILE TEXT REPLACEMENT]...`: random histories of restores, with these replacements
+ * in files of src. It ends at the first failure, and prints a line of JSON. Run by the benchmark operator.restores.
+ */
+import { plantFault } from "./plant-fault.ts";
+
+const [wanted, ...changes] = process.argv.slice(2);
+for (let i = 0; i < changes.length; i += 3) {
+  const [file = "", text = "", replacement = ""] = changes.slice(i);
+  plantFault(file, text, replacement);
+}
+const { checkRestores } = await import("./restore-histories.ts");
+let histories = 0;
+let failure = "";
+try {
+  while (histories < Number(wanted))
+    await checkRestores({ numRuns: 1, seed: ++histories, endOnFailure: true });
+} catch (error) {
+  if (changes.length === 0) console.error(error);
+  failure = String((error as Error).cause);
+}
+console.log(JSON.stringify({ histories, failure }));
