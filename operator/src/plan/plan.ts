@@ -13,12 +13,11 @@ import { causesOf, failures } from "./health/failing.ts";
 import { faultTolerantState, healthOf, quorateState, reportedQuorate } from "./health/health.ts";
 import { dataAtRisk } from "./keys/at-risk.ts";
 import {
+  awaitsRestoredGenesis,
   claimsToApply,
   claimsToMark,
   genesisDecision,
   keysToCreate,
-  mayAskToBeginAgain,
-  traceOfGenesis,
 } from "./keys/custody.ts";
 import { firstStartSteps, podsToRemove } from "./keys/first-start.ts";
 import { withReservations } from "./keys/reservations.ts";
@@ -78,8 +77,7 @@ function planRunning(all: Facts): Decision {
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
   // Secrets are not watched, and each reconcile costs a request for every missing key.
   const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
-  // Whatever is created now would be in the way of the restore.
-  const awaitsRestore = traceOfGenesis(facts) !== undefined && mayAskToBeginAgain(facts);
+  const awaitsRestore = awaitsRestoredGenesis(facts);
   const isBusy =
     !awaitsKeys && !awaitsRestore && (change.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;

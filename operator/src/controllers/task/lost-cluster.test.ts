@@ -101,15 +101,17 @@ it("reports a chain that began before Git named the genesis, and deletes nothing
   expect([hashNow(), bench.cluster.evicted.length]).toEqual([accidental, evicted]);
 });
 
+const BOTH = ["Secret", "ConfigMap"] as const;
+
 it.each([
-  ["a Testnet with keys and genesis", {}, ["Secret", "ConfigMap"], false, "StateLost"],
-  ["a Testnet with its keys", {}, ["Secret"], false, "GenesisMismatch"],
-  ["a Devnet with all three", DEVNET, ["Secret", "ConfigMap"], true, "StateLost"],
-  ["a Devnet with a backup", DEVNET, [], true, "GenesisMismatch"],
-] as const)("%s begins again only on request", async (_, spec, kinds, hasBackup, reason) => {
+  ["a Testnet with keys and genesis", {}, BOTH, "StateLost"],
+  ["a Testnet with its keys", {}, ["Secret"], "GenesisMismatch"],
+  ["a Devnet with a backup, keys and genesis", DEVNET, BOTH, "StateLost"],
+  ["a Devnet with a backup", DEVNET, [], "GenesisMismatch"],
+] as const)("%s begins again only on request", async (_, spec, kinds, reason) => {
   await runAndLose(spec);
   await restore(...kinds);
-  if (hasBackup) await makeBackup();
+  if (spec === DEVNET) await makeBackup();
   bench.askToBeginAgain("the UID of an earlier network");
   await expectToWait(reason);
   bench.askToBeginAgain();
@@ -134,4 +136,17 @@ it("a Devnet without a backup begins again by itself", async () => {
   await bench.converge();
   expect(bench.condition("Ready").status).toBe("True");
   expect(hashNow()).not.toBe(hash);
+});
+
+it("a reapplied network gets the genesis that the operator remembers for its claims", async () => {
+  bench.applyNetwork();
+  await bench.converge();
+  const [before, uid = ""] = [hashNow(), bench.object("TimeCoinNetwork", "demo")?.metadata.uid];
+  bench.remove("TimeCoinNetwork", "demo");
+  await bench.collect(uid);
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.applyNetwork();
+  bench.later(5_000);
+  await bench.converge();
+  expect([bench.condition("Ready").status, hashNow()]).toEqual(["True", before]);
 });

@@ -175,3 +175,7 @@ export function traceOfGenesis(facts: Facts): string | undefined {
   }
   return undefined;
 }
+
+/** Whether the user must restore the genesis first. Whatever the operator created now would be in the way. */
+export const awaitsRestoredGenesis = (facts: Facts): boolean =>
+  traceOfGenesis(facts) !== undefined && mayAskToBeginAgain(facts) && !isGenesisRestorable(facts);
