@@ -143,10 +143,8 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     // A node that is joining by snapshot counts as started, however long that takes, but not as
     // ready.
     isStarted: () => lifecycle.started || lifecycle.joining !== undefined,
-    grantFirstStart: (authorization) =>
-      lifecycle.started
-        ? opened.firstStart.grant(authorization, () => assembled.node.driver.beginAsNew())
-        : "Starting",
+    grantFirstStart: (header) =>
+      lifecycle.started ? opened.firstStart.grant(header, assembled.node.driver) : "Starting",
   });
   steps.add("operations listener", () => ops.close(500));
   const joined = await join(opened, lifecycle, options);

@@ -1,6 +1,6 @@
 /** Random histories of losses and restores for restore-world.ts. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { TASK_LABEL } from "../../src/desired/labels.ts";
 import { sha256Of } from "../../src/observe/genesis-reader.ts";
 import { QUORUM } from "./restore-nodes.ts";

@@ -171,7 +171,8 @@ export class RestoreWorld {
   }
 
   /** As a client creates it: with a new UID, and without status or owners. Undefined if it exists. */
-  #create({ status: _, metadata, ...rest }: KubeObject, owner?: KubeObject): string | undefined {
+  #create(source: KubeObject, owner?: KubeObject): string | undefined {
+    const { status: _, metadata, ...rest } = source;
     const { name = "", labels = {}, annotations = {} } = metadata;
     if (this.bench.object(rest.kind as Kind, name) !== undefined) return undefined;
     const uid = randomUUID();

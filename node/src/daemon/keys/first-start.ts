@@ -9,6 +9,7 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
 import { readSeedFile } from "../../adapters/signer/seed-file.ts";
 import { systemRandom } from "../../adapters/system-random.ts";
+import type { Driver } from "../../driver/driver.ts";
 import { BearerToken } from "../../ops/bearer-token.ts";
 import type { FirstStartOutcome } from "../../ops/ops-app.ts";
 import type { Log } from "../../ports.ts";
@@ -46,11 +47,10 @@ export class FirstStart {
     return isOpen ? (this.#challenge?.nonce ?? null) : null;
   }
 
-  /** `beginAsNew` makes the sign state new, and returns false if the key turns out to have signed. */
-  grant(authorization: string | undefined, beginAsNew: () => boolean): FirstStartOutcome {
+  grant(authorization: string | undefined, driver: Pick<Driver, "beginAsNew">): FirstStartOutcome {
     if (this.nonce === null) return "NotFirst";
     if (this.#challenge?.token.matchesHeader(authorization) !== true) return "WrongToken";
-    if (!beginAsNew()) return "NotFirst";
+    if (!driver.beginAsNew()) return "NotFirst";
     this.#options.log.info({}, "the first start was granted: the sign state is new");
     return "Granted";
   }
