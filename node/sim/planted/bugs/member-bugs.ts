@@ -90,7 +90,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "a joiner forgets at a restart that its key is new",
-    edit("driver/safety/safety.ts", "signer.beginAsNew();", "void signer;"),
+    edit("driver/safety/safety.ts", ") signer.beginAsNew();", ") void signer;"),
   ),
   bug(
     "a joiner is new only at a moment when nobody is ahead of it",
