@@ -143,6 +143,7 @@ export class Checks {
       if (round > KEPT_ROUNDS) this.coverage.once("roundsAbove64");
     }
     const { index } = machine.options;
+    if (isHonest && request.height <= machine.height) return this.#signsDecided(machine, request);
     this.#signatures.signs(index, request, isHonest);
     if (this.#options.mayFork === true) return;
     const { height, step, signBytes } = request;
@@ -159,6 +160,21 @@ export class Checks {
     this.#reasons.votes(index, vote);
     if (isHonest) this.#shown.votes(machine, vote);
     if (isHonest && type === PREVOTE) this.#sentMessages.prevotes(machine, vote);
+  }
+
+  /** An honest validator signs at a height that is over. */
+  #signsDecided(machine: Machine, request: SignRequest): void {
+    const { height, round, signBytes } = request;
+    const { index } = machine.options;
+    const blockHash = hashIn(signBytes);
+    this.coverage.count("decidedPrecommits");
+    this.#signatures.signsDecided(index, request);
+    if (this.#options.mayFork === true) return;
+    this.#ownMessages.signs(machine, request, blockHash, machine.store.block(height)?.certificate);
+    // Together with the culprits' votes it may move a lagging node to its round.
+    this.#reasons.passes(height, round);
+    this.#reasons.votes(index, { type: PRECOMMIT, height, round, blockHash });
+    this.#entered[height] = Math.max(round, this.#entered[height] ?? 0);
   }
 
   /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */

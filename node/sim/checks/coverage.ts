@@ -48,6 +48,8 @@ export const COUNTERS = [
   /** A decided block carried a late precommit; a reward absorbed the one before it. */
   "latePrecommits",
   "mergedRewards",
+  /** A validator precommitted a block after it was decided. */
+  "decidedPrecommits",
 ] as const;
 
 /** Of runs across activations only. */

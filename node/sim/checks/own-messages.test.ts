@@ -14,7 +14,7 @@ const machine = { options: { index: 0 }, height: 4 };
 const other = { options: { index: 1 }, height: 4 };
 const [A, B] = [1, 2].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Array, Uint8Array];
 
-const request = (height: number, round: number, step: 1 | 2) => ({
+const request = (height: number, round: number, step: 1 | 2 | 3) => ({
   height,
   round,
   step,
@@ -40,6 +40,13 @@ it("signs nothing at a height that is decided", () => {
     judge((words) => words.signs(machine, request(height, 1, 2), A));
   expect(signing(5)).toEqual([]);
   expect(signing(4)).toEqual(["signs: validator 0 signs at 4/1, and 4 is decided"]);
+});
+
+it("but a precommit of its block, from the round of the commit on", () => {
+  const signing = (round: number, hash: Uint8Array) =>
+    judge((words) => words.signs(machine, request(4, round, 3), hash, { round: 1, blockHash: A }))
+      .length;
+  expect([signing(1, A), signing(2, A), signing(0, A), signing(1, B)]).toEqual([0, 0, 1, 1]);
 });
 
 it("signs nothing soon after a height that it may have signed at before its disk was lost", () => {
@@ -111,6 +118,20 @@ it("puts the evidence that it had when its round began into its block", () => {
   // It counts from the height after the one that it is of; and once.
   expect(decided(6, [])).toEqual([]);
   expect(decided(4, [], blockOf(CULPRIT, 5, [CULPRIT]))).toEqual([]);
+});
+
+it("must carry the piece that replaced another, once a block can", () => {
+  const culprit = toHex(keyOf(chain, CULPRIT).publicKey);
+  const height = 100 + chain.genesis.parameters.maxEvidenceAgeBlocks;
+  const late = { options: { index: 0 }, height: height - 1 };
+  const reported = judge((words) => {
+    words.accuses(late, culprit, 101);
+    words.accuses(late, culprit, height - 1);
+    words.enters(late, { height, round: 0 });
+    words.signs(late, request(height, 0, 1), A);
+    words.decided(blockOf(0, height, []), A);
+  });
+  expect(reported).toEqual([`evidence: validator 0 has some and leaves it out of ${height}`]);
 });
 
 it("may replace a piece in the older half of its lifetime by one that fits no block yet", () => {

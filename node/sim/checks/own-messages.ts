@@ -1,11 +1,11 @@
 // Checks what honest validators do in their own name. A decided block of theirs is one that they proposed, no honest
-// validator refuses it, and it carries the evidence that its proposer had. Nothing is signed at a finished height,
-// nor soon after a height that a lost disk may have signed, nor soon after the blocks that the node then had to catch
+// validator refuses it, and it carries the evidence that its proposer had. At a finished height it only precommits
+// that block. Nothing is signed soon after a height that a lost disk may have signed, nor soon after the blocks that the node then had to catch
 // up on. Bound: one entry per proposal and evidence report of honest validators.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import type { Block, Height, Round } from "@timecoin/protocol/types/chain";
+import type { Block, Certificate, Height, Round } from "@timecoin/protocol/types/chain";
 import type { SignRequest } from "../../src/ports.ts";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 import type { Laws } from "./laws.ts";
@@ -73,11 +73,22 @@ export class OwnMessages {
     this.#options = options;
   }
 
-  /** An honest validator signs. */
-  signs(machine: Judged, { height, round, step }: SignRequest, hash: Uint8Array): void {
+  /** An honest validator signs. `commit` is the one that it has stored for that height. */
+  signs(
+    machine: Judged,
+    { height, round, step }: SignRequest,
+    hash: Uint8Array,
+    commit?: Pick<Certificate, "round" | "blockHash">,
+  ): void {
     const { report } = this.#options;
     const place = `validator ${machine.options.index} signs at ${height}/${round}`;
-    if (height <= machine.height) report(`signs: ${place}, and ${machine.height} is decided`);
+    const isOfCommit =
+      step === 3 &&
+      commit !== undefined &&
+      round >= commit.round &&
+      equalBytes(hash, commit.blockHash);
+    if (height <= machine.height && !isOfCommit)
+      report(`signs: ${place}, and ${machine.height} is decided`);
     const lostAt = this.#lostAt.get(machine) ?? -Infinity;
     if (height <= lostAt + WAITS_HEIGHTS)
       report(`signs: ${place}, as it may have before its disk was lost`);
@@ -134,7 +145,8 @@ export class OwnMessages {
     if (held === undefined) return void this.#accused.set(machine, [...accused, piece]);
     const { maxEvidenceAgeBlocks } = this.#options.chain.genesis.parameters;
     // The node's head may be one above its last durable block.
-    if (2 * (machine.height + 2 - held.height) >= maxEvidenceAgeBlocks) held.height = Infinity;
+    if (2 * (machine.height + 2 - held.height) >= maxEvidenceAgeBlocks)
+      held.height = Math.max(held.height, piece.height);
   }
 
   /** The node enters a round. Its block for that round may carry the evidence that it has by now. */

@@ -57,6 +57,11 @@ export class RoundReasons {
     );
   }
 
+  /** An honest validator that has decided the height signs in this round. */
+  passes(height: Height, round: Round): void {
+    this.#highest.set(height, Math.max(round, this.#highest.get(height) ?? -1));
+  }
+
   /** Whether the votes signed in a round could justify leaving it. */
   #isOver(height: Height, round: Round): boolean {
     const { prevotes, precommits } = this.#at(height, round);

@@ -82,6 +82,11 @@ export class Signatures {
     else this.#locksOnPolka(index, signed);
   }
 
+  /** An honest validator precommits a decided block, which needs no polka in that round. */
+  signsDecided(index: number, request: SignRequest): void {
+    this.#isOnce(index, { ...request, hash: hashIn(request.signBytes) });
+  }
+
   /** False if it was signed before. */
   #isOnce(index: number, { height, round, step, signBytes }: Signed): boolean {
     const signed = this.#signed[index];

@@ -55,6 +55,7 @@ const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>>
   getBlockTxs: true,
   blockTxs: true,
   proposing: true,
+  ruleSupport: true,
   getProposal: true,
   vote: true,
   certificate: true,

@@ -7,7 +7,13 @@
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
-import type { Block, Certificate, Round, VoteType } from "@timecoin/protocol/types/chain";
+import {
+  type Block,
+  type Certificate,
+  PREVOTE,
+  type Round,
+  type VoteType,
+} from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote, VoteGroup } from "@timecoin/protocol/types/consensus";
 import type { HeightContext, Step } from "./api.ts";
 import { isAwaited } from "./fetch-polka.ts";
@@ -81,6 +87,13 @@ export class CoreView {
     return this.#state().highestRound[validatorIndex] ?? -1;
   }
 
+  /** Whether a vote of this validator and type is counted in the round in progress. */
+  hasVoted(validatorIndex: number, type: VoteType): boolean {
+    const { rounds, round } = this.#state();
+    const { prevotes, precommits } = rounds.get(round) ?? {};
+    return (type === PREVOTE ? prevotes : precommits)?.votes[validatorIndex] !== undefined;
+  }
+
   /** The valid value, which this node proposes if it leads. */
   get validBlock(): Block | undefined {
     return this.#state().valid?.block;
@@ -147,6 +160,20 @@ export class CoreView {
   nilPower(round: Round): number {
     const prevotes = this.#state().rounds.get(round)?.prevotes;
     return prevotes?.values.find(({ nil }) => nil)?.power ?? 0;
+  }
+
+  /** Power that precommitted a block in the round in progress. */
+  get precommitPower(): number {
+    const { rounds, round } = this.#state();
+    return rounds.get(round)?.precommits.values.find(({ nil }) => !nil)?.power ?? 0;
+  }
+
+  /** A block that is not held, and that more than f power has precommitted in the round in progress. */
+  get missingPrecommitted(): Uint8Array | undefined {
+    const { rounds, round } = this.#state();
+    const values = rounds.get(round)?.precommits.values;
+    const hash = values?.find(({ nil, power }) => !nil && power > this.faultyPower)?.hash;
+    return hash === undefined || this.blockOf(hash) !== undefined ? undefined : hash;
   }
 
   /** Whether any validator prevoted a block in this round. */

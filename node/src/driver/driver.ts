@@ -49,9 +49,9 @@ export class Driver implements DriverCallbacks {
     this.#onFatal = options.onFatal;
     this.#meter = new CommitMeter(options);
     this.#parts = buildParts(options, this);
-    const { peers, safety, gossip, transactions, flow, effects, sync, waits, heartbeat } =
+    const { peers, safety, gossip, transactions, flow, effects, sync, waits, heartbeat, support } =
       this.#parts;
-    this.#features = [safety, gossip, transactions, flow, effects, sync, waits, heartbeat];
+    this.#features = [safety, gossip, transactions, flow, effects, sync, waits, heartbeat, support];
     this.peers = peers;
   }
 
@@ -251,15 +251,16 @@ export class Driver implements DriverCallbacks {
   // From one height to the next.
 
   #onCommitted({ certified, applied }: DecidedBlock): void {
-    const { pool, log, flow, transactions, onCommit } = this.#parts;
+    const { pool, log, flow, transactions, gossip, timing, slowLeaders, onCommit } = this.#parts;
     const { height, round } = certified.certificate;
     log.info({ height, round, txs: applied.txids.length }, "block committed");
     this.#meter.committed(certified.block);
-    this.#parts.timing.committed(certified.block, this.core.context.validators);
+    timing.committed(certified.block, this.core.context.validators, slowLeaders.usualMs);
     pool.committed(applied, certified.block);
     flow.committed(certified);
     transactions.committed(applied);
     onCommit(certified, applied);
+    gossip.decidedPrecommits.committed(certified.certificate);
   }
 
   #onHeadMoved(): void {
@@ -303,6 +304,7 @@ export class Driver implements DriverCallbacks {
     this.#parts.gossip.uncounted.entered();
     if (hold.mayBegin(context.height)) this.#takeFuture();
     sync.catchUp.deliver();
+    this.#parts.gossip.entered();
   }
 
   #nextContext(): HeightContext {

@@ -30,7 +30,7 @@ export interface EffectsOptions {
   readonly pool: Pick<DriverPool, "drop">;
   readonly flow: Pick<TxFlow, "select" | "isSpread" | "target">;
   readonly hold: SignHold;
-  readonly support: Pick<RuleSupport, "refuse">;
+  readonly support: Pick<RuleSupport, "mayPropose">;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly outbound: Outbound;
@@ -98,6 +98,7 @@ export class Effects {
       case "rebroadcast":
         return gossip.rebroadcast(effect);
       case "fetchBlock":
+        gossip.needBlock(effect);
         return sync.catchUp.needBlock(effect.height);
       case "fetchProposal":
         return gossip.proposalFetch.ask(effect);
@@ -126,7 +127,7 @@ export class Effects {
   #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {
     const { chain, clock, pool, flow, gossip, loop, support } = this.#options;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
-      candidates: flow.select(round).filter(({ tx }) => support.refuse(tx) === undefined),
+      candidates: flow.select(round).filter(({ tx }) => support.mayPropose(tx, round)),
       latePrecommits: gossip.uncounted.candidates(),
       evidence: gossip.evidence.candidates(),
     });

@@ -27,6 +27,7 @@ import { LiveLeaders } from "./timing/live-leaders.ts";
 import { isCurrent, Pace } from "./timing/pacing.ts";
 import { RoundTrips } from "./timing/round-trips.ts";
 import { RoundWaits } from "./timing/round-waits.ts";
+import { SlowLeaders } from "./timing/slow-leaders.ts";
 import { Timing } from "./timing/timing.ts";
 import { TxFlow } from "./transactions/tx-flow.ts";
 import { TxRelay } from "./transactions/tx-relay.ts";
@@ -53,8 +54,9 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
   const roundTrips = new RoundTrips({ ...shared, clocks });
   const heartbeat = new Heartbeat({ ...shared, roundTrips, clocks });
   const leaders = new LiveLeaders({ ...shared, roundTrips });
-  const gossip = new Gossip({ ...shared, forks, timing, pace, leaders });
-  const waits = new RoundWaits({ ...shared, pace, leaders, gossip });
+  const slowLeaders = new SlowLeaders(shared);
+  const gossip = new Gossip({ ...shared, forks, timing, pace, leaders, slowLeaders });
+  const waits = new RoundWaits({ ...shared, pace, leaders, slowLeaders, gossip });
   const sync = new Sync({
     ...shared,
     safety,
@@ -82,7 +84,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
     leaders,
     decide: (certified, blockHash) => driver.onDecided(certified, blockHash),
   });
-  return { ...shared, ...features, timing, pace, leaders, scheduler, effects };
+  return { ...shared, ...features, timing, pace, leaders, slowLeaders, scheduler, effects };
 }
 
 /** The ports, the core and the peer links, which all features use. */
@@ -109,7 +111,7 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     outbound,
     warnings,
     voters,
-    support: new RuleSupport({ ...options, peers }),
+    support: new RuleSupport({ ...options, peers, outbound }),
     reach: new Reachability({ clock, chain, peers, outbound }),
     requester: new BlockRequester({ clock, outbound }),
     penalize: penalties({ transport, metrics, warnings, voters }),

@@ -31,6 +31,7 @@ const SELDOM = [
   ["roundCertificate", "certificate"],
   ["evidence", "vote"],
   ["proposing", "status"],
+  ["ruleSupport", "status"],
   ["getProposal", "vote"],
   ["getBlocks", "vote"],
   ["blocks", "peers"],

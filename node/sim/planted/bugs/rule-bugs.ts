@@ -66,7 +66,7 @@ export const RULE_BUGS: readonly PlantedBug[] = [
   ),
   bug(
     "a first approval is prevoted without support",
-    edit("driver/gossip/proposal-intake.ts", "if (this.#isUnsupported(message))", "if (false)"),
+    edit("driver/gossip/proposal-intake.ts", "support.mayPrevote(tx) ?", "true ?"),
   ),
   bug(
     "a peer is banned for a payment of the other side of an activation",

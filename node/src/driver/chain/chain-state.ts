@@ -46,7 +46,7 @@ export interface ChainStateOptions {
   readonly self: Uint8Array | undefined;
   /** Its next key, used at heights whose set does not contain `self`. */
   readonly nextSelf?: Uint8Array | undefined;
-  /** For block_apply_seconds only. */
+  /** Only to measure the work for a block. */
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
@@ -64,6 +64,8 @@ export class ChainState {
   /** The context of the height after the head. */
   #next: HeightContext;
   #lastCommit: Certificate | undefined;
+  #applyMs = 0;
+  #writeMs = 0;
 
   /** @throws CodedError STORE_CORRUPT if the head's block is missing from the store. */
   constructor(store: Store, options: ChainStateOptions) {
@@ -85,6 +87,11 @@ export class ChainState {
   /** The commit certificate of the head with all precommits held; undefined at height 0. */
   get lastCommit(): Certificate | undefined {
     return this.#lastCommit === undefined ? undefined : this.#late.complete(this.#lastCommit);
+  }
+
+  /** How long this node took to execute the last block that it judged, and to write the last one. */
+  get blockWorkMs(): number {
+    return this.#applyMs + this.#writeMs;
   }
 
   /** Whether this vote, verified or not, would be kept by notePrecommit(). */
@@ -202,7 +209,8 @@ export class ChainState {
     const { clock, metrics } = this.#options;
     const startedAtMs = clock.monotonicMs();
     const applied = applyBlock({ view: this.#store, head: this.#head, block }, this.#rules);
-    metrics.observe("block_apply_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
+    this.#applyMs = clock.monotonicMs() - startedAtMs;
+    metrics.observe("block_apply_seconds", this.#applyMs / 1_000);
     if (!applied.ok) return `${applied.code}: ${applied.reason}`;
     this.#judged.set(blockHash, applied.value);
     this.#undecided.validated(applied.value.ids, block.header.height);
@@ -275,7 +283,10 @@ export class ChainState {
   /** Writes decided blocks, which follow each other, and moves the head once they are durable. */
   commit(blocks: readonly DecidedBlock[], done: (error: Error | undefined) => void): void {
     const commits = blocks.map(({ certified, applied }) => ({ certified, ...applied }));
+    const { clock } = this.#options;
+    const startedAtMs = clock.monotonicMs();
     this.#store.commit(commits, (error) => {
+      this.#writeMs = (clock.monotonicMs() - startedAtMs) / blocks.length;
       const last = commits.at(-1);
       if (error === undefined && last !== undefined) {
         for (const { ids, head } of commits) this.#undecided.committed(ids, head.height);

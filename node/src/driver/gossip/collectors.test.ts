@@ -34,6 +34,7 @@ function collectorsOf(setting: Setting): Collectors {
   const context = { height: count, validators, leaderOrder, self, parentTimestampMs: 0 };
   const collectors = new Collectors({
     voteRelay,
+    slowLeaders: { isSlow: () => false },
     core: { context },
     peers,
     leaders: {

@@ -1,6 +1,7 @@
 // Decides whether this node relays its votes, and who collects those of a round
 // (docs/reference/protocol.md#vote-relay). The collector is the round's leader. If that is absent, the next two leaders
-// that are not absent collect, so that one of them may be frozen or still catching up.
+// that are not absent collect, so that one of them may be frozen or still catching up. A round with a slow collector uses the
+// mesh.
 //
 // Nodes may disagree on all of this: each has its own configuration, links and measurements. So a leader serves as the
 // collector in every set in which others may relay, even if it does not relay itself.
@@ -13,6 +14,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Peer } from "../../ports.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { LiveLeaders } from "../timing/live-leaders.ts";
+import type { SlowLeaders } from "../timing/slow-leaders.ts";
 
 export type VoteRelayMode = "mesh" | "leader" | "auto";
 
@@ -21,7 +23,7 @@ export const MESH_VALIDATORS = 31;
 /** From this size on, `auto` relays if links are fast. */
 const RELAY_VALIDATORS = 10;
 /** On links with a shorter round trip, the relay's two further delays cost less than the mesh's frames. */
-const FAST_ROUND_TRIP_MS = 20;
+export const FAST_ROUND_TRIP_MS = 20;
 const SUBSTITUTES = 2;
 /** An older peer collects only in round 0 as its leader, and under `auto` only above MESH_VALIDATORS. */
 const COLLECTOR_VERSION = 4;
@@ -31,6 +33,7 @@ export interface CollectorsOptions {
   readonly core: Pick<CoreView, "context">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly leaders: Pick<LiveLeaders, "isAbsent" | "from">;
+  readonly slowLeaders: Pick<SlowLeaders, "isSlow">;
 }
 
 export class Collectors {
@@ -81,6 +84,7 @@ export class Collectors {
     if (!this.#isOn) return undefined;
     const { self } = this.#options.core.context;
     const collectors = this.#of(round);
+    if (collectors.some((index) => this.#options.slowLeaders.isSlow(index))) return undefined;
     const anyVersion = this.#isAlwaysOn && round === 0 && !this.isSkipped(round);
     const links = this.#linksTo(collectors).filter(
       ({ version }) => anyVersion || version >= COLLECTOR_VERSION,
@@ -109,11 +113,10 @@ export class Collectors {
       .map(({ peer }) => peer);
   }
 
-  /** A link's shortest recent round trip counts, because a busy peer responds late on a fast link too. */
   #hasFastQuorum({ validators, self }: HeightContext): boolean {
     let power = self === undefined ? 0 : (validators[self]?.power ?? 0);
-    for (const { validatorIndex, rttRecentMs } of this.#options.peers.validators()) {
-      if (validatorIndex !== undefined && rttRecentMs.some((ms) => ms <= FAST_ROUND_TRIP_MS))
+    for (const { validatorIndex, bestRttMs = Infinity } of this.#options.peers.validators()) {
+      if (validatorIndex !== undefined && bestRttMs <= FAST_ROUND_TRIP_MS)
         power += validators[validatorIndex]?.power ?? 0;
     }
     return power >= quorumPower(totalPowerOf(validators));

@@ -44,6 +44,11 @@ export class FutureFrames {
     return true;
   }
 
+  /** Whether a frame of a height above this one is held. */
+  hasAbove(height: Height): boolean {
+    return [...this.#byHeight.keys()].some((held) => held > height);
+  }
+
   /** Takes out the frames of `height`, in arrival order, and drops those below it. */
   take(height: Height): readonly HeldFrame[] {
     const frames = this.#byHeight.get(height) ?? [];

@@ -21,6 +21,8 @@ import { heightOf, type OfVoters, type VoterLinks } from "../peers/voter-links.t
 import type { SignHold } from "../safety/sign-hold.ts";
 import { BlockBodies, type BlockBodiesOptions } from "./block-bodies.ts";
 import { CertificateIntake, type CertificateIntakeOptions } from "./certificate-intake.ts";
+import { CommitFetch, type CommitFetchOptions } from "./commit-fetch.ts";
+import { DecidedPrecommits, type DecidedPrecommitsOptions } from "./decided-precommits.ts";
 import { EvidenceExchange, type EvidenceExchangeOptions } from "./evidence-exchange.ts";
 import { Forwarding, type ForwardingOptions } from "./forwarding.ts";
 import { FutureFrames } from "./future-frames.ts";
@@ -33,6 +35,7 @@ import { UncountedPrecommits, type UncountedPrecommitsOptions } from "./uncounte
 import { checkUntrusted, isSampled, type UntrustedMessageOptions } from "./untrusted-messages.ts";
 import { VoteIntake, type VoteIntakeOptions } from "./vote-intake.ts";
 import { VoteRelay, type VoteRelayOptions } from "./vote-relay.ts";
+import { WithheldBlocks, type WithheldBlocksOptions } from "./withheld-blocks.ts";
 
 /** Evidence from all untrusted peers together that is verified in one burst, and per minute. */
 const UNTRUSTED_EVIDENCE = 20;
@@ -51,8 +54,11 @@ export type GossipOptions = Omit<
     ResponseQuotaOptions &
     ForwardingOptions &
     UncountedPrecommitsOptions &
+    DecidedPrecommitsOptions &
+    CommitFetchOptions &
+    WithheldBlocksOptions &
     VoteRelayOptions,
-  "known" | "exchange" | "votes" | "quota" | "core"
+  "known" | "exchange" | "votes" | "quota" | "core" | "uncounted" | "withheld"
 > & {
   readonly core: CoreView;
   readonly hold: Pick<SignHold, "mayBegin">;
@@ -64,6 +70,7 @@ export class Gossip implements Feature<GossipType> {
   readonly evidence: EvidenceExchange;
   readonly proposalFetch: ProposalFetch;
   readonly uncounted: UncountedPrecommits;
+  readonly decidedPrecommits: DecidedPrecommits;
   readonly #options: GossipOptions;
   readonly #known: KnownMessages;
   readonly #votes: VoteIntake;
@@ -71,6 +78,8 @@ export class Gossip implements Feature<GossipType> {
   readonly #certificates: CertificateIntake;
   readonly #bodies: BlockBodies;
   readonly #forwarding: Forwarding;
+  readonly #commitFetch: CommitFetch;
+  readonly #withheld: WithheldBlocks;
   readonly #future = new FutureFrames();
   readonly #untrustedEvidence: TokenBucket;
   #lastRebroadcast = { height: 0, atMs: -Infinity };
@@ -83,6 +92,9 @@ export class Gossip implements Feature<GossipType> {
     this.evidence = new EvidenceExchange(options);
     this.proposalFetch = new ProposalFetch({ ...options, quota });
     this.uncounted = new UncountedPrecommits(options);
+    this.decidedPrecommits = new DecidedPrecommits({ ...options, uncounted: this.uncounted });
+    this.#withheld = new WithheldBlocks(options);
+    this.#commitFetch = new CommitFetch({ ...options, withheld: this.#withheld });
     this.#known = known;
     this.#votes = new VoteIntake({ ...options, known, exchange: this.evidence });
     this.#proposals = new ProposalIntake({ ...options, known });
@@ -128,12 +140,14 @@ export class Gossip implements Feature<GossipType> {
   stop(): void {
     this.#proposals.pending.clear();
     this.relay.stop();
+    this.#commitFetch.clear();
   }
 
   /** An input changed the core's state. */
   onNewInput(input: Input, sender: Peer | undefined): void {
     this.#known.took(input);
-    this.relay.onNewInput();
+    this.relay.onNewInput(input);
+    this.#commitFetch.onNewInput(input);
     this.#forwarding.onNewInput(input, sender);
   }
 
@@ -145,9 +159,24 @@ export class Gossip implements Feature<GossipType> {
   /** The current height is decided. Its block is not written yet. */
   onDecided(certified: CertifiedBlock): void {
     const { core } = this.#options;
-    this.#forwarding.decided(core.proposalOf(certified.certificate.blockHash));
+    const { certificate } = certified;
+    const proposal = core.proposalOf(certificate.blockHash);
+    this.#forwarding.decided(proposal);
+    this.proposalFetch.decided(certificate, proposal);
+    this.#withheld.decided(certificate);
+    this.#commitFetch.clear();
     this.evidence.decided(certified, core.counted());
     this.#proposals.pending.clear();
+  }
+
+  /** A height has begun, and the frames that were buffered for it have been handled. */
+  entered(): void {
+    if (this.#future.hasAbove(this.#options.core.context.height)) this.#commitFetch.needCommit();
+  }
+
+  /** The core has a commit without its block. */
+  needBlock({ blockHash }: Extract<Effect, { type: "fetchBlock" }>): void {
+    this.#commitFetch.needBlock(blockHash);
   }
 
   /** Whether a proposal of this round has arrived without its transactions, which are being requested. */
@@ -210,9 +239,11 @@ export class Gossip implements Feature<GossipType> {
     const { chain, hold } = this.#options;
     const height = heightOf(message);
     const current = chain.head.height + 1;
+    if (message.type !== "vote") this.#withheld.heard(sender, height);
     if (height < current) this.#onPastHeight(sender, message);
     else if (height === current && hold.mayBegin(current)) this.#onCurrentHeight(sender, message);
     else if (!this.#future.hold(current, height, sender.id, frame)) this.#drop("future");
+    else if (height > current) this.#commitFetch.needCommit();
   }
 
   #onCurrentHeight(sender: Peer, message: ConsensusMessage): void {
@@ -224,6 +255,7 @@ export class Gossip implements Feature<GossipType> {
       case "compactProposal":
         return this.#proposals.compact(sender, message);
       case "certificate":
+        this.#commitFetch.received(sender, message.certificate);
         return this.#certificates.current(sender, message.certificate);
       case "roundCertificate":
         return this.#certificates.round(sender, message.certificate);

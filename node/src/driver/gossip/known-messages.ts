@@ -126,11 +126,16 @@ export class KnownMessages {
   wantsProposal(proposal: Proposal): boolean {
     this.#follow();
     if (this.#core.isDecided) return false;
-    if (this.#core.awaits(proposal.blockHash)) return true;
+    if (this.awaits(proposal)) return true;
     const { round } = proposal;
     if (round < this.#core.round - RECENT_ROUNDS || !this.#core.keeps(round)) return false;
     const known = this.#rounds.get(round)?.proposals ?? [];
     return known.length < MAX_PROPOSALS && !known.some((one) => isSame(one, proposal));
+  }
+
+  /** Whether a polka or a commit waits for the block of this proposal. */
+  awaits({ blockHash }: Proposal): boolean {
+    return this.#core.awaits(blockHash);
   }
 
   /** Whether the core has this vote, or would not keep it. */

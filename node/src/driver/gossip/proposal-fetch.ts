@@ -1,11 +1,14 @@
 // Fetches the block of a polka that this node has seen without its proposal. It asks up to ASKED signers of the
 // polka, and others at each rebroadcast. A peer that holds the proposal sends it whole, with its PoLC, and it is
-// handled like any other proposal.
+// handled like any other proposal. The proposals and commits of the last heights are served too (commit-fetch.ts).
 //
 // Bounds: one block is requested at a time. Only validators get responses, within their budget (response-quota.ts).
+// KEPT_HEIGHTS decided heights are kept, and fewer if they have more than KEPT_TXS transactions.
 
 import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
-import type { Height } from "@timecoin/protocol/types/chain";
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { Certificate, Height } from "@timecoin/protocol/types/chain";
+import type { ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Effect } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Metrics, Peer } from "../../ports.ts";
@@ -14,6 +17,14 @@ import type { PeerBook } from "../peers/peer-book.ts";
 import type { ResponseQuota } from "./response-quota.ts";
 
 const ASKED = 3;
+const KEPT_HEIGHTS = 8;
+const KEPT_TXS = 2_000;
+
+interface DecidedHeight {
+  readonly certificate: Certificate;
+  /** Undefined if the block came by catch-up. */
+  readonly proposal: ProposalMessage | undefined;
+}
 
 export interface ProposalFetchOptions {
   readonly peers: PeerBook;
@@ -28,6 +39,10 @@ export class ProposalFetch {
   /** The block requested last, and the peers asked for it in this turn. */
   #wanted: Uint8Array = ZERO_HASH;
   readonly #asked = new Set<string>();
+  /** By peer id: the validators that have asked for the commit of the current height. */
+  readonly #waiting = new Map<string, Peer>();
+  /** The newest first. */
+  #decided: readonly DecidedHeight[] = [];
 
   constructor(options: ProposalFetchOptions) {
     this.#options = options;
@@ -50,14 +65,39 @@ export class ProposalFetch {
     }
   }
 
-  /** Sends the requested proposal, if the core holds it. */
+  /** The current height is decided. */
+  decided(certificate: Certificate, proposal: ProposalMessage | undefined): void {
+    let txs = 0;
+    const earlier = this.#decided.slice(0, KEPT_HEIGHTS - 1).filter((height) => {
+      txs += height.proposal?.block.transactions.length ?? 0;
+      return txs <= KEPT_TXS;
+    });
+    this.#decided = [{ certificate, proposal }, ...earlier];
+    for (const peer of this.#waiting.values()) this.requested(peer, certificate.height, ZERO_HASH);
+    this.#waiting.clear();
+  }
+
+  /** Sends the requested proposal, or the commit for the zero hash. The current height's commit follows once it is known. */
   requested(peer: Peer, height: Height, blockHash: Uint8Array): void {
     const { quota, metrics, core } = this.#options;
     if (!quota.admits(peer)) {
       metrics.count("p2p_dropped_total", { reason: "proposalQuota" });
       return;
     }
-    const proposal = height === core.context.height ? core.proposalOf(blockHash) : undefined;
-    if (proposal !== undefined) quota.respond(peer, { type: "proposal", proposal });
+    const response = this.#responseTo(height, blockHash);
+    if (response !== undefined) quota.respond(peer, response);
+    else if (height === core.context.height && equalBytes(blockHash, ZERO_HASH))
+      this.#waiting.set(peer.id, peer);
+  }
+
+  #responseTo(height: Height, blockHash: Uint8Array): Message | undefined {
+    const { core } = this.#options;
+    const decided = this.#decided.find(({ certificate }) => certificate.height === height);
+    if (equalBytes(blockHash, ZERO_HASH))
+      return decided && { type: "certificate", certificate: decided.certificate };
+    const proposal =
+      height === core.context.height ? core.proposalOf(blockHash) : decided?.proposal;
+    const isAsked = proposal !== undefined && equalBytes(proposal.proposal.blockHash, blockHash);
+    return isAsked ? { type: "proposal", proposal } : undefined;
   }
 }

@@ -8,7 +8,6 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import type { Transaction } from "@timecoin/protocol/types/chain";
 import type { Proposal, ProposalMessage } from "@timecoin/protocol/types/consensus";
 import type { Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -31,6 +30,8 @@ import {
 } from "./compact-proposals.ts";
 import type { KnownMessages } from "./known-messages.ts";
 
+const UNSUPPORTED = "not every validator is known to support the first vote on the rules";
+
 type CompactProposal = Extract<Message, { type: "compactProposal" }>;
 
 export interface ProposalIntakeOptions extends CompactProposalsOptions {
@@ -40,7 +41,7 @@ export interface ProposalIntakeOptions extends CompactProposalsOptions {
 
   readonly forks: Pick<ForkWatch, "past">;
 
-  readonly support: Pick<RuleSupport, "refuse">;
+  readonly support: Pick<RuleSupport, "mayPrevote">;
   readonly pool: Pick<DriverPool, "get" | "refuseJoin">;
   readonly pace: Pick<Pace, "received">;
   readonly loop: Pick<CoreLoop, "feed">;
@@ -109,7 +110,12 @@ export class ProposalIntake implements ProposalSink {
     this.#arrived(message.proposal);
     const { proposerIndex, height, round } = message.proposal;
     const blockHash = toHex(message.proposal.blockHash);
-    if (this.#isUnsupported(message)) return this.#drop("proposal");
+    const reason = this.#whyIgnored(message);
+    if (reason !== undefined) {
+      const fields = { height, round, proposerIndex, reason };
+      warnings.warn(`validator ${proposerIndex}`, fields, "proposal ignored");
+      return this.#drop("proposal");
+    }
     const fault = chain.judge(message.block, blockHash);
     if (fault !== undefined) {
       const fields = { height, round, proposerIndex, fault };
@@ -125,11 +131,18 @@ export class ProposalIntake implements ProposalSink {
     this.#arrived(proposal);
   }
 
-  /** The block may be valid, so the core must not see it as invalid. It is accepted with a polka, or by catch-up. */
-  #isUnsupported({ block, polc }: ProposalMessage): boolean {
-    const { support, pool } = this.#options;
-    const refuse = (tx: Transaction) => support.refuse(tx) ?? pool.refuseJoin(tx);
-    return polc === undefined && block.transactions.some((tx) => refuse(tx) !== undefined);
+  /**
+   * Why a new block gets no vote here. It may be valid, so the core must not see it as invalid. It is accepted with a
+   * polka or a commit.
+   */
+  #whyIgnored({ proposal, block, polc }: ProposalMessage): string | undefined {
+    const { support, pool, known } = this.#options;
+    if (polc !== undefined || known.awaits(proposal)) return undefined;
+    for (const tx of block.transactions) {
+      const reason = support.mayPrevote(tx) ? pool.refuseJoin(tx) : UNSUPPORTED;
+      if (reason !== undefined) return reason;
+    }
+    return undefined;
   }
 
   #arrived({ height, round, proposerIndex }: Proposal): void {

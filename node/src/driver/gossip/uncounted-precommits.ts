@@ -1,13 +1,18 @@
 // Gets precommits into a block after they have missed their certificate, so that distant validators earn for them
 // (docs/reference/protocol.md#late-precommits). A validator whose precommit is uncounted sends it to a leader that is
-// far enough ahead to receive it in time. A precommit is kept only if its own signer sent it, so nobody can replace
+// far enough ahead to receive it in time, and to several if that one leaves it out. A precommit is kept only if its own signer sent it, so nobody can replace
 // it, and is verified only when this node builds a block.
 //
-// Bound: one precommit per validator for each of the last RECENT_BLOCKS heights. Each own one is sent at most twice.
+// Bound: one precommit per validator for each of the last RECENT_BLOCKS heights. Each own one is sent to at most seven leaders.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { isUncounted } from "@timecoin/protocol/ledger/late-precommits";
-import { type Height, type LatePrecommit, PRECOMMIT } from "@timecoin/protocol/types/chain";
+import {
+  type Certificate,
+  type Height,
+  type LatePrecommit,
+  PRECOMMIT,
+} from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import { isNil } from "../../consensus/tally.ts";
 import type { Peer } from "../../ports.ts";
@@ -16,16 +21,16 @@ import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { LiveLeaders } from "../timing/live-leaders.ts";
 
-/** At which age in blocks a precommit is sent, and how many heights ahead its receiver leads. */
+/** At which age in blocks a precommit is sent, to how many leaders, and how many heights ahead the first one leads. */
 const ATTEMPTS = [
-  { age: 1, ahead: 6 },
-  { age: 10, ahead: 8 },
+  { age: 1, leaders: 1, ahead: 6 },
+  { age: 9, leaders: 6, ahead: 5 },
 ] as const;
 
 export interface UncountedPrecommitsOptions {
   readonly chain: Pick<ChainState, "head" | "validatorsAt" | "selfIndex">;
   readonly peers: Pick<PeerBook, "validators">;
-  readonly outbound: Pick<Outbound, "to">;
+  readonly outbound: Pick<Outbound, "toEach">;
   readonly leaders: Pick<LiveLeaders, "from">;
 }
 
@@ -43,6 +48,12 @@ export class UncountedPrecommits {
   signed(vote: Vote): void {
     if (vote.type === PRECOMMIT && !isNil(vote.blockHash))
       this.#own.set(vote.height, { vote, attempts: 0 });
+  }
+
+  /** Whether this process has precommitted the block of this commit, in any round. */
+  has({ height, blockHash }: Certificate): boolean {
+    const own = this.#own.get(height);
+    return own !== undefined && equalBytes(own.vote.blockHash, blockHash);
   }
 
   /** An unverified vote of a height below the head. */
@@ -74,11 +85,12 @@ export class UncountedPrecommits {
     for (const [height, own] of this.#own) {
       // The block after its height shows whether it was counted.
       if (height >= last) continue;
-      const attempt = ATTEMPTS[own.attempts];
+      const due = ATTEMPTS.findLastIndex(({ age }) => last - height >= age);
+      const attempt = due >= own.attempts ? ATTEMPTS[due] : undefined;
       if (!this.#counts(own.vote)) this.#own.delete(height);
-      else if (attempt !== undefined && last - height >= attempt.age) {
-        own.attempts++;
-        this.#send(own.vote, last + attempt.ahead);
+      else if (attempt !== undefined) {
+        own.attempts = due + 1;
+        this.#send(own.vote, last + attempt.ahead, attempt.leaders);
       }
     }
   }
@@ -90,12 +102,14 @@ export class UncountedPrecommits {
     return blockHash !== undefined && equalBytes(blockHash, vote.blockHash);
   }
 
-  #send(vote: Vote, height: Height): void {
+  #send(vote: Vote, height: Height, count: number): void {
     const { chain, leaders, peers, outbound } = this.#options;
     // This node's own turn may be skipped, because a distant leader's rounds fail more often.
-    const leader = leaders.from({ height, round: 0 }, 2).find((one) => one !== chain.selfIndex);
-    if (leader === undefined) return;
-    const link = peers.validators().find(({ validatorIndex }) => validatorIndex === leader);
-    if (link !== undefined) outbound.to(link.peer.id, { type: "vote", vote });
+    const others = leaders
+      .from({ height, round: 0 }, count + 1)
+      .filter((one) => one !== chain.selfIndex);
+    const receivers = new Set<number | undefined>(others.slice(0, count));
+    const links = peers.validators().filter(({ validatorIndex }) => receivers.has(validatorIndex));
+    outbound.toEach(links, { type: "vote", vote });
   }
 }

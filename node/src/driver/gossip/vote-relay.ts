@@ -3,13 +3,13 @@
 // collectors of its round (collectors.ts), which broadcast each quorum as a certificate: 5 delays, and O(n) messages.
 //
 // Only the expected vote is relayed: for a block if the leader is present, for nil if it is absent. Any other goes to
-// everybody. A round falls back to the mesh once it shows that its collectors will get no quorum, and the whole height
-// does once it stalls. So a silent collector costs at most one T_rebroadcast.
+// everybody. A round falls back to the mesh once it shows that its collectors will get no quorum, or that more than f
+// power does not relay. The whole height does once it stalls. So a silent collector costs at most one T_rebroadcast.
 //
 // A commit certificate goes to validators that are not known to have decided. In a full mesh they decide from the
 // votes and reveal that by their next status or vote, so this node waits for that first. It does not wait if only a
 // bare quorum votes, or if two blocks were prevoted in one round. The deciding round's leader sends it to the next
-// height's leader at once.
+// height's leader at once, and so does everybody if that one is distant.
 //
 // With the relay, a received commit certificate is not forwarded, which would be n² messages again. A validator that
 // the leader left out learns our height from our status and fetches the block.
@@ -18,7 +18,7 @@ import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { type Certificate, type Height, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
-import type { HeightContext } from "../../consensus/api.ts";
+import type { HeightContext, Input } from "../../consensus/api.ts";
 import { isCommit } from "../../consensus/conflict.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import { isNil } from "../../consensus/tally.ts";
@@ -28,7 +28,12 @@ import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import { isAfter, isSame, type Position } from "../timing/position.ts";
-import { Collectors, type CollectorsOptions, MESH_VALIDATORS } from "./collectors.ts";
+import {
+  Collectors,
+  type CollectorsOptions,
+  FAST_ROUND_TRIP_MS,
+  MESH_VALIDATORS,
+} from "./collectors.ts";
 
 /** Time for a validator to decide from the votes, write the block and report its height. */
 const OWN_DECISION_MS = 200;
@@ -67,6 +72,8 @@ export class VoteRelay {
   #meshUpTo: Position = { height: 0, round: 0 };
   /** Those of the last round in which this node voted: at most two. */
   #relayed: RelayedVote[] = [];
+  /** The power whose prevotes of this round have arrived singly. */
+  #direct = { height: 0, round: 0, power: 0 };
   /** The last height that was decided without the mesh. */
   #relayedHeight: Height = 0;
   /** The last round whose polka this node has broadcast as the leader. */
@@ -126,9 +133,10 @@ export class VoteRelay {
   }
 
   /** Checks whether to fall back to the mesh, or to broadcast the polka. */
-  onNewInput(): void {
+  onNewInput(input: Input): void {
     const { round, isDecided } = this.#options.core;
     if (isDecided) return;
+    if (input.type === "vote" && this.#collectors.isOn) this.#countDirect(input.vote);
     if (this.#collectors.isOn && !this.#isMesh(round) && this.#isDivided(round))
       this.#revealRound();
     if (this.#collectors.servesAsLeader(round)) this.#broadcastPolka(round);
@@ -142,6 +150,21 @@ export class VoteRelay {
     const { core } = this.#options;
     if (this.#collectors.isSkipped(round)) return core.hasBlockPrevote(round);
     return core.nilPower(round) > core.faultyPower || core.hasSplitRound;
+  }
+
+  /**
+   * Others that avoid a slow collector may need this node's votes. Otherwise that collector could hold the round by
+   * being fast for a few.
+   */
+  #countDirect(vote: Vote): void {
+    const { core } = this.#options;
+    const { type, height, round, validatorIndex } = vote;
+    const { validators, self } = core.context;
+    if (type !== PREVOTE || round !== core.round || validatorIndex === self) return;
+    if (!isSame(this.#direct, vote)) this.#direct = { height, round, power: 0 };
+    this.#direct.power += validators[validatorIndex]?.power ?? 0;
+    const isAvoided = this.#direct.power > core.faultyPower && !this.#collectors.hasSelf(round);
+    if (isAvoided && !this.#isMesh(round)) this.#revealRound();
   }
 
   /** Switches to the mesh for the current round, and broadcasts the votes that only its collectors have. */
@@ -251,16 +274,18 @@ export class VoteRelay {
 
   /**
    * A leader that gets its precommits late proposes late and loses its round, so the previous leader does not wait.
-   * With four validators and late frames, that saves a third of the lost rounds.
+   * With four validators and late frames, that saves a third of the lost rounds. A distant leader has no time to spare,
+   * and the previous one may be Byzantine, so nobody waits then.
    */
   #sendToNextLeader(certificate: Certificate): void {
     const { core, outbound, peers } = this.#options;
     const { context } = core;
-    if (leaderOf(context, certificate.round) !== context.self) return;
     const next = leaderOf({ ...context, height: context.height + 1 }, 0);
     const link = peers.validators().find(({ validatorIndex }) => validatorIndex === next);
     if (link === undefined || link.decidedHeight >= certificate.height) return;
-    outbound.to(link.peer.id, { type: "certificate", certificate });
+    const isDistant = (link.bestRttMs ?? 0) > FAST_ROUND_TRIP_MS;
+    if (isDistant || leaderOf(context, certificate.round) === context.self)
+      outbound.to(link.peer.id, { type: "certificate", certificate });
   }
 
   #sendWaiting(): void {

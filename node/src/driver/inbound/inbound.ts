@@ -8,6 +8,7 @@ import type { Gossip } from "../gossip/gossip.ts";
 import type { Heartbeat } from "../peers/heartbeat.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { decodeOrPenalize, type Penalize } from "../peers/penalties.ts";
+import type { RuleSupport } from "../peers/rule-support.ts";
 import { heightOf, isOfVoters } from "../peers/voter-links.ts";
 import type { Safety } from "../safety/safety.ts";
 import type { Sync } from "../sync/sync.ts";
@@ -27,6 +28,7 @@ export interface InboundOptions {
   readonly roundTrips: RoundTrips;
   readonly waits: RoundWaits;
   readonly heartbeat: Heartbeat;
+  readonly support: RuleSupport;
 }
 
 export class Inbound {
@@ -84,6 +86,8 @@ export class Inbound {
         return safety.onMessage(sender, message);
       case "proposing":
         return this.#options.waits.onMessage(sender, message);
+      case "ruleSupport":
+        return this.#options.support.onMessage(sender, message);
       case "ping":
       case "pong":
         return roundTrips.onMessage(sender, message);

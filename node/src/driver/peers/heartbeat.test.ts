@@ -113,7 +113,7 @@ describe("eleven validators that relay their votes", () => {
     leftOut = undefined;
     expect(node.height).toBe(2);
     network.untilHeight(5);
-    expect(node.metrics.value("sync_blocks_total", {})).toBeGreaterThan(0);
+    expect(node.commits[2]?.certificate.height).toBe(3);
     network.checkSafety();
   });
 });

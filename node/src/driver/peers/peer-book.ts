@@ -41,6 +41,11 @@ export class PeerState {
     this.peer = peer;
     this.validatorIndex = validatorIndex;
   }
+
+  /** The shortest recent round trip. It shows the distance, because a busy peer responds late on a fast link too. */
+  get bestRttMs(): number | undefined {
+    return this.rttRecentMs.length === 0 ? undefined : Math.min(...this.rttRecentMs);
+  }
 }
 
 export class PeerBook {
@@ -106,6 +111,11 @@ export class PeerBook {
   validators(): readonly PeerState[] {
     this.#validatorLinks ??= this.all().filter((state) => state.validatorIndex !== undefined);
     return this.#validatorLinks;
+  }
+
+  /** The median round trip of the links to validators, each at its recent best; 0 if none is measured. */
+  usualRoundTripMs(): number {
+    return median(this.validators().flatMap((link) => link.bestRttMs ?? []));
   }
 
   /** The peers that claim to have the block of `height`, validators first. */

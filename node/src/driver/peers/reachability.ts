@@ -2,13 +2,13 @@
 // reports to the connected validators whom this node does not hear, and records their reports for forwarding.
 //
 // A validator is unheard if it has no link to this node, or if its link is silent: no frame has arrived since the
-// previous stall of this height, and for at least SILENT_MS.
+// previous stall of this height, and for at least SILENT_MS. So is a leader that withholds its blocks from this node.
 //
 // Reports are unverified. A peer that lies only receives more copies of signed messages. Bound: one set of at most
 // MAX_VALIDATORS keys per connected validator.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { quorumPower } from "@timecoin/protocol/crypto/certificate";
+import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate";
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -40,6 +40,8 @@ export class Reachability {
   readonly #missing = new Map<string, ReadonlySet<HashHex>>();
   /** Peers whose links are silent. */
   readonly #silent = new Set<string>();
+  /** By public key: up to which height a validator counts as unheard although its link works. At most f. */
+  readonly #bypassed = new Map<HashHex, Height>();
   /** The stalled height, how often it has stalled, and when last. */
   #height: Height = 0;
   #stops = 0;
@@ -103,6 +105,24 @@ export class Reachability {
   /** Reports to the connected validators which validators this node does not hear. */
   reportUnheard(): void {
     this.#report(this.#unheard());
+  }
+
+  /** Reports these validators as unheard up to a height. True if one of them was not so far. */
+  bypass(publicKeys: readonly HashHex[], untilHeight: Height): boolean {
+    const isNew = publicKeys.some((key) => !this.#isBypassed(key));
+    for (const key of publicKeys) {
+      this.#bypassed.delete(key);
+      this.#bypassed.set(key, untilHeight);
+    }
+    const most = faultyPower(this.#options.chain.validators.length);
+    for (const key of this.#bypassed.keys())
+      if (this.#bypassed.size > most) this.#bypassed.delete(key);
+    if (isNew) this.reportUnheard();
+    return isNew;
+  }
+
+  #isBypassed(publicKey: HashHex): boolean {
+    return (this.#bypassed.get(publicKey) ?? 0) > this.#options.chain.head.height;
   }
 
   /** Sends a new report if the last one is out of date. */
@@ -197,7 +217,9 @@ export class Reachability {
     for (const { peer, validatorIndex } of peers.validators()) {
       if (!this.#silent.has(peer.id)) heard.add(validatorIndex);
     }
-    const unheard = chain.validators.filter((_, index) => !heard.has(index));
+    const unheard = chain.validators.filter(
+      ({ publicKey }, index) => !heard.has(index) || this.#isBypassed(toHex(publicKey)),
+    );
     return unheard.map(({ publicKey }) => publicKey);
   }
 

@@ -1,11 +1,12 @@
 // Keeps a node, and its network, from running into rules that a release cannot execute (docs/adr/0077).
 // - This node exits before the first height of a version that it lacks.
-// - Older releases reject a block with an approval. Until the chain has one, this node neither admits, proposes nor
-//   prevotes one unless every other validator has announced support by its peer protocol version.
+// - Older releases reject a block with an approval. Until the chain has one, this node admits one only if every other
+//   validator has announced support by its peer protocol version. Proposals and prevotes follow what the validators
+//   report to each other (support-reports.ts), because a Byzantine one chooses its links.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { isApproval } from "@timecoin/protocol/codec/member-request";
-import type { Transaction, Validator } from "@timecoin/protocol/types/chain";
+import type { Round, Transaction, Validator } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import {
   type ActiveRules,
@@ -14,32 +15,50 @@ import {
   type RuleChange,
   rulesVersionOf,
 } from "@timecoin/protocol/types/rules";
-import type { Log, NodeSigner } from "../../ports.ts";
+import type { Log, NodeSigner, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
+import type { Feature, MessageOf } from "../feature.ts";
 import type { PeerBook } from "./peer-book.ts";
+import { SupportReports, type SupportReportsOptions } from "./support-reports.ts";
 
 /** The first peer protocol whose nodes count votes on the rules. */
 const VOTING_PROTOCOL = 5;
 /** A peer that is further behind than this catches up before it relays transactions. */
 const SETTLING_BLOCKS = 200;
 
-export interface RuleSupportOptions {
-  readonly chain: Pick<ChainState, "head" | "validators" | "validatorsAt">;
-  readonly peers: Pick<PeerBook, "all">;
+export interface RuleSupportOptions extends SupportReportsOptions {
+  readonly chain: Pick<ChainState, "head" | "validators" | "validatorsAt" | "selfIndex">;
+  readonly peers: Pick<PeerBook, "all" | "get" | "validators">;
   readonly identity: Pick<NodeSigner, "nodeKey">;
   readonly log: Log;
   /** Treats every validator as if it had announced support. */
   readonly assumeRuleSupport?: boolean | undefined;
 }
 
-export class RuleSupport {
+export class RuleSupport implements Feature<"ruleSupport"> {
   readonly #options: RuleSupportOptions;
+  readonly #reports: SupportReports;
   #scheduled: RuleChange | undefined;
   #active: ActiveRules | undefined;
 
   constructor(options: RuleSupportOptions) {
     this.#options = options;
     this.#active = options.chain.head.validatorState.rules?.active;
+    this.#reports = new SupportReports(options);
+  }
+
+  onMessage(sender: Peer, { isComplete }: MessageOf<"ruleSupport">): undefined {
+    this.#reports.received(sender, isComplete);
+  }
+
+  onDisconnect(peerId: string): void {
+    this.#reports.disconnected(peerId);
+  }
+
+  onTick(): void {
+    const { head, selfIndex } = this.#options.chain;
+    if (selfIndex !== undefined && isBeforeVotes(head.validatorState))
+      this.#reports.publish(this.missingValidators.length === 0);
   }
 
   /** The validators that keep the first approval out of the chain. */
@@ -66,12 +85,36 @@ export class RuleSupport {
     return approvals.length === 0 && scheduled === undefined && !isNew;
   }
 
-  /** Why this transaction may not go into a block yet. */
+  /** Why this transaction may not be admitted yet. */
   refuse({ body }: Transaction): string | undefined {
     const missing = isApproval(body.payload) ? this.missingValidators.length : 0;
     if (missing === 0) return undefined;
     const total = this.#options.chain.validators.length;
     return `the first vote on the rules needs every validator's support: ${missing} of ${total} are not connected to this node, or run a release without rule changes`;
+  }
+
+  /**
+   * Whether this node's block of this round may have the transaction. Only round 0 has a first approval: validators of
+   * peer protocol 5 judge it by their own links, and must be able to vote in a later round.
+   */
+  mayPropose(tx: Transaction, round: Round): boolean {
+    if (!this.#needsSupport(tx)) return true;
+    return round === 0 && this.missingValidators.length === 0 && this.#reports.isConfirmedByQuorum;
+  }
+
+  /** Whether this node may prevote a new block with this transaction. */
+  mayPrevote(tx: Transaction): boolean {
+    if (!this.#needsSupport(tx)) return true;
+    return this.missingValidators.length === 0 || this.#reports.isConfirmedByHonest;
+  }
+
+  #needsSupport({ body }: Transaction): boolean {
+    const { chain, assumeRuleSupport } = this.#options;
+    return (
+      assumeRuleSupport !== true &&
+      isBeforeVotes(chain.head.validatorState) &&
+      isApproval(body.payload)
+    );
   }
 
   /**

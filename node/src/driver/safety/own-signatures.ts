@@ -1,7 +1,9 @@
 // Looks for this node's past signatures, and reports two findings to SignHold:
 // - a log that ends before the last signature;
-// - a certificate with a signature of this node that the sign state does not know.
+// - a block with a signature of this node that the sign state does not know.
 
+import { signerOf } from "@timecoin/protocol/ledger/late-precommits";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { LastingSigner, Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
@@ -36,21 +38,35 @@ export class OwnSignatures {
   }
 
   /** A block that is about to be committed. */
-  decided({ certified: { block, certificate }, applied }: DecidedBlock): void {
-    const { chain, signer, hold, log } = this.#options;
+  decided(decided: DecidedBlock): void {
+    const { signer, hold, log } = this.#options;
     if (signer === undefined) return;
     // The operator has vouched for everything at or below the floor (docs/adr/0015).
     const known = Math.max(signer.last?.height ?? 0, signer.minHeight);
-    for (const found of [block.lastCommit, certificate]) {
-      if (found === undefined || found.height <= known || !chain.hasSigned(found, applied.head))
-        continue;
-      if (!hold.signedElsewhere(found.height)) continue;
+    for (const height of this.#signedAbove(known, decided)) {
+      if (!hold.signedElsewhere(height)) continue;
       // Persisted, so that a restart during catch-up waits too, instead of being refused.
-      signer.forget(found.height);
+      signer.forget(height);
       log.error(
-        { height: found.height, lastSigned: known },
+        { height, lastSigned: known },
         "this key has signed what this node has not: an older copy of its data, or a second process with the key",
       );
     }
+  }
+
+  /** The heights above `known` for which a block has this key's precommit. A distant validator's are all late ones. */
+  #signedAbove(known: Height, { certified, applied }: DecidedBlock): readonly Height[] {
+    const { chain } = this.#options;
+    const { lastCommit, latePrecommits = [] } = certified.block;
+    const heights: Height[] = [];
+    for (const precommit of latePrecommits) {
+      const key = precommit.height > known ? signerOf(applied.head, precommit) : undefined;
+      if (key !== undefined && chain.isSelf(key)) heights.push(precommit.height);
+    }
+    for (const found of [lastCommit, certified.certificate]) {
+      if (found !== undefined && found.height > known && chain.hasSigned(found, applied.head))
+        heights.push(found.height);
+    }
+    return heights;
   }
 }

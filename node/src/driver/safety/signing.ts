@@ -1,9 +1,10 @@
 // Signs a vote or proposal for the core, unless there is no key or the double-sign guard refuses. The result passes
 // the same verification as a peer's message, so this node never sends what others would refuse. SignHold has already
-// allowed it (sign-queue.ts).
+// allowed it.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import type { Height } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { Log, Metrics, Signer, SignPosition } from "../../ports.ts";
@@ -33,8 +34,9 @@ export class Signing {
     const signBytes = voteSignBytes(chain.verifyContext.genesisHash, body);
     const signature = this.#sign(signPositionOf(effect), signBytes);
     if (signature === undefined) return undefined;
-    const vote = { ...body, validatorIndex: this.#index(), signature };
-    const refusal = refuseVote(chain.verifyContext, vote);
+    const vote = { ...body, validatorIndex: this.#index(height), signature };
+    const context = height > chain.head.height ? chain.verifyContext : chain.contextAt(height);
+    const refusal = refuseVote(context, vote);
     invariant(refusal === undefined, `own vote would be refused: ${refusal}`);
     return vote;
   }
@@ -46,14 +48,19 @@ export class Signing {
     const signBytes = proposalSignBytes(chain.verifyContext.genesisHash, body);
     const signature = this.#sign(signPositionOf(effect), signBytes);
     if (signature === undefined) return undefined;
-    const message = { proposal: { ...body, proposerIndex: this.#index(), signature }, block, polc };
+    const message = {
+      proposal: { ...body, proposerIndex: this.#index(height), signature },
+      block,
+      polc,
+    };
     const refusal = refuseProposal(chain.verifyContext, message);
     invariant(refusal === undefined, `own proposal would be refused: ${refusal}`);
     return message;
   }
 
-  #index(): number {
-    const index = this.#options.chain.selfIndex;
+  #index(height: Height): number {
+    const { chain } = this.#options;
+    const index = height > chain.head.height ? chain.selfIndex : chain.selfIndexAt(height);
     invariant(index !== undefined, "only a validator signs");
     return index;
   }

@@ -6,16 +6,18 @@ import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { allocation, spend } from "../../../test/faulty-validators.ts";
 
 /** With ten validators they make a large block. */
 const PAYMENTS = 80;
 
 /** Ten validators that wait for height 3. `delaysMs` slows frames by their type, and undefined drops them. */
-function waiting(emptyBlockIntervalMs = 2_000, timeoutVoteMs = 100) {
+function waiting(emptyBlockIntervalMs = 2_000, timeoutVoteMs = 100, writeMs = 1) {
   const delaysMs = new Map<MessageType | undefined, number | undefined>();
   const network = new DriverNetwork({
     validators: 10,
     coins: PAYMENTS,
+    writeMs,
     consensus: { compactFromBytes: 10_000_000, timeoutVoteMs },
     parameters: { emptyBlockIntervalMs },
     delayMs: (_from, _to, frame) => {
@@ -34,7 +36,9 @@ function waiting(emptyBlockIntervalMs = 2_000, timeoutVoteMs = 100) {
 
 /** Gives every node the same payments, so that all begin the height. */
 function pay(network: DriverNetwork, count: number): void {
-  const payments = Array.from({ length: count }, (_, i) => network.payment(i, 0));
+  const payments = Array.from({ length: count }, (_, i) =>
+    spend(network, i, [allocation(network, i)], { fee: 20_000n, outputs: 2 }),
+  );
   for (const { node } of network.nodes) for (const tx of payments) node.driver.submit(tx);
 }
 
@@ -49,9 +53,9 @@ function leaveMs(network: DriverNetwork, nodes: readonly TestNode[]): number {
 }
 
 describe("a large block on an idle network", () => {
-  it("is decided in round 0 by relayed votes, although each step takes seconds", () => {
+  it("is decided in round 0 by relayed votes, although its steps take seconds", () => {
     const { network, delaysMs, leader } = waiting();
-    delaysMs.set("proposal", 2_500).set("vote", 2_000);
+    delaysMs.set("proposal", 1_500).set("vote", 800);
     pay(network, PAYMENTS);
     network.untilHeight(3);
     expect(leader.commits[2]?.block.transactions).toHaveLength(PAYMENTS);
@@ -59,23 +63,29 @@ describe("a large block on an idle network", () => {
     expect(rebroadcasts(network.nodes)).toBe(0);
   });
 
-  it("raises the next T_propose, which falls again with empty blocks", () => {
-    const { network, delaysMs, leader } = waiting();
+  it("raises the next T_propose by its work, which falls again with empty blocks", () => {
+    const { network, leader } = waiting(4_000, 100, 1_000);
     const proposeMs = () => leader.node.driver.core.context.timeouts?.proposeMs;
-    delaysMs.set("vote", 500);
     pay(network, PAYMENTS);
     network.untilHeight(3);
-    delaysMs.clear();
     expect(proposeMs()).toBeGreaterThan(2 * 1_000);
     network.untilHeight(7);
     expect(proposeMs()).toBe(300);
   });
 
-  it("costs 5 s if it is announced and never sent", () => {
+  it("does not raise it by the time for which its certificates are held back", () => {
+    const { network, delaysMs, others } = waiting();
+    delaysMs.set("certificate", 1_000);
+    pay(network, PAYMENTS);
+    network.untilHeight(3);
+    for (const { node } of others) expect(node.driver.core.context.timeouts?.proposeMs).toBe(300);
+  });
+
+  it("costs its allowance if it is announced and never sent", () => {
     const { network, delaysMs, others } = waiting();
     delaysMs.set("proposal", undefined);
     pay(network, PAYMENTS);
-    expect(leaveMs(network, others)).toBeCloseTo(5_000, -3);
+    expect(leaveMs(network, others)).toBeCloseTo(3_300, -2);
   });
 
   it("is not waited for once its leader has died", () => {

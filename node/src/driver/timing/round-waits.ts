@@ -1,9 +1,12 @@
 // Adjusts the timeouts of the round in progress to what happens in it (docs/reference/protocol.md#within-a-round). The
 // core asks for timeouts that were fixed when the height began. This module fires one early, or postpones it.
 //
-// T_propose fires at once if the leader is absent (live-leaders.ts), and relayed votes wait at most 5 s for their
-// certificate. A timeout is postponed:
-// - while a large block is on its way or being verified. Its leader announces it with `proposing`;
+// T_propose fires at once if the leader is absent (live-leaders.ts), and early if it has been slow (slow-leaders.ts).
+// Relayed votes wait at most 5 s for their certificate. A timeout is postponed:
+// - while a large block is on its way or being verified. Its leader announces it with `proposing`. This lasts only as
+//   long as the leader's allowance (slow-leaders.ts);
+// - while a distant validator's vote for the block may be on its way. Byzantine validators that vote nil at once must
+//   not make an honest leader's round fail;
 // - while this node began early with nothing to propose, so that the leader may not have begun;
 // - while this node's last vote has had too little time to return in a quorum;
 // - once if its timer fired late, because the frames that arrived meanwhile have not been read.
@@ -12,7 +15,7 @@
 // its own round, and by a bounded time. Bound: one announcement per connected validator.
 
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
-import type { Round } from "@timecoin/protocol/types/chain";
+import { PRECOMMIT, PREVOTE, type Round } from "@timecoin/protocol/types/chain";
 import type { Effect, Step } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
@@ -25,6 +28,7 @@ import { isLarge, isLargeSize } from "./large-blocks.ts";
 import type { LiveLeaders } from "./live-leaders.ts";
 import type { Pace } from "./pacing.ts";
 import { isSame, type Position } from "./position.ts";
+import type { SlowLeaders } from "./slow-leaders.ts";
 import { MAX_PROPOSE_MS, MAX_VOTE_MS } from "./timing.ts";
 
 type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
@@ -33,6 +37,9 @@ type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 const LATE_MS = 20;
 /** The first peer protocol with `proposing`. */
 const PROPOSING_VERSION = 4;
+/** A missing vote is waited for this many of its link's round trips after this node's own, and at most MAX_VOTER_MS. */
+const VOTER_ROUND_TRIPS = 1.25;
+const MAX_VOTER_MS = 500;
 
 export interface RoundWaitsOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -45,6 +52,7 @@ export interface RoundWaitsOptions {
   readonly timers: Pick<ConsensusTimers, "start">;
   readonly pace: Pick<Pace, "delayMs">;
   readonly leaders: LiveLeaders;
+  readonly slowLeaders: SlowLeaders;
   readonly gossip: {
     readonly relay: { isRelayed(round: Round): boolean; reroute(): void };
     isCompleting(round: Round): boolean;
@@ -60,12 +68,21 @@ interface Wait {
 
 interface CurrentRound extends Position {
   readonly enteredAtMs: number;
+  /** Its T_propose. */
+  readonly proposeMs: number;
+  /** Its T_propose and both T_vote. */
+  readonly ordinaryMs: number;
   readonly waits: Map<Step, Wait>;
   votedAtMs: number;
   /** Until when the leader may still be waiting for the height to begin. */
   idleUntilMs: number;
-  /** It has waited in full for a proposal or for votes. */
-  hasTimedOut: boolean;
+  /** When it had first waited in full for a proposal or for votes. */
+  timedOutAtMs: number;
+  /** When this node's first vote went to the leader alone. */
+  relayedAtMs: number;
+  /** When an ordinary timeout was first postponed for a large block. */
+  overdueAtMs: number;
+  hasWaitedForVoters: boolean;
 }
 
 export class RoundWaits implements Feature<"proposing"> {
@@ -111,18 +128,26 @@ export class RoundWaits implements Feature<"proposing"> {
     // The rebroadcast ends a relay that has failed. A leader that withholds its certificates should cost no more than
     // a silent one, so it is due after T_propose, unless this node has voted lately.
     const isSooner = step === "rebroadcast" && this.#isRelayed(timeout.round);
-    const delayMs = isSooner ? Math.min(core.proposeMs, MAX_PROPOSE_MS) : timeout.delayMs;
+    const askedMs =
+      step === "propose" ? Math.min(timeout.delayMs, this.#current.proposeMs) : timeout.delayMs;
+    const delayMs = isSooner ? Math.min(core.proposeMs, MAX_PROPOSE_MS) : askedMs;
     this.#current.waits.set(step, { startedAtMs: nowMs, dueAtMs: nowMs + delayMs });
     return { ...timeout, delayMs };
   }
 
   /** This node has signed a vote. */
   voted(): void {
-    if (this.#current !== undefined) this.#current.votedAtMs = this.#nowMs();
+    const { core, leaders } = this.#options;
+    const current = this.#current;
+    if (current === undefined) return;
+    current.votedAtMs = this.#nowMs();
+    if (this.#isRelayed(current.round) && !leaders.isAbsent(leaderOf(core.context, current.round)))
+      current.relayedAtMs = Math.min(current.relayedAtMs, current.votedAtMs);
   }
 
   /** The height is decided, and the core still holds its votes. */
   decided(): void {
+    this.#end(true);
     this.#current = undefined;
     this.#options.leaders.review();
   }
@@ -139,7 +164,7 @@ export class RoundWaits implements Feature<"proposing"> {
     const nowMs = this.#nowMs();
     const leftMs = Math.max(this.#deadlineMs(current, step, wait) - nowMs, this.#lateMs(wait));
     if (leftMs < 1) {
-      current.hasTimedOut = true;
+      current.timedOutAtMs = Math.min(current.timedOutAtMs, nowMs);
       return false;
     }
     // The reason to wait may end sooner, so it is checked again after one T_propose.
@@ -150,19 +175,48 @@ export class RoundWaits implements Feature<"proposing"> {
   }
 
   #enter({ height, round }: Position): void {
+    const { core, slowLeaders, adaptive } = this.#options;
     const last = this.#current;
+    this.#end(false);
+    const limitMs = adaptive
+      ? slowLeaders.proposeLimitMs(leaderOf(core.context, round), round)
+      : Infinity;
     this.#current = {
       height,
       round,
       enteredAtMs: this.#nowMs(),
+      proposeMs: Math.min(core.proposeMs, limitMs),
+      ordinaryMs: core.proposeMs + 2 * core.voteMs,
       waits: new Map(),
       votedAtMs: -Infinity,
       idleUntilMs: -Infinity,
-      hasTimedOut: false,
+      timedOutAtMs: Infinity,
+      relayedAtMs: Infinity,
+      overdueAtMs: Infinity,
+      hasWaitedForVoters: false,
     };
     this.#review();
-    if (last?.hasTimedOut === true) this.#options.leaders.probe(last.enteredAtMs);
+    if (last !== undefined && last.timedOutAtMs !== Infinity)
+      this.#options.leaders.probe(last.enteredAtMs);
     this.#announce({ height, round });
+  }
+
+  /** Charges the leader of the round that ends now. */
+  #end(isDecided: boolean): void {
+    const { core, slowLeaders } = this.#options;
+    const current = this.#current;
+    if (current === undefined) return;
+    const leader = leaderOf(core.context, current.round);
+    if (leader === core.context.self) return;
+    const nowMs = this.#nowMs();
+    slowLeaders.ended({
+      leader,
+      tookMs: nowMs - current.enteredAtMs,
+      extraMs: Math.max(0, nowMs - this.#extraFromMs(current)),
+      relayedMs: Math.max(0, Math.min(nowMs, current.timedOutAtMs) - current.relayedAtMs),
+      failedMs: isDecided ? 0 : Math.min(nowMs - current.enteredAtMs, current.ordinaryMs),
+      hasFailedLate: current.hasWaitedForVoters && !isDecided,
+    });
   }
 
   #review(): void {
@@ -192,18 +246,54 @@ export class RoundWaits implements Feature<"proposing"> {
 
   /** The time before which this timeout must not fire. */
   #deadlineMs(current: CurrentRound, step: Step, wait: Wait): number {
-    const { core, adaptive } = this.#options;
-    const isBusy = adaptive && this.#hasLargeBlock(current);
+    const { core, adaptive, slowLeaders } = this.#options;
+    const ordinaryMs = this.#limitMs(current, step, wait, false);
+    const nowMs = this.#nowMs();
+    if (ordinaryMs >= nowMs + 1 || !adaptive || !this.#hasLargeBlock(current)) return ordinaryMs;
+    current.overdueAtMs = Math.min(current.overdueAtMs, nowMs);
+    const allowanceMs = slowLeaders.allowanceMs(leaderOf(core.context, current.round));
+    return Math.min(
+      this.#limitMs(current, step, wait, true),
+      this.#extraFromMs(current) + allowanceMs,
+    );
+  }
+
+  /** From when on the round draws on its leader's allowance; Infinity if it has not been prolonged. */
+  #extraFromMs({ overdueAtMs, enteredAtMs }: CurrentRound): number {
+    if (overdueAtMs === Infinity) return Infinity;
+    return Math.max(overdueAtMs, enteredAtMs + this.#options.slowLeaders.usualMs);
+  }
+
+  /** The deadline of a timeout in a round with a large block, or in an ordinary one. */
+  #limitMs(current: CurrentRound, step: Step, wait: Wait, isBusy: boolean): number {
+    const { core } = this.#options;
     // A large set that gives up on a slow round goes back to the mesh, which makes the next round slower still.
     const busyMs = isBusy ? Math.max(MAX_PROPOSE_MS, quietMs(core.context.validators)) : 0;
     if (step === "prevote" || step === "precommit")
-      return isBusy ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2) : -Infinity;
+      return isBusy
+        ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2)
+        : this.#votersAtMs(current, step);
     if (core.step === "propose") {
-      const proposeMs = Math.max(core.proposeMs, busyMs);
+      const proposeMs = Math.max(current.proposeMs, busyMs);
       const proposalAtMs = Math.max(current.enteredAtMs + proposeMs, this.#idleUntilMs(current));
       return step === "propose" ? proposalAtMs : proposalAtMs + this.#votesMs(current.round);
     }
     return current.votedAtMs + Math.max(this.#votesMs(current.round), busyMs);
+  }
+
+  /** When the missing votes of this step can be here, if their validators got the block when this node did. */
+  #votersAtMs(current: CurrentRound, step: "prevote" | "precommit"): number {
+    const { core, peers, adaptive, slowLeaders } = this.#options;
+    if (!adaptive || !core.hasBlockPrevote(current.round)) return -Infinity;
+    if (!slowLeaders.waitsForVoters(leaderOf(core.context, current.round))) return -Infinity;
+    const type = step === "prevote" ? PREVOTE : PRECOMMIT;
+    const missing = peers
+      .validators()
+      .filter(({ validatorIndex = -1 }) => !core.hasVoted(validatorIndex, type));
+    const rttMs = Math.max(0, ...missing.map((link) => link.rttMs ?? 0));
+    const atMs = current.votedAtMs + Math.min(VOTER_ROUND_TRIPS * rttMs, MAX_VOTER_MS);
+    if (atMs >= this.#nowMs() + 1) current.hasWaitedForVoters = true;
+    return atMs;
   }
 
   /** How long after its last vote this node waits for a quorum before it rebroadcasts. */

@@ -11,7 +11,7 @@
 // - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
 //   still be busy with it. B halves with each height, so an idle network does not wait for it.
 // Up to f Byzantine validators can neither raise D or X above the slowest honest validator's, nor starve them. They
-// can raise B only with a large block that is decided, and only up to the cap on T_propose.
+// can raise B only with a large block that is decided, and only up to the usual time of a round (slow-leaders.ts).
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { faultyPower, quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
@@ -79,11 +79,14 @@ export class Timing {
     this.#options = options;
   }
 
-  /** A block of this set has been stored. */
-  committed(block: Block, validators: ValidatorSet): void {
+  /**
+   * A block of this set has been stored.
+   * @param usualMs the most that counts as work. A leader may have added the rest by holding votes back.
+   */
+  committed(block: Block, validators: ValidatorSet, usualMs = Infinity): void {
     const last = this.#lastProposal;
     const isSample = last?.height === block.header.height && isLarge(block, validators);
-    const tookMs = isSample ? Math.min(this.#nowMs() - last.atMs, MAX_PROPOSE_MS) : 0;
+    const tookMs = isSample ? Math.min(this.#nowMs() - last.atMs, usualMs, MAX_PROPOSE_MS) : 0;
     this.#busyMs = Math.max(tookMs, this.#busyMs / 2);
   }
 

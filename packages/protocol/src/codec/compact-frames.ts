@@ -39,7 +39,10 @@ export type ProposalFrames =
     }
   /** The sender leads this round, and is about to propose a large block. From peer protocol 4 on. */
   | { readonly type: "proposing"; readonly height: number; readonly round: number }
-  /** Requests a proposal of this block. A peer that has one responds with the full proposal, others do not respond. */
+  /**
+   * Requests a proposal of this block, or with the zero hash the commit certificate of the height. A peer that lacks it
+   * does not respond.
+   */
   | { readonly type: "getProposal"; readonly height: number; readonly blockHash: Uint8Array }
   | { readonly type: "getBlockTxs"; readonly request: BlockTxsRequest }
   /** The requested transactions in order; empty if the sender does not have the block. */

@@ -28,6 +28,7 @@ export const FRAME_COSTS: Readonly<Record<MessageType, FrameCost>> = {
   evidence: { baseUs: 150, perKibUs: 0 },
   reach: { baseUs: 30, perKibUs: 20 },
   heightReports: { baseUs: 50, perKibUs: 50 },
+  ruleSupport: { baseUs: 30, perKibUs: 0 },
   status: { baseUs: 30, perKibUs: 0 },
   getBlocks: { baseUs: 30, perKibUs: 0 },
   blocks: { baseUs: 50, perKibUs: 10 },

@@ -204,6 +204,7 @@ const message: fc.Arbitrary<Message> = fc.oneof(
         .map((indices) => indices.toSorted((a, b) => a - b)),
     }),
   }),
+  fc.record({ type: is("ruleSupport"), isComplete: fc.boolean() }),
   fc.record({ type: is("proposing"), height: safe, round: uint32 }),
   fc.record({ type: is("getProposal"), height: safe, blockHash: hash }),
   fc.record({

@@ -1,11 +1,11 @@
-// Frames about other nodes: peer addresses, unreachable validators and height reports.
+// Frames about other nodes: peer addresses, unreachable validators, height reports and support for rule changes.
 
-import { ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
+import { BooleanType, ByteListType, ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import type { HeightReport } from "../types/consensus.ts";
 import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
-import { type FrameCodecs, frameCodec } from "./frame-codec.ts";
+import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
 import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
 
 /** The public keys of the validators that the sender does not hear from directly (docs/adr/0017). */
@@ -26,7 +26,17 @@ interface HeightReportsMessage {
   readonly reports: readonly HeightReport[];
 }
 
-export type NeighbourMessage = ReachMessage | HeightReportsMessage | PeersMessage;
+/** Whether every validator has announced support for rule changes to the sender. From peer protocol 6 on. */
+interface RuleSupportMessage {
+  readonly type: "ruleSupport";
+  readonly isComplete: boolean;
+}
+
+export type NeighbourMessage =
+  | ReachMessage
+  | HeightReportsMessage
+  | PeersMessage
+  | RuleSupportMessage;
 
 const HeightReportsSchema = new ContainerType({
   reports: new ListCompositeType(
@@ -37,6 +47,7 @@ const HeightReportsSchema = new ContainerType({
 const ReachSchema = new ContainerType({
   missing: new ListCompositeType(bytes32, MAX_VALIDATORS),
 });
+const RuleSupportSchema = new ContainerType({ isComplete: new BooleanType() });
 const PeersSchema = new ContainerType({
   addresses: new ListCompositeType(new ByteListType(MAX_PEER_ADDRESS_BYTES), MAX_PEER_ADDRESSES),
 });
@@ -56,6 +67,12 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
     HeightReportsSchema,
     ({ reports }) => ({ reports: [...reports] }),
     ({ reports }) => ({ type: "heightReports", reports: reports.map(reportFromWire) }),
+  ),
+  ruleSupport: frameCodec(
+    { byte: 0x1c, name: "rule support", maxBytes: SMALL_BYTES },
+    RuleSupportSchema,
+    (message) => message,
+    ({ isComplete }) => ({ type: "ruleSupport", isComplete }),
   ),
   peers: frameCodec(
     { byte: 0x42, name: "peer addresses", maxBytes: 32 * 1024 },

@@ -1,0 +1,82 @@
+import type { ValidatorSet } from "@timecoin/protocol/types/chain";
+import { expect, it } from "vitest";
+import { type EndedRound, SlowLeaders } from "./slow-leaders.ts";
+
+/** Seen from validator 0. Each leader has led one round of 10 ms, so the usual time is 30 ms. */
+function started(count = 7) {
+  const validators: ValidatorSet = Array.from({ length: count }, (_, i) => {
+    const publicKey = new Uint8Array(32).fill(i);
+    return { publicKey, nodeKey: publicKey, power: 1 };
+  });
+  const context = { height: 1, validators, leaderOrder: [], self: 0, parentTimestampMs: 0 };
+  const world = { nowMs: 0, blockWorkMs: 0, warnings: [] as string[] };
+  const leaders = new SlowLeaders({
+    clock: { monotonicMs: () => world.nowMs },
+    core: { context },
+    chain: world,
+    warnings: { warn: (who) => void world.warnings.push(who) },
+  });
+  const lead = (leader: number, round: Partial<EndedRound> = {}): void => {
+    const usual = { tookMs: 10, extraMs: 0, relayedMs: 0, failedMs: 0, hasFailedLate: false };
+    leaders.ended({ leader, ...usual, ...round });
+    context.height++;
+  };
+  for (let leader = 1; leader < count; leader++) lead(leader);
+  return { leaders, lead, world, context };
+}
+
+it("raises the usual time for f + 1 slow leaders and for its own work, but not for f", () => {
+  const { leaders, lead, world } = started();
+  for (const leader of [1, 2]) lead(leader, { tookMs: 2_000 });
+  expect(leaders.usualMs).toBe(30);
+  world.blockWorkMs = 100;
+  expect(leaders.usualMs).toBe(330);
+  lead(3, { tookMs: 1_000 });
+  expect(leaders.usualMs).toBe(3_300);
+});
+
+it("gives f leaders one allowance together, which comes back sooner for the others", () => {
+  const { leaders, lead, world } = started();
+  lead(1, { extraMs: 2_500 });
+  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 500]);
+  expect(world.warnings).toEqual(["validator 1"]);
+  world.nowMs = 150_000;
+  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 3_000]);
+  world.nowMs = 900_000;
+  expect(leaders.allowanceMs(1)).toBe(3_000);
+});
+
+it("shares no allowance in a large set", () => {
+  const { leaders, lead } = started(50);
+  lead(1, { extraMs: 10_000 });
+  expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 10_000]);
+});
+
+it("avoids a collector that holds votes back, unless the others turn out to be as slow", () => {
+  const { leaders, lead } = started();
+  lead(1, { tookMs: 100, relayedMs: 100 });
+  expect(leaders.isSlow(1)).toBe(false);
+  lead(1, { tookMs: 400, relayedMs: 400 });
+  expect([leaders.isSlow(1), leaders.isSlow(2)]).toEqual([true, false]);
+  for (const leader of [2, 3]) lead(leader, { tookMs: 400 });
+  expect(leaders.isSlow(1)).toBe(false);
+});
+
+it("shortens T_propose for a leader that lets every second round fail, less so in later rounds", () => {
+  const { leaders, lead } = started();
+  const limitsMs = () => [0, 3].map((round) => leaders.proposeLimitMs(1, round));
+  for (let turn = 0; turn < 4; turn++) {
+    expect(limitsMs()).toEqual([Infinity, Infinity]);
+    lead(1, { tookMs: 300, failedMs: 300 });
+    lead(1, { tookMs: 300 });
+  }
+  expect(limitsMs()).toEqual([50, 400]);
+});
+
+it("waits for distant voters only in the rounds of leaders whose last such round succeeded", () => {
+  const { leaders, lead, context } = started();
+  lead(1, { hasFailedLate: true });
+  expect([leaders.waitsForVoters(1), leaders.waitsForVoters(2)]).toEqual([false, true]);
+  context.height += 64 * 7;
+  expect(leaders.waitsForVoters(1)).toBe(true);
+});

@@ -1,0 +1,182 @@
+// Limits the time that slow leaders can take (docs/reference/protocol.md#slow-leaders). A leader can prolong its round for
+// a large block, while it collects votes, or by letting the round fail. Up to the usual time that is free: a multiple of what
+// the rounds of a quorum of leaders take, and of this node's own work for a block. Byzantine leaders can raise neither
+// by waiting. Time beyond that is a debt, which shrinks slowly.
+// - A leader gets no more extra time than its own allowance holds, and the one that all leaders share.
+// - Votes are not relayed through a leader in debt.
+// - A leader deep in debt must propose within the usual time.
+// A wrong verdict costs one round or more frames, and never safety.
+//
+// Bound: one debt per validator of the current set.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import type { HashHex, Height, Round } from "@timecoin/protocol/types/chain";
+import type { CoreView } from "../../consensus/core-view.ts";
+import type { Clock } from "../../ports.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { MANY_LINKS, quietMs } from "../peers/all-to-all.ts";
+import type { Warnings } from "../peers/warnings.ts";
+import { LeaderSamples } from "./leader-samples.ts";
+
+const USUAL_FACTOR = 3;
+/** What a full allowance holds, or quietMs in a large set. */
+const ALLOWANCE_MS = 3_000;
+/** The share of the time by which a leader's debt shrinks, and the shared one. */
+const OWN_REFILL = 0.003;
+const SHARED_REFILL = 0.02;
+/** A debt up to this and the usual time may be chance. */
+const TOLERATED_MS = 150;
+/** A debt beyond this and the usual time shortens T_propose, to no less than MIN_PROPOSE_MS. */
+const DEEP_DEBT_MS = 1_000;
+const MIN_PROPOSE_MS = 50;
+/** For this many turns after a round that failed although late voters were waited for, they are not. */
+const HASTY_TURNS = 64;
+
+export interface SlowLeadersOptions {
+  readonly clock: Pick<Clock, "monotonicMs">;
+  readonly core: Pick<CoreView, "context">;
+  readonly chain: Pick<ChainState, "blockWorkMs">;
+  readonly warnings: Pick<Warnings, "warn">;
+}
+
+/** A round of another leader, once it has ended here. */
+export interface EndedRound {
+  readonly leader: number;
+  readonly tookMs: number;
+  /** How long it was prolonged for a large block, beyond the usual time. */
+  readonly extraMs: number;
+  /** How long this node's votes were with the leader alone. */
+  readonly relayedMs: number;
+  /** How long it was waited for, if it failed; at most its ordinary timeouts. */
+  readonly failedMs: number;
+  /** It failed although this node waited for distant voters. */
+  readonly hasFailedLate: boolean;
+}
+
+class Debt {
+  readonly #refill: number;
+  #ms = 0;
+  #atMs = 0;
+
+  constructor(refill: number) {
+    this.#refill = refill;
+  }
+
+  at(nowMs: number): number {
+    return Math.max(0, this.#ms - (nowMs - this.#atMs) * this.#refill);
+  }
+
+  add(ms: number, nowMs: number, mostMs: number): void {
+    this.#ms = Math.min(mostMs, this.at(nowMs) + ms);
+    this.#atMs = nowMs;
+  }
+}
+
+interface LeaderRecord {
+  readonly debt: Debt;
+  failedLateAt: Height;
+}
+
+export class SlowLeaders {
+  readonly #options: SlowLeadersOptions;
+  readonly #rounds = new LeaderSamples();
+  readonly #shared = new Debt(SHARED_REFILL);
+  /** By public key. */
+  readonly #records = new Map<HashHex, LeaderRecord>();
+  /** The time of a quorum's rounds, as of this height. */
+  #quorum = { height: 0, ms: 0 };
+
+  constructor(options: SlowLeadersOptions) {
+    this.#options = options;
+  }
+
+  /** How long a round may take without a debt. */
+  get usualMs(): number {
+    const { core, chain } = this.#options;
+    const { height, validators, self } = core.context;
+    if (this.#quorum.height !== height)
+      this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
+    return USUAL_FACTOR * (this.#quorum.ms + chain.blockWorkMs);
+  }
+
+  /**
+   * The extra time that this leader's round may take. A large set shares no allowance, because a jump in its load takes
+   * more rounds to show in the usual time than one allowance lasts.
+   */
+  allowanceMs(leader: number): number {
+    if (this.#owes(leader, DEEP_DEBT_MS)) return 0;
+    const isShared = this.#options.core.context.validators.length <= MANY_LINKS + 1;
+    const sharedMs = isShared ? this.#shared.at(this.#nowMs()) : 0;
+    return Math.max(0, this.#fullMs() - Math.max(sharedMs, this.#debtMs(leader)));
+  }
+
+  /** Whether this leader has been so slow that votes should not go through it. */
+  isSlow(leader: number): boolean {
+    return this.#owes(leader, TOLERATED_MS);
+  }
+
+  /** The most that a proposal of this leader is waited for. It doubles with each round, so the chain stays live. */
+  proposeLimitMs(leader: number, round: Round): number {
+    if (!this.#owes(leader, DEEP_DEBT_MS)) return Infinity;
+    return Math.ceil(Math.max(MIN_PROPOSE_MS, this.usualMs) * 2 ** round);
+  }
+
+  /** Whether a round of this leader waits for distant voters. That never fails an honest leader's round. */
+  waitsForVoters(leader: number): boolean {
+    const { height, validators } = this.#options.core.context;
+    const failedAt = this.#recordOf(leader)?.failedLateAt ?? -Infinity;
+    return height - failedAt > HASTY_TURNS * validators.length;
+  }
+
+  ended({ leader, tookMs, extraMs, relayedMs, failedMs, hasFailedLate }: EndedRound): void {
+    const { core, warnings } = this.#options;
+    const { height } = core.context;
+    const key = this.#keyOf(leader);
+    const debtMs = Math.max(extraMs, Math.max(relayedMs, failedMs) - this.usualMs);
+    this.#rounds.add(key, { height, ms: tookMs });
+    if (debtMs <= 0 && !hasFailedLate) return;
+    const record = this.#records.get(key) ?? this.#newRecord(key);
+    if (hasFailedLate) record.failedLateAt = height;
+    record.debt.add(debtMs, this.#nowMs(), this.#fullMs());
+    this.#shared.add(extraMs, this.#nowMs(), this.#fullMs());
+    if (debtMs <= 0 || !this.#owes(leader, DEEP_DEBT_MS)) return;
+    const fields = { height, proposerIndex: leader, tookMs: Math.round(tookMs) };
+    warnings.warn(`validator ${leader}`, fields, "a leader is much slower than the others");
+  }
+
+  /** Also forgets the validators that have left. */
+  #newRecord(key: HashHex): LeaderRecord {
+    const { validators } = this.#options.core.context;
+    const members = new Set(validators.map(({ publicKey }) => toHex(publicKey)));
+    for (const known of this.#records.keys()) if (!members.has(known)) this.#records.delete(known);
+    const record = { debt: new Debt(OWN_REFILL), failedLateAt: -Infinity };
+    this.#records.set(key, record);
+    return record;
+  }
+
+  /** Whether its debt exceeds this much and the usual time. */
+  #owes(leader: number, ms: number): boolean {
+    const debtMs = this.#debtMs(leader);
+    return debtMs > ms && debtMs > ms + this.usualMs;
+  }
+
+  #debtMs(leader: number): number {
+    return this.#recordOf(leader)?.debt.at(this.#nowMs()) ?? 0;
+  }
+
+  #recordOf(leader: number): LeaderRecord | undefined {
+    return this.#records.size === 0 ? undefined : this.#records.get(this.#keyOf(leader));
+  }
+
+  #keyOf(leader: number): HashHex {
+    return toHex(this.#options.core.context.validators[leader]?.publicKey ?? new Uint8Array());
+  }
+
+  #fullMs(): number {
+    return Math.max(ALLOWANCE_MS, quietMs(this.#options.core.context.validators));
+  }
+
+  #nowMs(): number {
+    return this.#options.clock.monotonicMs();
+  }
+}
