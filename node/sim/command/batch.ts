@@ -33,7 +33,7 @@ export const MAX_FAILURES = 10;
 
 export const NO_RUNS: BatchResult = {
   runs: 0,
-  outcomes: { ok: 0, unsafe: 0, stuck: 0, forked: 0, halted: 0 },
+  outcomes: { ok: 0, unsafe: 0, stuck: 0, unfair: 0, forked: 0, halted: 0 },
   coverage: NO_COUNTS,
   virtualMs: 0,
   heights: 0,
@@ -65,6 +65,7 @@ export function addResults(a: BatchResult, b: BatchResult): BatchResult {
     ok: a.outcomes.ok + b.outcomes.ok,
     unsafe: a.outcomes.unsafe + b.outcomes.unsafe,
     stuck: a.outcomes.stuck + b.outcomes.stuck,
+    unfair: a.outcomes.unfair + b.outcomes.unfair,
     forked: a.outcomes.forked + b.outcomes.forked,
     halted: a.outcomes.halted + b.outcomes.halted,
   };

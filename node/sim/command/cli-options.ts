@@ -49,6 +49,7 @@ const OPTIONS = {
   twins: flag,
   members: flag,
   rules: flag,
+  fair: flag,
   idle: flag,
   whole: flag,
   deep: flag,
@@ -62,7 +63,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 
 export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
-  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules]
+  [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair]
   [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
@@ -70,7 +71,7 @@ export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--hei
 /** @throws RangeError or TypeError with the reason if an option is wrong. */
 export function readOptions(args: readonly string[], nowMs: number): CliOptions {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
-  const { faulty, covers, json, trace, twins, members, rules, idle } = values;
+  const { faulty, covers, json, trace, twins, members, rules, fair, idle } = values;
   // The bug must be planted before the simulator is loaded, which main.ts does.
   if (values.plant !== plantedName()) {
     throw new RangeError(`--plant is one of: ${PLANTED_BUGS.map(({ name }) => name).join("; ")}`);
@@ -92,6 +93,16 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   if (rules && (twins || members || faulty !== "f")) {
     throw new RangeError("--rules is a fixed set with f faulty: no f+1, no --twins, no --members");
   }
+  if (
+    fair &&
+    args.some((arg) =>
+      /^--(twins|members|rules|mode|whole|faulty|plan|only-faults|without)\b/.test(arg),
+    )
+  ) {
+    throw new RangeError(
+      "--fair draws its own links and culprits: it takes only --nodes and --heights",
+    );
+  }
   const only = values["only-faults"];
   return {
     seed: values.seed === "today" ? seedOfDay(nowMs) : wholeNumber("seed", values.seed, 0),
@@ -111,6 +122,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     twins,
     members,
     rules,
+    fair,
     idle,
   };
 }

@@ -1,6 +1,6 @@
 // The simulator's command line. It runs a range of seeds, or seeds for a given time, over several jobs. For each
 // failure it prints the command that repeats it and the smallest run that still fails, and it ends with one JSON
-// line. Exit code: 0 if all runs are safe and live, 1 on a failure, 2 on a wrong option.
+// line. Exit code: 0 if all runs are safe, live and fair, 1 on a failure, 2 on a wrong option.
 
 import { setPriority } from "node:os";
 import { countersOf } from "../checks/coverage.ts";
@@ -47,9 +47,10 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   const { runs, outcomes, failures, virtualMs, heights } = result;
   const counters = countersOf(options);
   const coverage = Object.fromEntries(counters.map((name) => [name, result.coverage[name]]));
-  const { unsafe, stuck, forked, halted } = outcomes;
+  const { unsafe, stuck, unfair, forked, halted } = outcomes;
   const missing = options.covers ? counters.filter((name) => coverage[name] === 0) : [];
-  const isFine = unsafe === 0 && (stuck === 0 || options.faulty === "f+1") && missing.length === 0;
+  const isFine =
+    unsafe === 0 && (stuck + unfair === 0 || options.faulty === "f+1") && missing.length === 0;
   const runsPerSecond = Number((runs / seconds).toPrecision(3));
   failures.forEach((failure, place) => {
     explain(failure, !options.json && place < SHRUNK_FAILURES, out);
@@ -57,19 +58,22 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   if (!options.json) {
     const beyond = options.faulty === "f" ? "" : `${forked} forked and seen, ${halted} halted, `;
     const sizes = options.sizes.map((size) => (size === MIXED_SIZES ? "mixed" : size)).join(", ");
-    const what = options.members
-      ? "sets that change"
-      : `${sizes} nodes ${options.rules === true ? "across activations" : `to height ${options.heights}`}`;
+    const what = options.members ? "sets that change" : `${sizes} nodes ${sceneOf(options)}`;
     out.log(
-      `${runs} runs of ${what}: ${unsafe} unsafe, ${stuck} stuck, ${beyond}${runsPerSecond} runs/s, seeds ${options.seed} to ${lastSeed}`,
+      `${runs} runs of ${what}: ${unsafe} unsafe, ${stuck} stuck, ${unfair} unfair, ${beyond}${runsPerSecond} runs/s, seeds ${options.seed} to ${lastSeed}`,
     );
     out.log(`met: ${counters.map((name) => `${name} ${coverage[name]}`).join(", ")}`);
   }
   for (const name of missing) out.error(`not met in these runs: ${name}`);
-  const summary = { runs, unsafe, stuck, forked, halted, runsPerSecond };
+  const summary = { runs, unsafe, stuck, unfair, forked, halted, runsPerSecond };
   const about = { seed: options.seed, lastSeed, virtualMs, heights, coverage };
   out.log(JSON.stringify({ ...summary, ...about }));
   return isFine ? 0 : 1;
+}
+
+function sceneOf({ rules, fair, heights }: CliOptions): string {
+  if (fair === true) return "on uneven links";
+  return rules === true ? "across activations" : `to height ${heights}`;
 }
 
 async function runAll(options: CliOptions, out: Console) {
@@ -113,8 +117,9 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, rules, faulty, only, without, change } = options;
-  return { seed, nodes, heights, mode, twins, members, rules, faulty, only, without, change };
+  const { seed, heights, mode, twins, members, rules, fair, faulty, only, without, change } =
+    options;
+  return { seed, nodes, heights, mode, twins, members, rules, fair, faulty, only, without, change };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

@@ -5,7 +5,7 @@ import type { Counts } from "../checks/coverage.ts";
 export interface RunReport {
   readonly seed: number;
   /** forked and halted are correct outcomes with f + 1 faulty, and occur only then. */
-  readonly outcome: "ok" | "unsafe" | "stuck" | "forked" | "halted";
+  readonly outcome: "ok" | "unsafe" | "stuck" | "unfair" | "forked" | "halted";
   readonly reason: string;
   readonly events: number;
   readonly virtualMs: number;
@@ -23,9 +23,9 @@ export interface RunReport {
   readonly coverage: Counts;
 }
 
-/** Whether the run shows a protocol bug. With more than f faulty, a stuck run does not. */
+/** Whether the run shows a protocol bug. With more than f faulty, a stuck or unfair run does not. */
 export const isFailure = ({ outcome }: RunReport, faulty: "f" | "f+1" = "f"): boolean =>
-  outcome === "unsafe" || (outcome === "stuck" && faulty !== "f+1");
+  outcome === "unsafe" || ((outcome === "stuck" || outcome === "unfair") && faulty !== "f+1");
 
 /** For runs that measure. @throws Error if the run did not end well. */
 export function assertOk({ seed, outcome, reason }: RunReport): void {

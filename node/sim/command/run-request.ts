@@ -2,6 +2,7 @@
 
 import { NO_COUNTS } from "../checks/coverage.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
+import { simulateFair } from "../modes/fair.ts";
 import { simulateMembers } from "../modes/members.ts";
 import { simulateRules } from "../modes/rules.ts";
 import { simulate } from "../modes/simulation.ts";
@@ -29,6 +30,8 @@ export interface RunRequest {
   readonly members: boolean;
   /** The validators change the rules (modes/rules.ts). */
   readonly rules?: boolean | undefined;
+  /** Pay, membership and pace are judged (modes/fair.ts); only size and heights count. */
+  readonly fair?: boolean | undefined;
   readonly faulty: "f" | "f+1";
   /** These faults in every run, and no other. */
   readonly only: readonly FaultName[] | undefined;
@@ -48,6 +51,7 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
   try {
     if (twins) return simulateTwins({ seed, trace });
     if (members) return simulateMembers({ seed, trace });
+    if (request.fair === true) return simulateFair({ ...request, trace });
     return (request.rules === true ? simulateRules : simulate)({ ...request, trace });
   } catch (cause) {
     const reason = cause instanceof Error ? (cause.stack ?? cause.message) : String(cause);
@@ -64,6 +68,7 @@ export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): strin
   const size = twins || members ? scene : `--nodes ${nodes} --heights ${heights}`;
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
   if (rest.rules === true) parts.push("--rules");
+  if (rest.fair === true) parts.push("--fair");
   if (mode !== DEFAULT_MODE) parts.push(`--mode ${mode}`);
   if (faulty !== "f") parts.push(`--faulty ${faulty}`);
   const plant = plantedName();

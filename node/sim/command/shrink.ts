@@ -14,15 +14,15 @@ const MAX_EVENTS = 3_000_000;
 
 /** The kind of failure, without its position. For a process that ended, also the error. */
 export function kindOf({ outcome, reason }: RunReport): string {
-  if (outcome !== "unsafe") return outcome;
+  if (outcome !== "unsafe" && outcome !== "unfair") return outcome;
   const [line = ""] = reason.split("\n");
   const [what = ""] = line.split(":");
   return what === "fatal" ? line.replaceAll(/\d+/g, "") : what;
 }
 
-/** The smallest request found that fails as `report` does. Twins runs are left as they are. */
+/** The smallest request found that fails as `report` does. Runs with a scene of their own are left as they are. */
 export function shrink(request: RunRequest, report: RunReport): RunRequest {
-  if (request.twins || request.members) return request;
+  if (request.twins || request.members || request.fair === true) return request;
   const kind = kindOf(report);
   let smallest = request;
   let runs = 0;

@@ -16,6 +16,7 @@ import { fuzzed, liar } from "./noise.ts";
 import { censor, flooder } from "./payment-abuse.ts";
 import { drawSides, Plot, splitting } from "./plot.ts";
 import { keyOf } from "./seen.ts";
+import { hurrier, staller, starver } from "./unfair.ts";
 
 const NOTHING: readonly Outgoing[] = [];
 /** A delayed message arrives this long before the receiver's timeout. */
@@ -228,6 +229,9 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   flooder,
   idler,
   splitter,
+  starver,
+  hurrier,
+  staller,
   twins: asItIs,
   amnesia: asItIs,
 };

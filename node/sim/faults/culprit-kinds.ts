@@ -51,6 +51,12 @@ export const SIDELINES = [
 
 /**
  * A plotter is an equivocator whose two blocks all plotters vote for, each for its side. Colluders equivocate
- * together to make rounds fail; no seed draws them.
+ * together to make rounds fail; no seed draws them. The last three act only in fair runs (unfair.ts).
  */
-export type CulpritKind = (typeof CULPRIT_KINDS)[number] | "plotter" | "colluder";
+export type CulpritKind =
+  | (typeof CULPRIT_KINDS)[number]
+  | "plotter"
+  | "colluder"
+  | "starver"
+  | "hurrier"
+  | "staller";

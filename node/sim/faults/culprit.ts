@@ -14,6 +14,7 @@ import { type Chain, keyOf } from "../world/chain.ts";
 import type { FrameReader } from "../world/frame-reader.ts";
 import { fakeVerify } from "../world/keyring.ts";
 import type { Rng } from "../world/rng.ts";
+import type { Insight } from "./insight.ts";
 import { Seen } from "./seen.ts";
 
 /** To whom a frame goes. */
@@ -53,6 +54,8 @@ export interface CulpritWorld {
   readonly dueMs: (index: number) => number;
   /** Receives every vote signed here, because the checks count it towards polkas. */
   readonly voted: (vote: Vote) => void;
+  /** In a fair run. */
+  readonly insight?: Insight | undefined;
 }
 
 export class CulpritAdapter {
@@ -61,12 +64,15 @@ export class CulpritAdapter {
   readonly seen = new Seen();
   /** Incoming frames of these types do not reach the node. */
   readonly ignored = new Set<Message["type"]>();
+  /** Nor do the messages for which one of these holds. */
+  readonly filters: ((message: Message) => boolean)[] = [];
   /** Validators at genesis. */
   readonly count: number;
   readonly quorum: number;
   readonly #send: Send;
   /** Frames that could not be built yet. */
   #waiting: { readonly say: () => boolean; triesLeft: number }[] = [];
+  #transport: Transport | undefined;
 
   /** @param behaviours the first one that changes a message wins. */
   constructor(behaviours: readonly Behaviour[], world: CulpritWorld) {
@@ -94,6 +100,7 @@ export class CulpritAdapter {
 
   /** Wraps the node's transport. */
   corrupt(transport: Transport): Transport {
+    this.#transport = transport;
     return around(transport, {
       start: (events) => transport.start(this.#listening(events)),
       send: (peerId, frame) => {
@@ -109,6 +116,11 @@ export class CulpritAdapter {
         return true;
       },
     });
+  }
+
+  /** Sends a message now, past all behaviours. */
+  sendTo(index: number, message: Message): void {
+    this.#transport?.send(this.world.chain.nodeIds[index] ?? "", encodeFrame(message));
   }
 
   /** The vote, if it is one that the node itself has signed. */
@@ -165,9 +177,13 @@ export class CulpritAdapter {
       frame: (peer, frame) => {
         const message = this.world.reader.tryRead(frame);
         if (message !== undefined) this.#hear(message);
-        if (message === undefined || !this.ignored.has(message.type)) events.frame(peer, frame);
+        if (message === undefined || !this.#ignores(message)) events.frame(peer, frame);
       },
     };
+  }
+
+  #ignores(message: Message): boolean {
+    return this.ignored.has(message.type) || this.filters.some((isIgnored) => isIgnored(message));
   }
 
   #hear(message: Message): void {

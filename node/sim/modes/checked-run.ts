@@ -9,6 +9,7 @@ import { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { Checks } from "../checks/checks.ts";
 import type { ChecksOptions } from "../checks/decisions.ts";
+import { isUnfair } from "../checks/fairness.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { traced } from "../command/trace.ts";
 import type { Chain } from "../world/chain.ts";
@@ -82,7 +83,8 @@ export abstract class CheckedRun implements MachineEvents {
       if (isDrained) return { outcome: "stuck", reason: "the event queue drained" };
       isDrained = !this.time.next();
     }
-    return { outcome: "unsafe", reason: violations[0] ?? "" };
+    const reason = violations.find((one) => !isUnfair(one)) ?? violations[0] ?? "";
+    return { outcome: isUnfair(reason) ? "unfair" : "unsafe", reason };
   }
 
   /** The machine at the next place. It has fast disks and the usual configuration, unless `own` says otherwise. */

@@ -13,6 +13,7 @@ import { newCollusion } from "../faults/collusion.ts";
 import { type Behaviour, CulpritAdapter } from "../faults/culprit.ts";
 import { drawFaults, type FaultOptions } from "../faults/draw.ts";
 import { FloodClient } from "../faults/flood-client.ts";
+import type { Insight } from "../faults/insight.ts";
 import {
   type Culprit,
   describeCulprit,
@@ -92,6 +93,8 @@ export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "node
   readonly maxEvents?: number;
   /** What a node gets in place of its ports, if the mode is not timed. */
   readonly ports?: MachineOptions["ports"];
+  /** What the culprits of a fair run know. */
+  readonly insight?: Insight;
 }
 
 /** Runs one seed to its end. */
@@ -318,6 +321,7 @@ export class Simulation extends CheckedRun {
       collusion: this.#collusion,
       dueMs: (other) => this.machines[other]?.clock.dueMs ?? 0,
       voted: (vote) => this.checks.forges(vote),
+      insight: this.#options.insight,
     });
   }
 

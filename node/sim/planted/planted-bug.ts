@@ -21,6 +21,8 @@ export interface PlantedBug {
   readonly members?: true;
   /** Shows only if the rules change. */
   readonly rules?: true;
+  /** Shows only in the long runs that judge pay, membership and pace. */
+  readonly fair?: true;
 }
 
 export const edit = (file: string, find: string, replace: string): Edit => ({
@@ -39,6 +41,9 @@ export const ofMembers = (planted: PlantedBug): PlantedBug => ({ ...planted, mem
 
 /** A bug that shows only in runs across activations. */
 export const ofRules = (planted: PlantedBug): PlantedBug => ({ ...planted, rules: true });
+
+/** A bug that shows only in fair runs. */
+export const ofFairness = (planted: PlantedBug): PlantedBug => ({ ...planted, fair: true });
 
 /** The source with the edit made. */
 export function editSource(source: string, { file, find, replace }: Edit): string {

@@ -52,6 +52,7 @@ describe("a planted bug", () => {
     "the lock is not looked at",
     "blocks are not asked for",
     "a change is activated a block late",
+    "a validator that decides before its precommit signs none",
   ];
 
   it.each(found)("is found, and not without it: %s", (name) => {

@@ -3,6 +3,7 @@
 
 import { COUNTING_BUGS } from "./bugs/counting-bugs.ts";
 import { DRIVER_BUGS } from "./bugs/driver-bugs.ts";
+import { FAIRNESS_BUGS } from "./bugs/fairness-bugs.ts";
 import { GATE_BUGS } from "./bugs/gate-bugs.ts";
 import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
@@ -20,6 +21,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...LEDGER_BUGS,
   ...MEMBER_BUGS,
   ...RULE_BUGS,
+  ...FAIRNESS_BUGS,
 ];
 
 export const bugNamed = (name: string): PlantedBug | undefined =>

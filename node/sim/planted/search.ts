@@ -6,6 +6,8 @@ import type { PlantedBug } from "./planted-bug.ts";
 
 /** Includes n = 3k + 2, the only size at which one wrong quorum shows. */
 const SIZES = [4, 5, 7] as const;
+/** Votes are relayed from ten validators on. */
+const FAIR_SIZES = [4, 5, 7, 10] as const;
 const HEIGHTS = 8;
 /** Fast runs hide bugs in the file formats. */
 const MODES = ["fast", "whole"] as const;
@@ -26,7 +28,7 @@ export interface Trial {
 
 export interface Finding {
   readonly request: RunRequest;
-  /** unsafe, or stuck. */
+  /** unsafe, stuck or unfair. */
   readonly outcome: string;
   readonly reason: string;
 }
@@ -40,20 +42,21 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   place: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members" | "rules">,
+  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair">,
 ): Generator<RunRequest, never> {
   const { seed } = place;
   for (let { runs } = place; ; runs++) {
     const rng = newRng(seed + runs, "search");
-    const { members = false } = bug;
+    const { members = false, fair } = bug;
     yield {
       seed: seed + runs,
-      nodes: rng.pick(SIZES),
+      nodes: rng.pick(fair ? FAIR_SIZES : SIZES),
       heights: HEIGHTS,
-      mode: rng.pick(members ? (["fast"] as const) : MODES),
+      mode: rng.pick(members || fair ? (["fast"] as const) : MODES),
       twins: false,
       members,
       rules: bug.rules,
+      fair,
       faulty: bug.faulty ?? "f",
       only: undefined,
       without: [],

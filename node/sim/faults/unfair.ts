@@ -1,0 +1,133 @@
+// Byzantine validators that leave no evidence. They sign only what their node asks for, and choose who gets it and
+// when, to take pay or turns from an honest validator or time from the chain. They need the insight of a fair run.
+
+import type { Message } from "@timecoin/protocol/codec/frames";
+import type { Height } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
+import { heightOf, isOfVoters } from "../../src/driver/peers/voter-links.ts";
+import { indexOfKey } from "../world/chain.ts";
+import { type Behaviour, type CulpritAdapter, later } from "./culprit.ts";
+import type { Insight } from "./insight.ts";
+
+/** Just less than the time after which catch-up asks a second peer. */
+const SLOW_RESPONSE_MS = 480;
+/** A held message arrives this long before its receiver's timeout. */
+const MARGIN_MS = 3;
+/** How often a staller looks whether a validator has entered its round. */
+const LOOK_MS = 25;
+/** What a staller tries to take for an announced block. */
+const LONG_WAITS_MS = [4_500, 4_500, 2_700, 800] as const;
+
+function insightOf({ world }: CulpritAdapter): Insight {
+  invariant(world.insight !== undefined, "this kind of culprit acts only in a fair run");
+  return world.insight;
+}
+
+const headOf = ({ world }: CulpritAdapter): Height => world.store().head()?.height ?? 0;
+
+/**
+ * Sends its victim no proposal, vote, certificate or status, and responds slowly to everybody who catches up. It
+ * ignores the victim's votes, so its blocks lack them.
+ */
+export const starver: Behaviour = (culprit) => {
+  const insight = insightOf(culprit);
+  const victimAt = (height: Height) => insight.victimAt(culprit.index, height);
+  culprit.filters.push((message) => {
+    if (message.type !== "vote" || insight.options.victim === undefined) return false;
+    const { height, validatorIndex } = message.vote;
+    const signer = insight.coreOf(culprit.index)?.context.validators[validatorIndex];
+    return (
+      signer !== undefined && indexOfKey(culprit.world.chain, signer.publicKey) === victimAt(height)
+    );
+  });
+  return (message, to) => {
+    if (message.type === "blocks" && headOf(culprit) > insight.options.fromHeight)
+      return [later(SLOW_RESPONSE_MS, () => message)];
+    if (message.type === "status")
+      return to.index === victimAt(message.status.height) ? [] : undefined;
+    return isOfVoters(message) && to.index === victimAt(heightOf(message)) ? [] : undefined;
+  };
+};
+
+/** Sends each commit to its victim at once, so that the victim decides before it has seen the polka. */
+export const hurrier: Behaviour = (culprit) => {
+  const insight = insightOf(culprit);
+  insight.listeners.push((index, { certificate }) => {
+    const victim =
+      index === culprit.index ? insight.victimAt(index, certificate.height) : undefined;
+    if (victim !== undefined) culprit.sendTo(victim, { type: "certificate", certificate });
+  });
+  return () => undefined;
+};
+
+/** One round that a staller leads. */
+interface Turn {
+  readonly height: Height;
+  readonly round: number;
+  /** What it adds to each step for a large block; 0 if it keeps within the ordinary timeouts. */
+  readonly longMs: number;
+  /** By receiver: the messages that wait behind its proposal. Null once they have been sent. */
+  readonly held: Map<number, Message[] | null>;
+}
+
+/**
+ * Leads as slowly as it can: its proposal and its certificates reach each validator just before that one's timeout. If
+ * it announces, it takes seconds in every second turn, so that no two of its rounds fail in a row.
+ */
+export const staller: Behaviour = (culprit) => {
+  const insight = insightOf(culprit);
+  const { fromHeight, announces } = insight.options;
+  let turn: Turn | undefined;
+  let turns = 0;
+  return (message, to) => {
+    if (message.type === "forwardedTxs" || message.type === "txIds") return [];
+    const own = culprit.ownProposal(message)?.proposal;
+    if (own !== undefined && own.height > Math.max(fromHeight, turn?.height ?? 0)) {
+      const longMs = announces && turns++ % 2 === 0 ? culprit.rng.pick(LONG_WAITS_MS) : 0;
+      turn = { height: own.height, round: own.round, longMs, held: new Map() };
+    }
+    if (turn === undefined || !isOfVoters(message) || heightOf(message) !== turn.height)
+      return undefined;
+    const held = turn.held.get(to.index);
+    if (held === null)
+      return message.type === "certificate"
+        ? [later(holdMs(culprit, turn, to.index), () => message)]
+        : undefined;
+    if (held !== undefined) held.push(message);
+    else if (own === undefined) return undefined;
+    else holdProposal(culprit, turn, to.index, message);
+    return [];
+  };
+};
+
+function holdProposal(culprit: CulpritAdapter, turn: Turn, to: number, proposal: Message): void {
+  const insight = insightOf(culprit);
+  const { time } = culprit.world;
+  const { height, round, longMs, held } = turn;
+  const messages = [proposal];
+  held.set(to, messages);
+  if (longMs > 0) culprit.sendTo(to, { type: "proposing", height, round });
+  const release = (): void => {
+    held.set(to, null);
+    for (const message of messages) culprit.sendTo(to, message);
+  };
+  const look = (): void => {
+    const entered = insight.roundOf(to);
+    if (entered === undefined) return release();
+    if ((entered.height - height || entered.round - round) < 0)
+      return void time.startTimer(LOOK_MS, look);
+    const timeoutMs = Math.max(longMs, insight.coreOf(to)?.proposeMs ?? 0);
+    const dueAtMs =
+      entered.atMs + timeoutMs - insight.options.delayMs(culprit.index, to) - MARGIN_MS;
+    const isThere = entered.height === height && entered.round === round;
+    time.startTimer(isThere ? Math.max(0, dueAtMs - time.monotonicMs()) : 0, release);
+  };
+  look();
+}
+
+/** How long a certificate can wait before its receiver gives up on the relay. */
+function holdMs(culprit: CulpritAdapter, { longMs }: Turn, to: number): number {
+  const insight = insightOf(culprit);
+  const waitsMs = Math.max(longMs, 2 * (insight.coreOf(to)?.voteMs ?? 0));
+  return Math.max(0, waitsMs - 2 * (insight.options.delayMs(culprit.index, to) + MARGIN_MS));
+}

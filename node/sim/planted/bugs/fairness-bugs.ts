@@ -1,0 +1,49 @@
+// Planted bugs that let a Byzantine validator, or mere distance, cost an honest one its pay or its turns, or the chain
+// its pace. They show only in fair runs.
+
+import { bug, edit, ofFairness, type PlantedBug } from "../planted-bug.ts";
+
+const SUPPORT = "driver/peers/rule-support.ts";
+const SLOW = "driver/timing/slow-leaders.ts";
+
+export const FAIRNESS_BUGS: readonly PlantedBug[] = [
+  bug(
+    "a first approval is proposed and prevoted by the node's own links",
+    edit(SUPPORT, " || this.#reports.isConfirmedByHonest;", ";"),
+    edit(SUPPORT, "round === 0 && this.missingValidators", "this.missingValidators"),
+    edit(SUPPORT, " && this.#reports.isConfirmedByQuorum;", ";"),
+  ),
+  bug(
+    "a leader proposes a first approval without the reports of a quorum",
+    edit(SUPPORT, " && this.#reports.isConfirmedByQuorum;", ";"),
+  ),
+  bug(
+    "a validator that decides before its precommit signs none",
+    edit("driver/driver.ts", "gossip.decidedPrecommits.committed(certified.certificate);", ""),
+  ),
+  bug(
+    "an uncounted precommit is sent to one leader only",
+    edit("driver/gossip/uncounted-precommits.ts", "{ age: 9, leaders: 6, ahead: 5 },", ""),
+  ),
+  bug(
+    "a leader that announces a large block always gets its time",
+    edit(SLOW, "const ALLOWANCE_MS = 3_000;", "const ALLOWANCE_MS = 1e9;"),
+    edit(SLOW, "const DEEP_DEBT_MS = 1_000;", "const DEEP_DEBT_MS = 1e9;"),
+  ),
+  bug(
+    "votes are relayed through a slow leader",
+    edit(SLOW, "return this.#owes(leader, TOLERATED_MS);", "return false;"),
+  ),
+  bug(
+    "a withheld commit or block is left to catch-up",
+    edit("driver/gossip/commit-fetch.ts", "if (links.length === 0) return;", "return;"),
+  ),
+  bug(
+    "a distant validator does not ask for the blocks of a leader that leaves it out",
+    edit("driver/gossip/withheld-blocks.ts", "if (!isDistant || ", "if (true || "),
+  ),
+  bug(
+    "a round does not wait for distant voters",
+    edit(SLOW, "return height - failedAt > HASTY_TURNS * validators.length;", "return false;"),
+  ),
+].map(ofFairness);
