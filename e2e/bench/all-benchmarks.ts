@@ -17,6 +17,7 @@ import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
+import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
 import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
 import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
@@ -67,6 +68,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_VERSIONS,
   CLUSTER_UPGRADE,
   RULES_UPGRADE_BENCHMARK,
+  FAIRNESS_BENCHMARK,
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...OPERATOR_PLANNER_BENCHMARKS,

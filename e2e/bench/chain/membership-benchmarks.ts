@@ -14,13 +14,15 @@ async function measureMembership(say: Say, scale: number): Promise<Measurement> 
   const wanted = Math.max(1, Math.round(RUNS * scale));
   const args = ["--members", "--seed", "1", "--runs", `${wanted}`, "--jobs", "all", "--json"];
   const startedMs = performance.now();
-  const { runs, unsafe, stuck, heights } = summaryOf((await runSimulator(args, say)).output);
+  const { runs, unsafe, stuck, unfair, heights } = summaryOf(
+    (await runSimulator(args, say)).output,
+  );
   const tookMs = performance.now() - startedMs;
   const bugs = PLANTED_BUGS.filter(({ members }) => members).flatMap(({ name }) => ["--bug", name]);
   const search = await runProgram(["node/sim/planted/find.ts", "--seed", "1", ...bugs], say);
   return {
-    figure: `${runs} runs: ${unsafe} unsafe, ${stuck} stuck; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
-    pass: scale === 1 && runs === RUNS && unsafe + stuck === 0 && search.code === 0,
+    figure: `${runs} runs: ${unsafe} unsafe, ${stuck} stuck, ${unfair} unfair; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
+    pass: scale === 1 && runs === RUNS && unsafe + stuck + unfair === 0 && search.code === 0,
     detail: `${heights} heights in ${seconds(tookMs)}, ${((1_000 * runs) / tookMs).toFixed(1)} runs a second on all cores`,
   };
 }

@@ -29,19 +29,21 @@ export async function measureSimulatedUpgrades(say: Say, scale: number): Promise
   for (const range of RANGES) {
     const seeds = ["--seed", `${range.firstSeed}`, "--runs", `${Math.ceil(range.runs * scale)}`];
     const args = ["--rules", "--nodes", `${range.nodes}`, ...seeds, "--jobs", "all", "--json"];
-    const { runs, unsafe, stuck, coverage } = summaryOf((await runSimulator(args, say)).output);
-    for (const [name, count] of Object.entries({ runs, unsafe, stuck, ...coverage }))
+    const { runs, unsafe, stuck, unfair, coverage } = summaryOf(
+      (await runSimulator(args, say)).output,
+    );
+    for (const [name, count] of Object.entries({ runs, unsafe, stuck, unfair, ...coverage }))
       totals.set(name, total(name) + count);
     say(`${range.nodes} validators: ${runs} runs, ${unsafe} unsafe, ${stuck} stuck`);
   }
   const tookMs = performance.now() - startedMs;
   const bugs = PLANTED_BUGS.filter(({ rules }) => rules).flatMap(({ name }) => ["--bug", name]);
   const search = await runProgram(["node/sim/planted/find.ts", "--seed", "1", ...bugs], say);
-  const isClean = total("unsafe") + total("stuck") === 0;
+  const isClean = total("unsafe") + total("stuck") + total("unfair") === 0;
   const isCovered = Object.keys(REACHED).every((name) => total(name) > 0);
   const reached = Object.entries(REACHED).map(([name, what]) => `${total(name)} ${what}`);
   return {
-    figure: `${total("runs")} runs: ${total("unsafe")} unsafe, ${total("stuck")} stuck; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
+    figure: `${total("runs")} runs: ${total("unsafe")} unsafe, ${total("stuck")} stuck, ${total("unfair")} unfair; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
     pass: scale === 1 && isClean && isCovered && search.code === 0,
     detail: `${reached.join(", ")}; the runs took ${seconds(tookMs)} on all cores`,
   };

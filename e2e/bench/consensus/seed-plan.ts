@@ -23,7 +23,7 @@ const FAST: readonly SeedRange[] = [
 ];
 
 /** Whole runs by size: together 30,000. Other seeds than the fast ones. */
-export const WHOLE_PLAN: readonly SeedRange[] = [
+const WHOLE_PLAN: readonly SeedRange[] = [
   { nodes: 3, firstSeed: 10_000_000, runs: 1_500, mode: "whole" },
   { nodes: 4, firstSeed: 10_000_000, runs: 20_358, mode: "whole" },
   { nodes: 5, firstSeed: 10_000_000, runs: 4_000, mode: "whole" },
@@ -36,9 +36,23 @@ export const WHOLE_PLAN: readonly SeedRange[] = [
 
 export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE_PLAN];
 
-/** Whole runs in which validators join, leave and change their keys. The set begins with four. */
-export const MEMBERS_PLAN: readonly SeedRange[] = [
-  { nodes: 4, firstSeed: 1, runs: 5_000, mode: "members" },
+/** The benchmark `safety`: together 10,000. Each kind draws chains of rules versions 1 and 2. */
+export const SAFETY_PLAN: readonly SeedRange[] = [
+  { nodes: 3, firstSeed: 10_000_000, runs: 300, mode: "whole" },
+  { nodes: 4, firstSeed: 10_000_000, runs: 6_100, mode: "whole" },
+  { nodes: 5, firstSeed: 10_000_000, runs: 700, mode: "whole" },
+  { nodes: 7, firstSeed: 10_000_000, runs: 700, mode: "whole" },
+  { nodes: 10, firstSeed: 10_000_000, runs: 80, mode: "whole" },
+  { nodes: 13, firstSeed: 10_000_000, runs: 15, mode: "whole" },
+  { nodes: 22, firstSeed: 10_000_000, runs: 3, mode: "whole" },
+  { nodes: 31, firstSeed: 10_000_000, runs: 2, mode: "whole" },
+  { nodes: 4, firstSeed: 1, runs: 500, mode: "members" },
+  { nodes: 4, firstSeed: 1, runs: 900, mode: "rules" },
+  { nodes: 7, firstSeed: 901, runs: 100, mode: "rules" },
+  { nodes: 4, firstSeed: 1, runs: 300, mode: "fair" },
+  { nodes: 5, firstSeed: 301, runs: 120, mode: "fair" },
+  { nodes: 7, firstSeed: 421, runs: 110, mode: "fair" },
+  { nodes: 10, firstSeed: 531, runs: 70, mode: "fair" },
 ];
 
 /** Runs with f + 1 faulty validators, one more than the protocol bears. */

@@ -9,27 +9,28 @@ export interface SeedRange {
   readonly nodes: number;
   readonly firstSeed: number;
   readonly runs: number;
-  /** Default fast. With `members`, whole nodes run, and the scenario sets their number. */
-  readonly mode?: "fast" | "whole" | "members";
+  /** Default fast. The last three are the simulator's flags of those names. `members` sets the number of nodes itself. */
+  readonly mode?: "fast" | "whole" | "members" | "rules" | "fair";
 }
 
 export interface SimulationCounts {
   readonly runs: number;
   readonly unsafe: number;
   readonly stuck: number;
+  readonly unfair: number;
   /** With f + 1 faulty: the chain forked, was seen to, and the right ones were named. */
   readonly forked: number;
 }
 
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
-/** A run with set changes lasts several epochs. */
-const MEMBERS_WEIGHT = 8;
+/** Runs with a scene of their own are longer. */
+const WEIGHTS = { fast: 1, whole: 1, rules: 2, members: 8, fair: 8 } as const;
 
 /** Cuts ranges into jobs of about equal work. */
 export function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
   return ranges.flatMap(({ nodes, firstSeed, runs, ...way }) => {
-    const weight = (way.mode === "members" ? MEMBERS_WEIGHT : 1) * (nodes / 4) ** 2;
+    const weight = WEIGHTS[way.mode ?? "fast"] * (nodes / 4) ** 2;
     const size = Math.max(1, Math.round(JOB_WEIGHT / weight));
     return Array.from({ length: Math.ceil(runs / size) }, (_, job) => ({
       ...way,
@@ -62,23 +63,23 @@ export async function runSimulations(
   faulty: "f" | "f+1" = "f",
 ): Promise<SimulationCounts> {
   const jobs = jobsOf(ranges);
-  const total = { runs: 0, unsafe: 0, stuck: 0, forked: 0 };
+  const total = { runs: 0, unsafe: 0, stuck: 0, unfair: 0, forked: 0 };
   let done = 0;
   await onAllCores(jobs, async ({ nodes, firstSeed, runs, mode = "fast" }) => {
-    const network =
-      mode === "members"
-        ? ["--members"]
-        : ["--nodes", `${nodes}`, "--mode", mode, "--faulty", faulty];
+    const size = mode === "members" ? [] : ["--nodes", `${nodes}`];
+    const isScene = mode !== "fast" && mode !== "whole";
+    const network = [...size, ...(isScene ? [`--${mode}`] : ["--mode", mode, "--faulty", faulty])];
     const seeds = ["--seed", `${firstSeed}`, "--runs", `${runs}`];
     const { output } = await runSimulator([...network, ...seeds, "--json"], say);
     const counts = countsOf(output);
     total.runs += counts.runs;
     total.unsafe += counts.unsafe;
     total.stuck += counts.stuck;
+    total.unfair += counts.unfair;
     total.forked += counts.forked;
     if (++done % 10 === 0 || done === jobs.length) {
       say(
-        `${done} of ${jobs.length} jobs: ${total.runs} runs, ${total.unsafe} unsafe, ${total.stuck} stuck`,
+        `${done} of ${jobs.length} jobs: ${total.runs} runs, ${total.unsafe} unsafe, ${total.stuck} stuck, ${total.unfair} unfair`,
       );
     }
   });
@@ -106,9 +107,9 @@ export const summaryOf = (output: string): SimulationSummary =>
 function countsOf(output: string): SimulationCounts {
   const last = output.trim().split("\n").at(-1) ?? "";
   const counts = JSON.parse(last) as Partial<SimulationCounts>;
-  const { runs, unsafe, stuck, forked = 0 } = counts;
-  if (runs === undefined || unsafe === undefined || stuck === undefined) {
+  const { runs, unsafe, stuck, unfair, forked = 0 } = counts;
+  if (runs === undefined || unsafe === undefined || stuck === undefined || unfair === undefined) {
     throw new Error(`the simulator ended with: ${last}`);
   }
-  return { runs, unsafe, stuck, forked };
+  return { runs, unsafe, stuck, unfair, forked };
 }

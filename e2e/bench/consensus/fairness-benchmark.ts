@@ -1,0 +1,72 @@
+// chain.fairness: the simulator's fair runs for every size, layout and adversary, on a busy chain of rules version 2.
+// A scale below 1 leaves out the larger sizes.
+
+import {
+  type FairReport,
+  MAX_SLOWDOWN,
+  PACE_HEIGHTS,
+  simulateFair,
+} from "@timecoin/node/sim/modes/fair";
+import { type FairChoice, LAYOUTS } from "@timecoin/node/sim/modes/fair-scene";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+
+const SIZES = [4, 7, 10, 16] as const;
+const ADVERSARIES: readonly FairChoice[] = [
+  { tactic: "none" },
+  { tactic: "starve" },
+  { tactic: "starveAndCensor" },
+  { tactic: "hurry" },
+  { tactic: "voteNil" },
+  { tactic: "split" },
+  { tactic: "stall", announces: false },
+  { tactic: "stall", announces: true },
+];
+
+interface Result {
+  readonly name: string;
+  readonly report: FairReport;
+  /** How many times as long as with dead leaders; 0 if the adversary does not stall. */
+  readonly slowdown: number;
+}
+
+function run(seed: number, nodes: number, adversary: FairChoice): Result {
+  const { tactic, layout, announces = false } = adversary;
+  const choice = { ...adversary, load: "busy", rulesVersion: 2 } as const;
+  const heights = tactic === "stall" ? PACE_HEIGHTS : undefined;
+  const report = simulateFair({ seed, nodes, heights, choice });
+  const name = `${nodes} validators, ${layout}, ${tactic}${announces ? " with large blocks" : ""}`;
+  return { name, report, slowdown: report.tookMs / (report.deadMs ?? Infinity) };
+}
+
+function measure(say: Say, scale: number): Promise<Measurement> {
+  const results: Result[] = [];
+  for (const nodes of SIZES.slice(0, Math.ceil(scale * SIZES.length))) {
+    for (const adversary of LAYOUTS.flatMap((layout) =>
+      ADVERSARIES.map((one) => ({ ...one, layout })),
+    )) {
+      const result = run(results.length + 1, nodes, adversary);
+      const { outcome, reason, payShare } = result.report;
+      const pace = result.slowdown > 0 ? `, ${result.slowdown.toFixed(2)} times` : "";
+      say(`${result.name}: ${outcome}, pay ${percent(payShare)}${pace} ${reason}`);
+      results.push(result);
+    }
+  }
+  const failed = results.filter(({ report }) => report.outcome !== "ok");
+  const poorest = results.reduce((a, b) => (b.report.payShare < a.report.payShare ? b : a));
+  const slowest = results.reduce((a, b) => (b.slowdown > a.slowdown ? b : a));
+  const failures = failed.map(({ name, report }) => `; ${name}: ${report.reason}`).join("");
+  return Promise.resolve({
+    figure: `${failed.length} of ${results.length} runs fail; least pay ${percent(poorest.report.payShare)}; slow leaders cost at most ${slowest.slowdown.toFixed(2)} times what dead ones do`,
+    pass: scale === 1 && failed.length === 0,
+    detail: `least pay: ${poorest.name}; slowest: ${slowest.name}${failures}`,
+  });
+}
+
+const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
+
+export const FAIRNESS_BENCHMARK: Benchmark = {
+  name: "chain.fairness",
+  target: `each honest validator earns at least 90 % of the best, and none is removed or skipped; over ${PACE_HEIGHTS} busy heights, f slow leaders cost at most ${MAX_SLOWDOWN} times what f dead ones do`,
+  what: "4 to 16 simulated validators, uneven links of up to 100 ms, f adversaries",
+  measure,
+};
