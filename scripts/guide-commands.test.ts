@@ -12,6 +12,7 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "backup: Backup and restore": SETS_VARIABLES,
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
+  "restore: Restore into a new cluster": SETS_VARIABLES,
   "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
@@ -24,7 +25,7 @@ const tests = globSync([
   "e2e/{cluster,image,process}/*.test.ts",
   "operator/src/plugin/*.test.ts",
   "e2e/bench/clusters/*.ts",
-  "e2e/tools/network/plugin-console.ts",
+  "e2e/tools/network/{plugin-console,restore-guide}.ts",
 ]).map(read);
 
 const pages = globSync([

@@ -95,8 +95,8 @@ export async function runCommands(
     ];
     writeFileSync(script, `${lines.join("\n")}\n`);
     chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo BACKUP=demo-backup-1 MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
-    const env = { ...variables, PATH: `${folder}:${process.env["PATH"]}` };
+    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
+    const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${process.env["PATH"]}` };
     return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
   } finally {
     rmSync(folder, { recursive: true, force: true });
