@@ -13,6 +13,7 @@ import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
+import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
@@ -65,6 +66,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...PATHS_BENCHMARKS,
   ...CLUSTER_BENCHMARKS,
   ...GITOPS_BENCHMARKS,
+  CLUSTER_RESTORE,
   CLUSTER_VERSIONS,
   CLUSTER_UPGRADE,
   RULES_UPGRADE_BENCHMARK,

@@ -9,6 +9,8 @@ const TIMEOUT = { timeoutMs: 120_000 };
 
 /** The oldest supported release (docs/compatibility.md). */
 export const RELEASE = "b1dcf56a";
+/** The last release whose first pods have `--init`. */
+export const RELEASE_WITH_INIT = "11f3838a";
 
 const git = async (...args: readonly string[]): Promise<string> =>
   (await run("git", ["-C", fromRoot(), ...args], TIMEOUT)).stdout.trim();

@@ -24,7 +24,8 @@ npm run benchmarks -- list                              name them all
   --json            the result as one line of JSON on standard output
   --validators N,M  perf.throughput, perf.overload, perf.finality, perf.cpu, ops.log-level: only these sizes
   --repeats N       the same and sync.thousand: so many runs instead of 3
-  --part K/N        safety: the Kth of N equal parts of the seeds; chain.rules-upgrade: 1/2 on kind, 2/2 simulated
+  --part K/N        safety: the Kth of N equal parts of the seeds; chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
+                    cluster.restore: 1/4 with volumes, 2/4 from files, 3/4 without volumes, 4/4 version 0.1.0
 
 Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 

@@ -21,6 +21,8 @@ export async function onCluster<T>(
   try {
     return await measure(kube, product);
   } finally {
-    await kube.run(["delete", "namespace", namespace, "--wait=true"], { timeoutMs: 600_000 });
+    await kube.run(["delete", "namespace", namespace, "--ignore-not-found"], {
+      timeoutMs: 600_000,
+    });
   }
 }

@@ -1,20 +1,24 @@
-// cluster.gitops: one network lives through Helm 4, a prune and a restore. Whether a change has ended is judged by the
-// pods and the chain, never by the conditions that kstatus reads.
+// cluster.gitops: one network lives through Helm 4, a prune and a restore by Velero. Whether a change has ended is
+// judged by the pods and the chain, never by the conditions that kstatus reads.
 
 import { ensureKstatus } from "../../tools/cluster/packages/kstatus-program.ts";
+import { versions } from "../../tools/cluster/versions.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
 import { loadVariant } from "../../tools/network/image-variants.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
+import { RestoreGuide } from "../../tools/network/restore-guide.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import { run } from "../../tools/run-command.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { onCluster } from "../on-cluster.ts";
+import { type Check, Checklist, differs } from "./checklist.ts";
 import { KstatusWatch, kstatusOf } from "./kstatus-watch.ts";
+import { ensureVeleroPrograms, Velero } from "./velero.ts";
 
 const WAIT_MS = 300_000;
 const NAME = "demo";
@@ -27,14 +31,8 @@ interface Trial {
   readonly kube: KubeAccess;
   readonly network: NetworkHandle;
   readonly kstatus: string;
-  /** Notes one check. `fault` is what was found instead; "" if it holds. */
-  readonly check: (what: string, fault: string) => void;
+  readonly check: Check;
 }
-
-const differs = (actual: unknown, wanted: unknown): string =>
-  JSON.stringify(actual) === JSON.stringify(wanted)
-    ? ""
-    : `${JSON.stringify(actual)} and not ${JSON.stringify(wanted)}`;
 
 function helm({ cluster, namespace }: KubeAccess, args: readonly string[], input?: string) {
   const target = ["--kubeconfig", cluster.kubeconfigPath, "--kube-context", cluster.context];
@@ -181,17 +179,13 @@ async function resultsOf({ kube, kstatus }: Trial): Promise<readonly unknown[]> 
   return await Promise.all((await exported(kube, RUNS)).map(resultOf));
 }
 
-async function pruneAndRestore(trial: Trial): Promise<void> {
+async function pruneAndRestore(trial: Trial, guide: RestoreGuide): Promise<void> {
   const { kube, network, check } = trial;
   await network.waitForRest(WAIT_MS);
   const [kept, results] = [await retained(kube), await resultsOf(trial)];
   const { height, blockHash } = await network.nodeStatus(`${NAME}-val-0-0`);
   const instance = `app.kubernetes.io/instance=${NAME}`;
-  const backup = [
-    ...(await exported(kube, ["configmap", "-l", "timecoin.dev/experiment"])),
-    ...(await exported(kube, ["service,serviceaccount,statefulset,pdb,tcn", "-l", instance])),
-    ...(await exported(kube, RUNS)),
-  ];
+  await guide.backUpWithVelero();
   // First the network: from then on the deletion guard protects nothing.
   await helm(kube, ["uninstall", NAME]);
   await kube.run(["delete", PRUNED, "-l", instance, "--ignore-not-found"], { timeoutMs: WAIT_MS });
@@ -202,13 +196,7 @@ async function pruneAndRestore(trial: Trial): Promise<void> {
     `a prune by the instance label leaves all ${kept.length} retained objects`,
     differs(kept.length, 14) || differs(await retained(kube), kept),
   );
-  const items = backup.map(({ metadata: { name, labels, annotations }, ...rest }) => ({
-    ...rest,
-    status: undefined,
-    metadata: { name, labels, annotations },
-  }));
-  const input = JSON.stringify({ apiVersion: "v1", kind: "List", items });
-  await kube.run(["create", "-f", "-"], { input });
+  await guide.restoreWithVelero();
   await network.waitForCondition("Ready", "True", WAIT_MS);
   await network.waitForHeight(height + 2, WAIT_MS);
   const hashNow = await network.rpc("getblockhash", [height]);
@@ -249,27 +237,18 @@ async function demandHelm4(kube: KubeAccess): Promise<string> {
 }
 
 async function measureGitops(say: Say): Promise<Measurement> {
-  const kstatus = await ensureKstatus(new Progress());
+  const progress = new Progress();
+  const [kstatus, programs] = [await ensureKstatus(progress), await ensureVeleroPrograms(progress)];
   return await onCluster("gitops", async (kube, product) => {
     const version = await demandHelm4(kube);
-    const startMs = performance.now();
-    const checks: { readonly check: string; readonly result: string }[] = [];
-    const check = (what: string, fault: string): void => {
-      const result = fault === "" ? "holds" : `FAILS: ${fault}`;
-      checks.push({ check: what, result });
-      say(`${seconds(performance.now() - startMs)}: ${what}: ${result}`);
-    };
-    const trial = { kube, network: new NetworkHandle(kube, NAME), kstatus, check };
+    const list = new Checklist(say);
+    const trial = { kube, network: new NetworkHandle(kube, NAME), kstatus, check: list.check };
     await changeByHelm(trial, product);
     await runOnce(trial);
-    await pruneAndRestore(trial);
-    const held = checks.filter(({ result }) => result === "holds").length;
-    return {
-      figure: `${held} of ${checks.length} checks hold`,
-      pass: held === checks.length,
-      detail: `Helm ${version}; ${seconds(performance.now() - startMs)} without the builds`,
-      tables: { checks },
-    };
+    await using velero = await Velero.start(kube, programs);
+    using guide = new RestoreGuide(kube, velero.command);
+    await pruneAndRestore(trial, guide);
+    return list.measurement(`Helm ${version}, Velero ${versions.velero.server}`);
   });
 }
 
@@ -278,7 +257,7 @@ export const GITOPS_BENCHMARKS: readonly Benchmark[] = [
     name: "cluster.gitops",
     target:
       "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
-    what: "a network under Helm 4 and the kstatus library, then a prune by instance label and a restore",
+    what: "a network under Helm 4 and the kstatus library, then a prune by instance label and a restore by Velero",
     measure: measureGitops,
   },
 ];

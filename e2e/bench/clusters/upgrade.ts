@@ -22,15 +22,16 @@ import { settleUnder } from "../operator/upgrade-benchmarks.ts";
 import { SETTLED_MS, SpreadNetwork } from "../operator/workers.ts";
 
 const NAME = "upgrade";
+const LATER_POD = `${NAME}-val-0-0`;
 const GIT_MS = 120_000;
 
 type Check = (what: string, holds: boolean) => void;
 
 /** A clone, not an archive: the images carry their commit, and are built only once. */
-export async function checkOutRelease(folder: string): Promise<void> {
+export async function checkOutRelease(folder: string, commit = RELEASE): Promise<void> {
   const git = (...args: readonly string[]) => run("git", args, { timeoutMs: GIT_MS });
   await git("clone", "--quiet", "--shared", "--no-checkout", fromRoot(), folder);
-  await git("-C", folder, "checkout", "--quiet", "--detach", RELEASE);
+  await git("-C", folder, "checkout", "--quiet", "--detach", commit);
   symlinkSync(fromRoot("node_modules"), join(folder, "node_modules"));
 }
 
@@ -107,6 +108,9 @@ async function beginsWith(kube: KubeAccess, image: InstalledProduct): Promise<bo
 async function upgrade(kube: KubeAccess, old: InstalledProduct, check: Check): Promise<void> {
   const network = new PaidNetwork(kube, NAME);
   await network.runImage(old);
+  // The first pods of that release have `--init`, so the new operator replaces them. A later pod must stay.
+  await kube.run(["delete", "pod", LATER_POD], { timeoutMs: SETTLED_MS });
+  await network.waitUntilHealthy();
   check(`${RELEASE}: a payment is final`, await network.paysAndRemembers());
   const [templates, lives] = [await network.templates(), await network.lives()];
   const [objects, signStates] = [await network.irreplaceable(), await network.signStates()];
@@ -130,7 +134,11 @@ async function upgrade(kube: KubeAccess, old: InstalledProduct, check: Check): P
   check("new operator: it begins a network with the old image", await beginsWith(kube, old));
   await checkNothingLost("new operator");
   check("new operator: no pod template changed", (await network.templates()) === templates);
-  check("new operator: no pod restarted", isDeepStrictEqual(await network.lives(), lives));
+  const kept = Object.entries(await network.lives()).filter(([pod, life]) => lives[pod] === life);
+  check(
+    "new operator: only the first pods restarted",
+    kept.map(([pod]) => pod).join() === LATER_POD,
+  );
 
   for (const [stage, image] of [
     ["new image", current],

@@ -38,6 +38,10 @@ export const versions = {
   condaPrometheus: "2.34.0",
   /** The Docker Compose of conda-forge, for a machine that has none. */
   condaCompose: "5.5.1",
+  /** `kopia` is the fork that Velero's own go.mod names. */
+  velero: { server: "1.18.3", awsPlugin: "1.14.3", kopia: "0.0.0-20251230033609-d946b1e75197" },
+  /** The SeaweedFS of conda-forge, which is Velero's object store. */
+  condaSeaweed: "4.18",
   /** What a kind cluster of the oldest supported version needs in place of the entries above. */
   oldest: {
     etcdImageTag: "3.5.12-0",

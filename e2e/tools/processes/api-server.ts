@@ -15,8 +15,8 @@ import { ensureTool } from "../cluster/tools.ts";
 import { versions } from "../cluster/versions.ts";
 import type { Progress } from "../progress.ts";
 import { waitFor } from "../wait-for.ts";
-import { DaemonProcess } from "./daemon-process.ts";
 import { freePort } from "./free-port.ts";
+import { LoggedProgram } from "./logged-program.ts";
 
 const START_MS = 180_000;
 const HOST = "127.0.0.1";
@@ -30,28 +30,20 @@ export interface ApiServer extends KubectlTarget {
   readonly stop: () => Promise<void>;
 }
 
-class Program extends DaemonProcess {
-  constructor(name: string, command: string, args: readonly string[]) {
-    rmSync(logPath(name), { force: true });
-    super(logPath(name));
-    this.run(command, args);
-  }
-}
-
 /** An API server of this version, such as "1.30.3", that is ready. Errors: CLUSTER_GO_*, WAIT_TIMEOUT. */
 export async function startApiServer(progress: Progress, kubernetes: string): Promise<ApiServer> {
   const paths = await ensureServerPrograms(progress, kubernetes);
   const kubectlPath = await ensureTool(progress, "kubectl");
   const helmPath = await ensureTool(progress, "helm");
   const folder = scratchFolder("api-server");
-  const programs: Program[] = [];
+  const programs: LoggedProgram[] = [];
   const server: ApiServer = {
     kubectlPath,
     helmPath,
     kubeconfigPath: join(folder, "kubeconfig"),
     context: CONTEXT,
     runBeside: (name, command, args) => {
-      programs.push(new Program(`${name}-${kubernetes}`, command, args));
+      programs.push(new LoggedProgram(`${name}-${kubernetes}`, command, args));
     },
     stop: async () => {
       await Promise.all(programs.map((program) => program.end("SIGKILL")));

@@ -44,7 +44,7 @@ export interface NodePrograms {
 }
 
 /** Detects only a hang. On a busy machine, a ten-minute build can take an hour. */
-const buildTimeoutMs = 14_400_000;
+export const buildTimeoutMs = 14_400_000;
 const log = "programs";
 
 /** Kubernetes' programs get their version from the linker. */
@@ -58,7 +58,7 @@ function ldflagsOf(kubernetes: string): string {
 }
 const ldflags = ldflagsOf(versions.kubernetes);
 /** Inlining takes about a third of the compiler's time. Only Go's standard library keeps it. */
-const gcflags = ["-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false"];
+export const gcflags = ["-gcflags=all=-dwarf=false -l", "-gcflags=std=-dwarf=false"];
 
 /** Where the programs of this recipe are. */
 function programFolder(): string {
