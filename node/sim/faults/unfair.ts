@@ -1,12 +1,13 @@
-// Byzantine validators that leave no evidence. They sign only what their node asks for, and choose who gets it and
+// Byzantine validators that leave no evidence. They send one vote for each step, and choose who gets a message and
 // when, to take pay or turns from an honest validator or time from the chain. They need the insight of a fair run.
 
+import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import { heightOf, isOfVoters } from "../../src/driver/peers/voter-links.ts";
 import { indexOfKey } from "../world/chain.ts";
-import { type Behaviour, type CulpritAdapter, later } from "./culprit.ts";
+import { type Behaviour, type CulpritAdapter, later, sent } from "./culprit.ts";
 import type { Insight } from "./insight.ts";
 
 /** Just less than the time after which catch-up asks a second peer. */
@@ -58,6 +59,16 @@ export const hurrier: Behaviour = (culprit) => {
     if (victim !== undefined) culprit.sendTo(victim, { type: "certificate", certificate });
   });
   return () => undefined;
+};
+
+/** Votes nil, and passes on no certificate. So each round needs the votes of all honest validators, however distant. */
+export const spoiler: Behaviour = (culprit) => (message) => {
+  if (!isOfVoters(message) || heightOf(message) <= insightOf(culprit).options.fromHeight)
+    return undefined;
+  const vote = culprit.ownVote(message);
+  if (vote !== undefined)
+    return sent({ type: "vote", vote: culprit.vote(vote, { blockHash: ZERO_HASH }) });
+  return culprit.ownProposal(message) === undefined ? [] : undefined;
 };
 
 /** One round that a staller leads. */

@@ -21,7 +21,7 @@ const TACTICS = {
   starve: ["starver"],
   hurry: ["hurrier"],
   starveAndCensor: ["censor", "starver"],
-  voteNil: ["nilVoter"],
+  voteNil: ["spoiler"],
   split: ["splitter"],
   stall: ["staller"],
   /** Silent, with a pending first approval, and links that it chooses (link-chooser.ts). */
@@ -29,6 +29,15 @@ const TACTICS = {
 } as const satisfies Record<string, readonly CulpritKind[]>;
 export type Tactic = keyof typeof TACTICS;
 const DRAWN_TACTICS: readonly Tactic[] = [...(Object.keys(TACTICS) as Tactic[]), "starve", "stall"];
+
+/** The layout in which a tactic does the most harm, and how often it gets that one in place of any. */
+const SUITED_LAYOUTS: Partial<Record<Tactic, Layout>> = {
+  starve: "remote",
+  hurry: "remote",
+  voteNil: "remote",
+  stall: "near",
+};
+const SUITED = 0.5;
 
 export interface FairScene {
   readonly layout: Layout;
@@ -60,7 +69,10 @@ export function drawFairScene(seed: number, nodes: number, choice: FairChoice = 
     tactic: rng.pick(DRAWN_TACTICS),
     announces: rng.chance(0.6),
   };
-  const { layout, tactic, load, announces } = { ...drawn, ...choice };
+  const { tactic, load, announces } = { ...drawn, ...choice };
+  const suited = SUITED_LAYOUTS[tactic];
+  const layout =
+    choice.layout ?? (suited !== undefined && rng.chance(SUITED) ? suited : drawn.layout);
   // The leader order is a hash of the keys, so the indices need no shuffle. The victim is the last validator.
   const first = rng.int(nodes - faultyPower(nodes));
   const [kind, ...also] = TACTICS[tactic].toReversed();
@@ -97,7 +109,7 @@ function drawDelays(layout: Layout, { nodes, mostMs, fastest }: Area, rng: Rng):
     if (layout === "remote") return index >= nodes - remotes ? index : 0;
     return { near: 0, regions: rng.int(regionCount), scattered: index }[layout];
   });
-  const leastMs = layout === "scattered" ? 0 : rng.pick([0.2, 0.4, 0.9]) * mostMs;
+  const leastMs = layout === "scattered" ? 0 : rng.pick([0.2, 0.4, 0.9, 0.9]) * mostMs;
   const spanMs = layout === "scattered" ? mostMs : Math.min(mostMs - leastMs, 0.25 * mostMs);
   const drawnMs = Array.from({ length: nodes * nodes }, () => leastMs + rng.next() * spanMs);
   return drawnMs.map((_, at) => {

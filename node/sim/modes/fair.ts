@@ -117,7 +117,7 @@ class FairRun extends Simulation {
   readonly #last: (Transaction | undefined)[] = [];
   /** By height: when the first honest validator had its block. */
   readonly #decidedAtMs: number[] = [];
-  #chooser: LinkChooser | undefined;
+  readonly #chooser: LinkChooser | undefined;
   #height: Height = 0;
   #offers = 0;
   #largeWallet = CLIENT_WALLETS;
@@ -130,6 +130,8 @@ class FairRun extends Simulation {
     this.#insight = setting.insight;
     this.#rng = newRng(options.seed, "fair run");
     this.#culprits = this.machines.filter((machine) => !honest.includes(machine));
+    if (options.scene.tactic === "chooseLinks")
+      this.#chooser = new LinkChooser({ chain, honest, culprits: this.#culprits, rng: this.#rng });
     this.#fairness = new Fairness({
       chain,
       honest: honest.map((machine) => machine.options.index),
@@ -170,7 +172,7 @@ class FairRun extends Simulation {
     super.logged(machine, message, fields);
     if (message !== "newRound") return;
     this.#insight.enters(machine, fields as { height: Height; round: number });
-    if (this.#chooser !== undefined && machine === this.honest[0])
+    if (this.#chooser !== undefined && this.#height >= WARM_UP && machine === this.honest[0])
       this.time.startTimer(0, () => this.#chooser?.follow(machine));
   }
 
@@ -200,7 +202,6 @@ class FairRun extends Simulation {
       approvePayload(keyOf(chain, 0), change, { genesisHash, firstInput }),
     );
     for (const machine of honest) machine.submit(approval);
-    this.#chooser = new LinkChooser({ chain, honest, culprits: this.#culprits, rng: this.#rng });
   }
 
   /** Gives one staller payments that make its next block large. It passes them on to nobody. */

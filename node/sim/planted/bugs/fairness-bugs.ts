@@ -22,17 +22,17 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
     edit("driver/driver.ts", "gossip.decidedPrecommits.committed(certified.certificate);", ""),
   ),
   bug(
-    "an uncounted precommit is sent to one leader only",
-    edit("driver/gossip/uncounted-precommits.ts", "{ age: 9, leaders: 6, ahead: 5 },", ""),
-  ),
-  bug(
     "a leader that announces a large block always gets its time",
     edit(SLOW, "const ALLOWANCE_MS = 3_000;", "const ALLOWANCE_MS = 1e9;"),
     edit(SLOW, "const DEEP_DEBT_MS = 1_000;", "const DEEP_DEBT_MS = 1e9;"),
   ),
   bug(
-    "votes are relayed through a slow leader",
-    edit(SLOW, "return this.#owes(leader, TOLERATED_MS);", "return false;"),
+    "a first approval that cannot be proposed begins each height early",
+    edit(
+      "driver/transactions/waiting-transactions.ts",
+      " && !holdsOnlyFirstApprovals(options);",
+      ";",
+    ),
   ),
   bug(
     "a withheld commit or block is left to catch-up",

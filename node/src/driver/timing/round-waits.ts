@@ -48,7 +48,7 @@ export interface RoundWaitsOptions {
   readonly core: CoreView;
   readonly peers: Pick<PeerBook, "get" | "validators">;
   readonly outbound: Pick<Outbound, "toEach">;
-  readonly pool: { readonly size: number; readonly sizeBytes: number };
+  readonly pool: { readonly isUrgent: boolean; readonly sizeBytes: number };
   readonly timers: Pick<ConsensusTimers, "start">;
   readonly pace: Pick<Pace, "delayMs">;
   readonly leaders: LiveLeaders;
@@ -325,7 +325,7 @@ export class RoundWaits implements Feature<"proposing"> {
    */
   #idleUntilMs(current: CurrentRound): number {
     const { core, pool } = this.#options;
-    if (current.round === 0 && pool.size === 0 && core.othersPower <= core.faultyPower) {
+    if (current.round === 0 && !pool.isUrgent && core.othersPower <= core.faultyPower) {
       const beginsAtMs = Math.min(this.#emptyBlockAtMs, this.#nowMs() + core.proposeMs);
       current.idleUntilMs = beginsAtMs + core.proposeMs;
     }

@@ -91,7 +91,7 @@ export class TxFlow {
 
   /** Whether the next height should begin early. On a busy chain, only a few nodes hold the pending transactions. */
   get expectsTransactions(): boolean {
-    return this.#isBusy || this.#options.pool.size > 0;
+    return this.#isBusy || this.#options.pool.isUrgent;
   }
 
   /** Whether peers have most of the pending transactions, so that a compact proposal pays. */
@@ -136,7 +136,7 @@ export class TxFlow {
   }
 
   admitted(entry: MempoolEntry, arrival: Arrival): void {
-    const { clock, onAdmitted } = this.#options;
+    const { clock, pool, onAdmitted } = this.#options;
     const peerId = arrival.by === "rpc" ? undefined : arrival.peerId;
     const source = peerId === undefined ? "clients" : this.#sourceOf(peerId);
     const admittedAtMs = clock.monotonicMs();
@@ -156,7 +156,7 @@ export class TxFlow {
     if (isValidator && source !== "validators") this.#forwarding.schedule();
     if (!isValidator || (arrival.by !== "forwarding" && this.#isIdle()))
       this.#announceOnce(pending);
-    onAdmitted();
+    if (pool.isUrgent) onAdmitted();
   }
 
   /** An input changed the core's state. */
