@@ -1,4 +1,5 @@
-// chain.fairness: the simulator's fair runs for every size, layout and adversary, on a busy chain of rules version 2.
+// chain.fairness: the simulator's fair runs for every size, layout and adversary, on a chain of rules version 2
+// that is busy unless the adversary needs an idle one.
 // A scale below 1 leaves out the larger sizes.
 
 import {
@@ -17,6 +18,7 @@ const ADVERSARIES: readonly FairChoice[] = [
   { tactic: "starveAndCensor" },
   { tactic: "hurry" },
   { tactic: "voteNil" },
+  { tactic: "lure" },
   { tactic: "split" },
   { tactic: "stall", announces: false },
   { tactic: "stall", announces: true },

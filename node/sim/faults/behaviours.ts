@@ -16,7 +16,7 @@ import { fuzzed, liar } from "./noise.ts";
 import { censor, flooder } from "./payment-abuse.ts";
 import { drawSides, Plot, splitting } from "./plot.ts";
 import { keyOf } from "./seen.ts";
-import { hurrier, spoiler, staller, starver } from "./unfair.ts";
+import { hurrier, lurer, spoiler, staller, starver } from "./unfair.ts";
 
 const NOTHING: readonly Outgoing[] = [];
 /** A delayed message arrives this long before the receiver's timeout. */
@@ -231,6 +231,7 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   splitter,
   starver,
   hurrier,
+  lurer,
   spoiler,
   staller,
   twins: asItIs,

@@ -51,7 +51,7 @@ export const SIDELINES = [
 
 /**
  * A plotter is an equivocator whose two blocks all plotters vote for, each for its side. Colluders equivocate
- * together to make rounds fail; no seed draws them. The last four act only in fair runs (unfair.ts).
+ * together to make rounds fail; no seed draws them. The last five act only in fair runs (unfair.ts).
  */
 export type CulpritKind =
   | (typeof CULPRIT_KINDS)[number]
@@ -59,5 +59,6 @@ export type CulpritKind =
   | "colluder"
   | "starver"
   | "hurrier"
+  | "lurer"
   | "spoiler"
   | "staller";

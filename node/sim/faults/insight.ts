@@ -54,13 +54,18 @@ export class Insight {
     return this.#machines.get(index)?.node?.driver.core;
   }
 
-  /** Whom a culprit works against at this height, by the leader order that its own node has. */
+  /** Whom a culprit works against at this height. */
   victimAt(culprit: number, height: Height): number | undefined {
+    const next = this.leaderAfter(culprit, height);
+    return next === undefined ? undefined : (this.options.victim ?? next);
+  }
+
+  /** Who leads after this height, by the order that a culprit's node has; undefined until the adversary acts. */
+  leaderAfter(culprit: number, height: Height): number | undefined {
     const machine = this.#machines.get(culprit);
     const context = machine?.node?.driver.core.context;
     if (height <= this.options.fromHeight || machine === undefined || context === undefined)
       return undefined;
-    if (this.options.victim !== undefined) return this.options.victim;
     const next = context.validators[leaderOf({ ...context, height: height + 1 }, 0)];
     return next && indexOfKey(machine.options.chain, next.publicKey);
   }

@@ -6,7 +6,7 @@ import type { Message } from "@timecoin/protocol/codec/frames";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import { heightOf, isOfVoters } from "../../src/driver/peers/voter-links.ts";
-import { indexOfKey } from "../world/chain.ts";
+import { indexOfKey, payment } from "../world/chain.ts";
 import { type Behaviour, type CulpritAdapter, later, sent } from "./culprit.ts";
 import type { Insight } from "./insight.ts";
 
@@ -69,6 +69,21 @@ export const spoiler: Behaviour = (culprit) => (message) => {
   if (vote !== undefined)
     return sent({ type: "vote", vote: culprit.vote(vote, { blockHash: ZERO_HASH }) });
   return culprit.ownProposal(message) === undefined ? [] : undefined;
+};
+
+/** Forwards a payment to everybody but the next leader, so that all others begin that height early. */
+export const lurer: Behaviour = (culprit) => {
+  const insight = insightOf(culprit);
+  const { chain } = culprit.world;
+  insight.listeners.push((index, { certificate: { height } }) => {
+    const leader = index === culprit.index ? insight.leaderAfter(index, height) : undefined;
+    if (leader === undefined || height >= chain.state.utxos.length) return;
+    // All lurers send the same payment, of a wallet that no client uses on an idle chain.
+    const transactions = [payment(chain, { from: height, to: 0, outputs: 1 })];
+    for (const to of chain.nodeIds.keys())
+      if (to !== leader) culprit.sendTo(to, { type: "forwardedTxs", transactions });
+  });
+  return () => undefined;
 };
 
 /** One round that a staller leads. */

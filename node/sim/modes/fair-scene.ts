@@ -22,6 +22,7 @@ const TACTICS = {
   hurry: ["hurrier"],
   starveAndCensor: ["censor", "starver"],
   voteNil: ["spoiler"],
+  lure: ["lurer"],
   split: ["splitter"],
   stall: ["staller"],
   /** Silent, with a pending first approval, and links that it chooses (link-chooser.ts). */
@@ -85,7 +86,7 @@ export function drawFairScene(seed: number, nodes: number, choice: FairChoice = 
     layout,
     farMs: drawDelays(layout, { nodes, mostMs: MAX_DELAY_MS - NEAR_MS - jitterMs, fastest }, rng),
     jitterMs,
-    load: tactic === "stall" && load === "idle" ? "busy" : load,
+    load: loadFor(tactic, load),
     rulesVersion: choice.rulesVersion ?? (tactic === "chooseLinks" ? 1 : drawRulesVersion(seed)),
     voteRelay: rng.chance(0.2) ? "leader" : "auto",
     tactic,
@@ -93,6 +94,12 @@ export function drawFairScene(seed: number, nodes: number, choice: FairChoice = 
     victim: rng.chance(0.6) ? nodes - 1 : undefined,
     announces: tactic === "stall" && announces,
   };
+}
+
+/** Pace is judged on a busy chain, and only an idle one has a leader that waits. */
+function loadFor(tactic: Tactic, drawn: FairScene["load"]): FairScene["load"] {
+  if (tactic === "lure") return "idle";
+  return tactic === "stall" && drawn === "idle" ? "busy" : drawn;
 }
 
 interface Area {

@@ -28,7 +28,7 @@ export interface EffectsOptions {
   readonly clock: Clock;
   readonly chain: ChainState;
   readonly pool: Pick<DriverPool, "drop">;
-  readonly flow: Pick<TxFlow, "select" | "isSpread" | "target">;
+  readonly flow: Pick<TxFlow, "select" | "isSpread" | "entered">;
   readonly hold: SignHold;
   readonly support: Pick<RuleSupport, "mayPropose">;
   readonly log: Log;
@@ -116,7 +116,7 @@ export class Effects {
     const { timers, hold, timing, chain, flow, waits } = this.#options;
     if (effect.step === "propose") {
       timing.entered(effect, chain.otherLeader(effect.round));
-      flow.target.entered(effect.height, effect.round);
+      flow.entered(effect.height, effect.round);
     }
     const timeout = waits.started(effect);
     // Height 1 waits until other validators have reported that they are not ahead (safety/sign-hold.ts).

@@ -46,4 +46,8 @@ export const FAIRNESS_BUGS: readonly PlantedBug[] = [
     "a round does not wait for distant voters",
     edit(SLOW, "return height - failedAt > HASTY_TURNS * validators.length;", "return false;"),
   ),
+  bug(
+    "a leader is not shown the payment for which the others have begun",
+    edit("driver/transactions/tx-flow.ts", "this.#forwarding.began(height);", ";"),
+  ),
 ].map(ofFairness);

@@ -1,6 +1,7 @@
 // Sends the transactions that entered the network at this validator to the coming leader, and again to the next one
 // whenever a block leaves them out (docs/reference/protocol.md#transactions-between-nodes). A recent leader also passes
-// on, once, what other validators sent to it and its own block left out.
+// on, once, what other validators sent to it and its own block left out. A leader that does not propose on a quiet
+// chain gets one pending transaction from everybody who has one.
 //
 // Bounds: for a height, a leader gets at most MAX_WINDOWS admission windows of each source, and nothing while its
 // link is congested. Each proposal lets MAX_PASSED_BLOCKS block targets be passed on. Between consensus events, at most
@@ -35,12 +36,14 @@ const MAX_PASSED_BLOCKS = 2;
 /** A vote on the same link waits for the frame that is being written. */
 const FRAME_BYTES = 32 * 1024;
 const CONGESTED_BYTES = 256 * 1024;
+/** The share of T_propose after which a leader is reminded. */
+const REMINDER_SHARE = 0.1;
 
 export interface LeaderForwardingOptions {
   readonly clock: Pick<Clock, "monotonicMs" | "startTimer">;
   readonly chain: Pick<ChainState, "nextContext">;
   readonly leaders: { isAbsent(validatorIndex: number): boolean };
-  readonly core: Pick<CoreView, "context" | "step" | "isDecided">;
+  readonly core: Pick<CoreView, "context" | "step" | "isDecided" | "round" | "proposeMs">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly outbound: Pick<Outbound, "to">;
   readonly transport: Pick<Transport, "queuedBytes">;
@@ -92,6 +95,27 @@ export class LeaderForwarding {
     const { records } = this.#options.backlog;
     for (const pending of records) if (isSentFor(pending, height)) pending.forHeight = 0;
     if (records.some(isDue)) this.schedule();
+  }
+
+  /**
+   * This node has begun a height for a pending transaction. A Byzantine validator may have sent that to everybody but
+   * the leader, which would then wait for the time of an empty block and lose its round.
+   */
+  began(height: Height): void {
+    const { clock, core } = this.#options;
+    clock.startTimer(REMINDER_SHARE * core.proposeMs, () => this.#remind(height));
+  }
+
+  #remind(height: Height): void {
+    const { core, backlog } = this.#options;
+    const isWaiting = core.context.height === height && core.round === 0 && core.step === "propose";
+    const leader = isWaiting && !core.isDecided ? this.#leaderOf(height)?.peer : undefined;
+    if (leader === undefined || backlog.records.some(({ forHeight }) => forHeight === height))
+      return;
+    const roots = backlog.records.filter(({ entry }) => entry.parents.size === 0);
+    // A leader may refuse a request, or not begin for it.
+    const pending = roots.find(({ entry }) => entry.tx.body.payload.length === 0) ?? roots.at(-1);
+    if (pending !== undefined && !this.#isCongested(leader)) this.#send(leader, [pending]);
   }
 
   /** Sends what has to be forwarded, to the leader of `height`. */

@@ -159,6 +159,13 @@ export class TxFlow {
     if (pool.isUrgent) onAdmitted();
   }
 
+  /** A round has begun. After a busy block the leader begins early by itself. */
+  entered(height: Height, round: Round): void {
+    this.target.entered(height, round);
+    if (round === 0 && !this.#isBusy && this.#options.pool.isUrgent && this.#isValidator())
+      this.#forwarding.began(height);
+  }
+
   /** An input changed the core's state. */
   onNewInput(input: Input): void {
     if (input.type === "proposal" && input.valid && this.#isValidator())
