@@ -222,8 +222,13 @@ function whoWaits(facts: Facts): string {
       : `; the sign states of ${names} are lost, so they wait for blocks`;
   if (rest >= quorumOf(total)) return wait;
   const hasBlocks = (highestHeight(facts, STALE_MS) ?? 0) > 0;
+  // If no validator has kept its claim, the blocks are a backup's, and the keys may have signed later ones.
+  const caution =
+    rest === 0
+      ? " (with a successor, unless the backup has the chain's last block: docs/operations/restore.md)"
+      : "";
   const repair = hasBlocks
-    ? "run a TimeCoinTask RecoverQuorum"
+    ? `run a TimeCoinTask RecoverQuorum${caution}`
     : "restore a backup as docs/operations/restore.md says";
   return `${wait}, and the other ${rest} cannot decide any: restore the claims that hold their sign states, or ${repair}, or end this chain by deleting the network and then its claims`;
 }
