@@ -85,6 +85,8 @@ describe("ready", () => {
     const stalled = fakeStatus({ lastCommitAtMs: null });
     expect(ready(true, stalled).ok).toBe(true);
     expect(ready(false, stalled).ok).toBe(false);
+    const lost = { ...stalled, self: { ...stalled.self, signState: "lost" as const } };
+    expect([0, 1].map((height) => ready(true, { ...lost, height }).ok)).toEqual([false, true]);
     expect(ready(true, fakeStatus({ draining: true })).ok).toBe(false);
     const self = { ...fakeStatus().self, notSigning: "its sign state is lost" };
     expect(ready(true, fakeStatus({ self }))).toEqual({

@@ -29,12 +29,16 @@ export function caughtUp({ sync, height }: NodeStatus): Verdict {
 
 /**
  * Serving and caught up. A validator that is not signing is still ready; the reason mentions it.
+ * One without blocks and without a sign state is not: if all have empty volumes, none knows that it
+ * is behind, and clients would get the balances of the genesis.
  */
 export function ready(isStarted: boolean, status: NodeStatus): Verdict {
   if (!isStarted) return no("is still starting");
   if (status.draining) return no("is draining or stopping");
   const { ok, reason } = caughtUp(status);
-  const { notSigning } = status.self;
+  const { notSigning, signState } = status.self;
+  if (ok && status.height === 0 && signState === "lost")
+    return no("has no block and no sign state: it waits for its first start, or for a restore");
   return { ok, reason: notSigning === null ? reason : `${reason}; signs nothing: ${notSigning}` };
 }
 
