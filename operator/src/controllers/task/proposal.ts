@@ -215,7 +215,7 @@ function restoreText(
       ...(emptyClaims === undefined
         ? []
         : [
-            `Create empty claims for ${emptyClaims.join(", ")}, which sync from ${name}. No validator signs until a RecoverQuorum task has run.`,
+            `Create empty claims for ${emptyClaims.join(", ")}, which sync from ${name}. No validator signs until a RecoverQuorum task has run. If the chain went on after the backup, that task needs a successor (docs/operations/restore.md).`,
           ]),
     ],
     risks: [

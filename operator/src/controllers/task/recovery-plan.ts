@@ -85,6 +85,11 @@ function planFor(
     risks: [
       `The keys of ${names} may have voted at height ${next} before the loss. One that votes otherwise now is ejected for good, and loses a part of its bond.`,
       fork,
+      ...(lost === total
+        ? [
+            `If block ${top} is from a backup and the chain went on, do not approve this plan: use a task with a successor (docs/operations/restore.md).`,
+          ]
+        : []),
       "If an old pod of these validators still runs on a worker that is cut off, its key signs twice. Make sure that the machine is off.",
     ],
   };
