@@ -25,6 +25,9 @@ export const SLOW = "Slow";
 
 const MEMBER_DOWN = "MemberDown";
 
+/** Reasons of Accepted with which no member starts until a person acts. */
+const AWAITS_RESTORE: ReadonlySet<string> = new Set(["GenesisMismatch", "StateLost"]);
+
 /** Scaling continues during these changes, but not during a task or a suspension. */
 const BESIDE_SCALING: ReadonlySet<string> = new Set([
   "Creating",
@@ -36,8 +39,10 @@ const BESIDE_SCALING: ReadonlySet<string> = new Set([
 ]);
 
 export function summaryOf(facts: Facts, assessment: Assessment, kstatus: Kstatus): Summary {
-  const { Progressing, Quorate } = assessment.conditions;
+  const { Accepted, Progressing, Quorate } = assessment.conditions;
   const { reason, message } = Progressing;
+  const isHeldUp = reason === "Creating" || reason === "DigestUnchanged";
+  if (isHeldUp && AWAITS_RESTORE.has(Accepted.reason)) return toSummary(Accepted);
   if (reason !== "Complete") {
     const doing = assessment.isScaling && BESIDE_SCALING.has(reason) ? `${reason},Scaling` : reason;
     const isHalted = Quorate.reason === "NoRecentCommit";

@@ -99,6 +99,7 @@ it("reports a chain that began before Git named the genesis, and deletes nothing
   bench.applyNetwork({ spec: { expectedGenesisHash: hash } });
   await bench.converge();
   expect(bench.condition("Ready")).toMatchObject({ status: "False", reason: "GenesisMismatch" });
+  expect(bench.condition("Progressing").message).toContain("spec.expectedGenesisHash is");
   expect([hashNow(), bench.cluster.evicted.length]).toEqual([accidental, evicted]);
 });
 

@@ -41,7 +41,7 @@ function howToBeginAgain(facts: Facts): string {
   const hasClaims = facts.members.some(({ claim }) => (claim?.signsFor ?? "") !== "");
   const hasData = facts.genesis.state === "Missing" && facts.genesis.claimWithData !== undefined;
   if (mayAskToBeginAgain(facts) && !hasClaims && !hasData && orphanedWorkloads(facts).length === 0)
-    return `To begin a new chain instead, ${first}run: kubectl annotate --overwrite -n ${namespace} tcn ${name} ${BEGIN_AGAIN_ANNOTATION}=${uid}`;
+    return `To begin a new chain instead, which replaces the genesis and has none of the old balances, ${first}run: kubectl annotate --overwrite -n ${namespace} tcn ${name} ${BEGIN_AGAIN_ANNOTATION}=${uid}`;
   return `To begin a new chain, ${first}delete the network and all of its claims, those of full nodes and of former validators too, apply it again, and follow its status`;
 }
 
