@@ -90,7 +90,12 @@ function poolMetrics({ mempool, clock, metrics }: WaitingTransactionsOptions) {
     metrics.observe("finality_seconds", (clock.monotonicMs() - startedAtMs) / 1_000);
   };
   const arrived = (entry: MempoolEntry): void => void arrivedAtMs.set(entry, clock.monotonicMs());
-  return { arrived, evicted, measure, measureFinality };
+  const removed = (removal: ReturnType<Mempool["removeCommitted"]>): void => {
+    for (const entry of removal.committed) measureFinality(entry);
+    evicted("conflict", removal.conflicting);
+    evicted("age", removal.expired);
+  };
+  return { arrived, evicted, measure, removed };
 }
 
 /**
@@ -110,7 +115,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
   const members = new AdmittedMembers(options);
   const requests = new WaitingRequests({ ...options, members });
   const rules = new PoolRules(options);
-  const { arrived, evicted, measure, measureFinality } = poolMetrics(options);
+  const { arrived, evicted, measure, removed } = poolMetrics(options);
   return {
     get params() {
       return rules.params;
@@ -153,10 +158,7 @@ export function waitingTransactions(options: WaitingTransactionsOptions): Driver
     select: (round: Round, ...wanted) =>
       mempool.select(maxBlockBytesOf(rules.params, round), rules.params.maxBlockTxs, ...wanted),
     committed({ head }: AppliedBlock, block: Block) {
-      const removal = mempool.removeCommitted(block.transactions.map(idsOf), head);
-      for (const entry of removal.committed) measureFinality(entry);
-      evicted("conflict", removal.conflicting);
-      evicted("age", removal.expired);
+      removed(mempool.removeCommitted(block.transactions.map(idsOf), head));
       evicted("invalid", [...rules.follow(head), ...requests.committed()]);
       measure();
     },
