@@ -1,12 +1,14 @@
 // What the methods do at their bounds, which a small real network does not reach.
 
+import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { encodeMemberRequest } from "@timecoin/protocol/codec/member-request";
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { changeIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
-import { REGISTER } from "@timecoin/protocol/test/sample-messages";
+import { HEADER, REGISTER } from "@timecoin/protocol/test/sample-messages";
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import type { MemberRequest } from "@timecoin/protocol/types/member-request";
 import { expect, it } from "vitest";
 import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
 import { methodNamed } from "./method-table.ts";
@@ -44,7 +46,69 @@ it("shows a fee only if it knows every input, from at most eight blocks", async 
   expect(await viewOf(coins.slice(1))).toMatchObject({ fee: { satoshi: "7300" } });
   expect(await viewOf(coins)).not.toHaveProperty("fee");
   const reward = { txid: fakeHash(99), index: 0 };
-  expect(await viewOf([...coins.slice(8), reward])).not.toHaveProperty("fee");
+  const partly = await viewOf([...coins.slice(8), reward]);
+  expect(partly).not.toHaveProperty("fee");
+  expect(partly).toHaveProperty("vin.0.amount", "0.00001");
+  expect(partly).not.toHaveProperty("vin.1.amount");
+});
+
+it("shows the amounts of a pending transaction's inputs without their blocks", async () => {
+  const node = new FakeNode();
+  node.fund(1, 5_000n);
+  const parent = spending([{ txid: fakeHash(2), index: 0 }], 1_000n);
+  const inputs = [fakeHash(1), txidOf(parent.body)].map((txid) => ({ txid, index: 0 }));
+  const child = spending(inputs, 700n);
+  for (const transaction of [parent, child]) node.submit(transaction);
+  expect(await call(node.facts, "gettransaction", toHex(txidOf(child.body)))).toMatchObject({
+    vin: [{ satoshi: "5000" }, { satoshi: "1000" }],
+  });
+});
+
+it("names each kind of request, and none for a payment or a malformed payload", async () => {
+  const { facts } = new FakeNode();
+  const decode = (payload: Uint8Array): Promise<unknown> => {
+    const { body, witnesses } = spending([{ txid: fakeHash(1), index: 0 }], 700n);
+    const hex = toHex(encodeTransaction({ body: { ...body, payload }, witnesses }));
+    return call(facts, "decoderawtransaction", hex);
+  };
+  const { publicKey, signature } = REGISTER;
+  const key = fakeHash(7);
+  const change = { version: 2, activationHeight: 9, parameters: { minFee: 5n } };
+  const voted = { id: toHex(changeIdOf(change)), parameters: { minFee: "5" } };
+  const bond = { satoshi: String(10n * facts.genesis.parameters.validatorBond) };
+  const signed = { publicKey, signature };
+  const cases: readonly (readonly [MemberRequest, object])[] = [
+    [
+      { ...REGISTER, tier: "Silver" },
+      { tier: "Silver", bond },
+    ],
+    [{ kind: "ready", ...signed, blockHash: key }, {}],
+    [{ kind: "exit", ...signed }, {}],
+    [{ kind: "rotate", ...signed, newKey: key, newSignature: signature }, { newKey: toHex(key) }],
+    [{ kind: "approve", ...signed, change }, { change: voted }],
+    [{ kind: "report", ...signed, header: HEADER, round: 0 }, { height: HEADER.height }],
+  ];
+  for (const [request, shown] of cases)
+    expect(await decode(encodeMemberRequest(request))).toMatchObject({
+      request: { kind: request.kind, publicKey: toHex(publicKey), ...shown },
+    });
+  for (const payload of [new Uint8Array(), Uint8Array.of(7, 1)])
+    expect(await decode(payload)).not.toHaveProperty("request");
+});
+
+it("counts as a block's signers those of its certificate and of the next block's", async () => {
+  const node = new FakeNode();
+  for (const _ of [1, 2]) node.commit([]);
+  const block: NodeFacts["store"]["block"] = (height) => {
+    const own = node.blocks[height - 1];
+    if (own === undefined) return undefined;
+    const signedBy = (...signers: boolean[]) => ({ ...own.certificate, signers });
+    const lastCommit = signedBy(false, true, false);
+    return { block: { ...own.block, lastCommit }, certificate: signedBy(true, false, false) };
+  };
+  const facts = { ...node.facts, store: { ...node.facts.store, block } };
+  expect(await call(facts, "getblock", 1)).toMatchObject({ signed: "110" });
+  expect(await call(facts, "getblockheader", 2)).toMatchObject({ signed: "100" });
 });
 
 it("does not count a registration's bond as a fee", async () => {

@@ -9,6 +9,7 @@ import { decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address"
 import { blockHashOf, txidOf } from "@timecoin/protocol/crypto/ids";
 import { keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import { ejectedFrom } from "@timecoin/protocol/ledger/validator-state";
 import type {
   CertifiedBlock,
@@ -18,7 +19,10 @@ import type {
   TxOutput,
 } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
+import type { MemberRequest } from "@timecoin/protocol/types/member-request";
+import { bondOfTier, TIERS } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import { changeView, RulesSchema } from "@timecoin/sdk/rules";
 import * as z from "zod";
 import { mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
@@ -50,18 +54,58 @@ export const ejectedView = ({ validator, height }: Ejected) => ({
 
 const OutputView = z.strictObject({ n: z.int(), address: z.string(), ...amountFields });
 
+export const InputView = z.strictObject({
+  txid: hash("Transaction whose output is spent"),
+  vout: z.int(),
+  address: z.string().optional().describe("The sender; absent if the input is not signed"),
+});
+
+const RequestView = z.strictObject({
+  kind: z
+    .enum(["register", "ready", "exit", "rotate", "approve", "report"])
+    .describe(
+      "approve is a vote on the rules, and report shows that a validator signed a false header",
+    ),
+  publicKey: hash("Key of the validator that it is about"),
+  nodeId: z.string().optional().describe("register: the validator's node"),
+  tier: z.enum(TIERS).optional().describe("register: its tier"),
+  bond: z.strictObject(amountFields).optional().describe("register: what it locks"),
+  owner: z.string().optional().describe("register: the address that gets the bond back"),
+  newKey: hash("rotate: the key that replaces publicKey").optional(),
+  change: RulesSchema.shape.scheduled.describe("approve: the change, as getrules shows it"),
+  height: height("report: the height of the false header").optional(),
+});
+
+function requestView(facts: NodeFacts, request: MemberRequest): z.input<typeof RequestView> {
+  const common = { kind: request.kind, publicKey: toHex(request.publicKey) };
+  switch (request.kind) {
+    case "register":
+      return {
+        ...common,
+        nodeId: nodeIdOf(request.nodeKey),
+        tier: request.tier,
+        bond: amounts(bondOfTier(request.tier, facts.genesis.parameters.validatorBond)),
+        owner: addressText(facts, request.owner),
+      };
+    case "rotate":
+      return { ...common, newKey: toHex(request.newKey) };
+    case "approve":
+      return { ...common, change: changeView(request.change) };
+    case "report":
+      return { ...common, height: request.header.height };
+    case "ready":
+    case "exit":
+      return common;
+  }
+}
+
 export const TransactionView = z.strictObject({
   txid: hash("Transaction id"),
   version: z.int(),
   size: z.int().describe("Bytes"),
-  vin: z.array(
-    z.strictObject({
-      txid: hash("Transaction whose output is spent"),
-      vout: z.int(),
-      address: z.string().optional().describe("The sender; absent if the input is not signed"),
-    }),
-  ),
+  vin: z.array(InputView),
   vout: z.array(OutputView),
+  request: RequestView.optional().describe("A vote or a validator request; absent for a payment"),
 });
 
 export function transactionView(
@@ -79,12 +123,14 @@ export function transactionView(
     address: addressText(facts, address),
     ...amounts(value),
   });
+  const request = body.payload.length === 0 ? undefined : requestIn(body.payload);
   return {
     txid: toHex(txidOf(body)),
     version: body.version,
     size: transactionSizeBytes(transaction),
     vin: body.inputs.map(input),
     vout: body.outputs.map(output),
+    ...(request?.ok === true && { request: requestView(facts, request.value) }),
   };
 }
 
@@ -112,6 +158,12 @@ export const BlockView = z.strictObject({
   certificate: z
     .strictObject({ round: z.int(), signers: z.int(), validators: z.int() })
     .describe("The quorum that made it final"),
+  signed: z
+    .string()
+    .describe(
+      "A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature",
+    ),
+  validatorsHash: hash("Hash of the validators of its height"),
   size: z.int().describe("Bytes"),
   nTx: z.int(),
   tx: z.array(z.union([hash("txid"), TransactionView])).describe("txids, or whole at verbosity 2"),
@@ -125,6 +177,7 @@ export function headerView(
 ): z.input<typeof HeaderView> {
   const { header, evidence, transactions } = block;
   const next = storedBlock(facts, header.height + 1);
+  const later = next?.block.lastCommit?.signers ?? [];
   return {
     hash: toHex(blockHashOf(header)),
     height: header.height,
@@ -147,6 +200,8 @@ export function headerView(
       signers: certificate.signers.filter(Boolean).length,
       validators: certificate.signers.length,
     },
+    signed: certificate.signers.map((own, n) => Number(own || later[n] === true)).join(""),
+    validatorsHash: toHex(header.validatorsHash),
     nTx: transactions.length,
   };
 }

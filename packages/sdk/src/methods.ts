@@ -103,6 +103,10 @@ export interface Methods {
             signers: number;
             validators: number;
           };
+          /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
+          signed: string;
+          /** Hash of the validators of its height */
+          validatorsHash: string;
           /** Bytes */
           size: number;
           nTx: number;
@@ -130,6 +134,58 @@ export interface Methods {
                   /** The same in satoshi (1 TIME = 100000000) */
                   satoshi: string;
                 }[];
+                /** A vote or a validator request; absent for a payment */
+                request?: {
+                  /** approve is a vote on the rules, and report shows that a validator signed a false header */
+                  kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+                  /** Key of the validator that it is about */
+                  publicKey: string;
+                  /** register: the validator's node */
+                  nodeId?: string;
+                  /** register: its tier */
+                  tier?: "Bronze" | "Silver" | "Gold";
+                  /** register: what it locks */
+                  bond?: {
+                    /** TIME, decimal */
+                    amount: string;
+                    /** The same in satoshi (1 TIME = 100000000) */
+                    satoshi: string;
+                  };
+                  /** register: the address that gets the bond back */
+                  owner?: string;
+                  /** rotate: the key that replaces publicKey */
+                  newKey?: string;
+                  /** approve: the change, as getrules shows it */
+                  change?: {
+                    /** Hash of the change */
+                    id: string;
+                    /** Version of the rules */
+                    version: number;
+                    /** Their first block; 0 for two blocks after the deciding approval */
+                    activationHeight: number;
+                    /** The new values */
+                    parameters: {
+                      /** Satoshi */
+                      minFee?: string;
+                      /** Satoshi */
+                      dust?: string;
+                      /** Satoshi */
+                      slotReward?: string;
+                      /** Validators */
+                      minValidators?: string;
+                      /** Joins and exits */
+                      setChangesPerEpoch?: string;
+                      /** Blocks; 0 if silent validators stay */
+                      maxSilentBlocks?: string;
+                      /** Bytes */
+                      maxBlockBytes?: string;
+                    };
+                    /** The new admission key; zeros remove it */
+                    admissionKey?: string;
+                  };
+                  /** report: the height of the false header */
+                  height?: number;
+                };
               }
           )[];
         };
@@ -180,6 +236,10 @@ export interface Methods {
             signers: number;
             validators: number;
           };
+          /** A digit for each validator, in the order of getlightblock: 1 if that certificate, or the one in the next block, has its signature */
+          signed: string;
+          /** Hash of the validators of its height */
+          validatorsHash: string;
           nTx: number;
         };
   };
@@ -349,7 +409,7 @@ export interface Methods {
     /** Transaction id */
     result: string;
   };
-  /** A transaction, pending or final, with its senders, fee and finality. */
+  /** A transaction, pending or final, with its senders, amounts, fee and finality. */
   gettransaction: {
     params: {
       /** Transaction id */
@@ -367,6 +427,10 @@ export interface Methods {
         vout: number;
         /** The sender; absent if the input is not signed */
         address?: string;
+        /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
+        amount?: string;
+        /** The same in satoshi (1 TIME = 100000000) */
+        satoshi?: string;
       }[];
       vout: {
         n: number;
@@ -376,6 +440,58 @@ export interface Methods {
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: string;
       }[];
+      /** A vote or a validator request; absent for a payment */
+      request?: {
+        /** approve is a vote on the rules, and report shows that a validator signed a false header */
+        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+        /** Key of the validator that it is about */
+        publicKey: string;
+        /** register: the validator's node */
+        nodeId?: string;
+        /** register: its tier */
+        tier?: "Bronze" | "Silver" | "Gold";
+        /** register: what it locks */
+        bond?: {
+          /** TIME, decimal */
+          amount: string;
+          /** The same in satoshi (1 TIME = 100000000) */
+          satoshi: string;
+        };
+        /** register: the address that gets the bond back */
+        owner?: string;
+        /** rotate: the key that replaces publicKey */
+        newKey?: string;
+        /** approve: the change, as getrules shows it */
+        change?: {
+          /** Hash of the change */
+          id: string;
+          /** Version of the rules */
+          version: number;
+          /** Their first block; 0 for two blocks after the deciding approval */
+          activationHeight: number;
+          /** The new values */
+          parameters: {
+            /** Satoshi */
+            minFee?: string;
+            /** Satoshi */
+            dust?: string;
+            /** Satoshi */
+            slotReward?: string;
+            /** Validators */
+            minValidators?: string;
+            /** Joins and exits */
+            setChangesPerEpoch?: string;
+            /** Blocks; 0 if silent validators stay */
+            maxSilentBlocks?: string;
+            /** Bytes */
+            maxBlockBytes?: string;
+          };
+          /** The new admission key; zeros remove it */
+          admissionKey?: string;
+        };
+        /** report: the height of the false header */
+        height?: number;
+      };
       status: "pending" | "final";
       /** 0 while pending */
       confirmations: number;
@@ -393,7 +509,7 @@ export interface Methods {
       timeMs?: number;
       /** SSZ as hex */
       hex: string;
-      /** Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read */
+      /** Absent if an input has no amount */
       fee?: {
         /** TIME, decimal */
         amount: string;
@@ -424,6 +540,10 @@ export interface Methods {
             vout: number;
             /** The sender; absent if the input is not signed */
             address?: string;
+            /** TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read */
+            amount?: string;
+            /** The same in satoshi (1 TIME = 100000000) */
+            satoshi?: string;
           }[];
           vout: {
             n: number;
@@ -433,6 +553,58 @@ export interface Methods {
             /** The same in satoshi (1 TIME = 100000000) */
             satoshi: string;
           }[];
+          /** A vote or a validator request; absent for a payment */
+          request?: {
+            /** approve is a vote on the rules, and report shows that a validator signed a false header */
+            kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+            /** Key of the validator that it is about */
+            publicKey: string;
+            /** register: the validator's node */
+            nodeId?: string;
+            /** register: its tier */
+            tier?: "Bronze" | "Silver" | "Gold";
+            /** register: what it locks */
+            bond?: {
+              /** TIME, decimal */
+              amount: string;
+              /** The same in satoshi (1 TIME = 100000000) */
+              satoshi: string;
+            };
+            /** register: the address that gets the bond back */
+            owner?: string;
+            /** rotate: the key that replaces publicKey */
+            newKey?: string;
+            /** approve: the change, as getrules shows it */
+            change?: {
+              /** Hash of the change */
+              id: string;
+              /** Version of the rules */
+              version: number;
+              /** Their first block; 0 for two blocks after the deciding approval */
+              activationHeight: number;
+              /** The new values */
+              parameters: {
+                /** Satoshi */
+                minFee?: string;
+                /** Satoshi */
+                dust?: string;
+                /** Satoshi */
+                slotReward?: string;
+                /** Validators */
+                minValidators?: string;
+                /** Joins and exits */
+                setChangesPerEpoch?: string;
+                /** Blocks; 0 if silent validators stay */
+                maxSilentBlocks?: string;
+                /** Bytes */
+                maxBlockBytes?: string;
+              };
+              /** The new admission key; zeros remove it */
+              admissionKey?: string;
+            };
+            /** report: the height of the false header */
+            height?: number;
+          };
           status: "pending" | "final";
           /** 0 while pending */
           confirmations: number;
@@ -450,7 +622,7 @@ export interface Methods {
           timeMs?: number;
           /** SSZ as hex */
           hex: string;
-          /** Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read */
+          /** Absent if an input has no amount */
           fee?: {
             /** TIME, decimal */
             amount: string;
@@ -488,6 +660,58 @@ export interface Methods {
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: string;
       }[];
+      /** A vote or a validator request; absent for a payment */
+      request?: {
+        /** approve is a vote on the rules, and report shows that a validator signed a false header */
+        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+        /** Key of the validator that it is about */
+        publicKey: string;
+        /** register: the validator's node */
+        nodeId?: string;
+        /** register: its tier */
+        tier?: "Bronze" | "Silver" | "Gold";
+        /** register: what it locks */
+        bond?: {
+          /** TIME, decimal */
+          amount: string;
+          /** The same in satoshi (1 TIME = 100000000) */
+          satoshi: string;
+        };
+        /** register: the address that gets the bond back */
+        owner?: string;
+        /** rotate: the key that replaces publicKey */
+        newKey?: string;
+        /** approve: the change, as getrules shows it */
+        change?: {
+          /** Hash of the change */
+          id: string;
+          /** Version of the rules */
+          version: number;
+          /** Their first block; 0 for two blocks after the deciding approval */
+          activationHeight: number;
+          /** The new values */
+          parameters: {
+            /** Satoshi */
+            minFee?: string;
+            /** Satoshi */
+            dust?: string;
+            /** Satoshi */
+            slotReward?: string;
+            /** Validators */
+            minValidators?: string;
+            /** Joins and exits */
+            setChangesPerEpoch?: string;
+            /** Blocks; 0 if silent validators stay */
+            maxSilentBlocks?: string;
+            /** Bytes */
+            maxBlockBytes?: string;
+          };
+          /** The new admission key; zeros remove it */
+          admissionKey?: string;
+        };
+        /** report: the height of the false header */
+        height?: number;
+      };
       status: "pending" | "final";
       /** 0 while pending */
       confirmations: number;
@@ -600,6 +824,58 @@ export interface Methods {
         /** The same in satoshi (1 TIME = 100000000) */
         satoshi: string;
       }[];
+      /** A vote or a validator request; absent for a payment */
+      request?: {
+        /** approve is a vote on the rules, and report shows that a validator signed a false header */
+        kind: "register" | "ready" | "exit" | "rotate" | "approve" | "report";
+        /** Key of the validator that it is about */
+        publicKey: string;
+        /** register: the validator's node */
+        nodeId?: string;
+        /** register: its tier */
+        tier?: "Bronze" | "Silver" | "Gold";
+        /** register: what it locks */
+        bond?: {
+          /** TIME, decimal */
+          amount: string;
+          /** The same in satoshi (1 TIME = 100000000) */
+          satoshi: string;
+        };
+        /** register: the address that gets the bond back */
+        owner?: string;
+        /** rotate: the key that replaces publicKey */
+        newKey?: string;
+        /** approve: the change, as getrules shows it */
+        change?: {
+          /** Hash of the change */
+          id: string;
+          /** Version of the rules */
+          version: number;
+          /** Their first block; 0 for two blocks after the deciding approval */
+          activationHeight: number;
+          /** The new values */
+          parameters: {
+            /** Satoshi */
+            minFee?: string;
+            /** Satoshi */
+            dust?: string;
+            /** Satoshi */
+            slotReward?: string;
+            /** Validators */
+            minValidators?: string;
+            /** Joins and exits */
+            setChangesPerEpoch?: string;
+            /** Blocks; 0 if silent validators stay */
+            maxSilentBlocks?: string;
+            /** Bytes */
+            maxBlockBytes?: string;
+          };
+          /** The new admission key; zeros remove it */
+          admissionKey?: string;
+        };
+        /** report: the height of the false header */
+        height?: number;
+      };
       /** A validator's request as hex; empty for a payment */
       payload: string;
     };

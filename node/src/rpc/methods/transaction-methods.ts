@@ -11,6 +11,7 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import type { Inclusion } from "../commit-listeners.ts";
 import { notFound } from "../error-numbers.ts";
+import { feeOf, finalInputValues, pendingInputValues } from "../input-values.ts";
 import {
   amountFields,
   type CallContext,
@@ -20,9 +21,8 @@ import {
   hashParam,
 } from "../method.ts";
 import type { NodeFacts } from "../node-facts.ts";
-import { feeOf } from "../paid-fee.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
-import { amounts, TransactionView, transactionView } from "../views.ts";
+import { amounts, InputView, TransactionView, transactionView } from "../views.ts";
 
 const MAX_WAIT_MS = 120_000;
 /** The original node's default. */
@@ -137,12 +137,17 @@ function whyNotShown(facts: NodeFacts, txid: string): string {
 }
 
 const PricedTransaction = FoundTransaction.extend({
-  fee: z
-    .strictObject(amountFields)
-    .optional()
-    .describe(
-      "Absent if it spends a reward or a returned bond, or if the blocks that created its inputs are pruned or too many to read",
-    ),
+  vin: z.array(
+    InputView.extend({
+      amount: amountFields.amount
+        .optional()
+        .describe(
+          "TIME, decimal. Once the transaction is final, absent for a reward or a returned bond, and if the blocks that created the inputs are pruned or too many to read",
+        ),
+      satoshi: amountFields.satoshi.optional(),
+    }),
+  ),
+  fee: z.strictObject(amountFields).optional().describe("Absent if an input has no amount"),
 });
 
 /** @throws CodedError RPC_NOT_FOUND. */
@@ -154,13 +159,20 @@ function knownTransaction(facts: NodeFacts, txid: string): z.input<typeof FoundT
 
 function pricedTransaction(facts: NodeFacts, txid: string): z.input<typeof PricedTransaction> {
   const view = knownTransaction(facts, txid);
-  const fee = facts.mempool.getByTxid(txid)?.fee ?? feeOf(facts, transactionIn(view.hex));
-  return fee === undefined ? view : { ...view, fee: amounts(fee) };
+  const transaction = transactionIn(view.hex);
+  const read = view.status === "pending" ? pendingInputValues : finalInputValues;
+  const values = read(facts, transaction);
+  const vin = view.vin.map((input, n) => {
+    const value = values[n];
+    return value === undefined ? input : { ...input, ...amounts(value) };
+  });
+  const fee = facts.mempool.getByTxid(txid)?.fee ?? feeOf(facts, transaction, values);
+  return { ...view, vin, ...(fee !== undefined && { fee: amounts(fee) }) };
 }
 
 const getTransaction = defineMethod({
   name: "gettransaction",
-  summary: "A transaction, pending or final, with its senders, fee and finality.",
+  summary: "A transaction, pending or final, with its senders, amounts, fee and finality.",
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: PricedTransaction,
   handle: (facts, { txid }) => pricedTransaction(facts, txid),
