@@ -175,7 +175,7 @@ describe("an experiment", () => {
   it("is failed where the chain stands still although a quorum is there", async () => {
     const { verdict } = await run({}, { isFragile: true });
     expect(verdict.outcome).toBe("Failed");
-    expect(verdict.reasons[0]).toBe("Progress during crash: 0 blocks, allowed 1 block");
+    expect(verdict.reasons[0]).toBe("Progress during crash: 0 blocks, allowed 1 block or more");
   });
 
   it("lets the chain stand still where the quorum is gone, and no longer", async () => {

@@ -76,11 +76,12 @@ function progressDuring(seen: Observations, steps: readonly StepFacts[], limitMs
   const counts = steps.map((step) => blocksDuring(seen, step));
   const idle = steps.filter((_, position) => counts[position] === 0);
   const isLate = idle.some(({ startedAtMs, endedAtMs }) => endedAtMs - startedAtMs >= limitMs);
+  const fewest = Math.min(...counts);
   return {
     name: `Progress during ${steps[0]?.name}`,
     result: idle.length === 0 ? "Pass" : isLate ? "Fail" : "NotMeasured",
-    observed: `${Math.min(...counts)} blocks`,
-    limit: "1 block",
+    observed: fewest === 1 ? "1 block" : `${fewest} blocks`,
+    limit: "1 block or more",
     samples: steps.length,
   };
 }

@@ -39,7 +39,7 @@ run it again: again</failure>
     <system-out>observed 0, allowed 0; samples: 12</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="Progress during crash" time="0.000">
-    <system-out>observed 20 blocks, allowed 1 block; samples: 1</system-out>
+    <system-out>observed 20 blocks, allowed 1 block or more; samples: 1</system-out>
   </testcase>
   <testcase classname="a &lt;run&gt;" name="NoProgress" time="0.000">
     <system-out>observed 1s, allowed 15s; samples: 30</system-out>

@@ -52,6 +52,22 @@ tr.bad,tr.open{background:var(--tint)}
 .bad .meter .used{fill:var(--bad)}
 .halves{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(100%,380px),1fr));gap:0 40px;align-items:start}
 pre{margin:10px 0 0;padding:12px 14px;background:var(--page);border-radius:6px;font:13px/1.5 ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere;user-select:all}
+@media screen and (max-width:840px){
+.wide,.wide tbody{display:block;min-width:0}
+.wide thead{position:absolute;width:1px;height:1px;overflow:hidden;clip-path:inset(50%)}
+.wide tr{display:flex;flex-wrap:wrap;gap:2px 16px;padding:9px 8px;border-top:1px solid var(--rule)}
+.wide tr.more{padding-top:0;border-top:0}
+.wide tr>*{width:auto;min-width:0;max-width:100%;padding:0;border:0;text-align:left;overflow-wrap:anywhere}
+.wide td:empty{display:none}
+.wide .step{order:-3;flex-basis:100%}
+.wide .step small{display:inline;margin-left:8px}
+.wide .lead{order:-2;flex:1 1 calc(100% - 140px)}
+.wide .end{order:-1}
+.wide .name,.wide .meaning{display:block}
+.wide .metric{flex-basis:100%}
+.wide tr:has(.end):not(:has(.metric))::before{content:"";flex-basis:100%}
+.wide [data-label]::before{content:attr(data-label) " ";color:var(--soft);font-size:12.5px}
+}
 @media (max-width:600px){section{padding:16px 12px}dl{grid-template-columns:1fr 1fr}}
 @media print{body{background:none}main{padding:0}tr,.tl{break-inside:avoid}.scroll .tl,.wide{min-width:0}}
 </style>`;

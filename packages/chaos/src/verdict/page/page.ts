@@ -6,7 +6,15 @@ import { timelineOf } from "../drawing/chart.ts";
 import { type Content, type Markup, markup } from "../markup.ts";
 import type { Report } from "../report.ts";
 import { PAGE_STYLE } from "./page-style.ts";
-import { checkTable, counted, faultTable, loadTables, resultOf, type Tone } from "./tables.ts";
+import {
+  checkTable,
+  counted,
+  faultTable,
+  loadTables,
+  resultOf,
+  scrolling,
+  type Tone,
+} from "./tables.ts";
 
 const MAX_REASONS = 20;
 
@@ -106,7 +114,7 @@ function loadSection({ load, experiment }: Report): Content {
 }
 
 export function pageOf(report: Report): string {
-  const timeline = markup`<div class="scroll">${timelineOf(report)}</div>`;
+  const timeline = scrolling("Timeline", timelineOf(report));
   const body = [
     headerOf(report),
     verdictOf(report),

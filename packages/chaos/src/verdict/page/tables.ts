@@ -32,6 +32,10 @@ const ICONS: Readonly<Record<Tone, Markup>> = {
 export const resultOf = (tone: Tone, word: string): Markup =>
   markup`<span class="result ${tone}"><svg class="icon" viewBox="0 0 16 16" aria-hidden="true">${ICONS[tone]}</svg>${word}</span>`;
 
+/** A keyboard can reach it, and so scroll it. */
+export const scrolling = (label: string, content: Content): Markup =>
+  markup`<div class="scroll" role="group" aria-label="${label}" tabindex="0">${content}</div>`;
+
 export const counted = (count: number): string => count.toLocaleString("en");
 
 const meter = (share: number): Markup =>
@@ -79,21 +83,24 @@ const RESULTS = {
 
 function checkRow({ name, result, observed, limit, samples, note, shareOfLimit }: Check): Markup {
   const { tone, word } = RESULTS[result];
-  return markup`<tr class="${tone}"><td>${resultOf(tone, word)}</td>
-<th scope="row" class="text"><span class="name">${name}</span> <span class="meaning">${MEANINGS[name.split(" ")[0] ?? ""]}</span></th>
-<td class="text">${observed}${note !== undefined && markup`<small>${note}</small>`}</td><td class="limit">${limit}</td>
-<td class="whole">${shareOfLimit !== undefined && markup`${meter(shareOfLimit)}${percent(shareOfLimit)}`}</td>
-<td class="number soft">${counted(samples)}</td></tr>`;
+  return markup`<tr class="${tone}"><td class="end">${resultOf(tone, word)}</td>
+<th scope="row" class="text lead"><span class="name">${name}</span> <span class="meaning">${MEANINGS[name.split(" ")[0] ?? ""]}</span></th>
+<td class="text" data-label="Observed">${observed}${note !== undefined && markup`<small>${note}</small>`}</td><td class="limit" data-label="Limit">${limit}</td>
+<td class="whole" data-label="Limit used">${shareOfLimit !== undefined && markup`${meter(shareOfLimit)}${percent(shareOfLimit)}`}</td>
+<td class="number soft" data-label="Samples">${counted(samples)}</td></tr>`;
 }
 
 /** Those that did not pass come first, then those with a figure of their own. */
 export function checkTable({ checks }: Report): Markup {
   const rank = ({ result, observed }: Check): number =>
     2 * RESULTS[result].rank + Number(observed === "0");
-  return markup`<div class="scroll"><table class="wide">
+  return scrolling(
+    "Checks",
+    markup`<table class="wide">
 <thead><tr><th>Result</th><th class="check">Check</th><th>Observed</th><th>Limit</th><th>Limit used</th><th class="number">Samples</th></tr></thead>
 <tbody>${checks.toSorted((a, b) => rank(a) - rank(b)).map(checkRow)}</tbody>
-</table></div>`;
+</table>`,
+  );
 }
 
 function stepCell(step: Report["steps"][number], { steps }: Report, rows: number): Markup {
@@ -103,7 +110,7 @@ function stepCell(step: Report["steps"][number], { steps }: Report, rows: number
     ...(prediction === "SafeMayHalt" ? ["may halt"] : []),
     ...(change === undefined ? [] : [`${change.change}: ${change.made} of ${change.wanted}`]),
   ];
-  return markup`<th scope="row" rowspan="${rows}" class="text">${stepLabel(step, steps)}${notes.map((note) => markup`<small>${note}</small>`)}</th>`;
+  return markup`<th scope="row" rowspan="${rows}" class="text step">${stepLabel(step, steps)}${notes.map((note) => markup`<small>${note}</small>`)}</th>`;
 }
 
 /** One row for each measurement. `lead` is the cell of its step, if it is the step's first fault. */
@@ -114,10 +121,10 @@ function faultRows(proof: Proof, lead: Content, report: Report): Content {
   const isAll = members.length > 1 && report.members.every(({ name }) => members.includes(name));
   const targets = isAll ? `all ${members.length} members` : someOf(members, MAX_NAMES);
   return measurementsOf(proof).map(({ metric, before, during, after }, position, { length }) => {
-    const cells = markup`<td>${metric}</td><td>${before}</td><td>${during}</td><td>${after}</td>`;
+    const cells = markup`<td class="metric">${metric}</td><td data-label="Before">${before}</td><td data-label="During">${during}</td><td data-label="After">${after}</td>`;
     if (position > 0) return markup`<tr class="${tone} more">${cells}</tr>`;
-    return markup`<tr class="${tone}">${lead}<td rowspan="${length}" class="fault">${fault}<small>${targets}</small></td>
-${cells}<td rowspan="${length}">${resultOf(tone, result)}</td></tr>`;
+    return markup`<tr class="${tone}">${lead}<td rowspan="${length}" class="fault lead">${fault}<small>${targets}</small></td>
+${cells}<td rowspan="${length}" class="end">${resultOf(tone, result)}</td></tr>`;
   });
 }
 
@@ -132,10 +139,11 @@ export function faultTable(report: Report): Content {
     );
     return faults.map(({ proof }, position) => faultRows(proof, position === 0 && lead, report));
   });
-  return markup`<div class="scroll"><table class="wide">
+  const table = markup`<table class="wide">
 <thead><tr><th>Step</th><th>Fault and members</th><th>Measured</th><th>Before</th><th>During</th><th>After</th><th>Proof</th></tr></thead>
 <tbody>${rows}</tbody>
-</table></div>${leftOut > 0 && markup`<p class="soft">${counted(leftOut)} more faults are in report.json.</p>`}`;
+</table>`;
+  return markup`${scrolling("Faults", table)}${leftOut > 0 && markup`<p class="soft">${counted(leftOut)} more faults are in report.json.</p>`}`;
 }
 
 type Load = NonNullable<Report["load"]>;
@@ -145,11 +153,14 @@ function outcomeTable(load: Load): Markup {
     ({ outcome, count }) =>
       markup`<tr class="${count === 0 && "zero"}"><th scope="row">${outcome}</th><td class="soft">${PAYMENT_OUTCOMES[outcome]}</td><td class="number">${counted(count)}</td></tr>`,
   );
-  return markup`<div class="scroll"><table>
+  return scrolling(
+    "Outcomes",
+    markup`<table>
 <thead><tr><th colspan="2">Outcome</th><th class="number">Payments</th></tr></thead>
 <tbody>${rows}</tbody>
 <tfoot><tr><th colspan="2">offered</th><td class="number">${counted(load.offered)}</td></tr></tfoot>
-</table></div>`;
+</table>`,
+  );
 }
 
 /** From the first bucket with a payment to the last. */
@@ -163,11 +174,14 @@ function histogramTable({ histogram, final }: Load): Content {
   });
   return (
     final > 0 &&
-    markup`<div class="scroll"><table>
+    scrolling(
+      "Times to finality",
+      markup`<table>
 <thead><tr><th colspan="2">Time to finality, halts included</th><th class="number">Payments</th></tr></thead>
 <tbody>${rows.slice(first, last + 1)}</tbody>
 <tfoot><tr><th colspan="2">final</th><td class="number">${counted(final)}</td></tr></tfoot>
-</table></div>`
+</table>`,
+    )
   );
 }
 
