@@ -1,11 +1,16 @@
-// The console of a real devnet, in Chromium: each view, its states, and the server's guards.
+// The console of a real devnet, in Chromium: each view, its states, and the server's guards. Also report.html, which
+// needs the same browser.
 
 import { request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { runExperiment } from "@timecoin/chaos/experiment-run";
+import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
+import { ChaosTwin } from "@timecoin/chaos/test/chaos-twin";
+import { reportFilesOf } from "@timecoin/chaos/verdict/report-files";
 import { READ_METHODS } from "@timecoin/console/server/relay";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
-import { generateKey, type Receipt } from "@timecoin/sdk";
+import { connect, generateKey, type Receipt, satoshiOf } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import type { Browser } from "playwright-core";
@@ -15,6 +20,8 @@ import { ConsolePage } from "../tools/console-page.ts";
 import { pidOfNode } from "../tools/processes/devnet-pids.ts";
 import { programPath } from "../tools/program-path.ts";
 
+const NODES = ["node-1", "node-2", "node-3", "node-4"];
+const AMOUNT = /\d TIME/;
 const MARKUP = '<img src=x onerror="alert(1)"><b>bold</b>';
 
 let devnet: TestDevnet;
@@ -44,10 +51,28 @@ async function freeze(name: string): Promise<() => void> {
 /** Changes the results of a method on their way to the page, as a dishonest member could. */
 async function falsify(method: string, change: (result: never) => unknown): Promise<void> {
   await ui.page.route("**/rpc", async (route) => {
-    if (route.request().postDataJSON().method !== method) return await route.fallback();
+    if ([route.request().postDataJSON()].flat().at(-1).method !== method)
+      return await route.fallback();
     const json = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...json, result: change(json.result as never) } });
+    const response = [json].flat().at(-1);
+    response.result = change(response.result as never);
+    await route.fulfill({ json });
   });
+}
+
+const signerNames = async (): Promise<readonly string[]> =>
+  (await ui.panel("Signers").getByRole("link").allInnerTexts()).toSorted();
+
+/** Returns the txid. */
+async function vote(node: number, ...args: readonly string[]): Promise<string> {
+  const file = (name: string): string => join(devnet.directory, name);
+  const cli = [programPath("time-cli"), "--json", "-r", `${devnet.nodes[node - 1]?.rpcUrl}`];
+  const keys = [
+    `--key=${file("accounts/account-2.json")}`,
+    `--validator-key=${file(`node-${node}/validator-key.json`)}`,
+  ];
+  const { stdout } = await execa(process.execPath, [...cli, "governance", ...args, ...keys]);
+  return JSON.parse(stdout).txid;
 }
 
 beforeAll(async () => {
@@ -83,23 +108,37 @@ it("shows the members and the pace, and no view that needs Kubernetes", async ()
     .poll(async () => (await pay(), await ui.panel("Finality").innerText()), { interval: 1_000 })
     .toMatch(/\d m?s mean at node-/);
   await ui.shows(/^(0\.[1-9]|[1-9][\d.]*)$/, ui.panel("Payments a second"));
-  expect(await ui.barriers()).toEqual([]);
+  expect(await ui.barriers("all")).toEqual([]);
 });
 
 it("finds a payment, its block and its address, and verifies them in the browser", async () => {
   await ui.follow("Explorer");
   await ui.shows("1,234.5 TIME", ui.panel("Newest payments"));
-  expect(await ui.barriers()).toEqual([]);
+  await ui.shows(/^\d+ s ago$/, ui.panel("Newest blocks"));
+  await ui.shows(/^\d\d:\d\d:\d\d \S+$/, ui.panel("Newest blocks"));
+  await ui.shows("No payment is waiting", ui.panel("Pending payments"));
+  expect(await ui.barriers("all")).toEqual([]);
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
   await ui.search(` 0x${paid.txid.toUpperCase()} `);
   await ui.shows("Final, verified in this browser.");
   await ui.shows(`${paid.fee} TIME`, ui.panel("Summary"));
+  const spent = await ui.panel("Spends").getByText(AMOUNT).allInnerTexts();
+  const sum = (amounts: readonly string[]): bigint =>
+    amounts.reduce((total, amount) => total + satoshiOf(amount.replaceAll(/,| TIME/g, "")), 0n);
+  expect(sum(spent)).toBe(sum([paid.amount, paid.change, paid.fee]));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
+  expect(await ui.copy("transaction id", ui.panel("Summary"))).toBe(paid.txid);
+  expect(await ui.copy("address", ui.panel("Spends"))).toBe(paid.from);
   await ui.follow(paid.to);
   await ui.shows("+1,234.5 TIME", ui.panel("History"));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
   for (const name of [paid.blockhash, `${paid.height}`]) {
     await ui.search(name);
     await ui.shows("signed this block hash");
     await ui.shows(paid.blockhash, ui.panel("Header"));
   }
+  await ui.shows(/^\d+ \w+ \d{4}.* \d\d:\d\d:\d\d \S+$/, ui.panel("Header"));
+  await expect.poll(signerNames).toEqual(NODES);
   // Each view has its own URL.
   await ui.page.reload();
   await ui.shows("1,234.5 TIME", ui.panel("Payments"));
@@ -107,6 +146,41 @@ it("finds a payment, its block and its address, and verifies them in the browser
   await ui.shows("−1,234.5", ui.panel("History"));
   await ui.panel("History").getByRole("button", { name: "Older" }).click();
   await ui.shows("genesis coins", ui.panel("History"));
+});
+
+it("works with a member that is older, or has forgotten a block's validators", async () => {
+  await falsify("gettransaction", (found: { vin: object[] }) => ({
+    ...found,
+    fee: undefined,
+    vin: found.vin.map((input) => ({ ...input, amount: undefined, satoshi: undefined })),
+  }));
+  await ui.search(paid.txid);
+  await ui.shows("not known", ui.panel("Spends"));
+  await ui.page.route("**/rpc", async (route) => {
+    const call = [route.request().postDataJSON()].flat().at(-1);
+    if (call.method !== "getlightblock" || call.params.height !== paid.height)
+      return await route.fallback();
+    // The member has no validators for this height either.
+    const postData = route.request().postData()?.replace(`:${paid.height}}`, ":999999999}");
+    await route.continue({ postData });
+  });
+  await ui.search(`${paid.height}`);
+  await expect.poll(signerNames).toEqual(NODES);
+  await falsify("getblock", (block: object) => ({
+    ...block,
+    signed: undefined,
+    validatorsHash: undefined,
+  }));
+  await ui.page.reload();
+  await ui.shows("no longer knows the validators", ui.panel("Signers"));
+  await ui.search(`${paid.height - 1}`);
+  await expect.poll(signerNames).toEqual(NODES);
+});
+
+it("copies without the clipboard API, which a page over plain HTTP lacks", async () => {
+  await ui.page.goto(`${url}networks/local/devnet/explorer/blocks/${paid.height}`);
+  await ui.page.evaluate("delete Navigator.prototype.clipboard");
+  expect(await ui.copy("block hash")).toBe(paid.blockhash);
 });
 
 it("says what it cannot find", async () => {
@@ -144,22 +218,7 @@ it("does not call a block verified that a member has falsified", async () => {
 });
 
 it("shows validators, evidence and a pending rule change", async () => {
-  const keys = [
-    "--key",
-    join(devnet.directory, "accounts/account-2.json"),
-    "--validator-key",
-    join(devnet.directory, "node-1/validator-key.json"),
-  ];
-  const proposal = [
-    "governance",
-    "propose",
-    "--set",
-    "minFee=0.00002",
-    ...keys,
-    "-r",
-    `${devnet.nodes[0]?.rpcUrl}`,
-  ];
-  await execa(process.execPath, [programPath("time-cli"), ...proposal]);
+  const txid = await vote(1, "propose", "--set", "minFee=0.00002");
   await ui.search("node-3");
   await ui.shows("found", ui.row("Validators and bonds", "node-3"));
   await ui.shows("No validator is convicted.");
@@ -174,9 +233,20 @@ it("shows validators, evidence and a pending rule change", async () => {
     },
   ]);
   await ui.shows("double prevote at height 2, round 0", ui.panel("Evidence"));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
   await ui.follow("Rules");
   await ui.shows("1 of 3 approvals", ui.panel("Pending changes"));
   await ui.shows("minFee = 0.00002 TIME", ui.panel("Pending changes"));
+  const { proposals } = await devnet.network.call("getrules");
+  const id = proposals[0]?.id ?? expect.unreachable("no proposal");
+  expect(await ui.copy("proposal id")).toBe(id);
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
+  await ui.search(txid);
+  for (const fact of ["node-1", id, "minFee = 0.00002 TIME"])
+    await ui.shows(fact, ui.panel("Vote"));
+  expect(await ui.barriers("all")).toEqual([]);
+  await ui.search(`${devnet.accounts[1]?.address}`);
+  await ui.shows("Vote by node-1", ui.panel("History"));
 });
 
 it("marks its data as stale without the server, reconnects, and shows a member's words as text", async () => {
@@ -204,7 +274,7 @@ it("works by keyboard", async () => {
   await ui.shows("4 of 4", ui.panel("Signatures"));
 });
 
-it("shows who is missing, where the members wait in a halt, and the recovery", async () => {
+it("shows who is missing, a halt with its pending payments, and the recovery", async () => {
   await ui.page.goto(`${url}networks/local/devnet/consensus`);
   await ui.shows(/\d ms$/, ui.row("Links", "node-2"));
   // The console has been reading from this one.
@@ -222,16 +292,61 @@ it("shows who is missing, where the members wait in a halt, and the recovery", a
     .first()
     .waitFor();
   await ui.panel("Signatures").getByRole("button", { name: "Show as grid" }).click();
+  await ui.follow("Network");
+  await expect
+    .poll(async () => (await pay(), await ui.panel("Finality").innerText()), { interval: 1_000 })
+    .toMatch(/\d m?s mean at node-/);
   const thawSecond = await freeze("node-3");
+  await ui.shows("None 1 short of a quorum", ui.panel("Margin"));
+  expect(await ui.panel("Finality").innerText()).toMatch(/– (no quorum|halted)/);
+  await ui.follow("Consensus");
   await ui.shows(
     /Halted: height \d+ is not decided\. .* 2 of 4 validators can sign, and a block needs 3/,
   );
   await ui.shows("node-1 node-3", ui.row("Where the members wait", "No response"));
   await ui.shows(/^(propose|prevote|precommit)/, ui.row("Where the members wait", "Waiting"));
-  expect(await ui.barriers()).toEqual([]);
+  expect(await ui.barriers("all")).toEqual([]);
+  // The console reads from node-2, and these enter at another member.
+  const alive = await connect(`${devnet.nodes[3]?.rpcUrl}`);
+  const from = devnet.accounts[2]?.key ?? expect.unreachable("no account");
+  const { hex } = await alive.prepare({ from, to: paid.to, amount: "77" });
+  await alive.call("sendrawtransaction", { hex });
+  await vote(4, "propose", "--set", "minFee=0.00003", "--no-wait");
+  await ui.follow("Explorer");
+  await ui.shows("Halted: height");
+  for (const text of ["2 pending", "77 TIME", "Vote by node-4"])
+    await ui.shows(text, ui.panel("Pending payments"));
+  expect(await ui.offPhoneScreen(AMOUNT)).toEqual([]);
+  expect(await ui.barriers("all")).toEqual([]);
+  await ui.panel("Newest blocks").getByRole("link").first().click();
+  await ui.shows("Halted: height");
+  await ui.shows(/^Missing or late\s*node-1$/, ui.panel("Signers"));
+  await ui.search("node-3");
+  await ui.shows("active, no response", ui.row("Validators and bonds", "node-3"));
+  await ui.shows("active, waiting", ui.row("Validators and bonds", "node-4"));
+  expect(await ui.page.locator("main .state.good").count()).toBe(0);
+  await ui.follow("Blocks");
   thawFirst();
   thawSecond();
+  await ui.shows("77 TIME", ui.panel("Newest payments"));
+  await ui.shows("No payment is waiting", ui.panel("Pending payments"));
+  await ui.follow("Network");
   await ui.shows("The chain survives the loss of 1 more validator.");
+});
+
+it("shows the figures of report.html on a phone", async () => {
+  const faults = [{ target: { count: 1 }, process: { action: "Kill" } }];
+  const spec = ExperimentSpec.parse({ steps: [{ name: "crash", for: "20s", faults }] });
+  const network = new ChaosTwin();
+  const hooks = { stop: new AbortController().signal, say: () => undefined };
+  const seen = await runExperiment({ spec, network, clock: network.clock, ...hooks });
+  const run = { name: "trial", seed: 1, startedAt: "2026-01-01T00:00:00.000Z", replay: "again" };
+  const report = await ConsolePage.open(browser, "about:blank");
+  onTestFinished(() => report.page.context().close());
+  await report.page.setContent(reportFilesOf(run, spec, seen).files["report.html"]);
+  await report.shows("1 block or more");
+  expect(await report.offPhoneScreen(/\d/)).toEqual([]);
+  expect(await report.barriers("all")).toEqual([]);
 });
 
 describe("the server", () => {
@@ -294,6 +409,10 @@ describe("the server", () => {
       expect((await call({ method })).status, method).toBe(isListed ? 200 : 403);
     }
     expect((await call([{ method: "getblockcount" }])).status).toBe(403);
+    const check = { id: 0, method: "getblockchaininfo" };
+    const pair = await call([check, { id: 1, method: "getblockcount" }]);
+    expect(JSON.parse(pair.body)).toMatchObject([{ id: 0 }, { id: 1, result: expect.any(Number) }]);
+    expect((await call([check, { method: "getpeerinfo" }])).status).toBe(403);
     expect((await ask(rpc, { method: "PUT" })).status).toBe(403);
     for (const path of [
       "api/networks",

@@ -1,9 +1,11 @@
-// The console in a browser, as tests and benchmarks use it.
+// The console or report.html in a browser, as tests and benchmarks use it.
 
 import axe from "axe-core";
 import type { Browser, Locator, Page } from "playwright-core";
 
 const WAIT_MS = 60_000;
+const DESKTOP = { width: 1280, height: 800 };
+const PHONE = { width: 390, height: 800 };
 
 export class ConsolePage {
   readonly page: Page;
@@ -25,7 +27,7 @@ export class ConsolePage {
   }
 
   static async open(browser: Browser, url: string): Promise<ConsolePage> {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 800 } });
+    const context = await browser.newContext({ viewport: DESKTOP });
     const opened = new ConsolePage(await context.newPage(), new URL(url).origin);
     await opened.page.goto(url, { waitUntil: "commit" });
     return opened;
@@ -66,8 +68,44 @@ export class ConsolePage {
     await box.press("Enter");
   }
 
-  /** What axe-core calls serious or critical, with a light and a dark theme. */
-  async barriers(): Promise<string[]> {
+  /**
+   * What a phone's screen of 390 px does not show without scrolling sideways: the table cells and facts that match
+   * `figure`, and the page itself if it is too wide. Throws if nothing matches.
+   */
+  async offPhoneScreen(
+    figure: RegExp,
+    within: Locator = this.page.locator("main"),
+  ): Promise<string[]> {
+    const cells = within.locator("td, dd", { hasText: figure });
+    await cells.first().waitFor();
+    await this.page.setViewportSize(PHONE);
+    const off = await cells.evaluateAll((all) =>
+      all.flatMap((cell) => {
+        const { left, right, width } = cell.getBoundingClientRect();
+        const frame = cell.closest(".scroll, section").getBoundingClientRect();
+        const isShown = width > 0 && left >= frame.left && right <= frame.right + 1;
+        return isShown ? [] : [String(cell.textContent)];
+      }),
+    );
+    const pageWidth = await this.page.evaluate<number>("document.documentElement.scrollWidth");
+    await this.page.setViewportSize(DESKTOP);
+    return pageWidth > PHONE.width ? [...off, `the page is ${pageWidth} px wide`] : off;
+  }
+
+  /** Presses a copy button by keyboard, and returns what can then be pasted. The button must keep the focus. */
+  async copy(name: string, within: Locator = this.page.locator("main")): Promise<string> {
+    const button = within.getByRole("button", { name: `Copy ${name}` }).first();
+    await button.press("Enter");
+    await this.shows(/^Copied$/, within);
+    await button.and(this.page.locator(":focus")).waitFor();
+    const box = this.page.getByRole("searchbox");
+    await box.clear();
+    await box.press("ControlOrMeta+V");
+    return await box.inputValue();
+  }
+
+  /** What axe-core finds, with a light and a dark theme. By default only what it calls serious or critical. */
+  async barriers(which: "serious" | "all" = "serious"): Promise<string[]> {
     await this.page.locator(".loading").first().waitFor({ state: "detached" });
     await this.page.evaluate(`window.axe ?? (() => { ${axe.source} })(), undefined`);
     const found: string[] = [];
@@ -82,7 +120,7 @@ export class ConsolePage {
         `axe.run(${JSON.stringify(options)})`,
       );
       for (const { id, impact, nodes } of violations)
-        if (impact === "serious" || impact === "critical")
+        if (which === "all" || impact === "serious" || impact === "critical")
           found.push(`${colorScheme}: ${id} at ${nodes[0]?.html}`);
     }
     return found;

@@ -104,6 +104,10 @@ export interface ChainView {
   readonly quorum: Quorum;
 }
 
+/** Too few validators are noticed seconds before the halt that follows. */
+export const isStopped = ({ isHalted, quorum }: ChainView): boolean =>
+  isHalted || quorum.signing < quorum.needed;
+
 /** One member's counters of the time from a payment's arrival to its commit. */
 export interface FinalityCounters {
   readonly member: string;

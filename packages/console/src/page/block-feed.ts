@@ -58,9 +58,8 @@ export class BlockFeed {
     validatorsHash: hash,
   }: EventOf<"blocks">): Promise<readonly string[]> {
     if (hash === this.#set.hash) return this.#set.keys;
-    const { lightBlockAt, toHex } = await import("./sdk.ts");
-    const client = { url: "the member", call: () => this.#chain.call("getlightblock", { height }) };
-    const { validators } = await lightBlockAt(client, height);
+    const { toHex } = await import("./sdk.ts");
+    const { validators } = await this.#chain.lightBlock(height);
     this.#set = { hash, keys: validators.map(({ publicKey }) => toHex(publicKey)) };
     return this.#set.keys;
   }

@@ -1,8 +1,9 @@
 // A network's chain through the SDK, whose calls the console passes on to a member. Proofs are checked in this browser,
 // against a genesis that does not come from a node.
 
+import type { LightBlock } from "@timecoin/protocol/types/chain";
 import type { FinalityProof, Methods, Network } from "@timecoin/sdk";
-import { read } from "./load.ts";
+import { failureOf, read } from "./load.ts";
 import { pathIn, urlOf } from "./location.ts";
 
 /** The views try again themselves. */
@@ -22,6 +23,13 @@ function once<T>(make: () => Promise<T>): () => Promise<T> {
       throw error;
     }));
 }
+
+/** Undefined if the member does not have it. */
+export const unlessMissing = <T>(call: Promise<T>): Promise<T | undefined> =>
+  call.catch((error: unknown) => {
+    if (failureOf(error).code !== "RPC_NOT_FOUND") throw error;
+    return undefined;
+  });
 
 export class Chain {
   readonly network: () => Promise<Network>;
@@ -50,6 +58,13 @@ export class Chain {
     params: Methods[M]["params"],
   ): Promise<Methods[M]["result"]> {
     return await (await this.network()).call(method, ...([params] as never));
+  }
+
+  /** As the member shows it. Nothing of it is proven. */
+  async lightBlock(height: number): Promise<LightBlock> {
+    const { lightBlockAt } = await import("./sdk.ts");
+    const client = { url: "the member", call: () => this.call("getlightblock", { height }) };
+    return await lightBlockAt(client, height);
   }
 
   async prove(what: { readonly height: number } | { readonly txid: string }): Promise<Proof> {

@@ -1,7 +1,8 @@
 // Numbers, times and hashes as people read them.
 
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
-const TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
+const TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "long" });
+const CLOCK = new Intl.DateTimeFormat("en-GB", { timeStyle: "long" });
 
 export const whole = (value: number): string => WHOLE.format(value);
 
@@ -19,10 +20,18 @@ export function duration(ms: number): string {
     : `${Math.floor(minutes / 1_440)} days`;
 }
 
-/** In the reader's time zone. */
+/** In the reader's time zone, which it names. */
 export function dateTime(at: number | string): string {
   const date = new Date(at);
   return Number.isNaN(date.getTime()) ? String(at) : TIME.format(date);
+}
+
+export const clockTime = (atMs: number): string => CLOCK.format(atMs);
+
+/** By the reader's clock, which may be behind the chain's. */
+export function ago(atMs: number): string {
+  const seconds = Math.max(0, Math.floor((Date.now() - atMs) / 1_000));
+  return `${seconds < 60 ? `${seconds} s` : duration(1_000 * seconds)} ago`;
 }
 
 export const shortened = (hash: string): string =>

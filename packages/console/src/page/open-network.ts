@@ -1,45 +1,23 @@
 // Everything that the views of one network share. They draw again with each response, once a second.
 
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { FinalityCounters, NetworkView } from "../api.ts";
+import type { NetworkView } from "../api.ts";
 import { BlockFeed } from "./block-feed.ts";
 import { Chain } from "./chain.ts";
+import { FinalityReadings } from "./finality-readings.ts";
 import { shortened } from "./format.ts";
 import type { Load } from "./load.ts";
 import { type Path, pathIn } from "./location.ts";
 import type { RecentBlocks } from "./recent-blocks.ts";
 
-/** Seconds since the Unix epoch, and a value. */
-export type Point = readonly [atSeconds: number, value: number];
-
 export interface OpenNetwork {
   readonly view: NetworkView;
   readonly chain: Chain;
   readonly recent: Load<RecentBlocks>;
-  /** Mean milliseconds from a payment's arrival at a member to its commit. */
-  readonly finality: readonly Point[];
+  readonly finality: FinalityReadings;
   readonly to: (...rest: Path) => Path;
   /** The member with this validator key, or the key itself. */
   readonly nameOf: (publicKey: string) => string;
-}
-
-const KEPT_POINTS = 100;
-
-function useFinality(counters: FinalityCounters | undefined): readonly Point[] {
-  const kept = useRef<{ last?: FinalityCounters | undefined; points: readonly Point[] }>({
-    points: [],
-  }).current;
-  const { last } = kept;
-  if (
-    counters !== undefined &&
-    last?.member === counters.member &&
-    counters.payments > last.payments
-  ) {
-    const meanMs = (counters.waitedMs - last.waitedMs) / (counters.payments - last.payments);
-    kept.points = [...kept.points.slice(1 - KEPT_POINTS), [Date.now() / 1_000, meanMs]];
-  }
-  kept.last = counters;
-  return kept.points;
 }
 
 export function useOpenNetwork(view: NetworkView): OpenNetwork {
@@ -49,9 +27,9 @@ export function useOpenNetwork(view: NetworkView): OpenNetwork {
   const { genesisHash } = view.chain ?? seen;
   if (seen.genesisHash !== "" && seen.genesisHash !== genesisHash) seen.changes++;
   seen.genesisHash = genesisHash;
-  const [chain, feed] = useMemo(() => {
+  const [chain, feed, finality] = useMemo(() => {
     const made = new Chain(id);
-    return [made, new BlockFeed(made)] as const;
+    return [made, new BlockFeed(made), new FinalityReadings()] as const;
   }, [id, seen.changes]);
   const [, setLoads] = useState(0);
   useEffect(() => {
@@ -60,12 +38,13 @@ export function useOpenNetwork(view: NetworkView): OpenNetwork {
     return () => stop.abort();
   }, [feed]);
   feed.headHeight = view.chain?.height ?? 0;
+  finality.add(view, Date.now() / 1_000);
   const names = new Map(members.map(({ publicKey, name }) => [publicKey, name]));
   return {
     view,
     chain,
     recent: feed.load,
-    finality: useFinality(view.finality),
+    finality,
     to: (...rest) => pathIn(id, ...rest),
     nameOf: (publicKey) => names.get(publicKey) ?? shortened(publicKey),
   };

@@ -74,6 +74,12 @@ it("counts in a halt who can sign, not who did", () => {
   expect(statesOf(view)).toEqual(["Waiting", "Waiting", "Not signing", "No response"]);
 });
 
+it("shows no validator as signing once too few respond, before that counts as a halt", () => {
+  const view = viewOf([statusOf(0), statusOf(1), { failure: "" }, { failure: "" }]);
+  expect(view.chain?.isHalted).toBe(false);
+  expect(statesOf(view)).toEqual(["Waiting", "Waiting", "No response", "No response"]);
+});
+
 it("names an experiment's fault, but not the latency of the network's spec", () => {
   const detailWith = (id: string) => {
     const probe = { ...(statusOf(0) as object), faults: [{ id, kind: "network" }] };

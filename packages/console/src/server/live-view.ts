@@ -2,7 +2,7 @@
 
 import { LATENCY_PREFIX } from "@timecoin/chaos/plan/runner-protocol";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import type { ChainView, MemberFacts, MemberView, Tone } from "../api.ts";
+import { type ChainView, isStopped, type MemberFacts, type MemberView, type Tone } from "../api.ts";
 
 /** "pending": it has not been asked for long enough to say. */
 export type Probe = NodeStatus | { readonly failure: string } | "pending";
@@ -64,7 +64,7 @@ function respondingState(
   facts: MemberFacts,
   status: NodeStatus,
   signs: boolean,
-  isHalted: boolean,
+  isWaiting: boolean,
 ): State {
   const { self, sync, draining } = status;
   if (sync.state === "starting") return ["busy", "Starting", sync.joining ?? ""];
@@ -74,7 +74,7 @@ function respondingState(
   if (facts.role === "FullNode") return ["good", "Serving", ""];
   if (!self.validator) return ["open", "Not voting", "it is joining, has left, or was ejected"];
   if (self.notSigning !== null) return ["bad", "Not signing", self.notSigning];
-  if (isHalted) return ["open", "Waiting", `in round ${status.round}, at ${status.step}`];
+  if (isWaiting) return ["open", "Waiting", `in round ${status.round}, at ${status.step}`];
   return signs
     ? ["good", "Signing", ""]
     : ["open", "Not signing", "the last three certificates lack it"];
@@ -92,7 +92,12 @@ function memberView(
   }
   const { height, blockHash, round, step, peers, version, self, faults } = probe;
   const signs = signers.has(self.publicKey ?? "");
-  const [tone, state, detail] = respondingState(facts, probe, signs, chain?.isHalted === true);
+  const [tone, state, detail] = respondingState(
+    facts,
+    probe,
+    signs,
+    chain !== undefined && isStopped(chain),
+  );
   const kinds = faults.filter(({ id }) => !id.startsWith(LATENCY_PREFIX)).map(({ kind }) => kind);
   const injected = kinds.length === 0 ? "" : `injected faults: ${[...new Set(kinds)].join(", ")}`;
   const lag = (chain?.height ?? height) - height;

@@ -15,6 +15,8 @@ export const READ_METHODS = [
   "getblock",
   "getlightblock",
   "gettransaction",
+  "getrawmempool",
+  "getmempoolinfo",
   "getbalance",
   "listpayments",
   "getvalidators",
@@ -23,9 +25,14 @@ export const READ_METHODS = [
 ] as const;
 
 const Call = z.object({
+  jsonrpc: z.literal("2.0").catch("2.0"),
+  id: z.int().catch(1),
   method: z.enum(READ_METHODS),
   params: z.record(z.string(), z.unknown()).default({}),
 });
+
+/** The SDK sends a call together with its check of the network. */
+const Batch = z.tuple([Call.extend({ method: z.literal("getblockchaininfo") }), Call]);
 
 const MAX_CALL_BYTES = 4 * 1024;
 /** A node's responses have at most 8 MiB. */
@@ -34,7 +41,7 @@ const CALL = { timeoutMs: 10_000, maxAnswerBytes: 9 * 1024 * 1024 };
 /** The member's response, as JSON text. */
 export async function relayCall(watch: NetworkWatch, request: IncomingMessage): Promise<string> {
   const text = await boundedText({ body: request }, "the call", MAX_CALL_BYTES).catch(() => "");
-  const call = Call.safeParse(parseJson(text)).data;
+  const call = Call.or(Batch).safeParse(parseJson(text)).data;
   if (call === undefined)
     throw new CodedError(
       "CONSOLE_FORBIDDEN",
@@ -42,8 +49,7 @@ export async function relayCall(watch: NetworkWatch, request: IncomingMessage): 
     );
   const { name, link } = await watch.serving();
   try {
-    return (await link.rpc.send("/", CALL, JSON.stringify({ jsonrpc: "2.0", id: 1, ...call })))
-      .text;
+    return (await link.rpc.send("/", CALL, JSON.stringify(call))).text;
   } catch (cause) {
     throw new CodedError("RPC_UNREACHABLE", `${name}: ${failureOf(cause)}`, {
       cause,

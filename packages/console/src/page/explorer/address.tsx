@@ -3,11 +3,20 @@
 import type { Payment } from "@timecoin/sdk";
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { unlessMissing } from "../chain.ts";
 import { coins, dateTime, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { Empty, Facts, Heading, Panel, Table } from "../parts/panel.tsx";
-import { Addresses, BlockLink, type InNetwork, TransactionLink } from "./references.tsx";
+import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
+import {
+  Addresses,
+  BlockLink,
+  type InNetwork,
+  PageHeading,
+  TransactionLink,
+} from "./references.tsx";
+import { RequestLabel } from "./request.tsx";
 
 const PAGE = 25;
 const POLL_MS = 3_000;
@@ -21,6 +30,16 @@ const COLUMNS = [
 ] as const;
 const KINDS = { payout: "reward or returned bond", genesis: "genesis coins" } as const;
 
+/** The history does not distinguish a request from a payment to oneself. The transaction does, unless it is pruned. */
+function ToItself({ open, txid }: InNetwork & { readonly txid: string }): JSX.Element {
+  const { data } = useLoad(txid, () => unlessMissing(open.chain.call("gettransaction", { txid })));
+  return data?.request ? (
+    <RequestLabel open={open} request={data.request} />
+  ) : (
+    <span class="soft">no other address</span>
+  );
+}
+
 function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.Element {
   const { kind, txid, height, timeMs, amount, from, to, fee } = payment;
   const isOut = amount.startsWith("-");
@@ -29,20 +48,26 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
       <th scope="row">
         {kind === "transaction" ? <TransactionLink open={open} txid={txid} /> : KINDS[kind]}
       </th>
-      <td>
+      <td data-label={height === 0 ? undefined : "block"}>
         <BlockLink open={open} height={height} />
       </td>
       <td class="whole">{dateTime(timeMs)}</td>
       <td class="whole">
-        {kind === "transaction" && <span class="soft">{isOut ? "to " : "from "}</span>}
         {isOut && to.length === 0 ? (
-          "itself"
+          <ToItself open={open} txid={txid} />
         ) : (
-          <Addresses open={open} addresses={isOut ? to : from} />
+          kind === "transaction" && (
+            <>
+              <span class="soft">{isOut ? "to " : "from "}</span>
+              <Addresses open={open} addresses={isOut ? to : from} />
+            </>
+          )
         )}
       </td>
-      <td class="number">{kind === "transaction" && isOut ? coins(fee.amount) : "–"}</td>
-      <td class="number">
+      <td class="number" data-label="fee">
+        {kind === "transaction" && isOut && coins(fee.amount)}
+      </td>
+      <td class="number key">
         <b>{isOut ? coins(amount).replace("-", "−") : `+${coins(amount)}`}</b>
       </td>
     </tr>
@@ -90,7 +115,7 @@ function History({ open, address }: InNetwork & { readonly address: string }): J
             {payments.length === 0 ? (
               <Empty>No payment is known.</Empty>
             ) : (
-              <Table label="History" columns={COLUMNS}>
+              <Table label="History" columns={COLUMNS} isWrapped>
                 {payments.map((payment) => (
                   <Row key={payment.cursor} open={open} payment={payment} />
                 ))}
@@ -107,14 +132,14 @@ export function Address({ open, address }: InNetwork & { readonly address: strin
   const balance = useLoad(address, () => open.chain.call("getbalance", { address }), POLL_MS);
   return (
     <>
-      <Heading title="Address" />
+      <PageHeading open={open} title="Address" />
       <Loaded load={balance}>
         {({ amount }) => (
           <>
             <Panel title="Summary">
               <Facts
                 rows={[
-                  ["Address", <span class="code">{address}</span>],
+                  ["Address", <Copyable name="address" text={address} isWhole />],
                   ["Balance", <b class="large">{coins(amount)}</b>],
                 ]}
               />

@@ -1,15 +1,18 @@
-// One block, with the proof of its finality and its payments.
+// One block, with the proof of its finality, its signers and its payments.
 
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { dateTime, spaced, whole } from "../format.ts";
+import { spaced, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { Empty, Facts, Heading, Panel } from "../parts/panel.tsx";
+import { Pager } from "../parts/pager.tsx";
+import { Empty, Facts, Panel } from "../parts/panel.tsx";
 import { blockAt, type FoundBlock, PaymentsTable, transactionsOf } from "./payments-table.tsx";
 import { Proof } from "./proof.tsx";
-import type { InNetwork } from "./references.tsx";
+import { BlockTime, type InNetwork, PageHeading } from "./references.tsx";
+import { Signers } from "./signers.tsx";
 
 const PAGE = 20;
 
@@ -19,17 +22,8 @@ function Payments({
 }: InNetwork & { readonly block: FoundBlock }): JSX.Element {
   const [start, setStart] = useState(0);
   const load = useLoad(`${start}`, () => transactionsOf(open.chain, tx.slice(start, start + PAGE)));
-  const end = Math.min(start + PAGE, tx.length);
   const pager = tx.length > PAGE && (
-    <>
-      {start + 1} to {end} of {whole(tx.length)}
-      <button type="button" disabled={start === 0} onClick={() => setStart(start - PAGE)}>
-        Previous
-      </button>
-      <button type="button" disabled={end === tx.length} onClick={() => setStart(end)}>
-        Next
-      </button>
-    </>
+    <Pager start={start} pageSize={PAGE} total={tx.length} onChange={setStart} />
   );
   return (
     <Panel title="Payments" aside={pager}>
@@ -54,16 +48,17 @@ function Details({ open, block }: InNetwork & { readonly block: FoundBlock }): J
       <Panel title="Header">
         <Facts
           rows={[
-            ["Hash", <span class="code">{hash}</span>],
-            ["Time", dateTime(block.timeMs)],
+            ["Hash", <Copyable name="block hash" text={hash} isWhole />],
+            ["Time", <BlockTime timeMs={block.timeMs} />],
             ["Leader", open.nameOf(block.proposer)],
             ["Decided in", `round ${certificate.round}`],
             ["Size", `${whole(block.size)} bytes`],
-            ["State root", <span class="code">{block.stateroot}</span>],
+            ["State root", <Copyable name="state root" text={block.stateroot} isWhole />],
             ["Evidence", ejected.length > 0 && ejected.join("; ")],
           ]}
         />
       </Panel>
+      <Signers open={open} block={block} />
       <Payments open={open} block={block} />
     </>
   );
@@ -75,14 +70,14 @@ export function Block({ open, id }: InNetwork & { readonly id: string }): JSX.El
   const height = isHeight ? Number(id) : load.data?.height;
   return (
     <>
-      <Heading title={height === undefined ? "Block" : `Block ${whole(height)}`}>
+      <PageHeading open={open} title={height === undefined ? "Block" : `Block ${whole(height)}`}>
         {height !== undefined && height <= (open.view.chain?.height ?? 0) + 1 && (
           <nav class="switch end" aria-label="Other blocks">
             {height > 1 && <Link to={open.to("explorer", "blocks", height - 1)}>← Previous</Link>}
             <Link to={open.to("explorer", "blocks", height + 1)}>Next →</Link>
           </nav>
         )}
-      </Heading>
+      </PageHeading>
       <Loaded load={load}>{(block) => <Details open={open} block={block} />}</Loaded>
     </>
   );

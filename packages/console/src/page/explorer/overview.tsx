@@ -1,18 +1,21 @@
-// The explorer's first page: the chain's figures, and its newest blocks and payments.
+// The explorer's first page: the chain's figures, its newest blocks and payments, and the pending ones.
 
 import type { JSX } from "preact";
 import { useRef } from "preact/hooks";
-import { coins, dateTime, whole } from "../format.ts";
+import { ago, clockTime, coins, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import { KEPT_BLOCKS, type RecentBlock } from "../recent-blocks.ts";
+import { isInTrouble } from "../views/chain-banner.tsx";
 import {
   blockAt,
   type FoundTransaction,
   PaymentsTable,
   transactionsOf,
 } from "./payments-table.tsx";
+import { PendingPayments } from "./pending.tsx";
 import { BlockLink, ExplorerHeading, type InNetwork } from "./references.tsx";
 
 const ROWS = 10;
@@ -71,7 +74,10 @@ function NewestBlocks({
             <th scope="row">
               <BlockLink open={open} height={height} />
             </th>
-            <td class="whole">{dateTime(timeMs).split(", ").at(-1)}</td>
+            <td class="age">
+              <span class="whole">{ago(timeMs)}</span>{" "}
+              <span class="soft whole">{clockTime(timeMs)}</span>
+            </td>
             <td class="whole">{open.nameOf(leader)}</td>
             <td class="number">{whole(payments)}</td>
           </tr>
@@ -82,9 +88,13 @@ function NewestBlocks({
 
 export function Overview({ open }: InNetwork): JSX.Element {
   const info = useLoad("info", () => open.chain.call("getblockchaininfo", {}), POLL_MS);
+  // In a halt they matter most. Otherwise they come and go, and must not move the other lists.
+  const isPendingFirst = isInTrouble(open.view);
+  const pending = <PendingPayments key="pending" open={open} />;
   return (
     <>
       <ExplorerHeading open={open} page="" />
+      {isPendingFirst && pending}
       <div class="halves uneven">
         <Panel title="Newest blocks">
           <Loaded load={open.recent}>
@@ -95,12 +105,13 @@ export function Overview({ open }: InNetwork): JSX.Element {
           <Loaded load={open.recent}>{() => <NewestPayments open={open} />}</Loaded>
         </Panel>
       </div>
+      {!isPendingFirst && pending}
       <Panel title="Chain">
         <Loaded load={info}>
           {({ genesisHash, supply, feePot, rulesVersion, baseHeight }) => (
             <Facts
               rows={[
-                ["Genesis hash", <span class="code">{genesisHash}</span>],
+                ["Genesis hash", <Copyable name="genesis hash" text={genesisHash} isWhole />],
                 ["Supply", coins(supply.amount)],
                 ["Fees not yet paid out", coins(feePot.amount)],
                 ["Rules", `version ${rulesVersion}`],

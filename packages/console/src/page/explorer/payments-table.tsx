@@ -7,6 +7,7 @@ import type { Chain } from "../chain.ts";
 import { coins } from "../format.ts";
 import { Table } from "../parts/panel.tsx";
 import { Addresses, type InNetwork, TransactionLink } from "./references.tsx";
+import { RequestLabel } from "./request.tsx";
 
 export type FoundTransaction = Methods["gettransaction"]["result"];
 export type FoundBlock = Exclude<Methods["getblock"]["result"], string>;
@@ -24,34 +25,44 @@ export const transactionsOf = (
     ),
   );
 
+function Row({
+  open,
+  found: { txid, vin, vout, request },
+}: InNetwork & { readonly found: FoundTransaction }): JSX.Element {
+  const senders = vin.flatMap(({ address }) => address ?? []);
+  const others = vout.filter(({ address }) => !senders.includes(address));
+  // Without another receiver or a request, it is a payment to its sender.
+  const paid = others.length === 0 && request === undefined ? vout : others;
+  const moved = [...paid, ...(request?.bond ? [request.bond] : [])];
+  const sum = moved.reduce((total, { satoshi }) => total + BigInt(satoshi), 0n);
+  return (
+    <tr>
+      <th scope="row">
+        <TransactionLink open={open} txid={txid} />
+      </th>
+      <td data-label="from">
+        <Addresses open={open} addresses={senders} />
+      </td>
+      <td data-label={request === undefined ? "to" : undefined}>
+        {request && <RequestLabel open={open} request={request} />}{" "}
+        {paid.length > 0 && (
+          <Addresses open={open} addresses={paid.map(({ address }) => address)} />
+        )}
+      </td>
+      <td class="number key">{moved.length === 0 ? "–" : coins(formatTime(sum))}</td>
+    </tr>
+  );
+}
+
 export function PaymentsTable({
   open,
   transactions,
 }: InNetwork & { readonly transactions: readonly FoundTransaction[] }): JSX.Element {
   return (
-    <Table label="Payments" columns={["Transaction", "From", "To", "#Amount"]}>
-      {transactions.map(({ txid, vin, vout }) => {
-        const senders = vin.flatMap(({ address }) => address ?? []);
-        const others = vout.filter(({ address }) => !senders.includes(address));
-        // Without another receiver, it is a payment to its sender.
-        const paid = others.length === 0 ? vout : others;
-        return (
-          <tr key={txid}>
-            <th scope="row">
-              <TransactionLink open={open} txid={txid} />
-            </th>
-            <td>
-              <Addresses open={open} addresses={senders} />
-            </td>
-            <td>
-              <Addresses open={open} addresses={paid.map(({ address }) => address)} />
-            </td>
-            <td class="number">
-              {coins(formatTime(paid.reduce((sum, { satoshi }) => sum + BigInt(satoshi), 0n)))}
-            </td>
-          </tr>
-        );
-      })}
+    <Table label="Payments" columns={["Transaction", "From", "To", "#Amount"]} isWrapped>
+      {transactions.map((found) => (
+        <Row key={found.txid} open={open} found={found} />
+      ))}
     </Table>
   );
 }

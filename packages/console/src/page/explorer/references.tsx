@@ -1,10 +1,12 @@
-// Links to what the explorer can show, and the heading of its main pages.
+// Links to what the explorer can show, and the headings of its pages.
 
-import type { JSX } from "preact";
-import { shortened, whole } from "../format.ts";
+import type { ComponentChildren, JSX } from "preact";
+import { ago, dateTime, shortened, whole } from "../format.ts";
 import type { OpenNetwork } from "../open-network.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Link } from "../parts/link.tsx";
 import { Heading } from "../parts/panel.tsx";
+import { ChainBanner, isInTrouble } from "../views/chain-banner.tsx";
 
 export interface InNetwork {
   readonly open: OpenNetwork;
@@ -24,9 +26,11 @@ export const TransactionLink = ({
   open,
   txid,
 }: InNetwork & { readonly txid: string }): JSX.Element => (
-  <Link to={open.to("explorer", "transactions", txid)} class="code whole" title={txid}>
-    {shortened(txid)}
-  </Link>
+  <Copyable name="transaction id" text={txid}>
+    <Link to={open.to("explorer", "transactions", txid)} class="code" title={txid}>
+      {shortened(txid)}
+    </Link>
+  </Copyable>
 );
 
 export const AddressLink = ({
@@ -34,9 +38,11 @@ export const AddressLink = ({
   address,
   isWhole,
 }: InNetwork & { readonly address: string; readonly isWhole?: boolean }): JSX.Element => (
-  <Link to={open.to("explorer", "addresses", address)} class="code whole" title={address}>
-    {isWhole ? address : shortened(address)}
-  </Link>
+  <Copyable name="address" text={address} isWhole={isWhole}>
+    <Link to={open.to("explorer", "addresses", address)} class="code" title={address}>
+      {isWhole ? address : shortened(address)}
+    </Link>
+  </Copyable>
 );
 
 /** The first, and how many more. */
@@ -53,6 +59,24 @@ export function Addresses({
   );
 }
 
+export const BlockTime = ({ timeMs }: { readonly timeMs: number }): JSX.Element => (
+  <>
+    <span class="whole">{dateTime(timeMs)}</span> <span class="soft whole">· {ago(timeMs)}</span>
+  </>
+);
+
+/** Every page of the explorer begins with it, so none looks normal while the chain is halted. */
+export const PageHeading = ({
+  open: { view },
+  title,
+  children,
+}: InNetwork & { readonly title: string; readonly children?: ComponentChildren }): JSX.Element => (
+  <>
+    <Heading title={title}>{children}</Heading>
+    {isInTrouble(view) && <ChainBanner view={view} />}
+  </>
+);
+
 const PAGES = [
   ["", "Blocks"],
   ["validators", "Validators"],
@@ -64,7 +88,7 @@ export function ExplorerHeading({
   page,
 }: InNetwork & { readonly page: (typeof PAGES)[number][0] }): JSX.Element {
   return (
-    <Heading title="Explorer">
+    <PageHeading open={open} title="Explorer">
       <span class="soft">{open.view.chainId}</span>
       <nav class="switch end" aria-label="Explorer">
         {PAGES.map(([name, label]) => (
@@ -77,6 +101,6 @@ export function ExplorerHeading({
           </Link>
         ))}
       </nav>
-    </Heading>
+    </PageHeading>
   );
 }

@@ -3,8 +3,9 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
-import { coins, shortened, some, whole } from "../format.ts";
+import { coins, some, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Facts, Panel, Table } from "../parts/panel.tsx";
 import { State } from "../parts/state.tsx";
@@ -22,6 +23,24 @@ const valuesOf = (parameters: Change["parameters"]): readonly (readonly [string,
     IN_SATOSHI.has(name) ? coins(formatTime(BigInt(value))) : whole(Number(value)),
   ]);
 
+export const activationOf = ({ activationHeight }: Change): string =>
+  activationHeight === 0 ? "once approved" : `at height ${whole(activationHeight)}`;
+
+export function NewRules({ change }: { readonly change: Change }): JSX.Element {
+  const { version, parameters, admissionKey } = change;
+  const values = valuesOf(parameters).map((pair) => pair.join(" = "));
+  return (
+    <>
+      {[`version ${version}`, ...values].join(", ")}
+      {admissionKey && (
+        <>
+          , admission key <Copyable name="admission key" text={admissionKey} />
+        </>
+      )}
+    </>
+  );
+}
+
 function Row({
   change,
   children,
@@ -29,22 +48,16 @@ function Row({
   readonly change: Change;
   readonly children: JSX.Element;
 }): JSX.Element {
-  const { id, version, activationHeight, parameters, admissionKey } = change;
-  const values = valuesOf(parameters).map((pair) => pair.join(" = "));
   return (
     <tr>
-      <th scope="row" class="code whole" title={id}>
-        {shortened(id)}
+      <th scope="row" class="proposal">
+        <Copyable name="proposal id" text={change.id} isWhole />
       </th>
       <td>
-        {[
-          `version ${version}`,
-          ...values,
-          ...(admissionKey ? [`admission key ${shortened(admissionKey)}`] : []),
-        ].join(", ")}
+        <NewRules change={change} />
       </td>
-      <td class="whole">
-        {activationHeight === 0 ? "once approved" : `height ${whole(activationHeight)}`}
+      <td class="whole" data-label="takes effect">
+        {activationOf(change)}
       </td>
       <td>{children}</td>
     </tr>
@@ -58,7 +71,11 @@ function Pending({
   if (scheduled === undefined && proposals.length === 0)
     return <Empty>No change is proposed or scheduled.</Empty>;
   return (
-    <Table label="Pending changes" columns={["Change", "New rules", "From", "State"]}>
+    <Table
+      label="Pending changes"
+      columns={["Proposal id", "New rules", "Takes effect", "State"]}
+      isWrapped
+    >
       {scheduled && (
         <Row change={scheduled}>
           <State tone="good">Scheduled</State>
@@ -106,7 +123,7 @@ export function Rules({ open }: InNetwork): JSX.Element {
                     [
                       "admissionKey",
                       admissionKey ? (
-                        <span class="code">{admissionKey}</span>
+                        <Copyable name="admission key" text={admissionKey} isWhole />
                       ) : (
                         "none: anyone who locks the bond may join"
                       ),

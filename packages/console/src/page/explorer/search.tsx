@@ -3,12 +3,13 @@
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import type { JSX } from "preact";
 import { useEffect } from "preact/hooks";
-import { failureOf, useLoad } from "../load.ts";
+import { unlessMissing } from "../chain.ts";
+import { useLoad } from "../load.ts";
 import { go, type Path, pathIn } from "../location.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Loaded } from "../parts/loaded.tsx";
-import { Empty, Heading } from "../parts/panel.tsx";
-import type { InNetwork } from "./references.tsx";
+import { Empty } from "../parts/panel.tsx";
+import { type InNetwork, PageHeading } from "./references.tsx";
 
 export function SearchForm({ id }: { readonly id: string }): JSX.Element {
   const submit = (event: SubmitEvent): void => {
@@ -33,21 +34,13 @@ export function SearchForm({ id }: { readonly id: string }): JSX.Element {
   );
 }
 
-const exists = (call: Promise<unknown>): Promise<boolean> =>
-  call.then(
-    () => true,
-    (error: unknown) => {
-      if (failureOf(error).code !== "RPC_NOT_FOUND") throw error;
-      return false;
-    },
-  );
-
 /** Null if it names nothing. */
 async function find({ chain, view }: OpenNetwork, text: string): Promise<Path | null> {
   const hash = plainHex(text);
   if (/^[0-9a-f]{64}$/.test(hash)) {
-    if (await exists(chain.call("getblock", { block: hash }))) return ["blocks", hash];
-    if (await exists(chain.call("gettransaction", { txid: hash }))) return ["transactions", hash];
+    if (await unlessMissing(chain.call("getblock", { block: hash }))) return ["blocks", hash];
+    if (await unlessMissing(chain.call("gettransaction", { txid: hash })))
+      return ["transactions", hash];
     const { members } = await chain.call("getvalidators", {});
     return members.some(({ publicKey }) => publicKey === hash) ? ["validators", hash] : null;
   }
@@ -64,7 +57,7 @@ export function Search({ open, text }: InNetwork & { readonly text: string }): J
   }, [load.data]);
   return (
     <>
-      <Heading title="Search" />
+      <PageHeading open={open} title="Search" />
       <Loaded load={load}>
         {(found) =>
           found === null && (

@@ -1,56 +1,82 @@
 // One transaction, pending or final.
 
 import type { JSX } from "preact";
-import { coins, dateTime, whole } from "../format.ts";
+import { coins, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { Facts, Heading, Panel, Table } from "../parts/panel.tsx";
+import { Facts, Panel, Table } from "../parts/panel.tsx";
 import { Banner } from "../parts/state.tsx";
 import type { FoundTransaction } from "./payments-table.tsx";
 import { Proof } from "./proof.tsx";
-import { AddressLink, BlockLink, type InNetwork, TransactionLink } from "./references.tsx";
+import {
+  AddressLink,
+  BlockLink,
+  BlockTime,
+  type InNetwork,
+  PageHeading,
+  TransactionLink,
+} from "./references.tsx";
+import { RequestPanel } from "./request.tsx";
 
 const POLL_MS = 3_000;
 
 type Props = InNetwork & { readonly found: FoundTransaction };
 
-function Coins({ open, found: { vin, vout } }: Props): JSX.Element {
+function Inputs({ open, found: { vin } }: Props): JSX.Element {
+  return (
+    <Panel title="Spends">
+      <Table label="Inputs" columns={["Coin", "Owner", "#Amount"]} isWrapped>
+        {vin.map(({ txid: maker, vout: index, address, amount }) => (
+          <tr key={`${maker}:${index}`}>
+            <th scope="row" class="whole">
+              {maker === open.view.chain?.genesisHash ? (
+                "genesis"
+              ) : (
+                <TransactionLink open={open} txid={maker} />
+              )}{" "}
+              <span class="soft">#{index}</span>
+            </th>
+            <td data-label="of">{address && <AddressLink open={open} address={address} />}</td>
+            <td class="number key">
+              {amount === undefined ? <span class="soft">not known</span> : coins(amount)}
+            </td>
+          </tr>
+        ))}
+      </Table>
+      {vin.some(({ amount }) => amount === undefined) && (
+        <small>
+          A member reports no amount for a reward or a returned bond, if the coin's block is pruned
+          or one of too many, or if it runs an older release.
+        </small>
+      )}
+    </Panel>
+  );
+}
+
+function Outputs({ open, found: { vin, vout, request } }: Props): JSX.Element {
   const senders = new Set(vin.map(({ address }) => address));
   return (
-    <div class="halves">
-      <Panel title="Spends">
-        <Table label="Inputs" columns={["Owner", "Coin"]}>
-          {vin.map(({ txid: maker, vout: index, address }) => (
-            <tr key={`${maker}:${index}`}>
-              <th scope="row">
-                {address && <AddressLink open={open} address={address} isWhole />}
-              </th>
-              <td class="whole">
-                {maker === open.view.chain?.genesisHash ? (
-                  "genesis"
-                ) : (
-                  <TransactionLink open={open} txid={maker} />
-                )}{" "}
-                <span class="soft">#{index}</span>
-              </td>
-            </tr>
-          ))}
-        </Table>
-      </Panel>
-      <Panel title="Pays">
-        <Table label="Outputs" columns={["Receiver", "#Amount"]}>
-          {vout.map(({ n, address, amount }) => (
-            <tr key={n}>
-              <th scope="row" class="whole">
-                <AddressLink open={open} address={address} isWhole />{" "}
-                {senders.has(address) && <span class="tag">change</span>}
-              </th>
-              <td class="number">{coins(amount)}</td>
-            </tr>
-          ))}
-        </Table>
-      </Panel>
-    </div>
+    <Panel title="Pays">
+      <Table label="Outputs" columns={["Receiver", "#Amount"]} isWrapped>
+        {request?.bond && (
+          <tr>
+            <th scope="row">The validator's bond</th>
+            <td class="number key">{coins(request.bond.amount)}</td>
+          </tr>
+        )}
+        {vout.map(({ n, address, amount }) => (
+          <tr key={n}>
+            <th scope="row">
+              <AddressLink open={open} address={address} isWhole />
+            </th>
+            <td class="number key">
+              {senders.has(address) && <span class="tag">change</span>} {coins(amount)}
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </Panel>
   );
 }
 
@@ -59,6 +85,7 @@ function Details({ open, found }: Props): JSX.Element {
     txid,
     fee,
     timeMs,
+    request,
     finality: { height, blockhash },
   } = found;
   return (
@@ -70,18 +97,22 @@ function Details({ open, found }: Props): JSX.Element {
       ) : (
         <Proof open={open} hash={blockhash} what={{ txid }} />
       )}
+      {request && <RequestPanel open={open} request={request} />}
       <Panel title="Summary">
         <Facts
           rows={[
-            ["Transaction id", <span class="code">{txid}</span>],
+            ["Transaction id", <Copyable name="transaction id" text={txid} isWhole />],
             ["Block", height !== undefined && <BlockLink open={open} height={height} />],
-            ["Time", timeMs !== undefined && dateTime(timeMs)],
+            ["Time", timeMs !== undefined && <BlockTime timeMs={timeMs} />],
             ["Fee", fee && coins(fee.amount)],
             ["Size", `${whole(found.size)} bytes`],
           ]}
         />
       </Panel>
-      <Coins open={open} found={found} />
+      <div class="halves">
+        <Inputs open={open} found={found} />
+        <Outputs open={open} found={found} />
+      </div>
     </>
   );
 }
@@ -90,7 +121,7 @@ export function Transaction({ open, txid }: InNetwork & { readonly txid: string 
   const load = useLoad(txid, () => open.chain.call("gettransaction", { txid }), POLL_MS);
   return (
     <>
-      <Heading title="Transaction" />
+      <PageHeading open={open} title="Transaction" />
       <Loaded load={load}>{(found) => <Details open={open} found={found} />}</Loaded>
     </>
   );

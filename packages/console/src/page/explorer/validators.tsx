@@ -2,11 +2,14 @@
 
 import type { Methods } from "@timecoin/sdk";
 import type { JSX } from "preact";
-import { coins, dateTime, plural, shortened, spaced, whole } from "../format.ts";
+import type { NetworkView, Tone } from "../../api.ts";
+import { coins, dateTime, plural, spaced, whole } from "../format.ts";
 import { useLoad } from "../load.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Panel, Table } from "../parts/panel.tsx";
 import { State } from "../parts/state.tsx";
+import { isInTrouble } from "../views/chain-banner.tsx";
 import {
   AddressLink,
   BlockLink,
@@ -27,31 +30,44 @@ function termOf({ state, from, until, bondFreeAt, bondFreeAfterMs }: Member): st
   return state === "joining" ? `votes from height ${whole(from ?? 0)}` : "";
 }
 
+/** The chain calls a validator active also while it is down, so what its member does now is added. */
+function stateOf(
+  { publicKey, state, convictedAt }: Member,
+  view: NetworkView,
+): readonly [Tone, string] {
+  if (convictedAt !== undefined) return ["bad", `convicted, ${state}`];
+  if (state !== "active") return ["open", state];
+  const member = view.members.find((each) => each.publicKey === publicKey);
+  if (member !== undefined) return [member.tone, `active, ${member.state.toLowerCase()}`];
+  return isInTrouble(view) ? ["open", "active, not known to sign"] : ["good", state];
+}
+
 function Row({
   open,
   member,
   isWanted,
 }: InNetwork & { readonly member: Member; readonly isWanted: boolean }): JSX.Element {
-  const { publicKey, state, convictedAt, tier, bond, rewardsTo, lastSigned } = member;
-  const isConvicted = convictedAt !== undefined;
+  const { publicKey, tier, bond, rewardsTo, lastSigned } = member;
+  const [tone, state] = stateOf(member, open.view);
   return (
-    <tr class={isConvicted ? "bad" : undefined}>
+    <tr class={tone === "bad" ? "bad" : undefined}>
       <th scope="row" class="whole">
         {open.nameOf(publicKey)} {isWanted && <span class="tag">found</span>}
       </th>
-      <td class="code whole" title={publicKey}>
-        {shortened(publicKey)}
+      <td data-label="key">
+        <Copyable name="validator key" text={publicKey} />
       </td>
-      <td class="wide">
-        <State tone={isConvicted ? "bad" : state === "active" ? "good" : "open"}>
-          {isConvicted ? `convicted, ${state}` : state}
-        </State>{" "}
-        <span class="soft">{termOf(member)}</span>
+      <td class="wide first">
+        <State tone={tone}>{state}</State> <span class="soft">{termOf(member)}</span>
       </td>
-      <td class="number">{lastSigned === undefined ? "–" : whole(lastSigned)}</td>
-      <td>{tier}</td>
-      <td class="number">{coins(bond.amount)}</td>
-      <td>
+      <td class="number" data-label="last signed">
+        {lastSigned === undefined ? "–" : whole(lastSigned)}
+      </td>
+      <td data-label="tier">{tier}</td>
+      <td class="number key" data-label="bond">
+        {coins(bond.amount)}
+      </td>
+      <td data-label="rewards to">
         <AddressLink open={open} address={rewardsTo} />
       </td>
     </tr>
@@ -70,13 +86,14 @@ function Evidence({ open }: InNetwork): JSX.Element {
             <Table
               label="Evidence"
               columns={["Validator", "Convicted in block", "Offence", "Signed both"]}
+              isWrapped
             >
               {all.map(({ publicKey, convictedAt, proof, report }) => (
                 <tr key={publicKey}>
                   <th scope="row" class="whole">
                     {open.nameOf(publicKey)}
                   </th>
-                  <td>
+                  <td class="key" data-label="convicted in block">
                     <BlockLink open={open} height={convictedAt} />
                   </td>
                   <td class="wide">
@@ -89,12 +106,13 @@ function Evidence({ open }: InNetwork): JSX.Element {
                     )}
                     {!proof && !report && "its block is no longer kept"}
                   </td>
-                  <td class="code whole">
-                    {proof
-                      ? [proof.first, proof.second]
-                          .map(({ blockhash }) => shortened(blockhash))
-                          .join(" and ")
-                      : "–"}
+                  <td>
+                    {proof && (
+                      <>
+                        <Copyable name="block hash" text={proof.first.blockhash} /> and{" "}
+                        <Copyable name="block hash" text={proof.second.blockhash} />
+                      </>
+                    )}
                   </td>
                 </tr>
               ))}
@@ -135,6 +153,7 @@ export function Validators({
                 "#Bond",
                 "Rewards go to",
               ]}
+              isWrapped
             >
               {members.toSorted(order).map((member) => (
                 <Row

@@ -1,16 +1,10 @@
 // A command for the reader's terminal. The console never runs it.
 
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useCopy } from "./copy.tsx";
 
 export function Command({ text }: { readonly text: string }): JSX.Element {
-  const [outcome, setOutcome] = useState({ text: "", label: "" });
-  const copy = (): void => {
-    navigator.clipboard.writeText(text).then(
-      () => setOutcome({ text, label: "Copied" }),
-      () => setOutcome({ text, label: "Not allowed" }),
-    );
-  };
+  const [outcome, copy] = useCopy(text);
   return (
     <div class="command">
       <code>
@@ -20,7 +14,7 @@ export function Command({ text }: { readonly text: string }): JSX.Element {
         ))}
       </code>
       <button type="button" onClick={copy}>
-        {outcome.text === text ? outcome.label : "Copy"}
+        {outcome || "Copy"}
       </button>
     </div>
   );

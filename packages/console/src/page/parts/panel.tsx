@@ -54,18 +54,24 @@ export const Scroll = ({ label, children }: Parent & { readonly label: string })
   </div>
 );
 
-/** @param columns a name that begins with # is that of a column of numbers. */
+/**
+ * @param columns a name that begins with # is that of a column of numbers.
+ * @param isWrapped on a narrow screen, a row wraps instead of scrolling. Its header and its cell of class `key` come
+ * first, and the other cells follow, each after its `data-label`.
+ */
 export function Table({
   label,
   columns,
+  isWrapped,
   children,
 }: Parent & {
   readonly label: string;
   readonly columns: readonly (string | false)[];
+  readonly isWrapped?: boolean;
 }): JSX.Element {
   return (
     <Scroll label={label}>
-      <table>
+      <table class={isWrapped ? "wrapped" : undefined}>
         <thead>
           <tr>
             {columns.map(

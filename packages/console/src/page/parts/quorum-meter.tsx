@@ -6,12 +6,21 @@ import type { Quorum, Tone } from "../../api.ts";
 
 export const marginOf = ({ signing, needed }: Quorum): number => signing - needed;
 
+/** For a margin below 0. */
+export const shortfallOf = (quorum: Quorum): string => `${-marginOf(quorum)} short of a quorum`;
+
 export function toneOf(quorum: Quorum): Tone {
   const margin = marginOf(quorum);
   return margin < 0 ? "bad" : margin < Math.max(1, quorum.reserve ?? 0) ? "open" : "good";
 }
 
-export function QuorumMeter({ quorum }: { readonly quorum: Quorum }): JSX.Element {
+export function QuorumMeter({
+  quorum,
+  isHalted,
+}: {
+  readonly quorum: Quorum;
+  readonly isHalted?: boolean | undefined;
+}): JSX.Element {
   const { total, needed, signing, reserve = 0 } = quorum;
   const marks = Array.from({ length: Math.min(total, 256) }, (_, index) => {
     const isReserve = index >= needed && index < needed + reserve;
@@ -24,7 +33,7 @@ export function QuorumMeter({ quorum }: { readonly quorum: Quorum }): JSX.Elemen
   });
   return (
     <div
-      class={`meter ${toneOf(quorum)}${total > 24 ? " dense" : ""}`}
+      class={`meter ${isHalted ? "bad" : toneOf(quorum)}${total > 24 ? " dense" : ""}`}
       role="img"
       aria-label={`${signing} of ${total} validators sign, and ${needed} are needed`}
     >

@@ -3,7 +3,7 @@
 import type { JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import UPlot from "uplot";
-import type { Point } from "../open-network.ts";
+import type { Point } from "../finality-readings.ts";
 import { useWidth } from "./use-width.ts";
 
 interface Props {

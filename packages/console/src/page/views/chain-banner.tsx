@@ -1,7 +1,7 @@
 // Says in one sentence whether the chain decides blocks, and who is missing.
 
 import type { JSX } from "preact";
-import type { MemberView, NetworkView } from "../../api.ts";
+import { isStopped, type MemberView, type NetworkView } from "../../api.ts";
 import { duration, plural, some, whole } from "../format.ts";
 import { marginOf, toneOf } from "../parts/quorum-meter.tsx";
 import { Banner } from "../parts/state.tsx";
@@ -27,6 +27,10 @@ function awayText(members: readonly MemberView[]): string {
   return sentences.join(" ");
 }
 
+/** The chain is stopped, or no member responds. False while the members are still being asked. */
+export const isInTrouble = ({ chain, members }: NetworkView): boolean =>
+  chain === undefined ? members.every(({ state }) => state !== "Checking") : isStopped(chain);
+
 export function ChainBanner({
   view: { chain, members },
 }: {
@@ -47,7 +51,7 @@ export function ChainBanner({
   const { height, ageMs, isHalted, quorum } = chain;
   const away = awayText(members);
   const margin = marginOf(quorum);
-  if (isHalted || margin < 0) {
+  if (isStopped(chain)) {
     const title = isHalted
       ? `Halted: height ${whole(height + 1)} is not decided.`
       : "Too few validators respond and sign.";

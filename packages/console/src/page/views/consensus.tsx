@@ -3,9 +3,10 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { LinkMatrix, MemberView } from "../../api.ts";
-import { shortened, some, whole } from "../format.ts";
+import { some, whole } from "../format.ts";
 import { read, useLoad } from "../load.ts";
 import type { OpenNetwork } from "../open-network.ts";
+import { Copyable } from "../parts/copy.tsx";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
@@ -27,6 +28,7 @@ function Positions({ members }: { readonly members: readonly MemberView[] }): JS
       <Table
         label="Positions"
         columns={["State", "#Deciding", "#Round", "Step", "Last block", "#Count", "Members"]}
+        isWrapped
       >
         {[...Map.groupBy(members, keyOf)].map(([key, same]) => {
           const { tone = "open", state, position: at } = same[0] ?? {};
@@ -35,12 +37,20 @@ function Positions({ members }: { readonly members: readonly MemberView[] }): JS
               <th scope="row">
                 <State tone={tone}>{state}</State>
               </th>
-              <td class="number">{at ? whole(at.height + 1) : "–"}</td>
-              <td class="number">{at?.round ?? "–"}</td>
-              <td>{at?.step ?? "–"}</td>
-              <td class="code whole">{at ? shortened(at.blockHash) : "–"}</td>
-              <td class="number">{same.length}</td>
-              <td class="wide">
+              <td class="number" data-label="deciding">
+                {at ? whole(at.height + 1) : "–"}
+              </td>
+              <td class="number" data-label="round">
+                {at?.round ?? "–"}
+              </td>
+              <td data-label="step">{at?.step ?? "–"}</td>
+              <td data-label="last block">
+                {at ? <Copyable name="block hash" text={at.blockHash} /> : "–"}
+              </td>
+              <td class="number key" data-label="count">
+                {same.length}
+              </td>
+              <td class="wide first">
                 <span class="names">
                   {same.map(({ name }) => (
                     <span key={name}>{name} </span>

@@ -104,19 +104,21 @@ function Timeline({ url, name }: { readonly url: string; readonly name: string }
 
 function Checks({ checks }: Pick<Experiment, "checks">): JSX.Element {
   return (
-    <Table label="Checks" columns={["Result", "Check", "Observed", "Limit"]}>
+    <Table label="Checks" columns={["Result", "Check", "Observed", "Limit"]} isWrapped>
       {checks.map(({ name, meaning, result, observed, limit, note }) => (
         <tr key={name} class={result === "Fail" ? "bad" : undefined}>
-          <td>
+          <td class="key">
             <State tone={RESULTS[result][0]}>{RESULTS[result][1]}</State>
           </td>
           <th scope="row">
             {name} <small>{meaning}</small>
           </th>
-          <td class="text">
-            {observed} <small>{note}</small>
+          <td class="text" data-label="Observed">
+            {observed} {note && <small>{note}</small>}
           </td>
-          <td class="text">{limit}</td>
+          <td class="text" data-label="Limit">
+            {limit}
+          </td>
         </tr>
       ))}
     </Table>

@@ -1,35 +1,41 @@
 // One network: its state, its pace, what its operator does, and its members.
 
 import type { JSX } from "preact";
-import type { ChainView, MemberView } from "../../api.ts";
+import { type ChainView, isStopped, type MemberView } from "../../api.ts";
 import { plural, whole } from "../format.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Link } from "../parts/link.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
-import { marginOf, QuorumMeter } from "../parts/quorum-meter.tsx";
+import { marginOf, QuorumMeter, shortfallOf } from "../parts/quorum-meter.tsx";
 import { State } from "../parts/state.tsx";
 import { ChainBanner } from "./chain-banner.tsx";
 import { versionText } from "./networks.tsx";
 import { OperatorPanel } from "./operator-panel.tsx";
 import { Pace } from "./pace.tsx";
 
+/** A halted chain has nothing to spare, however many validators could sign. */
+function marginWords({ quorum, isHalted }: ChainView): readonly [figure: string, note: string] {
+  const margin = marginOf(quorum);
+  if (margin < 0) return ["None", shortfallOf(quorum)];
+  if (isHalted) return ["–", "halted"];
+  return [`${margin}`, quorum.reserve ? `against a reserve of ${quorum.reserve}` : "to spare"];
+}
+
 function QuorumFigure({ chain }: { readonly chain: ChainView | undefined }): JSX.Element {
   const quorum = chain?.quorum;
+  const [figure, note] = chain === undefined ? ["–", ""] : marginWords(chain);
   return (
     <section class="panel figure" aria-label="Margin">
       <h2>Margin</h2>
       <p>
-        <b>{quorum === undefined ? "–" : String(marginOf(quorum)).replace("-", "−")}</b>{" "}
-        <span class="soft">
-          {quorum?.reserve ? `against a reserve of ${quorum.reserve}` : quorum && "to spare"}
-        </span>
+        <b class={figure === "–" ? "none" : undefined}>{figure}</b> <span class="soft">{note}</span>
       </p>
       {quorum !== undefined && (
         <>
-          <QuorumMeter quorum={quorum} />
+          <QuorumMeter quorum={quorum} isHalted={chain?.isHalted} />
           <p class="soft">
-            {quorum.signing} of {quorum.total} {chain?.isHalted ? "can sign" : "sign"}. A block
-            needs {quorum.needed}.
+            {quorum.signing} of {quorum.total} {chain && isStopped(chain) ? "can sign" : "sign"}. A
+            block needs {quorum.needed}.
           </p>
         </>
       )}
@@ -56,21 +62,37 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
     hasWorker && "Worker",
   ] as const;
   return (
-    <Table label="Members" columns={columns}>
+    <Table label="Members" columns={columns} isWrapped>
       {ordered.map(({ name, role, tone, state, detail, position, imageTag, region, worker }) => (
         <tr key={name} class={tone === "bad" ? "bad" : undefined}>
           <th scope="row" class="whole">
             {name} {role === "FullNode" && <span class="tag">full node</span>}
           </th>
-          <td class="wide">
+          <td class="wide first">
             <State tone={tone}>{state}</State> <span class="soft">{detail}</span>
           </td>
-          <td class="number">{position ? whole(position.height) : "–"}</td>
-          <td class="number">{position ? lagText(position.lag) : "–"}</td>
-          <td class="number">{position?.peers ?? "–"}</td>
-          <td class="whole">{imageTag ?? position?.version ?? "–"}</td>
-          {hasRegion && <td class="whole">{region ?? "–"}</td>}
-          {hasWorker && <td class="whole">{worker ?? "–"}</td>}
+          <td class="number key" data-label="height">
+            {position ? whole(position.height) : "–"}
+          </td>
+          <td class="number" data-label="lag">
+            {position ? lagText(position.lag) : "–"}
+          </td>
+          <td class="number" data-label="peers">
+            {position?.peers ?? "–"}
+          </td>
+          <td class="whole" data-label="version">
+            {imageTag ?? position?.version ?? "–"}
+          </td>
+          {hasRegion && (
+            <td class="whole" data-label="region">
+              {region ?? "–"}
+            </td>
+          )}
+          {hasWorker && (
+            <td class="whole" data-label="worker">
+              {worker ?? "–"}
+            </td>
+          )}
         </tr>
       ))}
     </Table>

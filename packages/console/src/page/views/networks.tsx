@@ -8,7 +8,7 @@ import { pathIn } from "../location.ts";
 import { Link } from "../parts/link.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Heading, Panel, Table } from "../parts/panel.tsx";
-import { marginOf, QuorumMeter } from "../parts/quorum-meter.tsx";
+import { marginOf, QuorumMeter, shortfallOf } from "../parts/quorum-meter.tsx";
 import { State } from "../parts/state.tsx";
 
 const POLL_MS = 2_000;
@@ -72,8 +72,8 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
           <>
             <QuorumMeter quorum={quorum} />
             <small>
-              margin {marginOf(quorum)}, reserve {quorum.reserve} · {quorum.signing} of{" "}
-              {quorum.total} sign
+              {marginOf(quorum) < 0 ? shortfallOf(quorum) : `margin ${marginOf(quorum)}`}, reserve{" "}
+              {quorum.reserve} · {quorum.signing} of {quorum.total} sign
             </small>
           </>
         )}

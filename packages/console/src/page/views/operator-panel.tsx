@@ -48,7 +48,8 @@ export function OperatorPanel({
             </p>
           )}
           <p>
-            <b class="large">{spaced(doing)}</b> <span class="soft">{message}</span>
+            <b class="large">{spaced(doing).replace(",Scaling", " and scaling")}</b>{" "}
+            <span class="soft">{message}</span>
           </p>
           {obstacles.map(({ type, status, reason, message: why, tone }) => (
             <p key={type}>

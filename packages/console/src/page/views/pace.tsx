@@ -1,22 +1,28 @@
 // The live figures of a chain: block interval, finality and payments a second.
 
 import type { JSX } from "preact";
+import { type ChainView, isStopped } from "../../api.ts";
+import type { Point } from "../finality-readings.ts";
 import { duration, whole } from "../format.ts";
-import type { OpenNetwork, Point } from "../open-network.ts";
+import type { OpenNetwork } from "../open-network.ts";
 import { Trend } from "../parts/trend.tsx";
 import type { PaceSample } from "../recent-blocks.ts";
 
 const [MIN_SPAN_SECONDS, MAX_SPAN_SECONDS] = [30, 300];
 /** A figure is the mean of this many of the newest samples. */
 const MEAN_OF = 5;
-/** An older reading of finality is not shown as the present one. */
-const FINALITY_AGE_SECONDS = 15;
 
 const rate = (value: number): string =>
   value < 10 ? String(Number(value.toFixed(1))) : whole(value);
 const spanMs = ({ fromMs, toMs }: PaceSample): number => Math.max(1, toMs - fromMs);
 const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
+
+/** Why no figure is the present one. */
+function stopOf(chain: ChainView | undefined): string | undefined {
+  if (chain === undefined) return "not known";
+  return chain.isHalted ? "halted" : isStopped(chain) ? "no quorum" : undefined;
+}
 
 export function Pace({
   open: { view, recent, finality },
@@ -34,15 +40,10 @@ export function Pace({
     samples.map((sample) => [sample.toMs / 1_000, value(sample)]);
   const newest = samples.slice(-MEAN_OF);
   const newestMs = sum(newest.map(spanMs));
-  const [atSeconds = 0, finalityMs = 0] = finality.at(-1) ?? [];
-  const hasFinality = nowSeconds - atSeconds < FINALITY_AGE_SECONDS;
-  const lack = view.chain?.isHalted
-    ? "halted"
-    : recent.failure
-      ? "not known"
-      : newest.length === 0
-        ? "no blocks yet"
-        : undefined;
+  const stop = stopOf(view.chain);
+  const lack =
+    stop ?? (recent.failure ? "not known" : newest.length === 0 ? "no blocks yet" : undefined);
+  const { presentMs } = finality;
   return (
     <>
       <Trend
@@ -55,11 +56,13 @@ export function Pace({
       />
       <Trend
         title="Finality"
-        figure={hasFinality ? duration(finalityMs) : "–"}
+        figure={presentMs === undefined ? "–" : duration(presentMs)}
         note={
-          hasFinality ? `mean at ${view.finality?.member ?? "one member"}` : "no recent payments"
+          presentMs === undefined
+            ? (stop ?? "no recent payments")
+            : `mean at ${view.finality?.member ?? "one member"}`
         }
-        points={finality}
+        points={finality.points}
         span={span}
         format={duration}
       />
