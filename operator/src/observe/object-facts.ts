@@ -259,6 +259,7 @@ export function claimFactsOf(claim: KubeObject): ClaimFacts {
   const firstStart = claim.metadata.annotations?.[FIRST_START_ANNOTATION];
   return {
     ...(firstStart === undefined ? {} : { firstStart }),
+    ...(claim.status?.["phase"] === "Lost" ? { isLost: true } : {}),
     uid: claim.metadata.uid ?? "",
     deleting: claim.metadata.deletionTimestamp !== undefined,
     signsFor: claim.metadata.annotations?.[SIGNS_FOR_ANNOTATION] ?? "",

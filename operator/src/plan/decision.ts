@@ -101,6 +101,8 @@ export interface Causes {
   readonly broken: readonly string[];
   /** At most one sentence, which names all members without peers. */
   readonly isolated: readonly string[];
+  /** Members whose claims are in phase Lost, each with its next step. */
+  readonly lostVolumes: readonly string[];
   /** The failing members that have peers. */
   readonly failing: readonly string[];
 }

@@ -36,6 +36,8 @@ export interface ClaimFacts {
   readonly signsFor: string;
   /** Who was granted the first start on it (keys/first-start.ts); absent if nobody was. */
   readonly firstStart?: string;
+  /** Its phase is Lost: its PersistentVolume is gone, or is bound to another claim. No new pod can mount it. */
+  readonly isLost?: true;
 }
 
 export interface WorkloadFacts {

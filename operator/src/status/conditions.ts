@@ -168,13 +168,14 @@ function withDetails(conditions: Conditions, inputs: Inputs): Conditions {
   const { DisruptionBlocked: blocked } = conditions;
   let { Ready, Progressing } = conditions;
   if (causes !== undefined) {
-    const { broken, isolated, failing } = causes;
+    const { broken, isolated, lostVolumes, failing } = causes;
     const namesNobody = Ready.status === "True" || Ready.reason === "Resuming";
     if (Ready !== refused && Ready !== latencyNotSet)
-      Ready = withCauses(Ready, [...(namesNobody ? broken : []), ...isolated]);
+      Ready = withCauses(Ready, [...lostVolumes, ...(namesNobody ? broken : []), ...isolated]);
     const isHeldUp = Progressing.reason === "RollingOut" && blocked.reason === "QuorumReserve";
     Progressing = withCauses(Progressing, [
       ...(isHeldUp ? [blocked.message] : []),
+      ...lostVolumes,
       ...broken,
       ...isolated,
       ...(Progressing.reason === "Complete" ? failing : []),

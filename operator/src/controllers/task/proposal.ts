@@ -11,6 +11,7 @@ import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
+import { hasLostVolume, lostVolumeAdvice } from "../../plan/health/lost-volume.ts";
 import { canEverStopOne, toleratedFaults } from "../../plan/health/quorum.ts";
 import { isMeantDown, isReportedHalted, rpcWarnings } from "../../plan/permits/tasks.ts";
 import { backupFault, type Findings } from "./findings.ts";
@@ -42,6 +43,9 @@ export function proposalOf(facts: Facts, spec: TaskSpec, findings: Findings): Pr
   if (subject === undefined) return refused(noSuchMember(network.name, spec.member ?? "", names));
   const fault = backupFault(spec, findings);
   if (fault !== undefined) return refused(fault);
+  // The task would stop the member, and its pod would then wait for the volume.
+  if (hasLostVolume(subject) && spec.newClaim !== true)
+    return unsafe(lostVolumeAdvice(facts, subject));
   const { total } = healthOf(facts);
   if (takesVote(facts, spec, subject) && !canEverStopOne(total)) {
     const other = spec.action === "Snapshot" ? ", or name a full node, or set spec.suspend" : "";

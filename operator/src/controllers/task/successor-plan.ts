@@ -10,6 +10,7 @@ import { hasFaultInjection } from "../../desired/chaos-secret.ts";
 import { chaosSecretName, lastStateName } from "../../desired/names.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { healthOf, reportedQuorate, validResponse } from "../../plan/health/health.ts";
+import { hasLostVolume, lostVolumeOf } from "../../plan/health/lost-volume.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { isShared, othersOf } from "../../plan/keys/external-validators.ts";
 import { whyNotEnd } from "../../plan/permits/tasks.ts";
@@ -29,6 +30,9 @@ const listed = (names: readonly string[]): string =>
 export const lostBlocks = (decided: number, top: number): string =>
   `block ${decided} was decided, and the claims prove blocks only up to ${top}. Restore a claim or a backup with that block. To give it up, create a task with successor.acceptLostBlocks`;
 
+export const NO_BLOCKS =
+  "the claims to read hold no block, so there are no balances for a successor. Restore a backup first (docs/operations/restore.md#restore-the-chain), or begin again without the balances (docs/operations/recovery.md#begin-again)";
+
 export function successorOf(
   facts: Facts,
   successor: SuccessorSpec,
@@ -41,11 +45,17 @@ export function successorOf(
     ({ member, claim }) => claim !== undefined && !skipMembers.includes(member.name),
   );
   if (read.length === 0) return unsafe("there is no claim to read. Restore a claim or a backup");
+  const lost = read.find(hasLostVolume);
+  if (lost !== undefined)
+    return unsafe(
+      `${lostVolumeOf(facts, lost)}. Bring back its PersistentVolume, or create a task with ${lost.member.name} in successor.skipMembers`,
+    );
   const { decidedHeight = 0 } = provenOf(facts);
   // A member that does not respond may have any block.
   const top = Math.max(
     ...read.map((each) => validResponse(facts, each, STALE_MS)?.height ?? Infinity),
   );
+  if (top === 0) return unsafe(NO_BLOCKS);
   if (decidedHeight > top && !acceptLostBlocks) return unsafe(lostBlocks(decidedHeight, top));
   const { treasury } = findings;
   const unread = namesOf(facts.members.filter((each) => !read.includes(each)));

@@ -29,13 +29,16 @@ import {
   type TaskInput,
   workerFailure,
 } from "./steps.ts";
-import { lostBlocks } from "./successor-plan.ts";
+import { lostBlocks, NO_BLOCKS } from "./successor-plan.ts";
 import { checkerName, workerName } from "./worker-pod.ts";
 
 interface Input extends TaskInput {
   readonly asked: SuccessorSpec;
   readonly planned: NonNullable<TaskPlan["successor"]>;
 }
+
+const NO_PROOF =
+  "no claim has a block that can be proven. Restore a claim or a backup that has all blocks (docs/operations/backup.md#restore-a-member), and create this task again";
 
 export function nextSuccessorStep(input: Input): Step {
   const { facts, task, plan, asked, planned } = input;
@@ -138,7 +141,8 @@ function reading({ facts, task }: Input, read: readonly MemberFacts[]): Step {
 function recording(input: Input, reports: readonly ClaimReport[]): Step {
   const { facts, findings, asked, planned } = input;
   const newest = newestOf(facts, reports);
-  if (newest === undefined) return aborted("no claim has a block that can be proven");
+  if (newest === undefined)
+    return aborted(reports.some(({ height }) => height > 0) ? NO_PROOF : NO_BLOCKS);
   const excess = whyTooMany(input, newest.owners);
   if (excess !== undefined) return aborted(excess);
   const { output, outputFault = "it is not a last state" } = findings;

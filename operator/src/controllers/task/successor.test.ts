@@ -22,6 +22,7 @@ interface Claim {
 }
 
 const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
+const NO_BLOCK = /hold no block.*restore\.md#restore-the-chain.*recovery\.md#begin-again/;
 const PARAMETERS = {
   minFee: "2500",
   dust: "546",
@@ -224,6 +225,27 @@ describe("a chain that has lost two of four keys", () => {
     await tasks.turns(4);
     expect(record()).toBeUndefined();
     expect(memberPods().toSorted()).toEqual(["demo-val-2-0", "demo-val-3-0"]);
+  });
+
+  it.each([false, true])(
+    "stops nobody if all members report no block (acceptLostBlocks: %s)",
+    async (acceptLostBlocks) => {
+      for (const member of MEMBERS) bench.cluster.behind.set(`demo-${member}-0`, 0);
+      await tasks.turns(2);
+      ask({ acceptLostBlocks, skipMembers: ["val-0", "val-1"] });
+      await tasks.reach("Unsafe");
+      expect(tasks.state()).toMatch(NO_BLOCK);
+      expect([tasks.status().plan, bench.cluster.evicted]).toEqual([undefined, []]);
+    },
+  );
+
+  it.each<[string, Claim, RegExp]>([
+    ["no block", {}, NO_BLOCK],
+    ["no proof", { ahead: 5, isProven: false }, /can be proven\. Restore a claim or a backup/],
+  ])("names the next step if the claims turn out to have %s", async (_, claim, text) => {
+    [top, claims] = [0, { "val-0": claim }];
+    await runUntil("Refused");
+    expect(tasks.state()).toMatch(text);
   });
 
   it("gives up decided blocks if the approved plan says so", async () => {

@@ -18,6 +18,7 @@ import {
 } from "../facts.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
 import { type Health, validResponse } from "./health.ts";
+import { hasLostVolume, lostVolumeAdvice } from "./lost-volume.ts";
 import { hasNoPeers, noPeersText } from "./no-peers.ts";
 
 const GRACE_MS = 30_000;
@@ -143,6 +144,7 @@ export function whatFails(facts: Facts, subject: MemberFacts): string {
   const { name } = subject.member;
   if (isHeldByTask(facts.network, name))
     return `${name} is stopped for task ${facts.network.status.task?.name}`;
+  if (hasLostVolume(subject)) return lostVolumeAdvice(facts, subject);
   const additions = subject.workload?.additions;
   // Do not advise deleting the StatefulSet if that would delete a pod with data at risk.
   if (additions === undefined || isAtRisk(facts, subject)) return symptomOf(facts, subject);
@@ -175,7 +177,8 @@ export function causesOf(facts: Facts, health: Health): Causes | undefined {
     .map((each) => whatFails(facts, each));
   const connected = facts.members.filter((each) => !hasNoPeers(facts, each));
   const isolated = [noPeersText(facts) ?? []].flat();
-  return { broken, isolated, failing: failures(facts, health, connected) };
+  const lostVolumes = facts.members.filter(hasLostVolume).map((each) => whatFails(facts, each));
+  return { broken, isolated, lostVolumes, failing: failures(facts, health, connected) };
 }
 
 /** A StatefulSet has its next pod within a second or two. */

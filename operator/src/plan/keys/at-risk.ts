@@ -6,6 +6,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
+import { hasLostVolume, lostVolumeOf } from "../health/lost-volume.ts";
 import { nextKeyRisk } from "./next-key.ts";
 
 /** One sentence for each object that the member's next pod would lack; empty if it may stop. */
@@ -15,6 +16,7 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const { name } = facts.network;
   const claimText = `PersistentVolumeClaim ${claimName(name, member.name)}`;
   if (claim?.deleting === true) return [`${claimText} is being deleted`];
+  if (hasLostVolume(subject) && pod.running) return [lostVolumeOf(facts, subject)];
   const nodeText = `TimeCoinNode ${workloadName(name, member.name)}`;
   const ofNode =
     node?.deleting === true ? [`${nodeText} is being deleted, and a finalizer holds it`] : [];
