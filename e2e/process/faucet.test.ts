@@ -2,12 +2,12 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { get } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { connect, generateKey, type Network } from "@timecoin/sdk";
+import { connect, formatKey, generateKey, type Network } from "@timecoin/sdk";
 import { type RunningDevnet, RunningDevnetSchema } from "@timecoin/sdk/node/devnet-schema";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { blocksOf, installPrograms } from "../tools/network/guides.ts";
@@ -151,6 +151,31 @@ it("runs from a key file, and keeps its limits under concurrent requests", async
   expect(refused).toMatchObject({ exitCode: 5, stderr: expect.stringContaining("FAUCET_LIMIT") });
   child.kill("SIGTERM");
   expect(await once(child, "exit")).toEqual([0, null]);
+});
+
+it("stays healthy while it is empty, and is ready again after a refill", async () => {
+  const key = generateKey();
+  const address = network.addressOf(key);
+  writeFileSync(join(folder, "empty.json"), formatKey(key), { mode: 0o600 });
+  const { lines } = await start(
+    `timed faucet --key empty.json --rpc-url $TIME_RPC_URL --port ${BASE_PORT + 7}`,
+  );
+  const { url } = JSON.parse(lines[0] ?? "") as { readonly url: string };
+  const read = async (path: string) => {
+    const response = await fetch(new URL(path, url));
+    return { status: response.status, ...((await response.json()) as object) };
+  };
+  // That is the usual amount without its fee.
+  await network.fund(address, "100");
+  const empty = { status: 503, code: "FAUCET_EMPTY" };
+  expect(await post(url, { address: newAddress() })).toMatchObject(empty);
+  expect(await read("/ready")).toMatchObject({ status: 503, error: { code: empty.code } });
+  await expect
+    .poll(() => read("/health"))
+    .toMatchObject({ status: 200, balance: "100", empty: true });
+  await network.fund(address, "1");
+  expect(await read("/ready")).toMatchObject({ status: 200, balance: "101", empty: false });
+  expect(await post(url, { address: newAddress() })).toMatchObject({ status: 200 });
 });
 
 it("has printed one line, and cleans up when its parent's pipes close", async () => {

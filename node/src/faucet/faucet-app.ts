@@ -1,7 +1,9 @@
 // The HTTP interface of a faucet (docs/develop/faucet.md). CORS headers only hide a response from a page, so a request
-// from a page that is not listed is refused before anything is paid.
+// from a page that is not listed is refused before anything is paid. Probes restart a faucet whose
+// /health fails, and a restart resets its limits. So /health succeeds at once, whatever the coins and the nodes do.
 
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { setTimeout as delay } from "node:timers/promises";
 import { CodedError, type ErrorCode, faultsOf } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
 import { corsHeaders, isOriginAllowed } from "@timecoin/runtime/pure/cors";
@@ -10,9 +12,11 @@ import * as z from "zod";
 import type { Log } from "../ports.ts";
 import { BodyReader } from "../rpc/read-body.ts";
 import type { Faucet, FundingRequest } from "./faucet.ts";
+import type { Funds } from "./funds.ts";
 
 export interface FaucetAppOptions {
   readonly faucet: Pick<Faucet, "describe" | "fund">;
+  readonly funds: Pick<Funds, "read">;
   /** Results of originOf. */
   readonly corsOrigins: readonly string[];
   readonly log: Pick<Log, "info" | "warn">;
@@ -21,6 +25,9 @@ export interface FaucetAppOptions {
 const MAX_BODY_BYTES = 1024;
 const BODY_LIMITS = { maxBodyBytes: MAX_BODY_BYTES, maxReadingBytes: 1024 * MAX_BODY_BYTES };
 const MAX_ORIGIN_SHOWN = 100;
+/** Well below the default timeout of a Kubernetes probe, which is 1 s. */
+const HEALTH_WAIT_MS = 250;
+const PATHS: ReadonlySet<string> = new Set(["/", "/health", "/ready"]);
 const USAGE = 'POST {"address": "TIME0…", "amount": "10"} to /';
 
 const Request = z.strictObject({
@@ -77,16 +84,30 @@ async function readRequest(request: IncomingMessage, bodies: BodyReader): Promis
   return parsed.data;
 }
 
+/** Only /ready fails for a faucet that cannot pay. */
+async function healthOf(path: string, { faucet, funds }: FaucetAppOptions): Promise<object> {
+  const isStrict = path === "/ready";
+  const report = await (isStrict
+    ? funds.read()
+    : Promise.race([funds.read(), delay(HEALTH_WAIT_MS)]));
+  if (isStrict && report === undefined)
+    throw new CodedError("FAUCET_FAILED", "no node reports the faucet's balance");
+  if (isStrict && report?.empty === true)
+    throw new CodedError("FAUCET_EMPTY", `the faucet has only ${report.balance} TIME`);
+  return { ok: true, ...faucet.describe(), ...report };
+}
+
 /** The faucet's application, for listenHttp. */
-export function createFaucetApp({ faucet, corsOrigins, log }: FaucetAppOptions): RequestListener {
+export function createFaucetApp(options: FaucetAppOptions): RequestListener {
+  const { faucet, corsOrigins, log } = options;
   const bodies = new BodyReader(BODY_LIMITS);
 
   const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const { method, url = "", headers } = request;
-    const [path] = url.split("?");
-    if (path !== "/" && path !== "/health") throw badRequest(404, "there is no such path");
+    const [path = ""] = url.split("?");
+    if (!PATHS.has(path)) throw badRequest(404, "there is no such path");
     if (method === "GET" || method === "HEAD")
-      return send(response, 200, { ok: true, ...faucet.describe() });
+      return send(response, 200, await healthOf(path, options));
     const { origin } = headers;
     if (origin !== undefined && !isOriginAllowed(corsOrigins, origin)) {
       const shown = shortened(origin, MAX_ORIGIN_SHOWN);

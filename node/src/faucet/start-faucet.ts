@@ -8,8 +8,9 @@ import { HTTP_LIMITS, listenHttp } from "../adapters/http/http-server.ts";
 import { type FaucetLimits, limitsOf } from "./allowance.ts";
 import { Faucet } from "./faucet.ts";
 import { createFaucetApp, type FaucetAppOptions } from "./faucet-app.ts";
+import { Funds } from "./funds.ts";
 
-export interface FaucetOptions extends Omit<FaucetAppOptions, "faucet"> {
+export interface FaucetOptions extends Omit<FaucetAppOptions, "faucet" | "funds"> {
   readonly key: KeyPair;
   readonly rpcUrls: readonly string[];
   /** Default: that of the first node that responds. */
@@ -35,6 +36,7 @@ const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 2_000;
 /** For the responses to requests whose wait was ended. */
 const RESPOND_MS = 1_000;
+const BALANCE_TIMEOUT_MS = 3_000;
 
 /** Undefined if it is stopped first. */
 async function connectInTime(options: FaucetOptions): Promise<Network | undefined> {
@@ -62,14 +64,20 @@ export async function startFaucet(options: FaucetOptions): Promise<RunningFaucet
   const network = await connectInTime(options);
   if (network === undefined) return undefined;
   const closing = new AbortController();
+  const limits = limitsOf(options.limits);
   const faucet = new Faucet({
     network,
     key,
-    limits: limitsOf(options.limits),
+    limits,
     monotonicMs: () => performance.now(),
     stop: closing.signal,
   });
-  const listener = await listenHttp(createFaucetApp({ ...options, faucet }), {
+  const balance = (): Promise<string> => {
+    const signal = AbortSignal.any([closing.signal, AbortSignal.timeout(BALANCE_TIMEOUT_MS)]);
+    return network.balance(faucet.address, { signal });
+  };
+  const funds = new Funds({ balance, amount: limits.amount });
+  const listener = await listenHttp(createFaucetApp({ ...options, faucet, funds }), {
     what: "the faucet",
     host,
     port,
