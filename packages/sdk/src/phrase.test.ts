@@ -1,4 +1,6 @@
 import { pbkdf2Sync } from "node:crypto";
+import { entropyToMnemonic } from "@scure/bip39";
+import { wordlist } from "@scure/bip39/wordlists/english.js";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { expect, it } from "vitest";
 import { deriveSeed, generatePhrase, keyFromPhrase, plainPhrase } from "./phrase.ts";
@@ -51,7 +53,17 @@ it.each([
   expect(plainPhrase(typed)).toBe(PHRASE);
 });
 
+it("reads words from their first four letters, and a word of three letters as itself", () => {
+  const stubs = (text: string): string => text.replace(/(\w{4})\w+/g, "$1");
+  expect(new Set(wordlist.map(stubs)).size).toBe(wordlist.length);
+  // The first word is "act", and the list also has "action".
+  const short = entropyToMnemonic(new Uint8Array(16).fill(0x60).with(0, 2), wordlist);
+  expect(short).toMatch(/^act /);
+  for (const phrase of [PHRASE, short]) expect(plainPhrase(stubs(phrase))).toBe(phrase);
+});
+
 it.each([
+  [PHRASE.replace("sausage", "sau"), /^not in the BIP39 word list: word 6$/],
   [PHRASE.replace("sausage", "sausadge"), /^not in the BIP39 word list: word 6$/],
   [PHRASE.replace("wave ", ""), /this one has 11$/],
   [PHRASE.replace("year wave", "wave year"), /checksum is wrong/],

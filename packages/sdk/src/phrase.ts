@@ -13,6 +13,8 @@ import { withHiddenSeed } from "./keys.ts";
 const PATH = [44, 0x54_49_4d_45, 0, 0];
 const HARDENED = 2 ** 31;
 const WORD_COUNTS = [12, 15, 18, 21, 24];
+/** No two words of the list begin with the same four letters, so backups on metal keep only those. */
+const STUB_LETTERS = 4;
 
 /** The private key of SLIP-0010 for Ed25519 at a path. Every step is hardened. */
 export function deriveSeed(masterSeed: Uint8Array, path: readonly number[]): Uint8Array {
@@ -42,16 +44,19 @@ function wordsIn(typed: string): readonly string[] {
   return isNumbered ? numbered.map(({ word }) => word) : words;
 }
 
+const wordOf = (typed: string): string | undefined =>
+  wordlist.find((word) => (typed.length < STUB_LETTERS ? word === typed : word.startsWith(typed)));
+
 /**
- * A phrase as people type it, as lower-case words with single spaces.
+ * A phrase as people type it, as whole lower-case words with single spaces.
  * @throws CodedError PHRASE_INVALID
  */
 export function plainPhrase(typed: string): string {
-  const words = wordsIn(typed);
+  const words = wordsIn(typed).map(wordOf);
   const invalid = (reason: string): CodedError => new CodedError("PHRASE_INVALID", reason);
   if (!WORD_COUNTS.includes(words.length))
     throw invalid(`a phrase has 12, 15, 18, 21 or 24 words, and this one has ${words.length}`);
-  const unknown = words.flatMap((word, at) => (wordlist.includes(word) ? [] : [`word ${at + 1}`]));
+  const unknown = words.flatMap((word, at) => (word === undefined ? [`word ${at + 1}`] : []));
   if (unknown.length > 0) throw invalid(`not in the BIP39 word list: ${unknown.join(", ")}`);
   const phrase = words.join(" ");
   if (validateMnemonic(phrase, wordlist)) return phrase;
@@ -68,7 +73,8 @@ export function keysOfPhrase(phrase: string): (index: number) => KeyPair {
 }
 
 /**
- * The key of a phrase's address with this index, as `time-cli wallet` derives it.
+ * The key of a phrase's address with this index, as `time-cli wallet` derives it. A wallet has only the indexes 0
+ * to 999, so `wallet restore` finds no coins of a later key.
  * @throws CodedError PHRASE_INVALID or SDK_USAGE
  */
 export function keyFromPhrase(phrase: string, index = 0): KeyPair {
