@@ -1,7 +1,6 @@
 // The receivers of a payment, from arguments or from a CSV file as spreadsheets save it. A line that could mean two
 // amounts is refused, and no line that could be a receiver is skipped.
 
-import { parseTime } from "@timecoin/protocol/codec/amount";
 import { decodeAddress } from "@timecoin/protocol/crypto/address";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { shortened } from "@timecoin/protocol/types/user-text";
@@ -9,21 +8,29 @@ import { readText } from "@timecoin/runtime/local-files";
 import { MAX_RECEIVERS } from "@timecoin/sdk/build-transfer";
 import type { Receiver, Spending } from "@timecoin/sdk/draft-transfer";
 import { amountOf } from "./commands/command-tools.ts";
+import { amountIn, formatOf, isNumber, type Mark, type NumberFormat } from "./csv-amounts.ts";
+import { columnsOf, isPlainName, namesNumbers } from "./csv-columns.ts";
 
 const MAX_LINES = 10_000;
 const MAX_CELLS = 1_000;
-const ADDRESS_HEADER = /^(address|to|receiver|recipient)$/i;
-const AMOUNT_HEADER = /^amount([ _]*[([]?time[)\]]?)?$/i;
 const LIKE_ADDRESS = /[a-z\d]{30}/i;
-/** With either mark, this is one and a bit or more than a thousand. */
-const LIKE_THOUSANDS = /^[1-9]\d{0,2}[.,]\d{3}$/;
-
-/** Thousands separators are beyond doubt only before a decimal mark of another kind. */
-const GROUPED = /^[1-9]\d{0,2}([., \u00a0\u202f'])\d{3}(?:\1\d{3}){0,4}(?!\1)[.,]\d+$/;
 
 interface Row {
   readonly line: number;
   readonly cells: readonly string[];
+  /** For each cell, whether it was in quotes. */
+  readonly inQuotes: readonly boolean[];
+}
+
+interface Header extends Row {
+  readonly addressAt: number;
+  readonly amountAt: number;
+}
+
+interface Table {
+  readonly delimiter: string;
+  readonly header: Header | undefined;
+  readonly format: NumberFormat;
 }
 
 const refusal = (line: number, reason: string): CodedError =>
@@ -39,29 +46,27 @@ function rowsOf(text: string, delimiter: string): readonly Row[] {
   );
   const rows: Row[] = [];
   let cells: string[] = [];
+  let quotes: boolean[] = [];
   let [line, start] = [1, 1];
   for (const [whole, inQuotes, plain = "", end] of `${text}\n`.matchAll(cellPattern)) {
     if (cells.push((inQuotes ?? plain).trim()) > MAX_CELLS)
       throw refusal(start, `it has more than ${MAX_CELLS} cells`);
+    quotes.push(inQuotes !== undefined);
     if (/\n.*TIME[01]\w{30}/.test(inQuotes ?? ""))
       throw refusal(line, "a quoted cell goes on over a line with an address; is a quote missing?");
     line += whole.split("\n").length - 1;
     if (line > MAX_LINES) throw refusal(line, `the file has more than ${MAX_LINES} lines`);
     if (end !== "\n") continue;
-    const row = { line: start, cells };
+    const row = { line: start, cells, inQuotes: quotes };
     if (cells.some(isFilled) && !isComment(row)) rows.push(row);
-    [cells, start] = [[], line];
+    [cells, quotes, start] = [[], [], line];
   }
   return rows;
 }
 
 const isFilled = (cell: string): boolean => cell !== "";
 
-const columnsLike = ({ cells }: Row, name: RegExp): readonly number[] =>
-  cells.flatMap((cell, at) => (name.test(cell) ? [at] : []));
-
-const isHeader = (row: Row): boolean =>
-  columnsLike(row, ADDRESS_HEADER).length === 1 && columnsLike(row, AMOUNT_HEADER).length === 1;
+const isHeader = ({ cells }: Row): boolean => columnsOf(cells) !== undefined;
 
 /** A spreadsheet's #N/A is no comment, and nor is a header whose first column is #. */
 const isComment = (row: Row): boolean =>
@@ -69,40 +74,81 @@ const isComment = (row: Row): boolean =>
   !isHeader(row) &&
   !row.cells.slice(1).some((cell) => LIKE_ADDRESS.test(cell));
 
-function amountIn(cell: string, line: number, mayHaveDecimalComma: boolean): bigint {
-  if (LIKE_THOUSANDS.test(cell) && (mayHaveDecimalComma || cell.includes(","))) {
-    const [whole, decimal] = [cell.replace(/[.,]/, ""), `${cell.replace(",", ".")}0`];
-    throw refusal(line, `the amount ${quoted(cell)} is ambiguous: write ${whole} or ${decimal}`);
-  }
-  const separator = GROUPED.exec(cell)?.[1];
-  const digits = separator === undefined ? cell : cell.replaceAll(separator, "");
-  const amount = parseTime(digits.replace(",", "."));
-  if (!amount.ok) throw refusal(line, `the amount ${quoted(cell)} ${amount.reason}`);
-  if (amount.value === 0n) throw refusal(line, "the amount is 0");
-  return amount.value;
+/** Of several columns named like an address, one may have the receivers' names. */
+function headerOf(row: Row, data: readonly Row[]): Header {
+  const { address = [], amount = [] } = columnsOf(row.cells) ?? {};
+  const only = (what: string, columns: readonly number[]): number => {
+    const plain = columns.filter((at) => isPlainName(row.cells[at] ?? ""));
+    const [first, ...others] = plain.length > 0 ? plain : columns;
+    if (first !== undefined && others.length === 0) return first;
+    const names = columns.map((at) => quoted(row.cells[at] ?? "")).join(" or ");
+    throw refusal(row.line, `the ${what} could be in ${names}. Name only one column "${what}"`);
+  };
+  const filled = address.filter((at) =>
+    data.some(({ cells }) => LIKE_ADDRESS.test(cells[at] ?? "")),
+  );
+  const addressAt = only("address", filled.length > 0 ? filled : address);
+  return { ...row, addressAt, amountAt: only("amount", amount) };
 }
 
-function receiverIn({ line, cells }: Row, header: Row | undefined, hasCommas: boolean): Receiver {
-  const filled = cells.filter(isFilled);
-  // An unquoted 1,000 is two cells.
+function cellsIn(
+  { cells }: Row,
+  header: Header | undefined,
+): readonly [to: string, amount: string] {
+  const [to = "", amount = ""] =
+    header === undefined
+      ? cells.filter(isFilled)
+      : [cells[header.addressAt], cells[header.amountAt]];
+  return [to, amount];
+}
+
+/** The decimal marks that the delimiter and the numbers of other columns suggest. */
+function suggestedMarks(data: readonly Row[], delimiter: string, header?: Header): readonly Mark[] {
+  const others = data.flatMap(({ cells }) =>
+    header === undefined ? [] : cells.filter((_, at) => at !== header.amountAt),
+  );
+  return delimiter === ";" || formatOf(others, []).decimal.has(",") ? [","] : [];
+}
+
+/** Without quotes, the delimiter makes two cells of 1,500 or of 1 500. The second may land in a named column. */
+function refuseSplitAmount({ line, cells, inQuotes }: Row, table: Table): void {
+  const { header, delimiter, format } = table;
   const isTooWide =
     header === undefined
-      ? filled.length > 2
+      ? cells.filter(isFilled).length > 2
       : cells.some((cell, at) => isFilled(cell) && !isFilled(header.cells[at] ?? ""));
   if (isTooWide) {
     const reason = `it has a cell too many. Write amounts as 1234.5, and name further columns in a header with "address" and "amount"`;
     throw refusal(line, reason);
   }
-  const [to = "", amount = ""] =
-    header === undefined
-      ? filled
-      : [ADDRESS_HEADER, AMOUNT_HEADER].map((name) => cells[columnsLike(header, name)[0] ?? 0]);
+  if (header === undefined) return;
+  const at = header.amountAt;
+  const [amount = "", next = ""] = cells.slice(at);
+  const joined = amount + delimiter + next;
+  if (inQuotes[at] === true || inQuotes[at + 1] === true || !isNumber(joined)) return;
+  const column = header.cells[at + 1] ?? "";
+  const couldBeThousands = /^(\d{2},)*\d{3}(?!\d)/.test(cells.slice(at + 1).join(","));
+  if (!couldBeThousands && (format.decimal.has(".") || namesNumbers(column))) return;
+  throw refusal(
+    line,
+    `${quoted(joined)} could be one amount, or an amount and the column ${quoted(column)}. Write one amount as 1234.5. For two cells, put the second in quotes`,
+  );
+}
+
+function receiverIn(row: Row, table: Table): Receiver {
+  const { line } = row;
+  refuseSplitAmount(row, table);
+  const [to, cell] = cellsIn(row, table.header);
   const address = decodeAddress(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
   if (!address.ok) {
-    const hint = header === undefined ? `. A header has the columns "address" and "amount"` : "";
+    const hint =
+      table.header === undefined ? `. A header has the columns "address" and "amount"` : "";
     throw refusal(line, `the address ${quoted(to)} ${address.reason}${hint}`);
   }
-  return { to, amount: amountIn(amount, line, hasCommas) };
+  const amount = amountIn(cell, table.format);
+  if (!amount.ok) throw refusal(line, `the amount ${quoted(cell)} ${amount.reason}`);
+  if (amount.value === 0n) throw refusal(line, "the amount is 0");
+  return { to, amount: amount.value };
 }
 
 /** @throws CodedError RECEIVERS_INVALID */
@@ -125,9 +171,10 @@ export function parseReceivers(saved: string): readonly Receiver[] {
   const excess = data[MAX_RECEIVERS];
   if (excess !== undefined)
     throw refusal(excess.line, `a payment has at most ${MAX_RECEIVERS} receivers; split the file`);
-  const hasCommas =
-    delimiter === ";" || data.some(({ cells }) => cells.some((cell) => /^\d+,\d+$/.test(cell)));
-  return data.map((row) => receiverIn(row, rows[headerAt], hasCommas));
+  const header = rows[headerAt] && headerOf(rows[headerAt], data);
+  const amounts = data.map((row) => cellsIn(row, header)[1]);
+  const format = formatOf(amounts, suggestedMarks(data, delimiter, header));
+  return data.map((row) => receiverIn(row, { delimiter, header, format }));
 }
 
 function receiversIn(path: string): readonly Receiver[] {
