@@ -62,4 +62,10 @@ export const CORRECTED_DEFAULTS: readonly CorrectedDefault[] = [
       "Common clients send batches of 100 calls, and the size of the response has its own limit.",
     notedAs: "`rpc.maxBatch`",
   },
+  {
+    entries: ["commands time-cli wallet restore --gap"],
+    now: 1_000,
+    reason: "A shop's unpaid orders leave longer gaps, and the coins behind them were not found.",
+    notedAs: "`--gap` of `wallet restore`",
+  },
 ];

@@ -20,6 +20,8 @@ const Page = z.object({
 });
 /** The index of a node's history may be a few blocks behind. */
 const MOST_BLOCKS_BEHIND = 20;
+/** Addresses that a search asks about at the same time. Each takes one connection. */
+const PARALLEL_ADDRESSES = 8;
 
 export async function chainAt(
   client: RpcClient,
@@ -44,18 +46,29 @@ async function hasPayments(client: RpcClient, address: string): Promise<boolean 
   }
 }
 
-/** The number of addresses up to the last used one. The search ends after `gap` unused ones in a row. */
-export async function countUsed(
+export interface Search {
+  /** The number of addresses up to the last used one. */
+  readonly used: number;
+  /** The number of addresses that the node was asked about. */
+  readonly searched: number;
+  /** False if an address that was emptied may look unused. */
+  readonly hasHistory: boolean;
+}
+
+/** The search ends after `gap` unused addresses in a row, or with the last one that a wallet can have. */
+export async function searchUsed(
   client: RpcClient,
   addressAt: (index: number) => string,
   gap: number,
-): Promise<{ readonly used: number; readonly hasHistory: boolean }> {
-  let [used, hasHistory] = [0, true];
-  for (let index = 0; index < Math.min(used + gap, MAX_ADDRESSES); index++) {
-    const address = addressAt(index);
-    const isUsed = (await balanceOf(client, address)) > 0n || (await hasPayments(client, address));
-    if (isUsed === true) used = index + 1;
-    if (isUsed === undefined) hasHistory = false;
+): Promise<Search> {
+  const isUsed = async (address: string): Promise<boolean | undefined> =>
+    (await balanceOf(client, address)) > 0n || (await hasPayments(client, address));
+  const found: (boolean | undefined)[] = [];
+  for (;;) {
+    const [used, searched] = [found.lastIndexOf(true) + 1, found.length];
+    const length = Math.min(used + gap, MAX_ADDRESSES, searched + PARALLEL_ADDRESSES) - searched;
+    if (length === 0) return { used, searched, hasHistory: !found.includes(undefined) };
+    const next = Array.from({ length }, (_, at) => addressAt(searched + at));
+    found.push(...(await Promise.all(next.map(isUsed))));
   }
-  return { used, hasHistory };
 }

@@ -181,20 +181,52 @@ describe("a wallet file", () => {
     expect([read("w"), readdirSync(directory).length]).toEqual([other, 2]);
   });
 
-  it("is restored up to the gap, past emptied addresses, and says if no node helped", async () => {
-    for (const index of [2, 8, 12]) node.reward(keyAt(index), TIME);
-    const page = { completeFrom: 0, completeTo: 0, height: 0 };
-    intercept = (method, { address }) =>
-      method === "listpayments"
-        ? { ...page, payments: address === addressAt(5) ? [{}] : [] }
-        : undefined;
-    const restore = (name: string) => `wallet restore @${name} --phrase-file - --gap 3`;
-    expect(await json(restore("a"), piping(PHRASE.toUpperCase()))).toMatchObject({
-      address: addressAt(0),
-      addresses: 9,
+  describe("that is restored", () => {
+    /** These addresses have had payments. The history begins with block `completeFrom`. */
+    function withHistory(indexes: readonly number[], completeFrom = 0): void {
+      const [paid, page] = [indexes.map(addressAt), { completeFrom, completeTo: 9, height: 9 }];
+      intercept = (method, { address }) =>
+        method === "listpayments"
+          ? { ...page, payments: paid.filter((each) => each === address) }
+          : undefined;
+    }
+
+    async function restore(flags: string, more?: Partial<CliIo>) {
+      const line = `--json wallet restore @r --phrase-file -${flags}`;
+      const { out, err } = await run(line, { ...piping(PHRASE.toUpperCase()), ...more });
+      return { ...(JSON.parse(out) as object), err };
+    }
+
+    it("has all coins behind any gap, and goes on after the last emptied address", async () => {
+      for (const index of [0, 30]) node.reward(keyAt(index), BigInt(index + 5) * TIME);
+      withHistory([0, 30, 61]);
+      expect(await restore("")).toMatchObject({
+        addresses: 62,
+        searched: 1_000,
+        err: expect.stringMatching(/^[^\n]*number 62.*never paid[^\n]*\n$/),
+      });
+      expect(await json("wallet balance @r")).toMatchObject({ amount: "40" });
+      expect(await json("wallet new-address @r")).toEqual([addressAt(62)]);
     });
-    const down = { ...piping(PHRASE), fetch: () => Promise.reject(new TypeError("fetch failed")) };
-    expect(await failure(restore("b"), down)).toMatch(/^0 warning: .*the first 3 addresses/);
+
+    it("ends at --gap, and says where, and that the node lacks history", async () => {
+      for (const index of [2, 8, 12]) node.reward(keyAt(index), TIME);
+      withHistory([5], 4);
+      expect(await restore(" --gap 3")).toMatchObject({
+        address: addressAt(0),
+        addresses: 9,
+        searched: 12,
+        err: expect.stringMatching(/stopped after 12 of 1000 addresses.*no full history/s),
+      });
+    });
+
+    it("without a node has 20 addresses, and says what it may lack", async () => {
+      const fetch = () => Promise.reject(new TypeError("fetch failed"));
+      expect(await restore("", { fetch })).toMatchObject({
+        addresses: 20,
+        err: expect.stringContaining("new-address may show one that is used"),
+      });
+    });
   });
 
   it("of version 1 signs a draft of version 1", async () => {

@@ -18,7 +18,7 @@ import {
   readPhrase,
   refuseSharedInput,
 } from "../secrets.ts";
-import { balanceOf, chainAt, countUsed } from "../used-addresses.ts";
+import { balanceOf, chainAt, type Search, searchUsed } from "../used-addresses.ts";
 import {
   changeWallet,
   readKeyring,
@@ -28,7 +28,8 @@ import {
 } from "../wallet-store.ts";
 import { clientOf, show, warn } from "./command-tools.ts";
 
-const USUAL_GAP = 20;
+/** What a restore takes if it has no node to ask. */
+const ADDRESSES_WITHOUT_NODE = 20;
 const addressCount = wholeNumber(1, MAX_ADDRESSES);
 
 interface Options extends PassphraseOptions {
@@ -54,21 +55,29 @@ function firstKeys(phrase: string, count: number): readonly KeyPair[] {
   return Array.from({ length: count }, (_, index) => keyAt(index));
 }
 
-async function writeNew(call: Call, phrase: string, count: number, network: AddressNetwork) {
+interface Extent {
+  readonly count: number;
+  /** On which network to show the addresses. */
+  readonly network: AddressNetwork;
+  /** How many addresses a node was asked about. */
+  readonly searched?: number;
+}
+
+async function writeNew(call: Call, phrase: string, { count, network, searched }: Extent) {
   const { io, file, options, command } = call;
   const source = { option: "--passphrase-file", file: passphraseFileOf(io, options) };
   const seal = newSeal(await readNewPassphrase(io, source));
   const keys = firstKeys(phrase, count);
   await writeNewWallet(io, file, formatWallet({ phrase, keys }, seal));
   const [address] = keys.map(({ publicKey }) => addressOf(publicKey, network));
-  show(io, command, { file, address, addresses: count });
+  show(io, command, { file, address, addresses: count, ...(searched && { searched }) });
 }
 
 async function create(call: Call): Promise<void> {
   const { io, file, options, command } = call;
   refuseExisting(file);
   const phrase = generatePhrase();
-  await writeNew(call, phrase, 1, networkIn(options));
+  await writeNew(call, phrase, { count: 1, network: networkIn(options) });
   if (io.askHidden === undefined) {
     const message = `write down the recovery phrase, which time-cli wallet show-phrase prints. Without it, a lost file or passphrase loses the coins`;
     return warn(io, command, message);
@@ -77,42 +86,42 @@ async function create(call: Call): Promise<void> {
   io.err(`\nWrite down this recovery phrase. Whoever has it has the coins.\n\n${words.join("")}`);
 }
 
-/** How many addresses to restore, and on which network to show them. */
-async function extentOf(call: Call, phrase: string): Promise<readonly [number, AddressNetwork]> {
-  const { io, options, command } = call;
-  const { count, gap = USUAL_GAP } = options;
-  if (count !== undefined) return [count, networkIn(options)];
+/** What a search has not seen, and what no node can know. */
+function limitsOfSearch({ used, searched, hasHistory }: Search): readonly string[] {
+  const skip = "skip them with wallet new-address --count";
+  return [
+    searched < MAX_ADDRESSES &&
+      `the search stopped after ${searched} of ${MAX_ADDRESSES} addresses, the last ${searched - used} of them unused. Later ones may have coins: restore without --gap to search all`,
+    used === 0 &&
+      `none of the first ${searched} addresses is used on this network. Check the phrase and --rpc-url`,
+    !hasHistory &&
+      `the node has no full history, so an address that was emptied may look unused. Restore from a node that has it, or ${skip}`,
+    used > 0 &&
+      used < MAX_ADDRESSES &&
+      `the last used address is number ${used}. If you gave out later ones that were never paid, new-address shows them again: ${skip}`,
+  ].filter((each) => each !== false);
+}
+
+async function extentOf({ io, options, command }: Call, phrase: string): Promise<Extent> {
+  const { count, gap = MAX_ADDRESSES } = options;
+  if (count !== undefined) return { count, network: networkIn(options) };
   const client = clientOf(io, command);
   const chain = await chainAt(client).catch((error: unknown) => {
     if (error instanceof CodedError && error.code === "RPC_UNREACHABLE") return undefined;
     throw error;
   });
-  const more = "If coins are missing, add addresses with wallet new-address --count";
   if (chain?.caughtUp !== true) {
     const state = chain === undefined ? "does not respond" : "is still catching up";
-    warn(
-      io,
-      command,
-      `${client.url} ${state}, so the first ${gap} addresses are restored. ${more}`,
-    );
-    return [gap, chain?.network ?? networkIn(options)];
+    const first = command.getOptionValueSource("gap") === "default" ? ADDRESSES_WITHOUT_NODE : gap;
+    const message = `${client.url} ${state}, so the first ${first} addresses are restored. Later ones may have coins, and new-address may show one that is used: restore again with a node that has caught up`;
+    warn(io, command, message);
+    return { count: first, network: chain?.network ?? networkIn(options) };
   }
   const keyAt = keysOfPhrase(phrase);
   const addressAt = (index: number): string => addressOf(keyAt(index).publicKey, chain.network);
-  const { used, hasHistory } = await countUsed(client, addressAt, gap);
-  if (!hasHistory)
-    warn(
-      io,
-      command,
-      `the node has no full history, so only addresses with coins count as used. ${more}`,
-    );
-  if (used === 0)
-    warn(
-      io,
-      command,
-      `none of the first ${gap} addresses is used on this network. Check the phrase and --rpc-url`,
-    );
-  return [Math.max(used, 1), chain.network];
+  const search = await searchUsed(client, addressAt, gap);
+  for (const limit of limitsOfSearch(search)) warn(io, command, limit);
+  return { count: Math.max(search.used, 1), network: chain.network, searched: search.searched };
 }
 
 async function restore(call: Call): Promise<void> {
@@ -120,7 +129,7 @@ async function restore(call: Call): Promise<void> {
   refuseExisting(file);
   refuseSharedInput(io, options.phraseFile, passphraseFileOf(io, options));
   const phrase = await readPhrase(io, options.phraseFile);
-  await writeNew(call, phrase, ...(await extentOf(call, phrase)));
+  await writeNew(call, phrase, await extentOf(call, phrase));
 }
 
 async function addresses({ io, file, options, command }: Call): Promise<void> {
@@ -212,9 +221,9 @@ export function addWalletCommands(program: Command, io: CliIo): void {
     )
     .option(
       "--gap <addresses>",
-      "stop the search after this many unused addresses in a row",
+      "stop the search after this many unused addresses in a row. The default searches all",
       addressCount,
-      USUAL_GAP,
+      MAX_ADDRESSES,
     )
     .option("--count <addresses>", "restore this many addresses, and ask no node", addressCount);
   withAddresses(add("addresses", "list the addresses of a wallet or key file", addresses)).option(
