@@ -987,6 +987,32 @@ it("verify proves an old payment from a later trusted block, by parent hashes", 
   expect(await failure(verify)).toEqual([5, "CHAIN_UNPROVEN"]);
 });
 
+it("verify leaves change out of what an address was paid, whoever the node says has signed", async () => {
+  writeFileSync(path("genesis.json"), formatGenesis(node.genesis));
+  const outputs = [RICH, VALIDATOR, VALIDATOR].map(({ publicKey }) => ({
+    address: keyHashOf(publicKey),
+    value: 150_000_000n,
+  }));
+  const witnesses = TRANSACTION.witnesses.with(1, { ...RICH, signature: new Uint8Array(64) });
+  const paid = { body: { ...TRANSACTION.body, outputs }, witnesses };
+  node.commit([]);
+  const first = node.blocks[0] ?? expect.unreachable();
+  const header = { ...first.block.header, txRoot: merkleRoot([witnessIdOf(paid)]) };
+  const show = (transaction: Transaction) =>
+    node.blocks.splice(0, 1, {
+      ...first,
+      block: { ...first.block, header, transactions: [transaction] },
+    });
+  const verify = ({ publicKey }: typeof RICH) =>
+    `verify ${toHex(txidOf(paid.body))} --genesis ${path("genesis.json")} --trust 1:${toHex(blockHashOf(header))} --address ${addressOf(publicKey, "testnet")}`;
+  show(paid);
+  expect(await json(verify(VALIDATOR))).toMatchObject({ received: "3", receivedFromOthers: "3" });
+  expect(await json(verify(RICH))).toMatchObject({ received: "1.5", receivedFromOthers: "0" });
+  show({ ...paid, witnesses: TRANSACTION.witnesses });
+  expect(await failure(verify(RICH))).toEqual([5, "CHAIN_UNPROVEN"]);
+  expect(await failure(verify(RICH).replace(/ \w{64}/, ""))).toEqual([2, "CLI_USAGE"]);
+});
+
 it("verify says so where the node has another genesis", async () => {
   const other = { ...node.genesis, timeMs: node.genesis.timeMs + 1 };
   writeFileSync(path("genesis.json"), formatGenesis(other));

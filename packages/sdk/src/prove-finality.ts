@@ -7,14 +7,14 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifyCertificate } from "@timecoin/protocol/crypto/certificate";
 import { blockHashOf, txidOf, validatorsHashOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { merkleRoot } from "@timecoin/protocol/crypto/merkle";
-import { verifyPure } from "@timecoin/protocol/crypto/pure-keys";
+import { keyHashOf, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, validatorSetOf } from "@timecoin/protocol/genesis";
 import {
   latestHeaderTime,
   type TrustedHeader,
   trustPeriodOf,
 } from "@timecoin/protocol/ledger/light-client";
-import type { BlockHeader, Height, TransactionBody, UnixMs } from "@timecoin/protocol/types/chain";
+import type { BlockHeader, Height, Transaction, UnixMs } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { blockAt, followChain, followParents, lightBlockAt } from "./follow-chain.ts";
@@ -66,8 +66,10 @@ export interface ProofRequest {
 
 export interface FinalityProof {
   readonly txid?: string;
-  /** The sum of its outputs to the given address, in TIME. */
+  /** The sum of its outputs to the given address, in TIME. It includes that address's own change. */
   readonly received?: string;
+  /** The same without change: 0 if the transaction spends a coin of that address. A shop compares it with the price. */
+  readonly receivedFromOthers?: string;
   readonly final: true;
   readonly height: Height;
   readonly hash: string;
@@ -135,28 +137,29 @@ async function targetOf(client: RpcClient, { txid, height }: ProofRequest): Prom
 }
 
 /** @throws CodedError CHAIN_UNPROVEN if the proven block does not hold the transaction. */
-async function findIn(
-  client: RpcClient,
-  header: BlockHeader,
-  txid: string,
-): Promise<TransactionBody> {
+async function findIn(client: RpcClient, header: BlockHeader, txid: string): Promise<Transaction> {
   const { transactions, ...block } = await blockAt(client, header.height);
   const isWhole =
     equalBytes(blockHashOf(block.header), blockHashOf(header)) &&
     equalBytes(merkleRoot(transactions.map(witnessIdOf)), header.txRoot);
   const found = transactions.find(({ body }) => toHex(txidOf(body)) === txid);
-  if (isWhole && found !== undefined) return found.body;
+  if (isWhole && found !== undefined) return found;
   throw new CodedError("CHAIN_UNPROVEN", `${client.url}: block ${header.height} lacks ${txid}`);
 }
 
-/** In TIME. Change counts too, because the values of the inputs are not proven. */
-const paidTo = (receiver: Uint8Array, { outputs }: TransactionBody): string =>
-  formatTime(
-    outputs.reduce(
-      (sum, { address, value }) => (equalBytes(address, receiver) ? sum + value : sum),
-      0n,
-    ),
-  );
+/**
+ * The block's hash covers the witnesses, whose keys own the inputs. It does not cover the inputs' values, so if the
+ * receiver owns one of them, nothing proves that it has gained anything.
+ */
+function paidTo(
+  receiver: Uint8Array,
+  { body, witnesses }: Transaction,
+): Pick<FinalityProof, "received" | "receivedFromOthers"> {
+  const own = body.outputs.filter(({ address }) => equalBytes(address, receiver));
+  const received = formatTime(own.reduce((sum, { value }) => sum + value, 0n));
+  const isPayer = witnesses.some(({ publicKey }) => equalBytes(keyHashOf(publicKey), receiver));
+  return { received, receivedFromOthers: isPayer ? "0" : received };
+}
 
 interface Proof {
   readonly header: BlockHeader;
@@ -204,10 +207,10 @@ export async function proveFinality(
     trust !== undefined && height > 0 && height <= trust.height
       ? await proveEarlier(client, trust, height)
       : await proveLater(client, height, request);
-  const body = txid === undefined ? undefined : await findIn(client, header, txid);
+  const found = txid === undefined ? undefined : await findIn(client, header, txid);
   return {
     ...(txid === undefined ? {} : { txid }),
-    ...(body === undefined || receiver === undefined ? {} : { received: paidTo(receiver, body) }),
+    ...(found === undefined || receiver === undefined ? {} : paidTo(receiver, found)),
     final: true,
     height,
     hash: toHex(blockHashOf(header)),

@@ -2,8 +2,9 @@
 // genesis file and, if given, one block (docs/reference/protocol.md#light-clients).
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
-import { CodedError } from "@timecoin/protocol/types/errors";
+import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf, type Genesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { anchorOfGenesis, proveFinality, type TrustedBlock } from "@timecoin/sdk/prove-finality";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
@@ -16,6 +17,7 @@ import { clientOf, show } from "./command-tools.ts";
 interface VerifyOptions {
   readonly genesis: string;
   readonly trust?: string;
+  readonly address?: string;
   readonly oldTrust: boolean;
 }
 
@@ -49,10 +51,17 @@ async function verify(
   const client = clientOf(io, command);
   const genesis = readGenesisFile(options.genesis, io);
   const trust = options.trust === undefined ? undefined : trustOf(options.trust);
+  const { address, oldTrust } = options;
+  if (address !== undefined && txid === undefined)
+    throw new CodedError("CLI_USAGE", "--address needs the txid of a payment");
+  const receiver =
+    address === undefined
+      ? undefined
+      : orThrow(decodeAddress(address.trim(), addressNetworkOf(genesis.profile)), "--address ");
   await refuseOtherChain(client, genesis);
   const anchor = anchorOfGenesis(genesis, trust);
-  const { oldTrust } = options;
-  show(io, command, await proveFinality(client, { anchor, txid, oldTrust, nowMs: io.nowMs() }));
+  const request = { anchor, txid, receiver, oldTrust, nowMs: io.nowMs() };
+  show(io, command, await proveFinality(client, request));
 }
 
 export function addVerifyCommand(program: Command, io: CliIo): void {
@@ -65,6 +74,10 @@ export function addVerifyCommand(program: Command, io: CliIo): void {
     .option(
       "--trust <height:hash>",
       "a recent block that you trust, before or after the transaction; without it the genesis",
+    )
+    .option(
+      "--address <address>",
+      "also prove what the transaction pays to this address; receivedFromOthers leaves out change",
     )
     .option(
       "--old-trust",
