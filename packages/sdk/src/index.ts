@@ -25,3 +25,4 @@ export { generatePhrase, keyFromPhrase } from "./phrase.ts";
 export type { FinalityProof, TrustedBlock } from "./prove-finality.ts";
 export { RemoteError } from "./rpc-client.ts";
 export type { PreparedTransfer } from "./send-transfer.ts";
+export { keysFromWallet } from "./wallet-keys.ts";

@@ -14,6 +14,7 @@ import {
   signedBytes,
   type WalletFile,
 } from "./wallet-file.ts";
+import { keysFromWallet } from "./wallet-keys.ts";
 
 const phrase = generatePhrase();
 const keys = [keyFromPhrase(phrase, 0), keyFromPhrase(phrase, 1)] as const;
@@ -49,6 +50,26 @@ it("opens with its passphrase in either Unicode form, and with no other", () => 
   for (const secret of [phrase.slice(0, 20), toHex(keys[0].seed)])
     expect(TEXT).not.toContain(secret);
   expect(parseWallet(formatWallet({ phrase, keys }, seal), "w").nonce).not.toBe(FILE.nonce);
+});
+
+it("gives an application the same keys and the same errors, without Node's cipher", async () => {
+  const opened = await keysFromWallet(`\ufeff${TEXT}`, "cafe\u0301 au lait\r\n");
+  expect(opened.map(({ seed }) => toHex(seed))).toEqual(keys.map(({ seed }) => toHex(seed)));
+  expect(JSON.stringify(opened)).not.toContain("seed");
+  const other = generateKey();
+  for (const [text, passphrase, code] of [
+    [TEXT, "cafe au lait", "PASSPHRASE_WRONG"],
+    [
+      signed({ publicKeys: [toHex(other.publicKey)] }, other),
+      "caf\u00e9 au lait",
+      "PASSPHRASE_WRONG",
+    ],
+    [TEXT.slice(1), "caf\u00e9 au lait", "WALLET_FILE_DAMAGED"],
+    [FILE, "caf\u00e9 au lait", "SDK_USAGE"],
+  ])
+    await expect(keysFromWallet(text as string, passphrase as string)).rejects.toMatchObject({
+      code,
+    });
 });
 
 it("reports any damage to its text without the passphrase", () => {
