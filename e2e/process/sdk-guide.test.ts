@@ -111,6 +111,15 @@ it("runs a shop that records each payment once, also across its restart", async 
   await type(shop + pay.replace("0.75", "0.5"));
   const second = open();
   await expect.poll(() => second.sold).toEqual(["0.5"]);
+  await second.stop();
+
+  writeFileSync(join(project, "verify.js"), listingOf(TUTORIAL, "Verify a payment"));
+  const verify = `${shop}GENESIS='${devnet.genesisFile}'\n${blocksOf(TUTORIAL, "Verify a payment").join("")}`;
+  const refund =
+    'time-cli --json send "$(time-cli address customer.json)" 0.1 --key shop.json >> sales.jsonl';
+  expect((await type(`${verify}${refund}\n${verify.replace("0.5", "0.1")}`)).stdout).toBe(
+    "paid\nnot paid",
+  );
 });
 
 it("does the same from a page in Chromium, verifies there, and serves no other origin", async () => {
@@ -133,7 +142,13 @@ it("does the same from a page in Chromium, verifies there, and serves no other o
   const proof = await page.evaluate(`import("./timecoin-sdk.js")
     .then(({ connect }) => connect(${JSON.stringify(devnet.nodes[0]?.rpcUrl)}, ${JSON.stringify({ genesis })}))
     .then((network) => network.verify(${JSON.stringify({ txid, address: payee.address })}))`);
-  expect(proof).toMatchObject({ txid, final: true, received: "3" });
+  expect(proof).toMatchObject({ txid, final: true, received: "3", receivedFromOthers: "3" });
+
+  const wallet = readFileSync(fromRoot("fixtures/wallet-1.json"), "utf8");
+  const publicKeys = await page.evaluate(`import("./timecoin-sdk.js")
+    .then(({ keysFromWallet }) => keysFromWallet(${JSON.stringify(wallet)}, "fixture passphrase"))
+    .then((keys) => keys.map(({ publicKey }) => publicKey.toHex()))`);
+  expect(JSON.parse(wallet)).toMatchObject({ publicKeys });
 
   await page.goto(`http://127.0.0.1:${port}`);
   await expect
@@ -149,21 +164,35 @@ it("starts a devnet for a test in one call", async () => {
   expect((await bash("node --test --test-reporter=tap pay.test.mjs")).stdout).toContain("# pass 1");
 });
 
-it("types the calls", async () => {
-  writeFileSync(
-    join(project, "typed.mts"),
-    `import { CodedError, connect, generateKey } from "@timecoin/sdk";
-    const network = await connect("http://127.0.0.1:1");
-    const height: number = (await network.call("getblockchaininfo")).blocks;
-    const hash: string = await network.call("getblockhash", { height });
-    await network.call("getblockhash", { height: hash });
-    const seed: string = generateKey().seed;
-    const code: number = new CodedError("SDK_USAGE", seed).code;`,
-  );
-  const flags = ["--noEmit", "--strict", "--skipLibCheck", "--module", "nodenext", "typed.mts"];
-  const { stdout } = await execa(fromRoot("node_modules/.bin/tsc"), flags, {
-    cwd: project,
-    reject: false,
-  });
-  expect(stdout.match(/^typed\.mts\(\d+/gm)).toEqual([5, 6, 7].map((line) => `typed.mts(${line}`));
+const TYPED = `import { CodedError, connect, generateKey } from "@timecoin/sdk";
+import { startDevnet } from "@timecoin/sdk/testing";
+export async function run() {
+  const network = await connect((await startDevnet()).nodes.map(({ rpcUrl }) => rpcUrl));
+  const height: number = (await network.call("getblockchaininfo")).blocks;
+  const hash: string = await network.call("getblockhash", { height });
+  await network.call("getblockhash", { height: hash });
+  const seed: string = generateKey().seed;
+  const code: number = new CodedError("SDK_USAGE", seed).code;
+}`;
+
+/** TypeScript 7 has no node10. */
+it.each([
+  ["7", "--module nodenext", ["typed.mts", "typed.cts"]],
+  ["7", "--module node16", ["typed.mts", "typed.cts"]],
+  ["7", "--module preserve --moduleResolution bundler", ["typed.ts"]],
+  ["5.9.3", "--module commonjs --moduleResolution node10", ["typed.ts"]],
+])("types the calls for TypeScript %s with %s", async (version, settings, files) => {
+  for (const file of files) writeFileSync(join(project, file), TYPED);
+  const tsc =
+    version === "7" ? fromRoot("node_modules/.bin/tsc") : `npx --yes -p typescript@${version} tsc`;
+  const flags = `--noEmit --strict --skipLibCheck --target es2022 ${settings}`;
+  const { stdout } = await bash(`${tsc} ${flags} ${files.join(" ")} || true`);
+  const expected = files.flatMap((file) => [7, 8, 9].map((line) => `${file}(${line}`));
+  expect(stdout.match(/^\S+\(\d+/gm)?.toSorted()).toEqual(expected.toSorted());
+});
+
+it("loads with require()", async () => {
+  const script =
+    'typeof require("@timecoin/sdk").connect + typeof require("@timecoin/sdk/testing").startDevnet';
+  expect((await bash(`node --input-type=commonjs -p '${script}'`)).stdout).toBe("functionfunction");
 });

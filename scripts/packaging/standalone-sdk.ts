@@ -1,7 +1,7 @@
 // Makes the main entry of the SDK's package stand alone: one module for Node and browsers, with its own declarations. So
 // the SDK installs without the other libraries, one of which has a native addon. Its other modules still import them.
 
-import { writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { BROWSER_BUILD } from "./browser-build.ts";
@@ -34,15 +34,26 @@ export async function makeSdkStandalone(lib: string, manifest: CompiledManifest)
   writeFileSync(join(lib, "src/index.js"), `export * from "../${BUNDLE}";\n`);
   const sources = Object.values(ENTRIES).map((name) => join(SDK, "src", `${name}.ts`));
   compileDeclarations(sources, ["packages/protocol", "packages/runtime"], join(lib, "types"));
+  // Node can require() an ES module. TypeScript's `module: node16` allows that only if the declarations are CommonJS.
+  cpSync(join(lib, "types"), join(lib, "types-cjs"), { recursive: true });
+  writeFileSync(join(lib, "types-cjs/package.json"), '{ "type": "commonjs" }\n');
+  const declarations = (folder: string, name: string) => `./lib/${folder}/${SDK}/src/${name}.d.ts`;
   const entries = Object.entries(ENTRIES).map(([path, name]) => [
     path,
-    { types: `./lib/types/${SDK}/src/${name}.d.ts`, default: `./lib/src/${name}.js` },
+    {
+      types: { require: declarations("types-cjs", name), default: declarations("types", name) },
+      default: `./lib/src/${name}.js`,
+    },
   ]);
   const needed = Object.entries(manifest.dependencies);
   const libraries = needed.filter(([name]) => name.startsWith("@timecoin/"));
   return {
     ...manifest,
     exports: { ...manifest.exports, ...Object.fromEntries(entries) },
+    // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node10`.
+    main: "./lib/src/index.js",
+    types: declarations("types-cjs", "index"),
+    typesVersions: { "*": { testing: [declarations("types-cjs", "testing")] } },
     dependencies: Object.fromEntries(needed.filter((each) => !libraries.includes(each))),
     peerDependencies: Object.fromEntries(libraries),
     peerDependenciesMeta: Object.fromEntries(libraries.map(([name]) => [name, { optional: true }])),
