@@ -203,7 +203,7 @@ describe("a wallet file", () => {
       expect(await restore("")).toMatchObject({
         addresses: 62,
         searched: 1_000,
-        err: expect.stringMatching(/^[^\n]*number 62.*never paid[^\n]*\n$/),
+        err: expect.stringMatching(/^[^\n]*after the first 62.*never paid[^\n]*\n$/),
       });
       expect(await json("wallet balance @r")).toMatchObject({ amount: "40" });
       expect(await json("wallet new-address @r")).toEqual([addressAt(62)]);

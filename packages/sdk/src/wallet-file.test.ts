@@ -3,6 +3,7 @@ import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys"
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
+import { keysFromWallet } from "./index.ts";
 import { generateKey } from "./keys.ts";
 import { generatePhrase, keyFromPhrase } from "./phrase.ts";
 import {
@@ -14,7 +15,6 @@ import {
   signedBytes,
   type WalletFile,
 } from "./wallet-file.ts";
-import { keysFromWallet } from "./wallet-keys.ts";
 
 const phrase = generatePhrase();
 const keys = [keyFromPhrase(phrase, 0), keyFromPhrase(phrase, 1)] as const;

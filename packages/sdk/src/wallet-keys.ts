@@ -35,7 +35,7 @@ async function decrypt(file: WalletFile, passphrase: string): Promise<string> {
 }
 
 /**
- * The keys in the text of a wallet file of time-cli, in the order of its addresses. It takes about a second and 128 MiB.
+ * The keys in the text of a wallet file of time-cli, in the order of its addresses. It is slow, and takes 128 MiB.
  * @throws CodedError PASSPHRASE_WRONG, WALLET_FILE_DAMAGED or SDK_USAGE
  */
 export async function keysFromWallet(text: string, passphrase: string): Promise<KeyPair[]> {

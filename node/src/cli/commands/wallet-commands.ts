@@ -98,7 +98,7 @@ function limitsOfSearch({ used, searched, hasHistory }: Search): readonly string
       `the node has no full history, so an address that was emptied may look unused. Restore from a node that has it, or ${skip}`,
     used > 0 &&
       used < MAX_ADDRESSES &&
-      `the last used address is number ${used}. If you gave out later ones that were never paid, new-address shows them again: ${skip}`,
+      `no address after the first ${used} is known to be used. If you gave out later ones that were never paid, new-address shows them again: ${skip}`,
   ].filter((each) => each !== false);
 }
 
