@@ -181,12 +181,9 @@ it("verifies a payment from a trusted block, and is not fooled by a node", async
   expect(await codeOf({ trustPeriodMs: 0 })).toBe("TRUST_OLD");
   expect(await codeOf({ trust: undefined })).toBe("SDK_USAGE");
   // The node places a transaction that it invented in that block.
-  const real = JSON.stringify({
-    jsonrpc: "2.0",
-    id: 1,
-    result: await network.call("gettransaction", { txid }),
-  });
-  misbehave((method) => (method === "gettransaction" ? () => real : undefined));
+  const real = { jsonrpc: "2.0", id: 1, result: await network.call("gettransaction", { txid }) };
+  const invent = (response: string): string => JSON.stringify([JSON.parse(response)[0], real]);
+  misbehave((method) => (method === "gettransaction" ? invent : undefined));
   expect(await codeOf({ txid: "ab".repeat(32) })).toBe("CHAIN_UNPROVEN");
 });
 

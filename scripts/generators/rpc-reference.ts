@@ -54,7 +54,7 @@ Limits that name a key can be [configured](config.md). The others are fixed.
 
 | what | limit |
 | --- | --- |
-| body, requests in a batch | \`rpc.maxBodyBytes\`, \`rpc.maxBatch\` |
+| body, requests in a batch | \`rpc.maxBodyBytes\`, \`rpc.maxBatch\`. One call behind \`getblockchaininfo\` is always accepted |
 | values in a body, including nested ones | ${MAX_BODY_VALUES} |
 | pipelined requests on one connection | any number; one is handled per turn of the event loop |
 | connections, in total and per IP address | \`rpc.maxConnections\`, \`rpc.maxPerAddress\`. At the limit, a new connection replaces the longest idle one of the address that has the most |

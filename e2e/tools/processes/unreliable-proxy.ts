@@ -1,7 +1,7 @@
 // A proxy in front of a node's RPC that fails as a test says. It passes WebSockets on.
 
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
 import { type AddressInfo, connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 
@@ -13,19 +13,36 @@ export type Mishap =
   | ((response: string) => string)
   | undefined;
 
+/** A response of the proxy itself. */
+export interface Refusal {
+  readonly status: number;
+  readonly headers?: Record<string, string>;
+  readonly body?: string;
+}
+
 export class UnreliableProxy {
+  /** Where calls go, and where WebSockets go. */
+  target: string;
+  socketTarget: string | undefined;
+  /** Sees every request and handshake first. */
+  refusalOf: (request: IncomingMessage) => Refusal | undefined = () => undefined;
   /** Decides about each call. */
   mishapOf: (method: string) => Mishap = () => undefined;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
-  private constructor(target: URL) {
+  private constructor(target: string) {
+    this.target = target;
     this.#server = createServer((request, response) => {
+      const refusal = this.refusalOf(request);
+      if (refusal !== undefined)
+        return void response.writeHead(refusal.status, refusal.headers).end(refusal.body);
       const pass = async (): Promise<void> => {
         const body = await text(request);
-        const mishap = this.mishapOf((JSON.parse(body) as { method: string }).method);
+        const calls = [JSON.parse(body)].flat() as { method: string }[];
+        const mishap = this.mishapOf(calls.at(-1)?.method ?? "");
         if (mishap === "lose request") return void response.destroy();
-        const result = await (await fetch(target, { method: "POST", body })).text();
+        const result = await (await fetch(this.target, { method: "POST", body })).text();
         if (mishap === "lose response") response.destroy();
         else if (mishap === "bad gateway") response.writeHead(502).end("<h1>Bad Gateway</h1>");
         else response.end(mishap?.(result) ?? result);
@@ -35,9 +52,17 @@ export class UnreliableProxy {
     this.#server.on("connection", (socket) => {
       this.#sockets.add(socket.on("close", () => this.#sockets.delete(socket)));
     });
-    this.#server.on("upgrade", ({ headers }, socket) => {
-      const node = connect(Number(target.port), target.hostname);
-      const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
+    this.#server.on("upgrade", (request, socket) => {
+      const refusal = this.refusalOf(request);
+      if (refusal !== undefined)
+        return void socket
+          .on("error", () => socket.destroy())
+          .end(`HTTP/1.1 ${refusal.status} No\r\n\r\n`);
+      const { port, hostname } = new URL(this.socketTarget ?? this.target);
+      const node = connect(Number(port), hostname);
+      const lines = Object.entries(request.headers).map(
+        ([name, value]) => `${name}: ${String(value)}\r\n`,
+      );
       node.write(`GET / HTTP/1.1\r\n${lines.join("")}\r\n`);
       for (const [from, to] of [
         [node, socket],
@@ -51,7 +76,7 @@ export class UnreliableProxy {
   }
 
   static async start(rpcUrl: string): Promise<UnreliableProxy> {
-    const proxy = new UnreliableProxy(new URL(rpcUrl));
+    const proxy = new UnreliableProxy(rpcUrl);
     await once(proxy.#server.listen(0, "127.0.0.1"), "listening");
     return proxy;
   }

@@ -23,6 +23,7 @@ export interface CliIo {
 /** Options that every command has. */
 export interface GlobalOptions {
   readonly rpcUrl: string;
+  readonly rpcHeadersFile?: string;
   readonly json: boolean;
 }
 

@@ -3,6 +3,7 @@
 
 import { CodedError, ERRORS } from "@timecoin/protocol/types/errors";
 import { printable } from "@timecoin/runtime/pure/print";
+import { HOW_TO_LOG_IN, statusOf } from "@timecoin/sdk/http-status";
 import { EXIT_CODES, exitCodeOf } from "@timecoin/sdk/node/cli-exit-codes";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import { Command, CommanderError } from "commander";
@@ -10,6 +11,7 @@ import type { CliIo } from "./cli-io.ts";
 import { CommandEnd } from "./cli-io.ts";
 import { addAdminCommands } from "./commands/admin-commands.ts";
 import { addChaosCommands } from "./commands/chaos-commands.ts";
+import { urlOption } from "./commands/command-tools.ts";
 import { addFaucetCommand } from "./commands/faucet-command.ts";
 import { addFaultCommands } from "./commands/fault-commands.ts";
 import { addGenesisCommands } from "./commands/genesis-commands.ts";
@@ -37,10 +39,16 @@ export function createProgram(
   const program = new Command("time-cli")
     .description("Keys, genesis files, payments and queries for a TimeCoin node.")
     .version(version)
+    .addOption(
+      urlOption(
+        "-r, --rpc-url <url>",
+        "the node's RPC (or TIME_RPC_URL)",
+        io.env.TIME_RPC_URL?.trim() || DEFAULT_RPC_URL,
+      ),
+    )
     .option(
-      "-r, --rpc-url <url>",
-      "the node's RPC (or TIME_RPC_URL)",
-      io.env.TIME_RPC_URL?.trim() || DEFAULT_RPC_URL,
+      "--rpc-headers-file <file>",
+      'file with a "Name: value" header in each line, for a proxy in front of the node (or TIME_RPC_HEADERS_FILE, or the lines in TIME_RPC_HEADERS)',
     )
     .option("--json", "print results and errors as JSON", false)
     .showSuggestionAfterError()
@@ -75,12 +83,15 @@ interface Failure {
   readonly code: string;
   readonly message: string;
   readonly action: string;
+  /** Of an HTTP error. */
+  readonly details?: CodedError["details"];
 }
 
 function failureOf(error: unknown): Failure | undefined {
   if (!(error instanceof CodedError || error instanceof RemoteError)) return undefined;
-  const { code, message, action } = error;
-  return { code, message, action };
+  const { code, message, details } = error;
+  const action = error.action.replace(HOW_TO_LOG_IN, "in --rpc-headers-file or TIME_RPC_HEADERS");
+  return { code, message, action, ...(statusOf(error) === undefined ? {} : { details }) };
 }
 
 function report(io: CliIo, failure: Failure, json: boolean): void {

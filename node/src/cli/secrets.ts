@@ -37,16 +37,28 @@ interface Source {
   readonly file: string | undefined;
 }
 
+function unreadable(option: string, cause: unknown): CodedError {
+  const reason = (cause as NodeJS.ErrnoException).code ?? reasonOf(cause);
+  return new CodedError("CLI_FILE", `the file of ${option} cannot be read: ${reason}`);
+}
+
+/** @throws CodedError CLI_FILE. */
+export function readSecretFile(file: string, option: string, maxBytes: number): string {
+  try {
+    return decodeText(readUpTo(file, maxBytes));
+  } catch (cause) {
+    throw unreadable(option, cause);
+  }
+}
+
 /** Undefined if the terminal has to ask. */
 async function given(io: CliIo, { option, file = "" }: Source): Promise<string | undefined> {
-  const isFile = file !== "" && file !== "-";
+  if (file !== "" && file !== "-") return readSecretFile(file, option, MAX_SECRET_BYTES);
+  if (file === "" || io.readInput === undefined) return undefined;
   try {
-    if (isFile) return decodeText(readUpTo(file, MAX_SECRET_BYTES));
-    if (file === "" || io.readInput === undefined) return undefined;
     return decodeText(await io.readInput(MAX_SECRET_BYTES));
   } catch (cause) {
-    const reason = (cause as NodeJS.ErrnoException).code ?? reasonOf(cause);
-    throw new CodedError("CLI_FILE", `the file of ${option} cannot be read: ${reason}`);
+    throw unreadable(option, cause);
   }
 }
 

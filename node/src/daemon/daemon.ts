@@ -54,7 +54,7 @@ import { rpcFacts } from "./rpc-facts.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { CatchUpMeter } from "./status/catch-up-meter.ts";
 import { measureAtScrape, measureAtStart } from "./status/node-metrics.ts";
-import { nodeStatus } from "./status/node-status.ts";
+import { hasCaughtUp, nodeStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
 import { SyncState } from "./status/sync-state.ts";
 import { ChainUpkeep } from "./sync/chain-upkeep.ts";
@@ -331,7 +331,7 @@ function assemble(
     );
   const stopping = lifecycle.stopping.signal;
   const bans = () => opened.transport.bans.list();
-  const isCaughtUp = (): boolean => status().sync.state === "caughtUp";
+  const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
   const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
   return { node, status, facts: rpcFacts({ ...about, ...node, ...rpc }) };
 }

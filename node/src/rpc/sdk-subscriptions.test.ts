@@ -15,7 +15,7 @@ const CHAIN = {
   blocks: 0,
   caughtUp: true,
 };
-const SUBSCRIBED = { id: 1, result: { subscription: 1 } };
+const SUBSCRIBED = { id: 1, result: { subscription: 1, genesisHash: CHAIN.genesisHash } };
 
 const block = (height: number, changes: object = {}) => ({
   method: "event",

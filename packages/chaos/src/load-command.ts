@@ -6,6 +6,7 @@ import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
+import { nameOf, type Target } from "@timecoin/sdk/endpoint";
 import { chainRules } from "./load/chain-calls.ts";
 import type { FundingPlan } from "./load/funding-plan.ts";
 import { LoadFunds } from "./load/load-funds.ts";
@@ -27,7 +28,7 @@ export interface LoadRunOptions {
   readonly maxFee: Satoshi | undefined;
   readonly load: Load;
   /** RPC URLs of the nodes that receive payments. The first also receives the funding transactions. */
-  readonly urls: readonly [string, ...string[]];
+  readonly urls: readonly [Target, ...Target[]];
   readonly keyFile: string;
   readonly durationMs: number;
   readonly drainMs: number;
@@ -142,7 +143,8 @@ export async function runLoad(options: LoadRunOptions): Promise<LoadResult> {
   const { load, urls, mode, maxFee, say } = options;
   const payer = readKeyFile(options.keyFile);
   const chain = await chainRules(urls[0]);
-  if (!chain.isCaughtUp) throw new CodedError("NODE_BEHIND", `${urls[0]} has not caught up`);
+  if (!chain.isCaughtUp)
+    throw new CodedError("NODE_BEHIND", `${nameOf(urls[0])} has not caught up`);
   const label = String(options.seed);
   const funds = new LoadFunds({ load, payer, label, chain, urls: () => urls, clock: SYSTEM_CLOCK });
   if (mode === "recover") return { shown: { recovered: await recover(funds, options) } };
@@ -150,7 +152,7 @@ export async function runLoad(options: LoadRunOptions): Promise<LoadResult> {
   const plan = await funds.plan(options.durationMs);
   const { text, ...cost } = costOf(plan);
   if (isOnMainnet && !options.allowsMainnet)
-    throw new CodedError("LOAD_MAINNET", `${urls[0]} serves a Mainnet; ${text}`);
+    throw new CodedError("LOAD_MAINNET", `${nameOf(urls[0])} serves a Mainnet; ${text}`);
   if (maxFee !== undefined && plan.maxCost > maxFee)
     throw new CodedError(
       "FEE_TOO_HIGH",

@@ -2,7 +2,9 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { type HttpOptions, parseJson, send } from "./http-request.ts";
+import { endpointAt, type Target } from "./endpoint.ts";
+import { type HttpOptions, parseJson } from "./http-request.ts";
+import { detailsOf } from "./http-status.ts";
 import { RetryAfterMs } from "./retry-busy.ts";
 import { RemoteError } from "./rpc-client.ts";
 
@@ -33,25 +35,27 @@ const Refusal = z.object({
  * @throws RemoteError if the faucet refuses; CodedError FAUCET_UNREACHABLE.
  */
 export async function requestFunds(
-  url: string,
+  target: Target,
   request: { readonly address: string; readonly amount?: string | undefined },
   options: HttpOptions,
 ): Promise<Funding> {
   const bounded = { maxAnswerBytes: MAX_RESPONSE_BYTES, ...options };
-  const { status, text } = await send(url, bounded, JSON.stringify(request)).catch(
-    (cause: unknown) => {
-      if (!(cause instanceof CodedError)) throw cause;
-      throw new CodedError("FAUCET_UNREACHABLE", cause.message, { cause });
-    },
-  );
-  const json = parseJson(text);
+  const faucet = endpointAt(target);
+  const response = await faucet.post(JSON.stringify(request), bounded).catch((cause: unknown) => {
+    if (!(cause instanceof CodedError)) throw cause;
+    throw new CodedError("FAUCET_UNREACHABLE", cause.message, { cause, details: cause.details });
+  });
+  const json = parseJson(response.text);
   const funding = FundingSchema.safeParse(json);
   if (funding.success) return funding.data;
   const error = Refusal.safeParse(json).data?.error;
   if (error === undefined)
     throw new CodedError(
       "FAUCET_UNREACHABLE",
-      `${url} is not a faucet: it responds with HTTP ${status}`,
+      `${faucet.name} is not a faucet: it responds with HTTP ${response.status}`,
+      { details: detailsOf(response) },
     );
-  throw new RemoteError(error.code, error.message, error.action, error.retryAfterMs);
+  const refusal = new RemoteError(error.code, error.message, error.action, error.retryAfterMs);
+  refusal.details = detailsOf(response);
+  throw refusal;
 }

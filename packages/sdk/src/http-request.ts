@@ -7,19 +7,33 @@ const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 interface Fetched {
   readonly status?: number | undefined;
+  readonly headers?: { get(name: string): string | null };
   readonly body: AsyncIterable<Uint8Array> | null;
 }
 
+interface FetchRequest {
+  readonly method: string;
+  readonly headers: Record<string, string>;
+  readonly body?: string;
+  readonly signal: AbortSignal;
+}
+
 /** The part of the global `fetch` that the clients need. */
-export type Fetch = (
+export type Fetch = (url: string, request: FetchRequest) => Promise<Fetched>;
+
+/** The global `fetch`, or a function like it. */
+export type WebFetch = (
   url: string,
-  request: {
-    readonly method: string;
-    readonly headers: Record<string, string>;
-    readonly body?: string;
-    readonly signal: AbortSignal;
-  },
-) => Promise<Fetched>;
+  request: FetchRequest & { readonly redirect: "manual" },
+) => Promise<{
+  readonly status: number;
+  readonly headers: { get(name: string): string | null };
+  readonly body: object | null;
+}>;
+
+/** A URL for messages: without a user, a password or a query string, which may hold a key. */
+export const shownUrl = (url: string): string =>
+  url.replace(/^([^/]*\/\/)?[^/]*@/, "$1").replace(/[?#].*/s, "");
 
 export interface HttpOptions {
   readonly timeoutMs: number;
@@ -45,10 +59,23 @@ async function* chunksOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<Uin
   }
 }
 
-const fetchDirectly: Fetch = async (url, options) => {
-  const { status, body } = await fetch(url, { ...options, redirect: "error" });
-  return { status, body: body && chunksOf(body) };
-};
+/** A browser hides the status of a redirect, and reports 0. */
+const isRedirect = (status: number): boolean => status === 0 || (status >= 300 && status < 400);
+
+/** Follows no redirect, which would take the request's headers to another server. */
+export const fetchThrough =
+  (webFetch?: WebFetch): Fetch =>
+  async (url, request) => {
+    const response = await (webFetch ?? fetch)(url, { ...request, redirect: "manual" });
+    const { status, headers } = response;
+    const body = response.body as ReadableStream<Uint8Array> | AsyncIterable<Uint8Array> | null;
+    const isStream = body !== null && "getReader" in body;
+    if (!isRedirect(status)) return { status, headers, body: isStream ? chunksOf(body) : body };
+    if (isStream) await body.cancel();
+    const advice = "Use the URL that it leads to, or log in if that is a login page";
+    const reason = `${shownUrl(url)}: a redirect is not followed. ${advice}`;
+    throw new CodedError("RPC_UNREACHABLE", reason, { details: { status } });
+  };
 
 /** @throws CodedError RPC_BAD_ANSWER as soon as the body exceeds the limit. */
 export async function boundedText(
@@ -80,6 +107,17 @@ function networkReason(cause: unknown): string {
 export interface HttpResponse {
   readonly status: number | undefined;
   readonly text: string;
+  /** From the header Retry-After. */
+  readonly retryAfterMs?: number;
+}
+
+/** The header has seconds, or a date by the server's clock. */
+function retryAfterOf({ headers }: Fetched): { readonly retryAfterMs?: number } {
+  const text = headers?.get("retry-after")?.trim() ?? "";
+  if (/^\d{1,9}$/.test(text)) return { retryAfterMs: 1_000 * Number(text) };
+  if (!text.endsWith("GMT")) return {};
+  const delayMs = Date.parse(text) - (Date.parse(headers?.get("date") ?? "") || Date.now());
+  return Number.isNaN(delayMs) ? {} : { retryAfterMs: Math.max(0, delayMs) };
 }
 
 /**
@@ -88,7 +126,7 @@ export interface HttpResponse {
  */
 export async function send(
   url: string,
-  { timeoutMs, signal: stop, fetch = fetchDirectly, maxAnswerBytes }: HttpOptions,
+  { timeoutMs, signal: stop, fetch = fetchThrough(), maxAnswerBytes }: HttpOptions,
   json?: string,
 ): Promise<HttpResponse> {
   const message =
@@ -99,10 +137,11 @@ export async function send(
   const signal = stop === undefined ? timeout : AbortSignal.any([stop, timeout]);
   try {
     const response = await fetch(url, { ...message, signal });
-    return { status: response.status, text: await boundedText(response, url, maxAnswerBytes) };
+    const text = await boundedText(response, shownUrl(url), maxAnswerBytes);
+    return { status: response.status, text, ...retryAfterOf(response) };
   } catch (cause) {
     if (cause instanceof CodedError) throw cause;
-    throw new CodedError("RPC_UNREACHABLE", `${url}: ${networkReason(cause)}`, { cause });
+    throw new CodedError("RPC_UNREACHABLE", `${shownUrl(url)}: ${networkReason(cause)}`, { cause });
   }
 }
 

@@ -25,6 +25,7 @@ import {
   UrlArgument,
   WAIT_FIELDS,
 } from "./arguments.ts";
+import { type Access, checkedHeaders } from "./endpoint.ts";
 import { type Funding, requestFunds } from "./faucet-client.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
 import type { Methods } from "./methods.ts";
@@ -49,10 +50,17 @@ import {
 import { retryFor } from "./retry-busy.ts";
 import { ask } from "./rpc-client.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
-import { blocksFrom, type Position, paymentsFrom, ROUNDS, subscribe } from "./subscribe.ts";
+import {
+  blocksFrom,
+  interruptible,
+  type Position,
+  paymentsFrom,
+  ROUNDS,
+  subscribe,
+} from "./subscribe.ts";
 
-export interface ConnectOptions {
-  /** The URL of the network's faucet, for fund(). */
+export interface ConnectOptions extends Access {
+  /** The URL of the network's faucet, for fund(). It gets neither `headers` nor `fetch`. */
   readonly faucet?: string | undefined;
   /** Nodes of another network are not used. Default: that of the first node that responds. */
   readonly genesisHash?: string | undefined;
@@ -98,7 +106,16 @@ const HOUR_MS = 3_600_000;
 /** The longest delay that a timer takes. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
+const functionOf = <T>() =>
+  z.custom<T>((value) => typeof value === "function", "expected a function");
+
 const Settings = z.strictObject({
+  headers: z
+    .custom<Access["headers"]>()
+    .transform((given) => (typeof given === "function" ? given : checkedHeaders(given)))
+    .optional(),
+  fetch: functionOf<Access["fetch"]>().optional(),
+  webSocket: functionOf<Access["webSocket"]>().optional(),
   faucet: UrlArgument.optional(),
   genesisHash: HashArgument.optional(),
   genesis: z.unknown().optional(),
@@ -197,6 +214,12 @@ export class Network {
     return budgetOf(timeoutMs, signal);
   }
 
+  /** Later reads include this payment. */
+  #final<T extends { readonly height: number }>(payment: T): T {
+    this.#parts.pool.noteFinal(payment.height);
+    return payment;
+  }
+
   #keyHashOf(text: string): Uint8Array {
     const Text = z.string("expected an address; addressOf() gives that of a key").trim();
     const address = checked("the address", Text, text);
@@ -246,7 +269,7 @@ export class Network {
     });
     // The faucet's node may be a block ahead of this one.
     await this.call("waitfortransaction", { txid: funding.txid }, wait);
-    return funding;
+    return this.#final(funding);
   }
 
   /**
@@ -257,14 +280,14 @@ export class Network {
   async send(order: PaymentOrder): Promise<Receipt> {
     const payment = checkOrder(order);
     await this.#started;
-    return await this.#payer.send(payment, this.#budget(payment));
+    return this.#final(await this.#payer.send(payment, this.#budget(payment)));
   }
 
   /** Turns the smallest coins of the keys into one. Resolves and fails as send() does. */
   async merge(order: MergeOrder): Promise<Receipt> {
     const merge = checkMerge(order);
     await this.#started;
-    return await this.#payer.send(merge, this.#budget(merge));
+    return this.#final(await this.#payer.send(merge, this.#budget(merge)));
   }
 
   /** Builds and signs a payment without sending it. Store it before submit(), and a crash cannot make you pay twice. */
@@ -285,7 +308,7 @@ export class Network {
     const hex = plainHex(checked("the transaction", Signed, signed));
     const budget = this.#budget(checked("the options", Waiting, wait));
     await this.#started;
-    return await this.#payer.submit(hex, budget);
+    return this.#final(await this.#payer.submit(hex, budget));
   }
 
   /** Asked at once, not at the first read of the iterator. */
@@ -297,18 +320,22 @@ export class Network {
     return next;
   }
 
-  #follow<T extends Topic>(options: BlocksOptions, from: (height: number) => Position<T>) {
+  #follow<T extends Topic>(given: BlocksOptions, from: (height: number) => Position<T>) {
+    const stop = new AbortController();
+    const signal = AbortSignal.any([stop.signal, given.signal ?? []].flat());
+    const options = { ...given, signal };
     const start = options.fromHeight ?? this.#nextHeight(options);
     const following = { pool: this.#parts.pool, newBudget: () => this.#budget(options) };
-    return (async function* (): AsyncGenerator<EventOf<T>, void> {
+    const events = async function* (): AsyncGenerator<EventOf<T>, void> {
       const height = await Promise.resolve(start).catch((error: unknown) => {
-        if (options.signal?.aborted !== true) throw error;
+        if (!signal.aborted) throw error;
       });
       if (height !== undefined) yield* subscribe(from(height), following);
-    })();
+    };
+    return interruptible(events(), stop);
   }
 
-  /** Every block, in order. Ends with `break` or the signal; fails if no node serves it for `timeoutMs`. */
+  /** Every block, in order. Ends with `break`, return() or the signal; fails if no node serves it for `timeoutMs`. */
   blocks(options: BlocksOptions = {}): AsyncGenerator<EventOf<"blocks">, void> {
     return this.#follow(checked("the options", Blocks, options), blocksFrom);
   }

@@ -1,34 +1,29 @@
 // The nodes of one network, used one at a time. A node is used only after it has reported the network's genesis hash and
-// that it has caught up. After a failure the next node takes over, and the failed one is checked again before its next
-// use.
+// that it has caught up, and every result is checked for both again. After a failure the next node takes over.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import * as z from "zod";
 import { rethrowAdvised } from "./advice.ts";
-import type { Fetch } from "./http-request.ts";
+import { type Access, Endpoint, endpointAt, type Target } from "./endpoint.ts";
+import { shownUrl } from "./http-request.ts";
+import { statusOf } from "./http-status.ts";
+import { type Chain, chainIn, createNetworkClient, NetworkGuard } from "./network-client.ts";
 import { pause } from "./pause.ts";
 import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
-import { ask, createRpcClient, RemoteError, type RpcClient } from "./rpc-client.ts";
+import { RemoteError, type RpcClient } from "./rpc-client.ts";
 
-const ChainSchema = z.object({
-  chainId: z.string(),
-  genesisHash: z.string().regex(/^[0-9a-f]{64}$/),
-  profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
-  blocks: z.int().min(0),
-  caughtUp: z.boolean(),
-});
-export type Chain = z.output<typeof ChainSchema>;
+export type { Chain };
 
-export interface PoolOptions {
-  readonly urls: readonly string[];
+/** The access is that of the plain URLs. */
+export interface PoolOptions extends Access {
+  readonly urls: readonly Target[];
   /** Default: that of the first node that responds. */
   readonly genesisHash: string | undefined;
   /** For one request to one node. */
   readonly requestTimeoutMs: number;
-  readonly fetch?: Fetch;
 }
 
 export interface PoolNode {
+  /** Names the node in messages and to the pool. It has no query string. */
   readonly url: string;
   readonly chain: Chain;
 }
@@ -48,8 +43,28 @@ const PASSING = new Set([
 export const isOperatingError = (error: unknown): error is CodedError | RemoteError =>
   error instanceof CodedError || error instanceof RemoteError;
 
-export const isPassing = (error: unknown): boolean =>
-  isOperatingError(error) && PASSING.has(error.code);
+export function isPassing(error: unknown): boolean {
+  if (!isOperatingError(error)) return false;
+  const status = statusOf(error) ?? 0;
+  return PASSING.has(error.code) || status === 429 || status >= 500;
+}
+
+/** This node will not serve the client, however often it is asked. Another may. */
+const isRefusal = (error: CodedError | RemoteError): boolean =>
+  ["CLI_CHAIN_MISMATCH", "RPC_BATCH_TOO_LARGE"].includes(error.code) ||
+  [401, 403].includes(statusOf(error) ?? 0);
+
+/** URLs that differ only in their query strings get numbers. */
+function endpointsOf({ urls, headers, fetch, webSocket }: PoolOptions): readonly Endpoint[] {
+  const seen = new Set<string>();
+  return urls.map((target, index) => {
+    if (typeof target !== "string") return target;
+    const shown = shownUrl(target);
+    const name = seen.has(shown) ? `${shown} (node ${index + 1})` : shown;
+    seen.add(shown);
+    return new Endpoint(target, { headers, fetch, webSocket }, name);
+  });
+}
 
 /** The time that is left for an operation, and what cancels it. */
 export interface Budget extends BusyRetry {
@@ -59,47 +74,59 @@ export interface Budget extends BusyRetry {
 const NO_RETRY: BusyRetry = { leftMs: () => 0, pause };
 
 export class NodePool {
-  readonly #options: PoolOptions;
-  #genesisHash: string | undefined;
+  readonly #endpoints: readonly Endpoint[];
+  readonly #requestTimeoutMs: number;
+  readonly #guard: NetworkGuard;
   #index = 0;
   #checked: PoolNode | undefined;
 
   constructor(options: PoolOptions) {
-    this.#options = options;
-    this.#genesisHash = options.genesisHash;
+    this.#endpoints = endpointsOf(options);
+    this.#requestTimeoutMs = options.requestTimeoutMs;
+    this.#guard = new NetworkGuard(options.genesisHash);
   }
 
   get size(): number {
-    return this.#options.urls.length;
+    return this.#endpoints.length;
   }
 
-  /** A client that sends each call once, or repeats a payment that gets RPC_BUSY as `busy` allows. */
+  /** Undefined until a node has responded, unless the options name it. */
+  get genesisHash(): string | undefined {
+    return this.#guard.genesisHash;
+  }
+
+  get #current(): string {
+    return this.#endpoints[this.#index]?.name ?? "";
+  }
+
+  /** Calls that begin from now on take no result from a node below this height. */
+  noteFinal(height: number): void {
+    this.#guard.noteFinal(height);
+  }
+
+  endpointOf(url: string): Endpoint {
+    return this.#endpoints.find(({ name }) => name === url) ?? endpointAt(url);
+  }
+
+  /**
+   * A client of one node. It repeats a call only if the node lags, for a moment, or after RPC_BUSY or a 429, as `busy`
+   * allows. Its calls also throw CodedError CLI_CHAIN_MISMATCH and NODE_BEHIND.
+   */
   clientOf(url: string, signal: AbortSignal | undefined, busy = NO_RETRY): RpcClient {
-    return createRpcClient(url, {
-      ...this.#options,
-      timeoutMs: this.#options.requestTimeoutMs,
-      signal,
-      busy,
-    });
+    const options = { timeoutMs: this.#requestTimeoutMs, signal, busy };
+    return createNetworkClient(this.endpointOf(url), this.#guard, options);
   }
 
   /** Moves on to the next node, unless another operation has done so already. */
   leave(url: string): void {
-    if (this.#options.urls[this.#index] !== url) return;
+    if (this.#current !== url) return;
     this.#index = (this.#index + 1) % this.size;
     this.#checked = undefined;
   }
 
   async #check(url: string, signal: AbortSignal | undefined): Promise<PoolNode> {
     if (this.#checked?.url === url) return this.#checked;
-    const chain = await ask(this.clientOf(url, signal), "getblockchaininfo", {}, ChainSchema);
-    this.#genesisHash ??= chain.genesisHash;
-    if (chain.genesisHash !== this.#genesisHash) {
-      const reason = `${url} serves ${chain.chainId} with genesis ${chain.genesisHash}, not ${this.#genesisHash}`;
-      throw new CodedError("CLI_CHAIN_MISMATCH", reason);
-    }
-    if (!chain.caughtUp)
-      throw new CodedError("NODE_BEHIND", `${url} is still catching up at block ${chain.blocks}`);
+    const chain = chainIn(await this.clientOf(url, signal).call("getblockchaininfo", {}), url);
     this.#checked = { url, chain };
     return this.#checked;
   }
@@ -126,13 +153,13 @@ export class NodePool {
     const refusing = new Set<string>();
     for (let failures = 1; ; failures++) {
       budget.signal?.throwIfAborted();
-      const url = this.#options.urls[this.#index] ?? "";
+      const url = this.#current;
       try {
         return await work(await this.#check(url, budget.signal));
       } catch (error) {
         budget.signal?.throwIfAborted();
         if (!isOperatingError(error)) throw error;
-        if (error.code === "CLI_CHAIN_MISMATCH" || isLocal(error)) refusing.add(url);
+        if (isRefusal(error) || isLocal(error)) refusing.add(url);
         else if (!isPassing(error)) throw error;
         this.leave(url);
         if (refusing.size === this.size) throw error;
@@ -149,12 +176,13 @@ export class NodePool {
     if (retryAfterMs !== undefined) return busyDelayMs(retryAfterMs, Math.random());
     if (failures % this.size !== 0) return 0;
     const backoffMs = FIRST_DELAY_MS * 2 ** (failures / this.size - 1);
-    return busyDelayMs(Math.min(backoffMs, MAX_DELAY_MS), Math.random());
+    const holdMs = Math.min(...this.#endpoints.map((endpoint) => endpoint.holdMs));
+    return Math.max(holdMs, busyDelayMs(Math.min(backoffMs, MAX_DELAY_MS), Math.random()));
   }
 
   /** A client whose calls fail over. It may send a call twice. */
   client(budget: Budget): RpcClient {
-    let lastUrl = this.#options.urls[this.#index] ?? "";
+    let lastUrl = this.#current;
     return {
       get url() {
         return lastUrl;

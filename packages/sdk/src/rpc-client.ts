@@ -1,10 +1,12 @@
 // The JSON-RPC client, for single calls and batches. An error from the node keeps its code and next step, even if this
 // version does not know the code. Any other failure is RPC_UNREACHABLE or RPC_BAD_ANSWER. A single call is repeated
-// while the node refuses it as busy; a batch is not.
+// while the node refuses it as busy; a batch is not. Both are repeated after a proxy's 429.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
-import { type HttpOptions, parseJson, send } from "./http-request.ts";
+import { type Endpoint, endpointAt, type Target } from "./endpoint.ts";
+import { type HttpOptions, parseJson } from "./http-request.ts";
+import { actionFor, detailsOf, statusError, statusOf } from "./http-status.ts";
 import { type BusyRetry, pauseWhileBusy, RetryAfterMs, retryFor } from "./retry-busy.ts";
 
 export { boundedText, type Fetch } from "./http-request.ts";
@@ -16,6 +18,8 @@ export class RemoteError extends Error {
   readonly action: string;
   /** Set if a payment was refused with RPC_BUSY. */
   readonly retryAfterMs: number | undefined;
+  /** Has `status` if the response had an HTTP error status. */
+  details: CodedError["details"] = {};
 
   constructor(code: string, message: string, action: string, retryAfterMs?: number) {
     super(message);
@@ -27,9 +31,10 @@ export class RemoteError extends Error {
 }
 
 /** Parameters by name or by position. */
-type Params = Readonly<Record<string, unknown>> | readonly unknown[];
+export type Params = Readonly<Record<string, unknown>> | readonly unknown[];
 
 export interface RpcClient {
+  /** For messages: it has no query string. */
   readonly url: string;
   /** @throws RemoteError, or CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER. */
   call(method: string, params: Params): Promise<unknown>;
@@ -41,13 +46,13 @@ const ID = 1;
 const RpcResponse = z.union([
   z.object({
     jsonrpc: z.literal("2.0"),
-    id: z.literal(ID),
+    id: z.number(),
     result: z.unknown().refine((result) => result !== undefined),
     error: z.undefined().optional(),
   }),
   z.object({
     jsonrpc: z.literal("2.0"),
-    id: z.union([z.literal(ID), z.null()]),
+    id: z.number().nullable(),
     result: z.undefined().optional(),
     error: z.object({
       code: z.number(),
@@ -59,28 +64,65 @@ const RpcResponse = z.union([
   }),
 ]);
 
-/** The result in the response to a call with the id 1. @throws RemoteError, or CodedError RPC_BAD_ANSWER. */
-export function resultOf(text: string, url: string): unknown {
-  const bad = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
+export const requestOf = (method: string, params: Params, id = ID) =>
+  ({ jsonrpc: "2.0", id, method, params }) as const;
+
+function remoteErrorIn(json: unknown, endpoint: Endpoint, fallback = ""): RemoteError | undefined {
+  const error = RpcResponse.safeParse(json).data?.error;
+  if (error === undefined) return undefined;
+  const { code = `RPC ${error.code}`, action = fallback, retryAfterMs } = error.data ?? {};
+  const message = endpoint.hide(error.message);
+  return new RemoteError(code, message, action, code === "RPC_BUSY" ? retryAfterMs : undefined);
+}
+
+/** What a response says about the call with this id. @throws CodedError RPC_BAD_ANSWER. */
+export function outcomeOf(
+  json: unknown,
+  endpoint: Endpoint,
+  id = ID,
+): { readonly result: unknown } | RemoteError {
+  const response = RpcResponse.safeParse(json).data;
+  if (response === undefined || (response.id ?? id) !== id)
+    throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: the response is not JSON-RPC 2.0`);
+  const { error, result } = response;
+  return (error && remoteErrorIn(json, endpoint)) ?? { result };
+}
+
+function jsonOf(text: string, endpoint: Endpoint): unknown {
   const json = parseJson(text);
-  if (json === undefined)
-    throw bad(`the response is not JSON: ${JSON.stringify(text.slice(0, 80))}`);
-  const parsed = RpcResponse.safeParse(json);
-  if (!parsed.success) throw bad("the response is not JSON-RPC 2.0");
-  const { error, result } = parsed.data;
-  if (error === undefined) return result;
-  const { code = `RPC ${error.code}`, action = "", retryAfterMs } = error.data ?? {};
-  throw new RemoteError(
-    code,
-    error.message,
-    action,
-    code === "RPC_BUSY" ? retryAfterMs : undefined,
-  );
+  if (json !== undefined) return json;
+  const start = JSON.stringify(endpoint.hide(text).slice(0, 80));
+  throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: the response is not JSON: ${start}`);
+}
+
+function resultIn(json: unknown, endpoint: Endpoint): unknown {
+  const outcome = outcomeOf(json, endpoint);
+  if (outcome instanceof RemoteError) throw outcome;
+  return outcome.result;
+}
+
+/** The result in the response to a call with the id 1. @throws RemoteError, or CodedError RPC_BAD_ANSWER. */
+export const resultOf = (text: string, url: string): unknown =>
+  resultIn(jsonOf(text, endpointAt(url)), endpointAt(url));
+
+/** The JSON of a response without an HTTP error. @throws as RpcClient.call() does. */
+export async function postJson(
+  endpoint: Endpoint,
+  body: unknown,
+  options: HttpOptions,
+): Promise<unknown> {
+  const response = await endpoint.post(JSON.stringify(body), options);
+  const { status = 200, text } = response;
+  if (status < 400) return jsonOf(text, endpoint);
+  const remote = remoteErrorIn(parseJson(text), endpoint, actionFor(status));
+  if (remote === undefined) throw statusError(endpoint.name, response);
+  remote.details = detailsOf(response);
+  throw remote;
 }
 
 export interface RpcClientOptions extends HttpOptions {
   /**
-   * How a payment that gets RPC_BUSY is repeated; each attempt then has the whole timeout. By default all attempts
+   * How a call that gets RPC_BUSY or 429 is repeated; each attempt then has the whole timeout. By default all attempts
    * share `timeoutMs` plus the admission wait of 2 s. The last one gets at least 3 s, so a call ends within `timeoutMs`
    * plus 5 s.
    */
@@ -93,32 +135,51 @@ export const ADMISSION_WAIT_MS = 2_000;
 const MIN_ATTEMPT_MS = ADMISSION_WAIT_MS + 1_000;
 
 /** How long the node may wait before it responds. This time is added to the client's timeout. */
-function waitOf(method: string, params: Params): number {
+export function waitOf(method: string, params: Params): number {
   if (method === "sendrawtransaction") return ADMISSION_WAIT_MS;
   if ("timeoutSeconds" in params && typeof params["timeoutSeconds"] === "number")
     return Math.ceil(1_000 * params["timeoutSeconds"]);
   return "timeoutMs" in params && typeof params["timeoutMs"] === "number" ? params["timeoutMs"] : 0;
 }
 
-export function createRpcClient(url: string, options: RpcClientOptions): RpcClient {
+/** After a 429 that names no time. */
+const RATE_LIMIT_MS = 1_000;
+
+/** Undefined unless the request was refused before it ran, and may be repeated within `leftMs`. */
+function busyMsOf(error: unknown, leftMs: number): number | undefined {
+  if (!(error instanceof CodedError || error instanceof RemoteError)) return undefined;
+  if (statusOf(error) !== 429) return error instanceof RemoteError ? error.retryAfterMs : undefined;
+  const delayMs = Number(error.details["retryAfterMs"] ?? RATE_LIMIT_MS);
+  return delayMs < leftMs ? delayMs : undefined;
+}
+
+export async function repeatWhileBusy<T>(
+  attempt: (timeoutMs: number) => Promise<T>,
+  { timeoutMs, busy, signal }: RpcClientOptions,
+): Promise<T> {
+  const retry = busy ?? retryFor(timeoutMs, signal);
+  for (let attemptMs = timeoutMs; ; ) {
+    try {
+      return await attempt(attemptMs);
+    } catch (error) {
+      const retryAfterMs = busyMsOf(error, retry.leftMs());
+      if (retryAfterMs === undefined || !(await pauseWhileBusy(retryAfterMs, retry))) throw error;
+    }
+    if (busy === undefined)
+      attemptMs = Math.min(timeoutMs, Math.max(Math.ceil(retry.leftMs()), MIN_ATTEMPT_MS));
+  }
+}
+
+export function createRpcClient(target: Target, options: RpcClientOptions): RpcClient {
+  const endpoint = endpointAt(target);
   return {
-    url,
-    async call(method, params) {
-      const json = JSON.stringify({ jsonrpc: "2.0", id: ID, method, params });
+    url: endpoint.name,
+    call(method, params) {
+      const request = requestOf(method, params);
+      const attempt = async (timeoutMs: number): Promise<unknown> =>
+        resultIn(await postJson(endpoint, request, { ...options, timeoutMs }), endpoint);
       const timeoutMs = options.timeoutMs + waitOf(method, params);
-      const retry = options.busy ?? retryFor(timeoutMs, options.signal);
-      let attemptMs = timeoutMs;
-      for (;;) {
-        try {
-          return resultOf((await send(url, { ...options, timeoutMs: attemptMs }, json)).text, url);
-        } catch (error) {
-          const retryAfterMs = error instanceof RemoteError ? error.retryAfterMs : undefined;
-          if (retryAfterMs === undefined || !(await pauseWhileBusy(retryAfterMs, retry)))
-            throw error;
-        }
-        if (options.busy === undefined)
-          attemptMs = Math.min(timeoutMs, Math.max(Math.ceil(retry.leftMs()), MIN_ATTEMPT_MS));
-      }
+      return repeatWhileBusy(attempt, { ...options, timeoutMs });
     },
   };
 }
@@ -171,9 +232,10 @@ const MAX_BATCH_BYTES = 9 * 1024 * 1024;
 
 const Numbered = z.looseObject({ id: z.int(), result: z.unknown().optional() });
 
-function badBatch(url: string, calls: readonly RpcCall[], text: string): CodedError {
+function badBatch(endpoint: Endpoint, calls: readonly RpcCall[], json: unknown): CodedError {
   const methods = [...new Set(calls.map(({ method }) => method))].join(", ");
-  return new CodedError("RPC_BAD_ANSWER", `${url}: ${methods}: ${text.slice(0, 200)}`);
+  const start = endpoint.hide(JSON.stringify(json)).slice(0, 200);
+  return new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${methods}: ${start}`);
 }
 
 /**
@@ -181,14 +243,21 @@ function badBatch(url: string, calls: readonly RpcCall[], text: string): CodedEr
  * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function callBatch(
-  url: string,
+  target: Target,
   calls: readonly RpcCall[],
   timeoutMs = BATCH_TIMEOUT_MS,
 ): Promise<readonly z.output<typeof Numbered>[]> {
-  const json = JSON.stringify(calls.map((call, id) => ({ jsonrpc: "2.0", id, ...call })));
-  const { text } = await send(url, { timeoutMs, maxAnswerBytes: MAX_BATCH_BYTES }, json);
-  const responses = boundedArray(Numbered, calls.length).safeParse(parseJson(text)).data;
-  if (responses?.length !== calls.length) throw badBatch(url, calls, text);
+  const endpoint = endpointAt(target);
+  const body = calls.map(({ method, params }, id) => requestOf(method, params, id));
+  const attempt = (attemptMs: number): Promise<unknown> =>
+    postJson(endpoint, body, { timeoutMs: attemptMs, maxAnswerBytes: MAX_BATCH_BYTES });
+  const json = await repeatWhileBusy(attempt, { timeoutMs }).catch((error: unknown) => {
+    if (!(error instanceof RemoteError)) throw error;
+    const { message, details, action } = error;
+    throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: ${message}`, { details, action });
+  });
+  const responses = boundedArray(Numbered, calls.length).safeParse(json).data;
+  if (responses?.length !== calls.length) throw badBatch(endpoint, calls, json);
   return responses.toSorted((a, b) => a.id - b.id);
 }
 
@@ -204,16 +273,17 @@ function* batchesOf(calls: Iterable<RpcCall>): Generator<readonly RpcCall[]> {
  * @throws CodedError RPC_UNREACHABLE or RPC_BAD_ANSWER.
  */
 export async function askAll<T>(
-  url: string,
+  target: Target,
   calls: Iterable<RpcCall>,
   schema: z.ZodType<T>,
   timeoutMs?: number,
 ): Promise<readonly T[]> {
+  const endpoint = endpointAt(target);
   const results: T[] = [];
   for (const batch of batchesOf(calls)) {
-    for (const response of await callBatch(url, batch, timeoutMs)) {
+    for (const response of await callBatch(endpoint, batch, timeoutMs)) {
       const result = schema.safeParse(response.result);
-      if (!result.success) throw badBatch(url, batch, JSON.stringify(response));
+      if (!result.success) throw badBatch(endpoint, batch, response);
       results.push(result.data);
     }
   }

@@ -5,7 +5,13 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { EventStream } from "./event-stream.ts";
 import { compareCursors } from "./node/payment-schema.ts";
 import type { EventOf, SubscribeParams, Topic } from "./node/subscription-schema.ts";
-import { type Budget, isOperatingError, isPassing, type NodePool } from "./node-pool.ts";
+import {
+  type Budget,
+  isOperatingError,
+  isPassing,
+  type NodePool,
+  type PoolNode,
+} from "./node-pool.ts";
 import { pause } from "./pause.ts";
 
 /** The position of a reader in a topic. */
@@ -65,6 +71,23 @@ const isLocal = (error: unknown): boolean =>
   isOperatingError(error) &&
   ["RPC_NOT_FOUND", "HISTORY_OFF", "HISTORY_INCOMPLETE"].includes(error.code);
 
+/** A generator's own return() and throw() wait behind a pending next(). These abort `stop` first, which ends that. */
+export function interruptible<T>(
+  events: AsyncGenerator<T, void>,
+  stop: AbortController,
+): AsyncGenerator<T, void> {
+  const [end, fail] = [events.return.bind(events), events.throw.bind(events)];
+  events.return = (value) => {
+    stop.abort();
+    return end(value);
+  };
+  events.throw = (error: unknown) => {
+    stop.abort();
+    return fail(error);
+  };
+  return events;
+}
+
 /** Ends when the budget's signal is aborted. @throws if no node serves the subscription within a budget. */
 export async function* subscribe<T extends Topic>(
   position: Position<T>,
@@ -72,10 +95,10 @@ export async function* subscribe<T extends Topic>(
 ): AsyncGenerator<EventOf<T>, void> {
   let budget = newBudget();
   const { signal } = budget;
-  const open = async ({ url }: { readonly url: string }) => ({
-    url,
-    stream: await new EventStream<T>(url, position.params(), signal).opened(),
-  });
+  const open = async ({ url, chain }: PoolNode) => {
+    const options = { endpoint: pool.endpointOf(url), chain, signal };
+    return { url, stream: await new EventStream<T>(position.params(), options).opened() };
+  };
   const isAborted = (): boolean => signal?.aborted === true;
   while (!isAborted()) {
     const opened = await pool.run(open, budget, isLocal).catch((error: unknown) => {

@@ -4,11 +4,15 @@ import { parseTime } from "@timecoin/protocol/codec/amount";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import { Endpoint } from "@timecoin/sdk/endpoint";
+import { shownUrl } from "@timecoin/sdk/http-request";
+import { createNetworkClient, type NetworkGuard } from "@timecoin/sdk/network-client";
 import { refuseCredentials } from "@timecoin/sdk/refuse-credentials";
 import type { BusyRetry } from "@timecoin/sdk/retry-busy";
 import { createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import type { CliIo, GlobalOptions } from "../cli-io.ts";
+import { rpcHeadersOf } from "../rpc-headers.ts";
 
 /** RPC timeout; longer than the 15 s of one waiting call. */
 const CALL_TIMEOUT_MS = 30_000;
@@ -24,19 +28,58 @@ export function show(io: CliIo, command: Command, result: unknown, text?: string
   io.out(json ? `${JSON.stringify(result)}\n` : (text ?? formatForPeople(result)));
 }
 
-/** @throws CodedError CLI_USAGE if the URL is not a valid RPC URL. */
-export function checkRpcUrl(url: string, option: string): void {
+/**
+ * A server that gets no credentials but those in its URL, so its redirects are followed.
+ * @throws CodedError CLI_USAGE if the URL is not valid.
+ */
+export function plainEndpoint(io: CliIo, url: string, option: string): Endpoint {
   refuseCredentials(url, option);
-  if (URL.canParse(url) && /^https?:/.test(url)) return;
-  throw new CodedError("CLI_USAGE", `${option}: ${url} is not an http:// or https:// URL`);
+  if (!URL.canParse(url) || !/^https?:/.test(url))
+    throw new CodedError(
+      "CLI_USAGE",
+      `${option}: ${shownUrl(url)} is not an http:// or https:// URL`,
+    );
+  return new Endpoint(url, {
+    fetch: (target, request) => io.fetch(target, { ...request, redirect: "follow" }),
+  });
 }
 
-/** A client of the node that the options name. */
-export function clientOf(io: CliIo, command: Command, busy?: BusyRetry): RpcClient {
-  const { rpcUrl } = globalsOf(command);
-  checkRpcUrl(rpcUrl, "--rpc-url");
-  return createRpcClient(rpcUrl, { fetch: io.fetch, timeoutMs: CALL_TIMEOUT_MS, busy });
+/** A pipe can be read only once, and a command may make several clients. */
+const HEADERS = new WeakMap<Command, ReturnType<typeof rpcHeadersOf>>();
+
+/** One of the user's nodes, with the headers for its proxy. Default: that of --rpc-url. */
+export function endpointOf(
+  io: CliIo,
+  command: Command,
+  url = globalsOf(command).rpcUrl,
+  option = "--rpc-url",
+): Endpoint {
+  const plain = plainEndpoint(io, url, option);
+  if (!HEADERS.has(command))
+    HEADERS.set(command, rpcHeadersOf(io, globalsOf(command).rpcHeadersFile));
+  const headers = HEADERS.get(command);
+  return headers === undefined ? plain : new Endpoint(url, { headers, fetch: io.fetch });
 }
+
+/**
+ * A client of the node that the options name.
+ * @param guard refuses results of another network, and of a node that lags.
+ */
+export function clientOf(
+  io: CliIo,
+  command: Command,
+  busy?: BusyRetry,
+  guard?: NetworkGuard,
+): RpcClient {
+  const [endpoint, options] = [endpointOf(io, command), { timeoutMs: CALL_TIMEOUT_MS, busy }];
+  return guard === undefined
+    ? createRpcClient(endpoint, options)
+    : createNetworkClient(endpoint, guard, options);
+}
+
+/** The help shows a default, and one from the environment may hold a key. */
+export const urlOption = (flags: string, description: string, url: string): Option =>
+  new Option(flags, description).default(url, JSON.stringify(shownUrl(url)));
 
 /** One of `words`, as an option or argument. */
 export const oneOf =

@@ -7,7 +7,7 @@ import { requestFunds } from "@timecoin/sdk/faucet-client";
 import { FAUCET_PORT, FAUCET_RESPONSE_MS } from "@timecoin/sdk/node/faucet-settings";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { amountOf, checkRpcUrl, show } from "./command-tools.ts";
+import { amountOf, plainEndpoint, show, urlOption } from "./command-tools.ts";
 
 export function addFaucetCommand(program: Command, io: CliIo): void {
   const command = program
@@ -17,22 +17,23 @@ export function addFaucetCommand(program: Command, io: CliIo): void {
     )
     .argument("<address>", "the receiver")
     .argument("[amount]", "in TIME; by default the faucet chooses")
-    .option(
-      "--faucet-url <url>",
-      "the faucet (or TIME_FAUCET_URL)",
-      io.env["TIME_FAUCET_URL"]?.trim() || `http://127.0.0.1:${FAUCET_PORT}`,
+    .addOption(
+      urlOption(
+        "--faucet-url <url>",
+        "the faucet (or TIME_FAUCET_URL)",
+        io.env["TIME_FAUCET_URL"]?.trim() || `http://127.0.0.1:${FAUCET_PORT}`,
+      ),
     );
   command.action(async (receiver: string, amount: string | undefined) => {
     const { faucetUrl } = command.opts<{ faucetUrl: string }>();
-    checkRpcUrl(faucetUrl, "--faucet-url");
+    const faucet = plainEndpoint(io, faucetUrl, "--faucet-url");
     const address = receiver.trim();
     orThrow(decodeAddress(address, "testnet"), "the address ");
     const request = {
       address,
       amount: amount === undefined ? undefined : formatTime(amountOf(amount)),
     };
-    const options = { fetch: io.fetch, timeoutMs: FAUCET_RESPONSE_MS };
-    const funding = await requestFunds(faucetUrl, request, options);
+    const funding = await requestFunds(faucet, request, { timeoutMs: FAUCET_RESPONSE_MS });
     io.handedOver(funding.txid);
     show(io, command, funding);
   });

@@ -4,7 +4,7 @@ import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { amountOf, checkRpcUrl, clientOf, show } from "./command-tools.ts";
+import { amountOf, endpointOf, show } from "./command-tools.ts";
 
 interface LoadOptions {
   readonly key: string;
@@ -25,8 +25,8 @@ interface LoadOptions {
 }
 
 async function load(io: CliIo, options: LoadOptions, command: Command): Promise<void> {
-  const { url } = clientOf(io, command);
-  for (const other of options.also) checkRpcUrl(other, "--also");
+  const first = endpointOf(io, command);
+  const others = options.also.map((url) => endpointOf(io, command, url, "--also"));
   const { runLoad, stopOnSignals } = await import("@timecoin/chaos/load-command");
   const signals = stopOnSignals();
   try {
@@ -44,7 +44,7 @@ async function load(io: CliIo, options: LoadOptions, command: Command): Promise<
             ? undefined
             : { payments: options.burst, every: msOfSeconds(options.burstEvery) },
       },
-      urls: [url, ...options.also],
+      urls: [first, ...others],
       keyFile: options.key,
       durationMs: msOfSeconds(options.seconds),
       drainMs: msOfSeconds(options.drain),

@@ -15,7 +15,7 @@ import { ask, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
-import { checkRpcUrl, clientOf, warn } from "./command-tools.ts";
+import { clientOf, plainEndpoint, warn } from "./command-tools.ts";
 import { request } from "./request-tools.ts";
 import { addPayOptions, type SendOptions } from "./send-command.ts";
 
@@ -60,8 +60,8 @@ async function reportsOf(client: RpcClient, block: LightBlock): Promise<ReportRe
 }
 
 async function report(io: CliIo, options: ReportOptions, command: Command): Promise<void> {
-  checkRpcUrl(options.from, "--from");
-  const source = createRpcClient(options.from, { fetch: io.fetch, timeoutMs: FETCH_TIMEOUT_MS });
+  const forger = plainEndpoint(io, options.from, "--from");
+  const source = createRpcClient(forger, { timeoutMs: FETCH_TIMEOUT_MS });
   const block = await lightBlockAt(source, options.height);
   const [first, ...others] = await reportsOf(clientOf(io, command), block);
   if (first === undefined)

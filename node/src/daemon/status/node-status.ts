@@ -67,6 +67,14 @@ export interface ProcessStatus {
   readonly faults: NodeStatus["faults"];
 }
 
+/** One fact of the status, without the cost of the rest: every call of the SDK asks for it. */
+export function hasCaughtUp(options: Pick<StatusOptions, "chain" | "driver" | "sync">): boolean {
+  const { chain, driver, sync } = options;
+  const { height } = chain.head;
+  const target = sync.targetHeight(driver.peers.all(), chain.selfIndex, height);
+  return sync.state(target, height) === "caughtUp";
+}
+
 export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): NodeStatus {
   const { chain, driver, genesis, signers } = options;
   const { head, validators, selfIndex } = chain;

@@ -14,6 +14,8 @@ import type { Feed } from "./feed.ts";
 
 export interface SubscriberOptions extends ConnectionOptions {
   readonly log: Log;
+  /** As hex. A client cannot tell otherwise where a proxy has led its socket. */
+  readonly genesisHash: string;
   readonly crash: (error: InvariantError) => void;
   /** @throws CodedError. */
   readonly openFeed: (params: SubscribeParams) => Feed;
@@ -21,6 +23,11 @@ export interface SubscriberOptions extends ConnectionOptions {
   readonly schedule: (subscriber: Subscriber) => void;
   /** Runs a read from disk in this client's turn. */
   readonly inTurn: (client: string, load: () => Promise<void> | void) => Promise<void>;
+}
+
+interface Subscribed {
+  readonly subscription: number;
+  readonly genesisHash: string;
 }
 
 interface Subscription {
@@ -150,7 +157,7 @@ export class Subscriber {
     }
   }
 
-  #resultOf(request: Request): true | { readonly subscription: number } {
+  #resultOf(request: Request): true | Subscribed {
     if (request.method === "subscribe") return this.#subscribe(parsed(SubscribeParams, request));
     if (request.method !== "unsubscribe") {
       const reason = "a WebSocket has only subscribe and unsubscribe; send other calls by POST";
@@ -165,8 +172,8 @@ export class Subscriber {
     return true;
   }
 
-  #subscribe(params: SubscribeParams): { readonly subscription: number } {
-    const { limits, openFeed, schedule } = this.#options;
+  #subscribe(params: SubscribeParams): Subscribed {
+    const { limits, openFeed, schedule, genesisHash } = this.#options;
     if (this.#subscriptions.size >= limits.perConnection) {
       const reason = `a connection has at most ${limits.perConnection} subscriptions`;
       throw new CodedError("SUBSCRIPTION_LIMIT", reason);
@@ -175,7 +182,7 @@ export class Subscriber {
     const id = ++this.#lastId;
     this.#subscriptions.set(id, { id, feed, isLoading: false });
     schedule(this);
-    return { subscription: id };
+    return { subscription: id, genesisHash };
   }
 
   /** The message of an error without an RPC code stays in the log. */

@@ -6,6 +6,7 @@
 
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, type ErrorCode, type InvariantError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { isOriginAllowed } from "@timecoin/runtime/pure/cors";
@@ -79,6 +80,7 @@ export class SubscriptionServer {
     this.#shared = {
       ...options,
       limits,
+      genesisHash: toHex(facts.genesisHash),
       openFeed: (params) => this.#openFeed(params),
       schedule: (subscriber) => this.#fanOut.add(subscriber),
       inTurn: (client, load) => turns.run(client, load, false),

@@ -5,6 +5,7 @@ import { fromHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { nameOf, type Target } from "@timecoin/sdk/endpoint";
 import {
   ask,
   askAll,
@@ -55,13 +56,13 @@ export interface ChainRules {
   readonly rules: FeeRules;
 }
 
-async function askOne<T>(url: string, call: RpcCall, schema: z.ZodType<T>): Promise<T> {
+async function askOne<T>(url: Target, call: RpcCall, schema: z.ZodType<T>): Promise<T> {
   const [result] = await askAll(url, [call], schema);
   if (result === undefined) throw new RangeError("a call without a result");
   return result;
 }
 
-export async function chainRules(url: string): Promise<ChainRules> {
+export async function chainRules(url: Target): Promise<ChainRules> {
   const info = await askOne(url, rpcCall("getblockchaininfo"), Chain);
   const pool = await askOne(url, rpcCall("getmempoolinfo"), Pool);
   return {
@@ -87,7 +88,7 @@ export interface ListedCoin extends Coin {
 }
 
 /** Sorted by value, largest first. */
-export async function coinsAt(url: string, address: string): Promise<readonly ListedCoin[]> {
+export async function coinsAt(url: Target, address: string): Promise<readonly ListedCoin[]> {
   const unspent = await askOne(url, rpcCall("listunspent", address, MAX_UNSPENT), Unspent);
   return unspent.map(({ txid, vout, satoshi: value, spentByPending }) => ({
     value,
@@ -97,20 +98,24 @@ export async function coinsAt(url: string, address: string): Promise<readonly Li
 }
 
 /** Repeats the payment while the node is busy. @throws also CodedError RPC_BUSY, if it stays so. */
-export async function submit(url: string, hex: string, signal?: AbortSignal): Promise<string> {
+export async function submit(url: Target, hex: string, signal?: AbortSignal): Promise<string> {
   const client = createRpcClient(url, { timeoutMs: SUBMIT_MS, signal });
   try {
     return await ask(client, "sendrawtransaction", { hex }, z.string());
   } catch (cause) {
     if (!(cause instanceof RemoteError)) throw cause;
     const code = cause.code === "RPC_BUSY" ? "RPC_BUSY" : "RPC_BAD_ANSWER";
-    throw new CodedError(code, `${url}: sendrawtransaction: ${cause.code}: ${cause.message}`, {
-      cause,
-    });
+    throw new CodedError(
+      code,
+      `${nameOf(url)}: sendrawtransaction: ${cause.code}: ${cause.message}`,
+      {
+        cause,
+      },
+    );
   }
 }
 
-export async function awaitFinal(url: string, txid: string, waitMs: number): Promise<void> {
+export async function awaitFinal(url: Target, txid: string, waitMs: number): Promise<void> {
   const Final = z.object({ txid: z.literal(txid) });
   await askOne(url, rpcCall("waitfortransaction", txid, waitMs), Final);
 }

@@ -6,6 +6,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Transaction } from "@timecoin/protocol/types/chain";
+import type { Target } from "@timecoin/sdk/endpoint";
 import { allOf } from "../all-of.ts";
 import type { Accounts, OwnedCoin } from "./accounts.ts";
 import { awaitFinal, submit } from "./chain-calls.ts";
@@ -17,7 +18,7 @@ const WAIT_MS = 25_000;
 
 export interface FundingOptions {
   /** RPC URL of a member. */
-  readonly url: string;
+  readonly url: Target;
   readonly payer: KeyPair;
   readonly genesisHash: Uint8Array;
   readonly accounts: Accounts;
@@ -25,7 +26,7 @@ export interface FundingOptions {
   readonly count: number;
 }
 
-async function settle(url: string, tx: Transaction): Promise<void> {
+async function settle(url: Target, tx: Transaction): Promise<void> {
   await awaitFinal(url, await submit(url, toHex(encodeTransaction(tx))), WAIT_MS);
 }
 

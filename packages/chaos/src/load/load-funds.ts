@@ -3,6 +3,7 @@
 import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { orThrow } from "@timecoin/protocol/types/errors";
+import type { Target } from "@timecoin/sdk/endpoint";
 import type { RunClock } from "../chaos-network.ts";
 import type { Load } from "../plan/experiment.ts";
 import { Accounts } from "./accounts.ts";
@@ -20,7 +21,7 @@ export interface LoadFundsOptions {
   readonly label: string;
   readonly chain: ChainRules;
   /** The nodes' current RPC URLs. The first receives the funding transactions. */
-  readonly urls: () => readonly string[];
+  readonly urls: () => readonly Target[];
   readonly clock: RunClock;
 }
 

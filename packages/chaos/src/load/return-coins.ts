@@ -4,6 +4,7 @@
 import { minimumFee } from "@timecoin/protocol/ledger/params";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { nameOf, type Target } from "@timecoin/sdk/endpoint";
 import { askAll, callBatch, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
 import type { RunClock } from "../chaos-network.ts";
@@ -23,7 +24,7 @@ const Final = z.object({ result: z.object({ status: z.literal("final") }) });
 
 export interface ReturnOptions {
   /** RPC URLs, tried in turn after a failure. */
-  readonly urls: readonly string[];
+  readonly urls: readonly Target[];
   readonly chain: ChainRules;
   readonly accounts: Accounts;
   /** Number of accounts to scan. */
@@ -70,9 +71,9 @@ class CoinReturn {
   }
 
   /** Returns the coins that no pending payment spends. False if nothing is left to return. */
-  async #scan(url: string): Promise<boolean> {
+  async #scan(url: Target): Promise<boolean> {
     if (!(await chainRules(url)).isCaughtUp)
-      throw new CodedError("NODE_BEHIND", `${url} has not caught up`);
+      throw new CodedError("NODE_BEHIND", `${nameOf(url)} has not caught up`);
     const calls = this.#addresses.map((address) => rpcCall("getbalance", address));
     const balances = await askAll(url, calls, Balance);
     const free: OwnedCoin[] = [];
@@ -90,7 +91,7 @@ class CoinReturn {
   }
 
   /** False if the coins are worth less than their fee. */
-  async #send(url: string, coins: readonly OwnedCoin[]): Promise<boolean> {
+  async #send(url: Target, coins: readonly OwnedCoin[]): Promise<boolean> {
     const { accounts, chain, to, stop } = this.#options;
     const total = coins.reduce((sum, { value }) => sum + value, 0n);
     const value = total - minimumFee(total, chain.rules);
@@ -101,7 +102,7 @@ class CoinReturn {
     return true;
   }
 
-  async #countFinal(url: string): Promise<void> {
+  async #countFinal(url: Target): Promise<void> {
     for (const [txid, value] of this.#sent) {
       const [response] = await callBatch(url, [rpcCall("gettransaction", txid)]);
       if (Final.safeParse(response).success) this.#returned += value;

@@ -1,6 +1,7 @@
 // LoadNetwork over the members' JSON-RPC, with keep-alive connections.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
+import type { Target } from "@timecoin/sdk/endpoint";
 import { RetryAfterMs } from "@timecoin/sdk/retry-busy";
 import { ADMISSION_WAIT_MS, askAll, callBatch, listOf, rpcCall } from "@timecoin/sdk/rpc-client";
 import * as z from "zod";
@@ -27,7 +28,7 @@ function submissionOf(response: unknown): Submission {
 }
 
 /** A member's current URL; undefined while it has none. */
-type CurrentUrl = () => string | undefined;
+type CurrentUrl = () => Target | undefined;
 
 export class RpcLoadNetwork implements LoadNetwork {
   readonly #urls: readonly CurrentUrl[];
@@ -76,7 +77,7 @@ export class RpcLoadNetwork implements LoadNetwork {
     }
   }
 
-  #url(member: number): string {
+  #url(member: number): Target {
     const url = this.#urls[member % this.#urls.length]?.();
     if (url === undefined) throw new CodedError("RPC_UNREACHABLE", "the member does not run");
     return url;

@@ -82,6 +82,10 @@ export const ServerMessage = z.union([
   /** The response to `subscribe`, which comes before its first event, or `true` for `unsubscribe`. */
   z.object({
     id: z.unknown(),
-    result: z.union([z.object({ subscription: z.int() }), z.literal(true)]),
+    result: z.union([
+      /** A node before version 0.2.0 does not name its network. */
+      z.object({ subscription: z.int(), genesisHash: hash.optional() }),
+      z.literal(true),
+    ]),
   }),
 ]);

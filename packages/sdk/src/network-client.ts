@@ -1,0 +1,155 @@
+// A client that takes results only from one network, and only from a node that has reached a height (docs/adr/0085).
+// Each call travels in a batch behind getblockchaininfo. One node runs a batch, in order, so the result is from the
+// network that the first response names, and at least as new as its height.
+
+import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+import type { Endpoint } from "./endpoint.ts";
+import { pause } from "./pause.ts";
+import {
+  outcomeOf,
+  type Params,
+  postJson,
+  RemoteError,
+  type RpcClient,
+  type RpcClientOptions,
+  repeatWhileBusy,
+  requestOf,
+  waitOf,
+} from "./rpc-client.ts";
+
+const ChainSchema = z.object({
+  chainId: z.string(),
+  genesisHash: z.string().regex(/^[0-9a-f]{64}$/),
+  profile: z.enum(["Mainnet", "Testnet", "Devnet"]),
+  blocks: z.int().min(0),
+  bestblockhash: z.string().optional(),
+  caughtUp: z.boolean(),
+});
+export type Chain = z.output<typeof ChainSchema>;
+
+/** What the clients of one network expect of every result. */
+export class NetworkGuard {
+  #genesisHash: string | undefined;
+  #finalHeight = 0;
+
+  /** @param genesisHash default: that of the first node that responds. */
+  constructor(genesisHash?: string) {
+    this.#genesisHash = genesisHash;
+  }
+
+  get genesisHash(): string | undefined {
+    return this.#genesisHash;
+  }
+
+  get finalHeight(): number {
+    return this.#finalHeight;
+  }
+
+  /** Calls that begin from now on take no result from a node below this height. */
+  noteFinal(height: number): void {
+    this.#finalHeight = Math.max(this.#finalHeight, height);
+  }
+
+  /** @throws CodedError CLI_CHAIN_MISMATCH. */
+  requireNetwork(name: string, { chainId, genesisHash }: Chain): void {
+    this.#genesisHash ??= genesisHash;
+    if (genesisHash === this.#genesisHash) return;
+    const reason = `${name} serves ${chainId} with genesis ${genesisHash}, not ${this.#genesisHash}`;
+    throw new CodedError("CLI_CHAIN_MISMATCH", reason);
+  }
+}
+
+const IDENTITY = "getblockchaininfo";
+/** What these methods have done or found is true at any height. Their errors are not. */
+const TIMELESS = new Set(["sendrawtransaction", "waitfortransaction"]);
+/** Before a lagging node is asked again. The first repeat is for a load balancer, which may pick another. */
+const LAG_DELAYS_MS = [0, 25, 50, 100, 200, 400];
+/** No repeat begins later, so that a call that waits is not multiplied. */
+const MAX_LAG_MS = 1_000;
+
+const Indexed = z.object({ completeTo: z.int() });
+const Pair = z.tuple([z.looseObject({ id: z.unknown() }), z.looseObject({ id: z.unknown() })]);
+
+type Outcome = ReturnType<typeof outcomeOf>;
+
+/** @throws CodedError RPC_BAD_ANSWER. */
+export function chainIn(result: unknown, name: string): Chain {
+  const chain = ChainSchema.safeParse(result);
+  if (chain.success) return chain.data;
+  throw new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${faultsOf(chain.error)}`);
+}
+
+/** The outcomes of the identity call and of the call itself. */
+async function exchange(
+  endpoint: Endpoint,
+  call: ReturnType<typeof requestOf>,
+  options: RpcClientOptions,
+): Promise<readonly [Outcome, Outcome]> {
+  const isIdentity = call.method === IDENTITY;
+  const body = isIdentity ? call : [requestOf(IDENTITY, {}, 0), call];
+  const json = await postJson(endpoint, body, options);
+  const pair = isIdentity ? undefined : Pair.safeParse(json).data;
+  if (pair !== undefined) {
+    const [first, second] = pair[0].id === 0 ? pair : [pair[1], pair[0]];
+    return [outcomeOf(first, endpoint, 0), outcomeOf(second, endpoint)];
+  }
+  const whole = outcomeOf(json, endpoint);
+  if (whole instanceof RemoteError) throw whole;
+  if (isIdentity) return [whole, whole];
+  throw new CodedError("RPC_BAD_ANSWER", `${endpoint.name}: one result for a batch of two calls`);
+}
+
+/** Why the outcome may lack a final payment. */
+function lagOf(chain: Chain, method: string, outcome: Outcome, height: number): string | undefined {
+  const isError = outcome instanceof RemoteError;
+  if (!isError && TIMELESS.has(method)) return undefined;
+  if (!chain.caughtUp) return `is still catching up at block ${chain.blocks}`;
+  if (chain.blocks < height) return `is at block ${chain.blocks}, and block ${height} is final`;
+  const page =
+    method === "listpayments" && !isError ? Indexed.safeParse(outcome.result) : undefined;
+  const indexed = page?.data?.completeTo ?? height;
+  return indexed < height
+    ? `has a history up to block ${indexed}, and block ${height} is final`
+    : undefined;
+}
+
+/** Its calls also throw CodedError CLI_CHAIN_MISMATCH, and NODE_BEHIND if a short wait does not help. */
+export function createNetworkClient(
+  endpoint: Endpoint,
+  guard: NetworkGuard,
+  options: RpcClientOptions,
+): RpcClient {
+  const { name } = endpoint;
+  const once = async (method: string, params: Params, timeoutMs: number) => {
+    const call = requestOf(method, params);
+    const [identity, outcome] = await exchange(endpoint, call, { ...options, timeoutMs });
+    if (outcome instanceof RemoteError && outcome.code === "RPC_BUSY") throw outcome;
+    // The call may have run, so this must not look like its rejection.
+    if (identity instanceof RemoteError)
+      throw new CodedError("RPC_BAD_ANSWER", `${name}: ${IDENTITY}: ${identity.message}`);
+    const chain = chainIn(identity.result, name);
+    guard.requireNetwork(name, chain);
+    return { chain, outcome };
+  };
+  return {
+    url: name,
+    async call(method, params) {
+      const [height, startMs] = [guard.finalHeight, performance.now()];
+      const timing = { ...options, timeoutMs: options.timeoutMs + waitOf(method, params) };
+      for (let repeats = 0; ; repeats++) {
+        const { chain, outcome } = await repeatWhileBusy((ms) => once(method, params, ms), timing);
+        const lag = lagOf(chain, method, outcome, height);
+        if (lag === undefined) {
+          if (outcome instanceof RemoteError) throw outcome;
+          return outcome.result;
+        }
+        // A node that is catching up takes longer, so only a load balancer's next choice is worth a try.
+        const delayMs = chain.caughtUp || repeats === 0 ? LAG_DELAYS_MS[repeats] : undefined;
+        if (delayMs === undefined || performance.now() + delayMs > startMs + MAX_LAG_MS)
+          throw new CodedError("NODE_BEHIND", `${name} ${lag}`);
+        await pause(delayMs, options.signal);
+      }
+    },
+  };
+}
