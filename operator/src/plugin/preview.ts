@@ -9,7 +9,9 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { counted } from "../api/wording.ts";
 import { imageName, imageOf, isPromoted } from "../desired/member-image.ts";
+import { restartAnnotations, restartsIn } from "../desired/restarts.ts";
 import type { KubeObject } from "../kube/types.ts";
+import { objectIn } from "../observe/object-facts.ts";
 import { type Facts, isVoter, type MemberFacts } from "../plan/facts.ts";
 import { healthOf } from "../plan/health/health.ts";
 import { canEverStopOne } from "../plan/health/quorum.ts";
@@ -58,7 +60,11 @@ export function planOf(
   const now = reportedFacts(network, members, objects);
   // Without the upgrade's status, every member's desired image is the spec's.
   const done = { ...network, status: { ...network.status, upgrade: undefined } };
-  const steps = stepsOf(now, reportedFacts(done, members, objects));
+  const steps = stepsOf(
+    now,
+    reportedFacts(done, members, objects),
+    awaitingRestart(network, objects),
+  );
   const ignored = digestUnchanged(now.network);
   const warnings = ignored === undefined ? [] : [`warning: ${ignored.message}`];
   return { steps, obstacles: [...warnings, ...obstaclesOf(now, steps)] };
@@ -102,7 +108,31 @@ async function proposed({ kubectl, network }: View, proposal: Proposal): Promise
   );
 }
 
-function stepsOf(now: Facts, end: Facts): readonly Step[] {
+/** The names of the pods that were started before the last request to restart them. */
+function awaitingRestart(
+  network: TimeCoinNetwork,
+  objects: readonly KubeObject[],
+): ReadonlySet<string | undefined> {
+  const requests = new Map(
+    objects
+      .filter(({ kind }) => kind === "StatefulSet")
+      .map(({ metadata, spec }) => {
+        const template = objectIn(objectIn(spec, "template"), "metadata");
+        return [`${metadata.name}-0`, restartsIn(objectIn(template, "annotations"))];
+      }),
+  );
+  const pods = objects.filter(({ kind, metadata: { name = "", annotations = {} } }) => {
+    const wanted = restartAnnotations(network, requests.get(name) ?? {});
+    return kind === "Pod" && Object.entries(wanted).some(([key, at]) => annotations[key] !== at);
+  });
+  return new Set(pods.map(({ metadata }) => metadata.name));
+}
+
+function stepsOf(
+  now: Facts,
+  end: Facts,
+  restarting: ReadonlySet<string | undefined>,
+): readonly Step[] {
   const { name, spec, status } = now.network;
   if (now.nowMs >= (expiryMsOf(now.network) ?? Number.POSITIVE_INFINITY)) {
     return [{ action: "delete", subject: name, why: "its ttl has expired" }];
@@ -117,11 +147,14 @@ function stepsOf(now: Facts, end: Facts): readonly Step[] {
   const idle = outdatedMembers(end).filter(({ pod }) => pod?.running !== true);
   const others = [...idle, ...rolloutOrder(end)]
     .filter(({ member }) => !upgrade.some(({ subject }) => subject === member.name))
-    .map(({ member }) =>
-      isFenced(spec, member)
-        ? { action: "stop", subject: member.name, why: "it is fenced" }
-        : { action: "replace", subject: member.name, why: "its pod differs from the spec" },
-    );
+    .map(({ member, pod }) => {
+      const subject = member.name;
+      if (isFenced(spec, member)) return { action: "stop", subject, why: "it is fenced" };
+      const why = restarting.has(pod?.name)
+        ? "a restart was requested"
+        : "its pod differs from the spec";
+      return { action: "replace", subject, why };
+    });
   return [...others, ...upgrade, ...scaleSteps(now)];
 }
 

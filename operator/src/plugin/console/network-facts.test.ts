@@ -67,9 +67,17 @@ it("shows the order of a rollout that is paused, and the command that lets it go
     "val-2",
     "val-3",
   ]);
+  expect(steps.map(({ why }) => why)).toEqual(Array(4).fill("a restart was requested"));
   expect(help?.command).toMatch(
     /^kubectl patch tcn demo --type=merge -p '\{"spec":\{"paused":false\}\}' -n /,
   );
+});
+
+it("heads a rollout that advances as such, and takes no other change for a restart", async () => {
+  await change({ logLevel: "debug" });
+  const { doing, steps } = shown().work;
+  expect(doing).toBe("RollingOut");
+  expect(steps.at(-1)?.why).toBe("its pod differs from the spec");
 });
 
 it("offers to lift a fence that has used up the margin", async () => {
@@ -84,11 +92,14 @@ it("gives the reason of a blocked rollout once, and a command for the console's 
   await change({ validators: { members: [{ name: "val-2", state: "Stop" }] } });
   await bench.settle();
   await change({ restartedAt: "2030-01-01T00:00:00Z" });
-  for (let turn = 0; turn < 60; turn++) {
+  expect(shown().work.doing).toBe("RolloutWaiting");
+  for (let turn = 0; turn < 10; turn++) {
+    if (turn === 5) bench.elapse(60_000);
     bench.cluster.turn();
     await bench.reconcile();
   }
   const { work } = shown({ context: "Ann's", kubeconfig: "/a/b" });
+  expect(work.doing).toBe("RolloutBlocked");
   expect(JSON.stringify(work).match(/needs 3 others that sign/g)).toHaveLength(1);
   expect(work.help?.command).toMatch(/ --kubeconfig=\/a\/b --context='Ann'\\''s'$/);
 });

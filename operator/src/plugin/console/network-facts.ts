@@ -100,6 +100,21 @@ export function memberFactsOf(
 export const hasWork = ({ status }: TimeCoinNetwork): boolean =>
   conditionIn(status, "Progressing")?.reason !== "Complete";
 
+/** How a note of the plan begins if the next member may not stop. */
+const WAITS = /^\S+ waits: /;
+
+/**
+ * The status says RollingOut also while no member can be stopped. DisruptionBlocked follows only after a minute, if the
+ * cause may pass.
+ */
+function doingOf({ status }: TimeCoinNetwork, isWaiting: boolean): string {
+  const doing = status.doing ?? conditionIn(status, "Progressing")?.reason ?? "No status yet";
+  const isBlocked = conditionIn(status, "DisruptionBlocked")?.status === "True";
+  if (!isBlocked && !isWaiting) return doing;
+  const state = isBlocked ? "Blocked" : "Waiting";
+  return doing.replace("RollingOut", `Rollout${state}`).replace("RollingBack", `Rollback${state}`);
+}
+
 /** @param objects of FACT_KINDS; undefined if they were not read. */
 export function operatorWorkOf(
   network: TimeCoinNetwork,
@@ -127,14 +142,13 @@ export function operatorWorkOf(
   const reasons = obstacles.map(({ message }) => message).filter(Boolean);
   // The plan and the conditions often give one reason, which is shown once.
   const isSaid = (note: string): boolean =>
-    doing.includes(note.replace(/^\S+ waits: /, "")) ||
-    reasons.some((reason) => note.includes(reason));
+    doing.includes(note.replace(WAITS, "")) || reasons.some((reason) => note.includes(reason));
   const repeated = reasons.find((reason) => doing.endsWith(reason)) ?? "";
   const experiment = status.experiment && [
     `Experiment ${status.experiment.name} is running, so members may fail on purpose.`,
   ];
   return {
-    doing: status.doing ?? progressing?.reason ?? "No status yet",
+    doing: doingOf(network, stopped.length === 0 && notes.some((note) => WAITS.test(note))),
     message: doing.slice(0, doing.length - repeated.length).replace(/[:;] $/, ""),
     obstacles,
     steps: [...returning, ...steps].map((step) => ({
