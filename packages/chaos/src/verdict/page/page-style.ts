@@ -40,7 +40,7 @@ tr.bad,tr.open{background:var(--tint)}
 .check{width:41%}
 .name{display:inline-block;min-width:160px;padding-right:6px}
 .meaning{display:inline-block;color:var(--soft);font-size:12.5px;font-weight:400}
-.limit{width:11%}
+.limit{width:14%}
 .fault{min-width:170px;max-width:300px}
 .more td{border-top:0;padding-top:0}
 .number{text-align:right;white-space:nowrap}

@@ -51,7 +51,7 @@ function Row({ open, payment }: InNetwork & { readonly payment: Payment }): JSX.
       <td data-label={height === 0 ? undefined : "block"}>
         <BlockLink open={open} height={height} />
       </td>
-      <td class="whole">{dateTime(timeMs)}</td>
+      <td>{dateTime(timeMs)}</td>
       <td class="whole">
         {isOut && to.length === 0 ? (
           <ToItself open={open} txid={txid} />

@@ -1,7 +1,7 @@
 // The transactions that wait for a block at the member that the console reads from, the oldest first.
 
 import type { JSX } from "preact";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { type Chain, unlessMissing } from "../chain.ts";
 import { whole } from "../format.ts";
 import { useLoad } from "../load.ts";
@@ -37,7 +37,10 @@ async function pageAt(chain: Chain, start: number): Promise<Page> {
 export function PendingPayments({ open }: InNetwork): JSX.Element {
   const [start, setStart] = useState(0);
   const load = useLoad(`${start}`, () => pageAt(open.chain, start), POLL_MS);
-  const total = load.data?.total;
+  // The pager stays while the next page loads, and with it the keyboard's focus.
+  const known = useRef<number | undefined>(undefined);
+  known.current = load.data?.total ?? known.current;
+  const total = known.current;
   useEffect(() => {
     if (total !== undefined && total <= start) setStart(0);
   }, [total]);

@@ -13,7 +13,7 @@ interface Props {
 export function Pager({ start, pageSize, total, onChange }: Props): JSX.Element {
   const end = Math.min(start + pageSize, total);
   return (
-    <>
+    <span class="pager">
       <span>
         {whole(start + 1)} to {whole(end)} of {whole(total)}
       </span>
@@ -23,6 +23,6 @@ export function Pager({ start, pageSize, total, onChange }: Props): JSX.Element 
       <button type="button" disabled={end === total} onClick={() => onChange(end)}>
         Next
       </button>
-    </>
+    </span>
   );
 }

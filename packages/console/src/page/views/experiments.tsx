@@ -48,25 +48,28 @@ export function Experiments({ open }: { readonly open: OpenNetwork }): JSX.Eleme
               <Table
                 label="Experiments"
                 columns={["Experiment", "State", "#Checks passed", "Started", "#Length"]}
+                isWrapped
               >
                 {all.map((one) => (
                   <tr key={one.name}>
                     <th scope="row" class="whole">
                       <Link to={open.to("experiments", one.name)}>{one.name}</Link>
                     </th>
-                    <td class="wide">
+                    <td class="wide first">
                       <State tone={one.tone}>{one.state}</State>{" "}
                       <span class="soft">{one.message}</span>
                     </td>
-                    <td class="number">
+                    <td class="number key" data-label="checks passed">
                       {one.checks.length === 0
                         ? "–"
                         : `${one.checks.filter(({ result }) => result === "Pass").length} of ${one.checks.length}`}
                     </td>
-                    <td class="whole">
+                    <td class="whole" data-label="started">
                       {one.startedAt === undefined ? "–" : dateTime(one.startedAt)}
                     </td>
-                    <td class="number">{lengthOf(one)}</td>
+                    <td class="number" data-label="length">
+                      {lengthOf(one)}
+                    </td>
                   </tr>
                 ))}
               </Table>

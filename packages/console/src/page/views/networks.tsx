@@ -62,10 +62,10 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
         </Link>
         <small>{[namespace, chainId, profile].filter(Boolean).join(" · ")}</small>
       </th>
-      <td>
+      <td class="first">
         <Conditions network={network} />
       </td>
-      <td class="quorum">
+      <td class="quorum first">
         {quorum === undefined || network.doing === "Suspended" ? (
           "–"
         ) : (
@@ -78,8 +78,12 @@ function Row({ network }: { readonly network: NetworkSummary }): JSX.Element {
           </>
         )}
       </td>
-      <td class="number">{height === undefined ? "–" : whole(height)}</td>
-      <td class="version">{versionText(network) ?? "–"}</td>
+      <td class="number key" data-label="height">
+        {height === undefined ? "–" : whole(height)}
+      </td>
+      <td class="version" data-label="version">
+        {versionText(network) ?? "–"}
+      </td>
     </tr>
   );
 }
@@ -105,6 +109,7 @@ export function Networks(): JSX.Element {
               <Table
                 label="Networks"
                 columns={["Network", "Conditions", "Quorum", "#Height", "Version"]}
+                isWrapped
               >
                 {networks.map((network) => (
                   <Row key={network.id} network={network} />

@@ -48,7 +48,7 @@ export function OperatorPanel({
             </p>
           )}
           <p>
-            <b class="large">{spaced(doing).replace(",Scaling", " and scaling")}</b>{" "}
+            <b class="large">{spaced(doing).replace(",Scaling", ", scaling")}</b>{" "}
             <span class="soft">{message}</span>
           </p>
           {obstacles.map(({ type, status, reason, message: why, tone }) => (
