@@ -1,10 +1,12 @@
 // The history and subscriptions of real daemons. One node indexes each block as it is committed. The other has its
 // history switched off at first, and must later derive the same from its stored blocks.
 
+import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { connect } from "@timecoin/sdk";
+import { connect, type ListedPayment } from "@timecoin/sdk";
 import type { Payment } from "@timecoin/sdk/node/payment-schema";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
@@ -60,7 +62,8 @@ it("reports the same payments by page, by subscription and on every node, also a
   expect(paid.find((one) => one.txid === txid)).toMatchObject({ amount: "5", from: [payer] });
   await live.end("SIGKILL");
   await late.end("SIGTERM");
-  network.startAll();
+  live.start("--rpc-max-subscribed-addresses", "12000");
+  late.start();
   await sdk.send({ from: key, to: owner, amount: "7" });
 
   const { payments, completeTo } = await list(live, payer);
@@ -92,5 +95,51 @@ it("reports the same payments by page, by subscription and on every node, also a
   const newest = await cli<Page>(`list-payments ${payer} 2 --order desc`);
   expect(newest.payments).toEqual(payments.slice(-2).toReversed());
   const text = await reader.type(`time-cli list-payments ${payer} 1 --after 0:0 2>&1`);
-  expect(text).toMatch(/^0:1 .* genesis .*\nnote: .* --after 0:1$/m);
+  expect(text).toMatch(/^0:1 .* genesis .*\nnote: .* --after 0:1@\w{16}$/m);
+});
+
+it("follows a growing list of addresses with one cursor, across a crash and within a transaction", async () => {
+  const live = network.node(0);
+  const sdk = await connect(reader.rpcUrl, { timeoutMs: WAIT_MS });
+  const from = readKeyFile(network.paths.accountKey("account-1"));
+  const newAddresses = (length: number): string[] =>
+    Array.from({ length }, () => encodeAddress(randomBytes(20), "testnet"));
+  // More than a client may send in a burst, unless the node paces it.
+  const addresses = newAddresses(5_000);
+  const wanted: object[] = [];
+  const pay = async (paid: readonly string[]): Promise<void> => {
+    const receivers = [...paid, ...newAddresses(1)].map((to) => ({ to, amount: "1" }));
+    const { txid } = await sdk.send({ from, receivers });
+    wanted.push(...paid.map((address) => ({ txid, address, amount: "1" })));
+  };
+  const seen: ListedPayment[] = [];
+  const read = async (events: AsyncIterator<ListedPayment, void>, count: number) => {
+    while (seen.length < count)
+      seen.push((await events.next()).value ?? expect.unreachable("it ended"));
+  };
+
+  const first = sdk.payments(addresses);
+  await pay(addresses.slice(-3));
+  await read(first, 3);
+  const added = newAddresses(2);
+  await first.add(added);
+  addresses.unshift(...added);
+  await pay(addresses.slice(0, 100).toReversed());
+  await read(first, 103);
+
+  const tooMany = sdk.payments(newAddresses(7_000), { timeoutMs: 0, fromHeight: 0 });
+  await expect(tooMany.next()).rejects.toMatchObject({ code: "SUBSCRIPTION_LIMIT" });
+
+  await live.end("SIGKILL");
+  live.start();
+  await pay(addresses.slice(50, 53));
+  await read(first, 104);
+  await first.return();
+  // The cursor lies between two addresses of one transaction. It holds at another node, with a list in another order.
+  await pay(addresses.slice(0, 1));
+  const other = await connect(rpcUrlOf(network.node(1).plan));
+  const second = other.payments(addresses.toReversed(), { after: seen.at(-1)?.cursor });
+  await read(second, wanted.length);
+  await second.return();
+  expect(seen).toMatchObject(wanted);
 });

@@ -12,6 +12,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { launchBrowser } from "../tools/browser.ts";
 import { blocksOf, installPrograms } from "../tools/network/guides.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
 
 const TUTORIAL = "develop/tutorial.md";
 const scratch = mkdtempSync(join(tmpdir(), "timecoin-sdk-"));
@@ -109,6 +110,12 @@ it("runs a shop that records each payment once, also across its restart", async 
   await expect.poll(() => first.sold).toEqual(["2.5", "0.75"]);
   await first.stop();
   await type(shop + pay.replace("0.75", "0.5"));
+  // It refuses a record of another network, and takes one that names none.
+  const file = join(project, "sales.jsonl");
+  const sales = readFileSync(file, "utf8");
+  writeFileSync(file, sales.replaceAll(/@\w{16}/g, `@${"0".repeat(16)}`));
+  await expect(type(shop + start.replace("&", ""))).rejects.toThrow("CURSOR_NETWORK");
+  writeFileSync(file, sales.replaceAll(/"networkCursor":".*?",/g, ""));
   const second = open();
   await expect.poll(() => second.sold).toEqual(["0.5"]);
   await second.stop();
@@ -122,7 +129,7 @@ it("runs a shop that records each payment once, also across its restart", async 
   );
 });
 
-it("does the same from a page in Chromium, verifies there, and serves no other origin", async () => {
+it("does the same from a page in Chromium, verifies and logs in there, and serves no other origin", async () => {
   writeFileSync(join(project, "index.html"), local(listingOf(TUTORIAL, "Pay from a web page")));
   await bash(blocksOf(TUTORIAL, "Pay from a web page").join(""));
   const browser = await launchBrowser();
@@ -149,6 +156,25 @@ it("does the same from a page in Chromium, verifies there, and serves no other o
     .then(({ keysFromWallet }) => keysFromWallet(${JSON.stringify(wallet)}, "fixture passphrase"))
     .then((keys) => keys.map(({ publicKey }) => publicKey.toHex()))`);
   expect(JSON.parse(wallet)).toMatchObject({ publicKeys });
+
+  const proxy = await UnreliableProxy.start(`${devnet.nodes[0]?.rpcUrl}`);
+  onTestFinished(() => proxy.close());
+  proxy.refusalOf = ({ method, headers, url }) => {
+    if (method === "OPTIONS")
+      return { status: 204, headers: { "access-control-allow-headers": "*" } };
+    return headers["x-key"] === "right" || url === "/?ticket=right" ? undefined : { status: 401 };
+  };
+  const firstBlock = (options: string) =>
+    page.evaluate(`import("./timecoin-sdk.js")
+      .then(({ connect }) => connect("${proxy.url}", { ${options} }))
+      .then((network) => network.blocks({ fromHeight: 1, timeoutMs: 0 }).next())
+      .then(({ value }) => value.height, ({ message }) => message)`);
+  const login = `headers: { "x-key": "right" }`;
+  expect(await firstBlock("")).toContain("HTTP 401");
+  expect(await firstBlock(login)).toContain("a browser sends no headers");
+  expect(
+    await firstBlock(`${login}, webSocket: (url) => new WebSocket(url + "?ticket=right")`),
+  ).toBe(1);
 
   await page.goto(`http://127.0.0.1:${port}`);
   await expect

@@ -14,6 +14,7 @@ import {
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { blocksOf } from "../tools/network/guides.ts";
 import { type Refusal, UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
 import { programPath } from "../tools/program-path.ts";
 
@@ -35,6 +36,13 @@ const failureOf = (work: Promise<unknown>): Promise<CodedError> =>
     () => expect.unreachable("it succeeded"),
     (error: CodedError) => error,
   );
+
+const cli = (env: Record<string, string>, ...args: string[]) =>
+  execa(process.execPath, [programPath("time-cli"), "--json", ...args], {
+    env: { TIME_RPC_URL: proxy.url, TIME_FAUCET_URL: outsider.url, ...env },
+    reject: false,
+    all: true,
+  });
 
 /** Its error page repeats the request, as some do. */
 const echo = (status: number, { url, headers }: IncomingMessage): Refusal => ({
@@ -146,12 +154,6 @@ describe("behind a login", () => {
   });
 
   it("time-cli logs in from a file or the environment, also for batches", async () => {
-    const cli = (env: Record<string, string>, ...args: string[]) =>
-      execa(process.execPath, [programPath("time-cli"), "--json", ...args], {
-        env: { TIME_RPC_URL: proxy.url, TIME_FAUCET_URL: outsider.url, ...env },
-        reject: false,
-        all: true,
-      });
     const [file, key] = [join(devnet.directory, "headers"), join(devnet.directory, "payer")];
     writeFileSync(file, `# the proxy\r\nAuthorization: Bearer ${SECRET}\r\n`);
     writeFileSync(key, formatKey(payer()), { mode: 0o600 });
@@ -159,9 +161,15 @@ describe("behind a login", () => {
     proxy.refusalOf = (request) =>
       needLogin(request) ?? (requests++ === 0 ? { status: 429 } : undefined);
     const text = { TIME_RPC_HEADERS: `Authorization: Bearer ${SECRET}` };
+    const [, ...documented] = blocksOf("develop/proxies.md", "time-cli")
+      .join("")
+      .replace("https://rpc.example", proxy.url)
+      .trim()
+      .split(" ")
+      .map((word) => (word === "headers.txt" ? file : word));
     const results = await Promise.all([
-      cli({}, "--rpc-headers-file", file, "load", "--key", key, "--dry-run"),
-      cli({ TIME_RPC_HEADERS_FILE: file }, "get-block-count"),
+      cli({}, ...documented),
+      cli({ TIME_RPC_HEADERS_FILE: file }, "load", "--key", key, "--dry-run"),
       cli(text, "faucet", newAddress(), "1"),
       cli({ TIME_RPC_URL: `${proxy.url}/?key=${SECRET}` }, "--help"),
       cli({ TIME_RPC_HEADERS: SECRET }, "status"),
@@ -203,6 +211,51 @@ describe("behind a URL that changes its node", () => {
     await blocks.return();
   });
 
+  it("refuses a cursor of another network, and continues from its own in both forms", async () => {
+    const address = devnet.accounts[0]?.address ?? "";
+    await devnet.network.send({ from: payer(), to: newAddress(), amount: "1" });
+    const [first, second] = (await devnet.network.call("listpayments", { address })).payments;
+    const { cursor = "", networkCursor = "" } = first ?? {};
+    for (const after of [cursor, networkCursor]) {
+      const [one, list] = [
+        devnet.network.payments(address, { after }),
+        devnet.network.payments([address], { after }),
+      ];
+      expect((await one.next()).value).toEqual(second);
+      expect((await list.next()).value).toMatchObject({ txid: second?.txid, address });
+      await Promise.all([one.return(), list.return()]);
+      const page = await devnet.network.call("listpayments", { address, after });
+      expect(page.payments[0]).toEqual(second);
+    }
+    const [after, foreign] = [networkCursor, { code: "CURSOR_NETWORK" }];
+    expect(() => other.network.payments(address, { after })).toThrow(
+      expect.objectContaining(foreign),
+    );
+    expect(() => other.network.payments([address], { after })).toThrow(
+      expect.objectContaining(foreign),
+    );
+    await expect(other.network.call("listpayments", { address, after })).rejects.toMatchObject(
+      foreign,
+    );
+
+    // An older node refuses the form of the cursor.
+    const data = { code: "RPC_INVALID_PARAMS", action: "" };
+    const refusal = JSON.stringify({
+      jsonrpc: "2.0",
+      id: 1,
+      error: { code: -32602, message: "", data },
+    });
+    proxy.mishapOf = (method) => (response) =>
+      method === "listpayments" && !response.startsWith("[") ? refusal : response;
+    const list = () => cli({}, "list-payments", address, "1", "--after", after);
+    expect(JSON.parse((await list()).stdout).payments).toEqual([second]);
+    proxy.target = urlOf(other);
+    expect(await list()).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringContaining(foreign.code),
+    });
+  });
+
   it("reads its own final payments, although a node still has the state before them", async () => {
     const network = await connect(proxy.url, { faucet: devnet.faucetUrl });
     const key = generateKey();
@@ -212,6 +265,11 @@ describe("behind a URL that changes its node", () => {
       () => network.send({ from, to, amount: "1" }),
       async () => network.submit(await network.prepare({ from, to, amount: "1" })),
       () => network.merge({ from: key }),
+      async () => {
+        const { height } = await devnet.network.send({ from, to, amount: "1" });
+        for await (const payment of network.payments(to, { fromHeight: height })) return payment;
+        return undefined;
+      },
     ];
     for (const pay of payments) {
       let stale: string | undefined;

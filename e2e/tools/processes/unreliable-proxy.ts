@@ -34,6 +34,7 @@ export class UnreliableProxy {
   private constructor(target: string) {
     this.target = target;
     this.#server = createServer((request, response) => {
+      response.setHeader("access-control-allow-origin", "*");
       const refusal = this.refusalOf(request);
       if (refusal !== undefined)
         return void response.writeHead(refusal.status, refusal.headers).end(refusal.body);

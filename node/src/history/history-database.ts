@@ -9,10 +9,15 @@ import { ClassicLevel } from "classic-level";
 import { endedWithinMerge, mergeEndsProcess } from "../adapters/level-store/merge-trial.ts";
 import { type LevelDatabase, readPayload, readRecord } from "../adapters/level-store/reads.ts";
 import { seal, UtxoRecord, unseal } from "../adapters/level-store/records.ts";
-import type { ChainPosition, HistoryRange, PageRequest } from "./api.ts";
-import type { BlockPayments, Entry } from "./block-payments.ts";
 import {
   addressName,
+  type ChainPosition,
+  type HistoryRange,
+  type PageRequest,
+  type ScannedPayments,
+} from "./api.ts";
+import type { BlockPayments, Entry } from "./block-payments.ts";
+import {
   CHECKPOINT_RANGE,
   type Checkpoint,
   decodeCheckpoint,
@@ -21,6 +26,7 @@ import {
   encodeGroup,
   encodePositions,
   entryIn,
+  firstPositionOfGroupKey,
   GROUP_ENTRIES,
   heightOfAddressKey,
   KEYS,
@@ -38,6 +44,12 @@ const LEVEL_OPTIONS = {
 } as const;
 /** Groups that one write deletes. */
 const PRUNED_GROUPS = 64;
+/** So few heights are read one by one, which costs less than an iterator. */
+const POINT_READS = 4;
+/** One scan ends at either bound, with a whole group. */
+const SCAN = { limit: 256, highWaterMarkBytes: 64 * 1024 };
+/** A cursor may name any position, and a key has two bytes for it. */
+const MAX_POSITION = 2 ** 16;
 
 type Batch = ReturnType<LevelDatabase["batch"]>;
 
@@ -57,6 +69,9 @@ function positionsByAddress(entries: readonly Entry[]): Map<string, number[]> {
   });
   return found;
 }
+
+const entriesIn = (group: Uint8Array): Entry[] =>
+  Array.from({ length: GROUP_ENTRIES }, (_, at) => entryIn(group, at) ?? []).flat();
 
 const put = (batch: Batch, key: Uint8Array, payload: Uint8Array): void =>
   void batch.put(key, seal(key, payload));
@@ -119,8 +134,7 @@ export class HistoryDatabase {
     const batch = this.#db.batch();
     for (const [key, value] of groups) {
       const [height, group] = [numberOfKey(key), unseal(key, value)];
-      const entries = Array.from({ length: GROUP_ENTRIES }, (_, at) => entryIn(group, at) ?? []);
-      for (const name of positionsByAddress(entries.flat()).keys())
+      for (const name of positionsByAddress(entriesIn(group)).keys())
         batch.del(KEYS.address(name, height));
       batch.del(key);
     }
@@ -137,21 +151,56 @@ export class HistoryDatabase {
     const low = isDescending ? from : Math.max(from, start?.height ?? from);
     const high = isDescending ? Math.min(to, start?.height ?? to) : to;
     if (low > high) return [];
-    const name = addressName(address);
-    const range = { gte: KEYS.address(name, low), lte: KEYS.address(name, high) };
     const direction = isDescending ? -1 : 1;
     const found: ChainPosition[] = [];
     // Each record has a position, but those of the first may all lie before the start.
-    const records = this.#db.iterator({ ...range, reverse: isDescending, limit: limit + 1 });
-    for await (const [key, value] of records) {
-      const positions = decodePositions(unseal(key, value));
-      const height = heightOfAddressKey(key);
+    const wanted = { low, high, reverse: isDescending, limit: limit + 1 };
+    for await (const [height, payload] of this.#records(addressName(address), wanted)) {
+      const positions = decodePositions(payload);
       for (const position of isDescending ? positions.toReversed() : positions) {
         if (height === start?.height && direction * (position - start.position) < 0) continue;
         if (found.push({ height, position }) === limit) return found;
       }
     }
     return found;
+  }
+
+  async scan({ height, position }: ChainPosition, to: Height): Promise<ScannedPayments> {
+    const gte = KEYS.group(height, Math.min(position, MAX_POSITION));
+    const iterator = this.#db.iterator({ gte, lt: KEYS.group(to + 1, 0), ...SCAN });
+    let groups: readonly [Uint8Array, Uint8Array][];
+    try {
+      groups = await iterator.nextv(SCAN.limit);
+    } finally {
+      await iterator.close();
+    }
+    const names = groups
+      .flatMap(([key, value]) => entriesIn(unseal(key, value)))
+      .flatMap(({ inputs, outputs }) => [...inputs, ...outputs])
+      .map(({ address }) => addressName(address));
+    const [last] = groups.at(-1) ?? [];
+    const next = last && {
+      height: numberOfKey(last),
+      position: firstPositionOfGroupKey(last) + GROUP_ENTRIES,
+    };
+    return { names, next };
+  }
+
+  async *#records(
+    name: string,
+    { low, high, ...order }: { low: Height; high: Height; reverse: boolean; limit: number },
+  ): AsyncGenerator<readonly [Height, Uint8Array]> {
+    if (high - low >= POINT_READS) {
+      const range = { gte: KEYS.address(name, low), lte: KEYS.address(name, high), ...order };
+      for await (const [key, value] of this.#db.iterator(range))
+        yield [heightOfAddressKey(key), unseal(key, value)];
+      return;
+    }
+    for (let step = 0; step <= high - low; step++) {
+      const height = order.reverse ? high - step : low + step;
+      const payload = readPayload(this.#db, KEYS.address(name, height));
+      if (payload !== undefined) yield [height, payload];
+    }
   }
 
   entry({ height, position }: ChainPosition): StoredEntry | undefined {

@@ -14,11 +14,22 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import type { BlockCommit } from "@timecoin/protocol/types/ledger";
 import { storeError } from "../adapters/level-store/errors.ts";
 import type { Log, Metrics, Store } from "../ports.ts";
-import type { HistoryRange, Page, PageRequest, PaymentHistory } from "./api.ts";
+import {
+  addressName,
+  type ChainPosition,
+  type HistoryRange,
+  type Page,
+  type PageRequest,
+  type PaidAddresses,
+  type PaymentHistory,
+  requireKept,
+  type ScannedPayments,
+  type SharedPayment,
+} from "./api.ts";
 import { type BlockPayments, blockPayments, genesisPayments } from "./block-payments.ts";
 import { HistoryDatabase, unusable } from "./history-database.ts";
-import { readPage } from "./read-page.ts";
-import { addressName, type Checkpoint } from "./records.ts";
+import { readPage, readPayment } from "./read-page.ts";
+import type { Checkpoint } from "./records.ts";
 import { Replay } from "./replay.ts";
 
 export interface HistoryOptions {
@@ -41,6 +52,7 @@ const SLICE_MS = 5;
 const MAX_PAUSE_MS = 1_000;
 const MAX_RETRY_MS = 300_000;
 const SETTLE_MS = 250;
+const NOBODY: ReadonlySet<string> = new Set();
 
 interface OpenIndex {
   readonly db: HistoryDatabase;
@@ -53,7 +65,7 @@ const unavailable = (): CodedError =>
 
 export class HistoryIndex implements PaymentHistory {
   readonly #options: HistoryOptions;
-  readonly #listeners = new Set<() => void>();
+  readonly #listeners = new Set<(paid: PaidAddresses) => void>();
   readonly #running: Promise<void>;
   /** Consecutive blocks, the oldest first. */
   readonly #queue: BlockCommit[] = [];
@@ -96,16 +108,62 @@ export class HistoryIndex implements PaymentHistory {
     const [open, range] = [this.#open, this.range];
     if (open === undefined || range === undefined) throw unavailable();
     const page = await readPage(open.db, request, range, () => open.checkpoint.from).catch(
-      (cause: unknown) => {
-        if (this.#open === open) {
-          [this.#open, this.#readFailure] = [undefined, cause];
-          this.#wake?.();
-        }
-        throw unavailable();
-      },
+      (cause: unknown) => this.#failRead(open, cause),
     );
-    if ((request.start?.height ?? page.from) >= page.from) return page;
-    throw new CodedError("HISTORY_INCOMPLETE", `this node's history begins at height ${page.from}`);
+    requireKept(page, request.start);
+    return page;
+  }
+
+  async positions(
+    address: Uint8Array,
+    start: ChainPosition,
+    to: Height,
+    limit: number,
+  ): Promise<readonly ChainPosition[]> {
+    const request = { address, start, isDescending: false, limit };
+    return await this.#readFrom(start, to, (db) =>
+      db.positions(request, { from: start.height, to }),
+    );
+  }
+
+  scan(start: ChainPosition, to: Height): Promise<ScannedPayments> {
+    return this.#readFrom(start, to, (db) => db.scan(start, to));
+  }
+
+  async #readFrom<T>(
+    start: ChainPosition,
+    to: Height,
+    read: (db: HistoryDatabase) => Promise<T>,
+  ): Promise<T> {
+    const open = this.#openUpTo(to);
+    const found = await read(open.db).catch((cause: unknown) => this.#failRead(open, cause));
+    // After the read, because pruning may have run beside it.
+    requireKept({ from: open.checkpoint.from, to }, start);
+    return found;
+  }
+
+  paymentAt(at: ChainPosition): SharedPayment {
+    const open = this.#openUpTo(at.height);
+    requireKept(this.range, at);
+    try {
+      return readPayment(open.db, at);
+    } catch (cause) {
+      return this.#failRead(open, cause);
+    }
+  }
+
+  #openUpTo(height: Height): OpenIndex {
+    if (this.#open === undefined || this.#open.checkpoint.head.height < height) throw unavailable();
+    return this.#open;
+  }
+
+  /** Has the index opened again, or built again if it is damaged. */
+  #failRead(open: OpenIndex, cause: unknown): never {
+    if (this.#open === open) {
+      [this.#open, this.#readFailure] = [undefined, cause];
+      this.#wake?.();
+    }
+    throw unavailable();
   }
 
   isQuiet(address: Uint8Array, fromHeight: Height): boolean {
@@ -135,7 +193,7 @@ export class HistoryIndex implements PaymentHistory {
     });
   }
 
-  onChange(listener: () => void): () => void {
+  onChange(listener: (paid: PaidAddresses) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
@@ -173,7 +231,7 @@ export class HistoryIndex implements PaymentHistory {
       this.#recent = this.#readFailure = undefined;
       const open = { db, checkpoint };
       this.#open = open;
-      this.#changed();
+      this.#changed("unknown");
       await this.#follow(open);
     } finally {
       this.#open = undefined;
@@ -254,21 +312,22 @@ export class HistoryIndex implements PaymentHistory {
     }
     const checkpoint = { ...open.checkpoint, head };
     const hasPayments = blocks.some(({ entries }) => entries.length > 0);
+    let names = NOBODY;
     if (hasPayments || head.height >= this.#savedHeight + CHECKPOINT_BLOCKS) {
-      const names = await open.db.add(blocks, checkpoint);
+      names = await open.db.add(blocks, checkpoint);
       this.#savedHeight = head.height;
       if (hasPayments)
         [this.#recent, this.#paidHeight] = [{ from: this.#paidHeight + 1, names }, head.height];
     }
     open.checkpoint = checkpoint;
-    this.#changed();
+    this.#changed(names);
   }
 
-  #changed(): void {
+  #changed(paid: PaidAddresses = NOBODY): void {
     const { from = 0, to = 0 } = this.range ?? {};
     this.#options.metrics.gauge("history_from_height", from);
     this.#options.metrics.gauge("history_height", to);
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) listener(paid);
   }
 
   async #pace(): Promise<void> {

@@ -4,12 +4,22 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Height, TxOutput } from "@timecoin/protocol/types/chain";
 import { MAX_PARTIES } from "@timecoin/sdk/node/payment-schema";
-import type { AddressPayment, ChainPosition, HistoryRange, Page, PageRequest } from "./api.ts";
+import {
+  type AddressPayment,
+  addressName,
+  type ChainPosition,
+  type HistoryRange,
+  type Page,
+  type PageRequest,
+  type SharedPayment,
+} from "./api.ts";
 import { type HistoryDatabase, unusable } from "./history-database.ts";
-import { addressName, type StoredEntry } from "./records.ts";
+import type { StoredEntry } from "./records.ts";
 
 /** Entries that are read before the rest of the node gets a turn. */
 const SLICE = 32;
+
+const lost = ({ height }: ChainPosition): Error => unusable(`a payment of block ${height} is lost`);
 
 /** The first addresses that are not in `seen`. It adds all of them to `seen`. */
 function partiesOf(coins: readonly TxOutput[], seen: Set<string>): Uint8Array[] {
@@ -22,14 +32,31 @@ function partiesOf(coins: readonly TxOutput[], seen: Set<string>): Uint8Array[] 
   return parties;
 }
 
-function paymentOf(address: Uint8Array, at: ChainPosition, entry: StoredEntry): AddressPayment {
+function commonOf(at: ChainPosition, entry: StoredEntry): Omit<AddressPayment, "change"> {
   const { kind, txid, timeMs, fee, inputs, outputs } = entry;
-  const own = (coins: readonly TxOutput[]): bigint =>
-    coins.reduce((sum, coin) => (equalBytes(coin.address, address) ? sum + coin.value : sum), 0n);
   const seen = new Set<string>();
   const from = kind === "transaction" ? partiesOf(inputs, seen) : [];
-  const to = partiesOf(outputs, seen);
-  return { ...at, kind, txid, timeMs, fee, change: own(outputs) - own(inputs), from, to };
+  return { ...at, kind, txid, timeMs, fee, from, to: partiesOf(outputs, seen) };
+}
+
+function paymentOf(address: Uint8Array, at: ChainPosition, entry: StoredEntry): AddressPayment {
+  const own = (coins: readonly TxOutput[]): bigint =>
+    coins.reduce((sum, coin) => (equalBytes(coin.address, address) ? sum + coin.value : sum), 0n);
+  return { ...commonOf(at, entry), change: own(entry.outputs) - own(entry.inputs) };
+}
+
+/** @throws CodedError STORE_CORRUPT. */
+export function readPayment(db: HistoryDatabase, at: ChainPosition): SharedPayment {
+  const entry = db.entry(at);
+  if (entry === undefined) throw lost(at);
+  const changes = new Map<string, bigint>();
+  const count = (address: Uint8Array, change: bigint): void => {
+    const name = addressName(address);
+    changes.set(name, (changes.get(name) ?? 0n) + change);
+  };
+  for (const { address, value } of entry.inputs) count(address, -value);
+  for (const { address, value } of entry.outputs) count(address, value);
+  return { ...commonOf(at, entry), changes };
 }
 
 /**
@@ -49,7 +76,7 @@ export async function readPage(
     if (index > 0 && index % SLICE === 0) await nextTurn();
     const entry = db.entry(at);
     if (entry !== undefined) payments.push(paymentOf(address, at, entry));
-    else if (at.height >= currentFrom()) throw unusable(`a payment of block ${at.height} is lost`);
+    else if (at.height >= currentFrom()) throw lost(at);
   }
   const from = currentFrom();
   const kept = payments.filter(({ height }) => height >= from);

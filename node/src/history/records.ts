@@ -17,7 +17,7 @@ import {
 import type { Height, OutPoint, TxOutput, UnixMs } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { EncodedHeadRecord, HeadRecord } from "../adapters/level-store/records.ts";
-import { PAYMENT_KINDS } from "./api.ts";
+import { addressName, PAYMENT_KINDS } from "./api.ts";
 import type { Entry } from "./block-payments.ts";
 
 /** An index of any other version is rebuilt. */
@@ -29,10 +29,6 @@ const NUMBER_BYTES = 6;
 const ADDRESS_BYTES = 20;
 const COIN_BYTES = ADDRESS_BYTES + 8;
 const ENTRY_BYTES = 45;
-
-/** An address as a map key: one character for each byte. */
-export const addressName = (address: Uint8Array): string =>
-  Reflect.apply(String.fromCharCode, undefined, address);
 
 function keyOf(prefix: string, number: number, moreBytes = 0): Buffer {
   const key = Buffer.allocUnsafe(prefix.length + NUMBER_BYTES + moreBytes);
@@ -59,6 +55,9 @@ export const CHECKPOINT_RANGE = { gte: Buffer.from("h"), lt: Buffer.from("i") } 
 
 /** The height in the key of a group, or the number in that of a checkpoint. */
 export const numberOfKey = (key: Uint8Array): number => bufferOf(key).readUIntBE(1, NUMBER_BYTES);
+
+export const firstPositionOfGroupKey = (key: Uint8Array): number =>
+  GROUP_ENTRIES * bufferOf(key).readUInt16BE(1 + NUMBER_BYTES);
 
 export const heightOfAddressKey = (key: Uint8Array): Height =>
   bufferOf(key).readUIntBE(1 + ADDRESS_BYTES, NUMBER_BYTES);

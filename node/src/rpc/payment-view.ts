@@ -1,19 +1,26 @@
-// Payments and cursors as clients see them, for listpayments and for subscriptions to an address.
+// Payments and cursors as clients see them, for listpayments and for subscriptions to addresses.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { decodeAddress } from "@timecoin/protocol/crypto/address";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import type { Payment } from "@timecoin/sdk/node/payment-schema";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import {
+  cursorOn,
+  networkCursorOf,
+  type Payment,
+  partsOf,
+} from "@timecoin/sdk/node/payment-schema";
 import type { AddressPayment, ChainPosition, PaymentHistory } from "../history/api.ts";
 import type { NodeFacts } from "./node-facts.ts";
-import { addressText, amounts } from "./views.ts";
+import { addressText, amounts, keyHashIn } from "./views.ts";
+
+export const networkOf = (facts: NodeFacts): string => toHex(facts.genesisHash);
 
 export function paymentView(facts: NodeFacts, payment: AddressPayment): Payment {
   const { kind, height, position, timeMs } = payment;
+  const cursor = `${height}:${position}`;
   return {
-    cursor: `${height}:${position}`,
+    cursor,
+    networkCursor: networkCursorOf(cursor, networkOf(facts)),
     kind,
     txid: toHex(payment.txid),
     height,
@@ -25,10 +32,14 @@ export function paymentView(facts: NodeFacts, payment: AddressPayment): Payment 
   };
 }
 
-interface HistoryParams {
-  readonly address: string;
+interface StartParams {
   readonly after?: string | null | undefined;
   readonly fromHeight?: Height | null | undefined;
+}
+
+/** `party` counts the addresses of the payment at that position. */
+export interface StreamPosition extends ChainPosition {
+  readonly party: number;
 }
 
 export interface HistoryQuery {
@@ -38,29 +49,36 @@ export interface HistoryQuery {
   readonly start: ChainPosition | undefined;
 }
 
-/** @throws CodedError ADDRESS_*, RPC_INVALID_PARAMS or HISTORY_OFF. */
-export function historyQueryOf(
-  { history, genesis }: NodeFacts,
-  params: HistoryParams,
-  isDescending = false,
-): HistoryQuery {
-  const network = addressNetworkOf(genesis.profile);
-  const address = orThrow(decodeAddress(params.address, network), "address ");
-  const start = startOf(params, isDescending);
+/** @throws CodedError HISTORY_OFF. */
+export function historyOf({ history }: NodeFacts): PaymentHistory {
   if (history === undefined) throw new CodedError("HISTORY_OFF", "history.enabled is false");
-  return { history, address, start };
+  return history;
 }
 
-function startOf(
-  { after, fromHeight }: HistoryParams,
-  isDescending: boolean,
-): ChainPosition | undefined {
+/** @throws CodedError ADDRESS_*, and as startOf() and historyOf(). */
+export function historyQueryOf(
+  facts: NodeFacts,
+  params: StartParams & { readonly address: string },
+  isDescending = false,
+): HistoryQuery {
+  const address = keyHashIn(facts, params.address);
+  const start = startOf(facts, params, isDescending);
+  return { history: historyOf(facts), address, start };
+}
+
+/** The first position that is wanted. @throws CodedError RPC_INVALID_PARAMS or CURSOR_NETWORK. */
+export function startOf(
+  facts: NodeFacts,
+  { after, fromHeight }: StartParams,
+  isDescending = false,
+): StreamPosition | undefined {
   if (typeof fromHeight === "number") {
     if (typeof after === "string")
       throw new CodedError("RPC_INVALID_PARAMS", "give after or fromHeight, not both");
-    return { height: fromHeight, position: isDescending ? Infinity : 0 };
+    return { height: fromHeight, position: isDescending ? Infinity : 0, party: 0 };
   }
   if (typeof after !== "string") return undefined;
-  const [height = 0, position = 0] = after.split(":").map(Number);
-  return { height, position: position + (isDescending ? -1 : 1) };
+  const { height, position, party } = partsOf(cursorOn(after, networkOf(facts)));
+  if (party !== undefined) return { height, position, party: party + 1 };
+  return { height, position: position + (isDescending ? -1 : 1), party: 0 };
 }

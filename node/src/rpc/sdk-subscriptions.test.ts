@@ -95,6 +95,14 @@ it("fails with the node's error if no node can serve it, or if its time is over"
   await expect(heightsAt([broken], 1, 0)).rejects.toMatchObject({ code: "RPC_BAD_ANSWER" });
 });
 
+it("reports that an older node cannot follow a list of addresses", async () => {
+  const network = await connect(await serve(() => [refusal("RPC_INVALID_PARAMS")]));
+  await expect(network.payments([], { fromHeight: 0 }).next()).rejects.toMatchObject({
+    code: "SUBSCRIPTION_UNSUPPORTED",
+    message: expect.stringContaining("0.2.0"),
+  });
+});
+
 it("subscribes again for a reader that has fallen far behind, instead of buffering all", async () => {
   const starts: number[] = [];
   const closed = Promise.withResolvers<void>();

@@ -35,6 +35,8 @@ export interface StreamOptions {
 
 const SUBSCRIBE_ID = 1;
 const PROBE_ID = 2;
+/** Of request(). The id after the probe's ends the probe. */
+const REQUEST_ID = 4;
 const SOCKET_OPEN = 1;
 
 const NO_SOCKET =
@@ -49,6 +51,7 @@ export class EventStream<T extends Topic> {
   #socket: WebSocket | undefined;
   #silence: ReturnType<typeof setTimeout> | undefined;
   #wake: (() => void) | undefined;
+  #onResponse: ((isAccepted: boolean) => void) | undefined;
   #subscription: number | undefined;
   #isOfNetwork = false;
   #end: StreamEnd | undefined;
@@ -82,6 +85,21 @@ export class EventStream<T extends Topic> {
       if (event !== undefined) return { event };
       if (this.#end !== undefined) return { end: this.#end };
       await this.#change();
+    }
+  }
+
+  /** Changes the subscription, one request at a time. False if the stream has ended, as it does after a refusal. */
+  async request(method: string, params: object): Promise<boolean> {
+    if (this.#end !== undefined) return false;
+    const overdue = (): void => this.#fail("RPC_UNREACHABLE", `no response to ${method}`);
+    const timer = setTimeout(overdue, MAX_SILENCE_MS);
+    try {
+      return await new Promise((resolve) => {
+        this.#onResponse = resolve;
+        this.#send(REQUEST_ID, method, { subscription: this.#subscription, ...params });
+      });
+    } finally {
+      clearTimeout(timer);
     }
   }
 
@@ -120,6 +138,7 @@ export class EventStream<T extends Topic> {
     clearTimeout(this.#silence);
     this.#options.signal?.removeEventListener("abort", this.close);
     this.#socket?.close();
+    this.#onResponse?.(false);
     this.#wake?.();
   }
 
@@ -160,6 +179,7 @@ export class EventStream<T extends Topic> {
   }
 
   #onResult(id: unknown, result: Extract<Message, { result: unknown }>["result"]): void {
+    if (id === REQUEST_ID) this.#onResponse?.(true);
     if (id !== SUBSCRIBE_ID || result === true) return;
     this.#subscription = result.subscription;
     if (result.genesisHash !== undefined)

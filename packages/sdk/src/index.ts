@@ -12,11 +12,12 @@ export {
   type BlocksOptions,
   type ConnectOptions,
   connect,
+  type ListedPayments,
   type Network,
   type PaymentsOptions,
   type VerifyOptions,
 } from "./network.ts";
-export type { Payment } from "./node/payment-schema.ts";
+export type { ListedPayment, Payment } from "./node/payment-schema.ts";
 export type { EventOf } from "./node/subscription-schema.ts";
 export { isOperatingError as isTimeCoinError } from "./node-pool.ts";
 export type { Receipt } from "./payer.ts";

@@ -355,7 +355,7 @@ export interface Methods {
       address: string;
       /** Maximum payments to return */
       limit?: number;
-      /** Continue behind this cursor, such as the last page's `next` */
+      /** Continue behind this `networkCursor` or `cursor`, or the last page's `next` */
       after?: string | null;
       /** asc lists the oldest first */
       order?: "asc" | "desc";
@@ -366,6 +366,8 @@ export interface Methods {
       payments: {
         /** Its position in the chain; pass it as `after` to continue */
         cursor: string;
+        /** The same with the network. Store this one: another network refuses it */
+        networkCursor: string;
         /** A payout is a reward or a returned bond */
         kind: "transaction" | "payout" | "genesis";
         /** Transaction id; the id of a payout; the genesis hash */

@@ -3,7 +3,7 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { addressOf, decodeAddress, encodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import {
   addressNetworkOf,
@@ -14,6 +14,7 @@ import {
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
+import { AddressList } from "./address-list.ts";
 import { rethrowAdvised, withAdvice } from "./advice.ts";
 import {
   type Amount,
@@ -29,7 +30,13 @@ import { type Access, checkedHeaders } from "./endpoint.ts";
 import { type Funding, requestFunds } from "./faucet-client.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
 import type { Methods } from "./methods.ts";
-import { Cursor, type Payment } from "./node/payment-schema.ts";
+import {
+  AddressCursor,
+  cursorOn,
+  ListCursor,
+  type ListedPayment,
+  type Payment,
+} from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { type Budget, type Chain, NodePool } from "./node-pool.ts";
 import { Payer, type Receipt } from "./payer.ts";
@@ -53,6 +60,7 @@ import type { PreparedTransfer } from "./send-transfer.ts";
 import {
   blocksFrom,
   interruptible,
+  type PaymentsStart,
   type Position,
   paymentsFrom,
   ROUNDS,
@@ -80,8 +88,14 @@ export interface BlocksOptions extends Wait {
 }
 
 export interface PaymentsOptions extends BlocksOptions {
-  /** Continue after the payment with this cursor. */
+  /** Continue after the payment with this `networkCursor` or `cursor`. */
   readonly after?: string | undefined;
+}
+
+/** The payments of a list of addresses. */
+export interface ListedPayments extends AsyncGenerator<ListedPayment, void> {
+  /** Follows further addresses. Every payment to them that is made after this resolves is reported. */
+  add(addresses: string | readonly string[]): Promise<void>;
 }
 
 export interface VerifyOptions extends Wait {
@@ -125,10 +139,13 @@ const Settings = z.strictObject({
 });
 const Waiting = z.strictObject(WAIT_FIELDS);
 const Blocks = Waiting.extend({ fromHeight: z.int().min(0).optional() });
-const Payments = Blocks.extend({ after: Cursor.optional() }).refine(
-  ({ fromHeight, after }) => fromHeight === undefined || after === undefined,
-  "give fromHeight or after, not both",
-);
+const paymentsAfter = (cursor: z.ZodString) =>
+  Blocks.extend({ after: cursor.optional() }).refine(
+    ({ fromHeight, after }) => fromHeight === undefined || after === undefined,
+    "give fromHeight or after, not both",
+  );
+const [Payments, PaymentsOfList] = [paymentsAfter(AddressCursor), paymentsAfter(ListCursor)];
+
 /** Splits HEIGHT:HASH. Any other value stays. */
 function blockIn(value: unknown): unknown {
   const [, height, hash] = (typeof value === "string" && /^\s*(\d+):(.*)$/s.exec(value)) || [];
@@ -227,7 +244,9 @@ export class Network {
   }
 
   #address(text: string): string {
-    return encodeAddress(this.#keyHashOf(text), addressNetworkOf(this.profile));
+    // A valid address has one spelling.
+    this.#keyHashOf(text);
+    return text.trim();
   }
 
   /** The address of a key on this network. */
@@ -320,17 +339,22 @@ export class Network {
     return next;
   }
 
-  #follow<T extends Topic>(given: BlocksOptions, from: (height: number) => Position<T>) {
+  #follow<T extends Topic, Event>(
+    given: BlocksOptions,
+    from: (height: number) => Position<T, Event>,
+    seen = (event: Event): Event => event,
+  ) {
     const stop = new AbortController();
     const signal = AbortSignal.any([stop.signal, given.signal ?? []].flat());
     const options = { ...given, signal };
     const start = options.fromHeight ?? this.#nextHeight(options);
     const following = { pool: this.#parts.pool, newBudget: () => this.#budget(options) };
-    const events = async function* (): AsyncGenerator<EventOf<T>, void> {
+    const events = async function* (): AsyncGenerator<Event, void> {
       const height = await Promise.resolve(start).catch((error: unknown) => {
         if (!signal.aborted) throw error;
       });
-      if (height !== undefined) yield* subscribe(from(height), following);
+      if (height === undefined) return;
+      for await (const event of subscribe(from(height), following)) yield seen(event);
     };
     return interruptible(events(), stop);
   }
@@ -340,13 +364,42 @@ export class Network {
     return this.#follow(checked("the options", Blocks, options), blocksFrom);
   }
 
-  /** Every final payment to or from an address, in order. It ends and fails as blocks() does. */
-  payments(address: string, options: PaymentsOptions = {}): AsyncGenerator<Payment, void> {
-    const { after, ...rest } = checked("the options", Payments, options);
-    const own = this.#address(address);
-    return after === undefined
-      ? this.#follow(rest, (fromHeight) => paymentsFrom(own, { fromHeight }))
-      : this.#follow({ ...rest, fromHeight: 0 }, () => paymentsFrom(own, { after }));
+  /**
+   * Every final payment to or from an address, in order. It ends and fails as blocks() does.
+   * @throws CodedError CURSOR_NETWORK if `after` is of another network.
+   */
+  payments(address: string, options?: PaymentsOptions): AsyncGenerator<Payment, void>;
+  /** The same for a list, on one connection. A payment comes once for each address of the list that it touches. */
+  payments(addresses: readonly string[], options?: PaymentsOptions): ListedPayments;
+  payments(
+    addresses: string | readonly string[],
+    options: PaymentsOptions = {},
+  ): AsyncGenerator<Payment, void> {
+    if (!Array.isArray(addresses)) {
+      const given = checked("the options", Payments, options);
+      const own = this.#address(addresses as string);
+      return this.#followPayments(given, (start) => paymentsFrom(own, start, this.genesisHash));
+    }
+    const given = checked("the options", PaymentsOfList, options);
+    const normal = (texts: string | readonly string[]): string[] =>
+      [texts].flat().map((text) => this.#address(text));
+    const list = new AddressList(normal(addresses));
+    const add: ListedPayments["add"] = async (more) => await list.add(normal(more));
+    return Object.assign(
+      this.#followPayments(given, (start) => list.from(start)),
+      { add },
+    );
+  }
+
+  #followPayments<T extends Topic, Event extends Payment>(
+    { after, ...options }: PaymentsOptions,
+    from: (start: PaymentsStart) => Position<T, Event>,
+  ): AsyncGenerator<Event, void> {
+    const seen = (payment: Event): Event => this.#final(payment);
+    if (after === undefined)
+      return this.#follow(options, (fromHeight) => from({ fromHeight }), seen);
+    const start = { after: cursorOn(after, this.genesisHash) };
+    return this.#follow({ ...options, fromHeight: 0 }, () => from(start), seen);
   }
 
   /** The consensus steps of one node as they happen. Some are skipped. */

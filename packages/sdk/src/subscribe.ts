@@ -3,7 +3,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { EventStream } from "./event-stream.ts";
-import { compareCursors } from "./node/payment-schema.ts";
+import { compareCursors, networkCursorOf, type Payment } from "./node/payment-schema.ts";
 import type { EventOf, SubscribeParams, Topic } from "./node/subscription-schema.ts";
 import {
   type Budget,
@@ -15,11 +15,13 @@ import {
 import { pause } from "./pause.ts";
 
 /** The position of a reader in a topic. */
-export interface Position<T extends Topic> {
+export interface Position<T extends Topic, Event = EventOf<T>> {
   /** Subscribes to the events from here on. */
   params(): SubscribeParams & { readonly topic: T };
-  /** Moves past the event. False, and no move, if it cannot be the next one. */
-  advance(event: EventOf<T>): boolean;
+  /** Takes the place of `stream.opened()`, if the topic needs more than its parameters. */
+  begin?(stream: EventStream<T>, url: string): Promise<void>;
+  /** Moves past the event, and returns it for the reader. Undefined, and no move, if it cannot be the next one. */
+  advance(event: EventOf<T>): Event | undefined;
 }
 
 export function blocksFrom(fromHeight: number): Position<"blocks"> {
@@ -27,26 +29,36 @@ export function blocksFrom(fromHeight: number): Position<"blocks"> {
   let parent: string | undefined;
   return {
     params: () => ({ topic: "blocks", fromHeight: next }),
-    advance({ height, hash, previousblockhash }) {
-      if (height !== next || previousblockhash !== (parent ?? previousblockhash)) return false;
+    advance(block) {
+      const { height, hash, previousblockhash } = block;
+      if (height !== next || previousblockhash !== (parent ?? previousblockhash)) return undefined;
       [next, parent] = [height + 1, hash];
-      return true;
+      return block;
     },
   };
 }
 
+export type PaymentsStart = { readonly after: string } | { readonly fromHeight: number };
+
+export const isBeyond = (
+  { cursor, height }: Pick<Payment, "cursor" | "height">,
+  start: PaymentsStart,
+): boolean =>
+  "after" in start ? compareCursors(cursor, start.after) > 0 : height >= start.fromHeight;
+
+/** The stream has shown its network, so cursors go to the node without it, and come to the reader with it. */
 export function paymentsFrom(
   address: string,
-  first: { readonly after: string } | { readonly fromHeight: number },
-): Position<"address"> {
+  first: PaymentsStart,
+  genesisHash: string,
+): Position<"address", Payment> {
   let start = first;
   return {
     params: () => ({ topic: "address", address, ...start }),
-    advance({ cursor, height }) {
-      if ("after" in start ? compareCursors(cursor, start.after) <= 0 : height < start.fromHeight)
-        return false;
-      start = { after: cursor };
-      return true;
+    advance(payment) {
+      if (!isBeyond(payment, start)) return undefined;
+      start = { after: payment.cursor };
+      return { ...payment, networkCursor: networkCursorOf(payment.cursor, genesisHash) };
     },
   };
 }
@@ -54,7 +66,7 @@ export function paymentsFrom(
 /** Rounds are not stored, so there is nothing to resume. */
 export const ROUNDS: Position<"rounds"> = {
   params: () => ({ topic: "rounds" }),
-  advance: () => true,
+  advance: (round) => round,
 };
 
 export interface SubscribeOptions {
@@ -66,10 +78,15 @@ export interface SubscribeOptions {
 /** Keeps a node that accepts subscriptions and then drops them from being asked in a tight loop. */
 const RECONNECT_MS = 250;
 
-/** Another node may keep more blocks, or a history. */
-const isLocal = (error: unknown): boolean =>
-  isOperatingError(error) &&
-  ["RPC_NOT_FOUND", "HISTORY_OFF", "HISTORY_INCOMPLETE"].includes(error.code);
+/** Another node may keep more blocks or a history, have more capacity, or be newer. */
+const LOCAL = new Set([
+  "RPC_NOT_FOUND",
+  "HISTORY_OFF",
+  "HISTORY_INCOMPLETE",
+  "SUBSCRIPTION_LIMIT",
+  "SUBSCRIPTION_UNSUPPORTED",
+]);
+const isLocal = (error: unknown): boolean => isOperatingError(error) && LOCAL.has(error.code);
 
 /** A generator's own return() and throw() wait behind a pending next(). These abort `stop` first, which ends that. */
 export function interruptible<T>(
@@ -89,15 +106,17 @@ export function interruptible<T>(
 }
 
 /** Ends when the budget's signal is aborted. @throws if no node serves the subscription within a budget. */
-export async function* subscribe<T extends Topic>(
-  position: Position<T>,
+export async function* subscribe<T extends Topic, Event>(
+  position: Position<T, Event>,
   { pool, newBudget }: SubscribeOptions,
-): AsyncGenerator<EventOf<T>, void> {
+): AsyncGenerator<Event, void> {
   let budget = newBudget();
   const { signal } = budget;
   const open = async ({ url, chain }: PoolNode) => {
     const options = { endpoint: pool.endpointOf(url), chain, signal };
-    return { url, stream: await new EventStream<T>(position.params(), options).opened() };
+    const stream = new EventStream<T>(position.params(), options);
+    await (position.begin?.(stream, url) ?? stream.opened());
+    return { url, stream };
   };
   const isAborted = (): boolean => signal?.aborted === true;
   while (!isAborted()) {
@@ -117,20 +136,20 @@ export async function* subscribe<T extends Topic>(
 }
 
 /** A stream has worked if it delivered an event, or if only its connection failed. */
-async function* eventsOf<T extends Topic>(
+async function* eventsOf<T extends Topic, Event>(
   stream: EventStream<T>,
-  position: Position<T>,
+  position: Position<T, Event>,
   { url, isAborted }: { readonly url: string; readonly isAborted: () => boolean },
-): AsyncGenerator<EventOf<T>, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
+): AsyncGenerator<Event, { readonly error: Error | undefined; readonly hasWorked: boolean }> {
   const broken = (reason: string) => new CodedError("RPC_BAD_ANSWER", `${url}: ${reason}`);
   try {
     for (let hasWorked = false; ; hasWorked = true) {
       const next = await stream.next();
       if (isAborted()) return { error: undefined, hasWorked };
       if ("event" in next) {
-        if (!position.advance(next.event))
-          return { error: broken("an event is out of order"), hasWorked };
-        yield next.event;
+        const event = position.advance(next.event);
+        if (event === undefined) return { error: broken("an event is out of order"), hasWorked };
+        yield event;
       } else if (next.end === "overflow") return { error: undefined, hasWorked };
       else if (next.end === "complete")
         return { error: broken("the subscription ended"), hasWorked };

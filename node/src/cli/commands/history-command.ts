@@ -3,27 +3,36 @@
 
 import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
-import { Cursor, type Payment, PaymentSchema } from "@timecoin/sdk/node/payment-schema";
-import { ask } from "@timecoin/sdk/rpc-client";
+import { NetworkGuard } from "@timecoin/sdk/network-client";
+import {
+  AddressCursor,
+  AnyNodesPayment,
+  Cursor,
+  cursorOn,
+  type Payment,
+} from "@timecoin/sdk/node/payment-schema";
+import { ask, RemoteError } from "@timecoin/sdk/rpc-client";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { clientOf, isJson, oneOf, show } from "./command-tools.ts";
 
 const Page = z.looseObject({
-  payments: z.array(PaymentSchema.loose()),
+  payments: z.array(AnyNodesPayment.loose()),
   next: Cursor.nullable(),
   completeFrom: z.int(),
   completeTo: z.int(),
   height: z.int(),
 });
 
+const Identity = z.object({ genesisHash: z.string() });
+
 function cursor(text: string): string {
-  if (Cursor.safeParse(text.trim()).success) return text.trim();
-  throw new InvalidArgumentError("expected a cursor such as 120:3.");
+  if (AddressCursor.safeParse(text.trim()).success) return text.trim();
+  throw new InvalidArgumentError("expected a cursor such as 120:3 or 120:3@0123456789abcdef.");
 }
 
-function rowOf(payment: Payment) {
+function rowOf(payment: Omit<Payment, "networkCursor">) {
   const [first, ...others] = payment.satoshi.startsWith("-") ? payment.to : payment.from;
   return {
     cursor: payment.cursor,
@@ -36,7 +45,9 @@ function rowOf(payment: Payment) {
   };
 }
 
-function notesOf({ next, completeFrom, completeTo, height }: z.output<typeof Page>): string[] {
+function notesOf(page: z.output<typeof Page>): string[] {
+  const { completeFrom, completeTo, height } = page;
+  const next = page.next && (page.payments.at(-1)?.networkCursor ?? page.next);
   return [
     ...(next === null ? [] : [`there are more payments: continue with --after ${next}`]),
     ...(completeFrom === 0 ? [] : [`this node's history begins at height ${completeFrom}`]),
@@ -46,6 +57,25 @@ function notesOf({ next, completeFrom, completeTo, height }: z.output<typeof Pag
           `this node's history is still being built: it has reached block ${completeTo} of ${height}`,
         ]),
   ];
+}
+
+/** A node before version 0.2.0 knows no network in a cursor, so a guarded client checks that for it. */
+async function pageOf(io: CliIo, command: Command, params: { readonly after?: string }) {
+  try {
+    return await ask(clientOf(io, command), "listpayments", params, Page);
+  } catch (error) {
+    const { after = "" } = params;
+    const isRefused = error instanceof RemoteError && error.code === "RPC_INVALID_PARAMS";
+    if (!isRefused || !after.includes("@")) throw error;
+    const client = clientOf(io, command, undefined, new NetworkGuard());
+    const { genesisHash } = await ask(client, "getblockchaininfo", {}, Identity);
+    return await ask(
+      client,
+      "listpayments",
+      { ...params, after: cursorOn(after, genesisHash) },
+      Page,
+    );
+  }
 }
 
 export function addHistoryCommand(program: Command, io: CliIo): void {
@@ -60,15 +90,19 @@ export function addHistoryCommand(program: Command, io: CliIo): void {
       oneOf(["asc", "desc"]),
       "asc",
     )
-    .option("--after <cursor>", "continue behind this payment", cursor)
+    .option(
+      "--after <cursor>",
+      "continue behind the payment with this networkCursor or cursor",
+      cursor,
+    )
     .addOption(
       new Option("--from-height <height>", "begin with this block")
         .argParser(wholeNumber(0, Number.MAX_SAFE_INTEGER))
         .conflicts("after"),
     )
-    .action(async (address: string, limit: number | undefined, options: object) => {
+    .action(async (address: string, limit: number | undefined, options: { after?: string }) => {
       const params = { address: address.trim(), limit, ...options };
-      const page = await ask(clientOf(io, command), "listpayments", params, Page);
+      const page = await pageOf(io, command, params);
       show(io, command, page, formatForPeople(page.payments.map(rowOf)));
       for (const note of notesOf(page))
         io.err(isJson(command) ? `${JSON.stringify({ note })}\n` : `note: ${note}\n`);

@@ -1,7 +1,7 @@
 // The RPC method that pages through the payments of an address.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import { Cursor, PaymentSchema } from "@timecoin/sdk/node/payment-schema";
+import { AddressCursor, Cursor, PaymentSchema } from "@timecoin/sdk/node/payment-schema";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, defineMethod, height } from "../method.ts";
@@ -15,7 +15,9 @@ const listPayments = defineMethod({
   params: z.strictObject({
     address: addressParam.describe("TIME0… on testnets, TIME1… on mainnet"),
     limit: z.int().min(1).max(MAX_PAYMENTS).default(100).describe("Maximum payments to return"),
-    after: Cursor.nullish().describe("Continue behind this cursor, such as the last page's `next`"),
+    after: AddressCursor.nullish().describe(
+      "Continue behind this `networkCursor` or `cursor`, or the last page's `next`",
+    ),
     order: z.enum(["asc", "desc"]).default("asc").describe("asc lists the oldest first"),
     fromHeight: z
       .int()

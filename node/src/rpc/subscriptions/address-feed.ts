@@ -1,7 +1,7 @@
 // The topic `address`: pages of the history, one after the other. A block without a payment of the address costs no read.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { AddressPayment, ChainPosition } from "../../history/api.ts";
+import { type AddressPayment, type ChainPosition, requireKept } from "../../history/api.ts";
 import type { NodeFacts } from "../node-facts.ts";
 import { type HistoryQuery, paymentView } from "../payment-view.ts";
 import type { Feed, Pulled } from "./feed.ts";
@@ -21,14 +21,14 @@ export class AddressFeed implements Feed {
     this.#facts = facts;
     this.#query = query;
     this.#start = query.start ?? { height: facts.head().height + 1, position: 0 };
-    this.#requireComplete();
+    requireKept(query.history.range, this.#start);
   }
 
   pull(): Pulled {
     const data = this.#loaded.shift();
     if (data !== undefined) return { data };
-    this.#requireComplete();
     const { history, address } = this.#query;
+    requireKept(history.range, this.#start);
     const to = history.range?.to ?? -1;
     if (this.#start.height > to) return "wait";
     if (!history.isQuiet(address, this.#start.height)) return "load";
@@ -53,11 +53,5 @@ export class AddressFeed implements Feed {
       last === undefined
         ? { height: page.to + 1, position: 0 }
         : { height: last.height, position: last.position + 1 };
-  }
-
-  #requireComplete(): void {
-    const from = this.#query.history.range?.from ?? 0;
-    if (this.#start.height < from)
-      throw new CodedError("HISTORY_INCOMPLETE", `this node's history begins at height ${from}`);
   }
 }

@@ -36,6 +36,7 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #events: ConnectionEvents;
   readonly #messages: TokenBucket;
+  readonly #bytes: TokenBucket;
   #unconfirmedBytes = 0;
   #ping: Ping | undefined;
   #cutTimer: NodeJS.Timeout | undefined;
@@ -48,9 +49,9 @@ export class Connection {
     this.#events = events;
     const { limits, monotonicMs, metrics } = options;
     this.#messages = new TokenBucket(limits.messagesPerSec, limits.messageBurst, monotonicMs());
-    const bytes = new TokenBucket(limits.bytesPerSec, 2 * limits.bytesPerSec, monotonicMs());
+    this.#bytes = new TokenBucket(limits.bytesPerSec, 2 * limits.bytesPerSec, monotonicMs());
     stream.on("data", (chunk: Buffer) => {
-      if (!bytes.affords(chunk.length, monotonicMs())) this.close("rate");
+      if (!this.#bytes.affords(chunk.length, monotonicMs())) this.close("rate");
     });
     ws.on("message", (data: Buffer, isBinary) => {
       if (isBinary) this.close("binary");
@@ -88,6 +89,13 @@ export class Connection {
     this.#ws.send(text);
     this.#unconfirmedBytes += Buffer.byteLength(text);
     if (this.#unconfirmedBytes >= windowBytes / 4) this.#sendPing();
+  }
+
+  /** A message that has waited for its turn does not count toward the client's rates. */
+  refund(sizeBytes: number): void {
+    const nowMs = this.#options.monotonicMs();
+    this.#messages.take(-1, nowMs);
+    this.#bytes.take(-sizeBytes, nowMs);
   }
 
   /** What `work` sends leaves in one system call. */

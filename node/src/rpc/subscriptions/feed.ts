@@ -12,5 +12,7 @@ export interface Feed {
   pull(): Pulled;
   /** Reads a bounded number of events from disk. @throws as pull(). */
   load?(): Promise<void> | void;
+  /** Follows further addresses. @throws CodedError, which leaves the subscription as it was. */
+  add?(addresses: readonly string[], hasMore: boolean): void;
   close?(): void;
 }

@@ -4,7 +4,8 @@ import { HEARTBEAT_MS } from "@timecoin/sdk/node/subscription-schema";
 
 export const SUBSCRIPTION_LIMITS = {
   perConnection: 16,
-  maxMessageBytes: 1024,
+  /** Enough for the addresses of one message. */
+  maxMessageBytes: 16 * 1024,
   /** Messages and pings of a client. */
   messagesPerSec: 10,
   messageBurst: 100,

@@ -1,9 +1,13 @@
-// The subscriptions of one connection: it answers `subscribe` and `unsubscribe`, and pulls their events. Every request
-// gets one response, which comes before the first event. A subscription that ends by itself sends `ended`.
+// The subscriptions of one connection: it answers their requests, and pulls their events. Every request gets one
+// response, which comes before the first event. A subscription that ends by itself sends `ended`.
 
 import type { Duplex } from "node:stream";
 import { CodedError, faultsOf, InvariantError } from "@timecoin/protocol/types/errors";
-import { SubscribeParams, type Topic } from "@timecoin/sdk/node/subscription-schema";
+import {
+  AddAddressesParams,
+  SubscribeParams,
+  type Topic,
+} from "@timecoin/sdk/node/subscription-schema";
 import type { WebSocket } from "ws";
 import * as z from "zod";
 import type { Log } from "../../ports.ts";
@@ -58,6 +62,7 @@ export class Subscriber {
   /** The one that was served longest ago comes first. */
   readonly #subscriptions = new Map<number, Subscription>();
   #lastId = 0;
+  #isAdding = false;
   #heartbeat: string | undefined;
 
   constructor(ws: WebSocket, stream: Duplex, client: string, options: SubscriberOptions) {
@@ -150,25 +155,56 @@ export class Subscriber {
       const reason = "reason" in request ? request.reason : "a request needs an id";
       return this.#send({ id: request.id, error: errorObject("RPC_INVALID_REQUEST", reason) });
     }
-    try {
-      this.#send({ id: request.id, result: this.#resultOf(request) });
-    } catch (cause) {
+    const refuse = (cause: unknown): void =>
       this.#send({ id: request.id, error: this.#errorOf(cause) });
+    try {
+      if (request.method === "addaddresses") this.#addAddresses(request, text.length).catch(refuse);
+      else this.#send({ id: request.id, result: this.#resultOf(request) });
+    } catch (cause) {
+      refuse(cause);
     }
+  }
+
+  /** Checking addresses takes time, so it waits for the client's turn. The response paces the client. */
+  async #addAddresses(request: Request, sizeBytes: number): Promise<void> {
+    if (this.#isAdding)
+      throw new CodedError("RPC_BUSY", "wait for the response to the last addaddresses");
+    const add = (): void => {
+      const { subscription: id, addresses, more } = parsed(AddAddressesParams, request);
+      const feed = this.#find(id)?.feed;
+      if (feed !== undefined && feed.add === undefined)
+        throw new CodedError(
+          "RPC_INVALID_PARAMS",
+          `subscription ${id} has the topic ${feed.topic}`,
+        );
+      feed?.add?.(addresses, more);
+      this.#send({ id: request.id, result: true });
+    };
+    this.#isAdding = true;
+    try {
+      await this.#options.inTurn(this.client, add);
+    } finally {
+      this.#isAdding = false;
+    }
+    this.connection.refund(sizeBytes);
+    this.#options.schedule(this);
+  }
+
+  /** Undefined if it has ended, which it may have while a request was on its way. */
+  #find(id: number): Subscription | undefined {
+    if (id >= 1 && id <= this.#lastId) return this.#subscriptions.get(id);
+    throw new CodedError("RPC_INVALID_PARAMS", `this connection has no subscription ${id}`);
   }
 
   #resultOf(request: Request): true | Subscribed {
     if (request.method === "subscribe") return this.#subscribe(parsed(SubscribeParams, request));
     if (request.method !== "unsubscribe") {
-      const reason = "a WebSocket has only subscribe and unsubscribe; send other calls by POST";
+      const reason =
+        "a WebSocket has only subscribe, addaddresses and unsubscribe; send other calls by POST";
       throw new CodedError("RPC_METHOD_UNKNOWN", reason);
     }
-    const { subscription: id } = parsed(UnsubscribeParams, request);
-    const subscription = this.#subscriptions.get(id);
+    const subscription = this.#find(parsed(UnsubscribeParams, request).subscription);
     if (subscription !== undefined) this.#remove(subscription);
-    // It may have ended while the request was on its way.
-    else if (id < 1 || id > this.#lastId)
-      throw new CodedError("RPC_INVALID_PARAMS", `this connection has no subscription ${id}`);
     return true;
   }
 

@@ -34,6 +34,7 @@ async function serve(limits: Partial<SubscriptionLimits> = {}, corsOrigins = [PA
   const webSockets = new SubscriptionServer({
     ...options,
     maxSubscribers: 3,
+    maxSubscribedAddresses: 1,
     limits: { ...SUBSCRIPTION_LIMITS, ...limits },
   });
   const app = createRpcApp({ ...options, isReady: () => true, maxBatch: 1, maxBodyBytes: 1024 });
@@ -143,7 +144,7 @@ it.each([
   [1003, (ws: WebSocket) => ws.send(Buffer.of(1))],
   [1007, (ws: WebSocket) => ws.send(Buffer.of(0xff), { binary: false })],
   [1008, (ws: WebSocket) => range(1, 50).forEach(() => ws.ping())],
-  [1009, (ws: WebSocket) => ws.send("x".repeat(2_000))],
+  [1009, (ws: WebSocket) => ws.send("x".repeat(20_000))],
 ])("closes with %i after bad input", async (code, misbehave) => {
   const { ws, closed } = await (await serve({ messageBurst: 5, messagesPerSec: 0.01 })).open();
   misbehave(ws);

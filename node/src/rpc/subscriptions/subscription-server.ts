@@ -16,8 +16,10 @@ import type { Log, Metrics } from "../../ports.ts";
 import { CallScheduler, sampled } from "../call-scheduler.ts";
 import { errorObject } from "../error-numbers.ts";
 import type { NodeFacts } from "../node-facts.ts";
-import { historyQueryOf } from "../payment-view.ts";
+import { historyOf, historyQueryOf, startOf } from "../payment-view.ts";
 import { AddressFeed } from "./address-feed.ts";
+import { AddressSetFeed } from "./address-set-feed.ts";
+import { AddressWatch } from "./address-watch.ts";
 import { BlockEvents, BlockFeed } from "./block-feed.ts";
 import { FanOut } from "./fan-out.ts";
 import type { Feed } from "./feed.ts";
@@ -32,6 +34,7 @@ export interface SubscriptionOptions {
   readonly metrics: Metrics;
   readonly corsOrigins: readonly string[];
   readonly maxSubscribers: number;
+  readonly maxSubscribedAddresses: number;
   readonly limits?: SubscriptionLimits;
   readonly monotonicMs: () => number;
   /** CPU time of this thread so far. */
@@ -56,6 +59,7 @@ export class SubscriptionServer {
   readonly #fanOut: FanOut;
   readonly #blocks: BlockEvents;
   readonly #rounds: RoundSampler;
+  readonly #addresses: AddressWatch;
   /** Until their sockets are closed. */
   readonly #all = new Set<Subscriber>();
   /** The same without those that were replaced. */
@@ -76,6 +80,7 @@ export class SubscriptionServer {
     this.#fanOut = new FanOut({ cpuMs, monotonicMs, subscribers: () => this.#all });
     this.#blocks = new BlockEvents(facts);
     this.#rounds = new RoundSampler(facts, () => this.#fanOut.changed("rounds"));
+    this.#addresses = new AddressWatch(options.maxSubscribedAddresses);
     const turns = new CallScheduler(sampled(cpuMs, monotonicMs));
     this.#shared = {
       ...options,
@@ -160,7 +165,11 @@ export class SubscriptionServer {
       this.#fanOut.changed("blocks");
       this.#fanOut.changed("transaction");
     });
-    const stopHistory = facts.history?.onChange(() => this.#fanOut.changed("address"));
+    const stopHistory = facts.history?.onChange((paid) => {
+      this.#addresses.notify(paid);
+      this.#fanOut.changed("address");
+      this.#fanOut.changed("addresses");
+    });
     return () => {
       clearInterval(timer);
       stopCommits();
@@ -182,6 +191,10 @@ export class SubscriptionServer {
         return new BlockFeed(facts, this.#blocks, params.fromHeight);
       case "address":
         return new AddressFeed(facts, historyQueryOf(facts, params));
+      case "addresses": {
+        const [start, history] = [startOf(facts, params), historyOf(facts)];
+        return new AddressSetFeed({ facts, history, start, watch: this.#addresses });
+      }
       case "transaction": {
         const txid = plainHex(params.txid);
         if (/^[0-9a-f]{64}$/.test(txid)) return new TransactionFeed(facts, txid);

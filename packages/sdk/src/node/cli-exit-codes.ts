@@ -29,6 +29,7 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   ADDRESS_LENGTH: "usage",
   ADDRESS_NETWORK: "usage",
   ADDRESS_PREFIX: "usage",
+  CURSOR_NETWORK: "usage",
   CLI_FILE: "file",
   CLI_FILE_EXISTS: "file",
   KEY_FILE_DAMAGED: "file",

@@ -169,6 +169,11 @@ const Rpc = z.strictObject({
     2_048,
     "Maximum WebSocket connections. They do not count toward maxConnections or maxPerAddress",
   ),
+  maxSubscribedAddresses: count(
+    5_000_000,
+    200_000,
+    "Maximum addresses in all subscriptions to lists of addresses",
+  ),
   admissionWaitMs: z
     .int()
     .min(0)

@@ -2,11 +2,21 @@
 // (docs/reference/subscriptions.md).
 
 import * as z from "zod";
-import { Cursor, PaymentSchema } from "./payment-schema.ts";
+import {
+  AddressCursor,
+  AnyNodesPayment,
+  ListCursor,
+  ListedPaymentSchema,
+} from "./payment-schema.ts";
 
 /** A node sends a heartbeat this often, because a browser cannot see pings. */
 export const HEARTBEAT_MS = 5_000;
 
+/** In one subscription, and in one message. */
+export const MAX_ADDRESSES = 100_000;
+export const ADDRESSES_PER_MESSAGE = 256;
+
+const address = z.string().trim().max(64);
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const height = z.int().min(0);
 
@@ -15,14 +25,26 @@ export const SubscribeParams = z.discriminatedUnion("topic", [
   z.strictObject({ topic: z.literal("blocks"), fromHeight: height.optional() }),
   z.strictObject({
     topic: z.literal("address"),
-    address: z.string().trim().max(64),
+    address,
     fromHeight: height.optional(),
-    after: Cursor.optional(),
+    after: AddressCursor.optional(),
+  }),
+  z.strictObject({
+    topic: z.literal("addresses"),
+    fromHeight: height.optional(),
+    after: ListCursor.optional(),
   }),
   z.strictObject({ topic: z.literal("transaction"), txid: z.string().max(80) }),
   z.strictObject({ topic: z.literal("rounds") }),
 ]);
 export type SubscribeParams = z.output<typeof SubscribeParams>;
+
+/** The parameters of `addaddresses`. A subscription's events begin after the first call without `more`. */
+export const AddAddressesParams = z.strictObject({
+  subscription: z.int(),
+  addresses: z.array(address).max(ADDRESSES_PER_MESSAGE),
+  more: z.boolean().default(false),
+});
 
 /** The `data` of an event, by topic. */
 export const EVENTS = {
@@ -52,7 +74,8 @@ export const EVENTS = {
       .describe("Height and validator index of the late precommits in this block"),
     validatorsHash: hash.describe("Changes with the validator set"),
   }),
-  address: PaymentSchema,
+  address: AnyNodesPayment,
+  addresses: ListedPaymentSchema,
   transaction: z.object({ txid: hash, height, blockhash: hash }),
   rounds: z.object({ height, round: z.int(), step: z.string(), leader: hash }),
 } as const;
@@ -79,7 +102,7 @@ export const ServerMessage = z.union([
     params: z.object({ subscription: z.int(), error: Failure.optional() }),
   }),
   z.object({ id: z.unknown(), error: Failure }),
-  /** The response to `subscribe`, which comes before its first event, or `true` for `unsubscribe`. */
+  /** The response to `subscribe`, which comes before its first event, or `true` for other requests. */
   z.object({
     id: z.unknown(),
     result: z.union([

@@ -11,9 +11,17 @@ export const HISTORY_ERRORS = {
     "The node's history of payments begins above the requested height.",
     "Start at the height that the message names, or use a node that keeps all blocks.",
   ),
+  CURSOR_NETWORK: entry(
+    "The cursor is from another network, such as a devnet before its reset.",
+    "Check which network the node serves. For a new network, discard the cursor and what was recorded with it, and start at height 0.",
+  ),
   SUBSCRIPTION_LIMIT: entry(
-    "The node has rpc.maxSubscribers subscribers, or the connection has all the subscriptions that it may have.",
-    "Use another node or connection, end a subscription, or raise rpc.maxSubscribers on the node.",
+    "The node has rpc.maxSubscribers subscribers or follows rpc.maxSubscribedAddresses addresses, or a connection or a subscription is full.",
+    "Use another node or connection, end a subscription, or raise that limit on the node.",
+  ),
+  SUBSCRIPTION_UNSUPPORTED: entry(
+    "The node's version has no subscription to a list of addresses.",
+    "Use a node of version 0.2.0 or newer, or follow each address on its own.",
   ),
   RPC_ORIGIN_REFUSED: entry(
     "The WebSocket handshake has an Origin header that the node does not list.",

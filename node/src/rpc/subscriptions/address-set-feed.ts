@@ -1,0 +1,155 @@
+// The topic `addresses`: one event for each payment and each followed address that it touches, in the order of the chain.
+//
+// It works in passes. A pass merges the payments of some addresses up to the history's height at its beginning. The
+// first takes all addresses, and each later one only those that were paid since the one before it began.
+
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { networkCursorOf, type Payment } from "@timecoin/sdk/node/payment-schema";
+import { type EventOf, MAX_ADDRESSES } from "@timecoin/sdk/node/subscription-schema";
+import {
+  addressName,
+  addressNamed,
+  type ChainPosition,
+  type PaymentHistory,
+  requireKept,
+} from "../../history/api.ts";
+import type { NodeFacts } from "../node-facts.ts";
+import { networkOf, paymentView, type StreamPosition } from "../payment-view.ts";
+import { addressText, amounts, keyHashIn } from "../views.ts";
+import type { AddressWatch, Watcher } from "./address-watch.ts";
+import type { Feed, Pulled } from "./feed.ts";
+import { PositionMerge } from "./position-merge.ts";
+
+/** A load ends at either bound, or after one whole read of the merge. One payment is never split. */
+const LOAD_EVENTS = 64;
+const LOAD_PARTIES = 512;
+
+export interface AddressSetOptions {
+  readonly facts: NodeFacts;
+  readonly history: PaymentHistory;
+  readonly watch: AddressWatch;
+  /** Default: the next block. */
+  readonly start: StreamPosition | undefined;
+}
+
+/** An event before it is serialized. Those of one payment share its view. */
+interface Loaded {
+  readonly view: Payment;
+  readonly name: string;
+  readonly party: number;
+  readonly change: bigint;
+}
+
+const startOfBlock = (height: number): StreamPosition => ({ height, position: 0, party: 0 });
+
+export class AddressSetFeed implements Feed, Watcher {
+  readonly topic = "addresses";
+  readonly #options: AddressSetOptions;
+  readonly #names = new Set<string>();
+  readonly #loaded: Loaded[] = [];
+  /** The addresses of the next pass. */
+  #paid: Set<string> | "all" = "all";
+  #pass: PositionMerge | undefined;
+  /** Behind the loaded events. */
+  #start: StreamPosition;
+  /** The client has not yet sent its whole list. */
+  #isHeld = true;
+
+  /** @throws CodedError HISTORY_INCOMPLETE. */
+  constructor(options: AddressSetOptions) {
+    this.#options = options;
+    this.#start = options.start ?? startOfBlock(options.facts.head().height + 1);
+    requireKept(options.history.range, this.#start);
+  }
+
+  /** @throws CodedError ADDRESS_* or SUBSCRIPTION_LIMIT, and then adds none. */
+  add(addresses: readonly string[], hasMore: boolean): void {
+    const { facts, watch } = this.#options;
+    const names = addresses.map((text, at) =>
+      addressName(keyHashIn(facts, text, `addresses.${at}`)),
+    );
+    const added = [...new Set(names)].filter((name) => !this.#names.has(name));
+    if (this.#names.size + added.length > MAX_ADDRESSES)
+      throw new CodedError(
+        "SUBSCRIPTION_LIMIT",
+        `a subscription has at most ${MAX_ADDRESSES} addresses`,
+      );
+    watch.add(this, added);
+    for (const name of added) this.#names.add(name);
+    this.#isHeld &&= hasMore;
+  }
+
+  paid(name?: string): void {
+    if (name === undefined) this.#paid = "all";
+    else if (this.#paid !== "all") this.#paid.add(name);
+  }
+
+  pull(): Pulled {
+    const loaded = this.#loaded.shift();
+    if (loaded !== undefined) return { data: JSON.stringify(this.#eventOf(loaded)) };
+    const { history } = this.#options;
+    requireKept(history.range, this.#start);
+    const to = history.range?.to ?? -1;
+    if (this.#isHeld || to < (this.#pass?.to ?? this.#start.height)) return "wait";
+    if (this.#pass !== undefined) return "load";
+    const names = this.#paid === "all" ? this.#names : this.#paid;
+    if (names.size === 0) {
+      this.#start = startOfBlock(to + 1);
+      return "wait";
+    }
+    this.#pass = new PositionMerge(history, names, to, this.#paid !== "all");
+    this.#paid = new Set();
+    return "load";
+  }
+
+  async load(): Promise<void> {
+    try {
+      if (this.#pass !== undefined) await this.#advance(this.#pass);
+    } catch (error) {
+      if (!(error instanceof CodedError && error.code === "RPC_BUSY")) throw error;
+      // The history reports a change when it is back.
+      [this.#pass, this.#paid] = [undefined, "all"];
+    }
+  }
+
+  close(): void {
+    this.#options.watch.remove(this, this.#names);
+  }
+
+  async #advance(pass: PositionMerge): Promise<void> {
+    for (let used = 0; used < 1 && this.#loaded.length < LOAD_EVENTS; ) {
+      if (pass.mustRead) {
+        used += await pass.read(this.#start);
+        continue;
+      }
+      const at = pass.next();
+      if (at === undefined) {
+        [this.#pass, this.#start] = [undefined, startOfBlock(pass.to + 1)];
+        return;
+      }
+      used += (1 + this.#take(at)) / LOAD_PARTIES;
+    }
+  }
+
+  /** Loads the events of a payment, unless another of its addresses has led to it. Returns the parties that it read. */
+  #take(at: ChainPosition): number {
+    const { facts, history } = this.#options;
+    const order = at.height - this.#start.height || at.position - this.#start.position;
+    if (order < 0) return 0;
+    const { changes, ...payment } = history.paymentAt(at);
+    const view = paymentView(facts, { ...payment, change: 0n });
+    const first = order === 0 ? this.#start.party : 0;
+    [...changes].forEach(([name, change], party) => {
+      if (party >= first && this.#names.has(name)) this.#loaded.push({ view, name, party, change });
+    });
+    this.#start = { height: at.height, position: at.position + 1, party: 0 };
+    return changes.size;
+  }
+
+  #eventOf({ view, name, party, change }: Loaded): EventOf<"addresses"> {
+    const { facts } = this.#options;
+    const cursor = networkCursorOf(`${view.cursor}:${party}`, networkOf(facts));
+    const address = addressText(facts, addressNamed(name));
+    return { address, ...view, cursor, networkCursor: cursor, ...amounts(change) };
+  }
+}

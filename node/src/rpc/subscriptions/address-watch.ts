@@ -1,0 +1,62 @@
+// Which subscriptions follow which address, for the whole node. A block costs one lookup for each address that it
+// touches, however many are followed.
+
+import { CodedError } from "@timecoin/protocol/types/errors";
+import type { PaidAddresses } from "../../history/api.ts";
+
+export interface Watcher {
+  /** The address has a new payment. Without one, any address may have. */
+  paid(name?: string): void;
+}
+
+/** Addresses that are forgotten in one turn of the event loop. */
+const RELEASE_SLICE = 4_096;
+
+export class AddressWatch {
+  readonly #maxAddresses: number;
+  readonly #byName = new Map<string, readonly Watcher[]>();
+  readonly #watchers = new Set<Watcher>();
+  /** An address counts once for each of its watchers. */
+  #count = 0;
+
+  constructor(maxAddresses: number) {
+    this.#maxAddresses = maxAddresses;
+  }
+
+  /** @param names new to this watcher. @throws CodedError SUBSCRIPTION_LIMIT, and then adds none. */
+  add(watcher: Watcher, names: readonly string[]): void {
+    if (this.#count + names.length > this.#maxAddresses) {
+      const reason = `the node's subscriptions follow at most ${this.#maxAddresses} addresses`;
+      throw new CodedError("SUBSCRIPTION_LIMIT", reason);
+    }
+    this.#count += names.length;
+    this.#watchers.add(watcher);
+    for (const name of names)
+      this.#byName.set(name, (this.#byName.get(name) ?? []).concat(watcher));
+  }
+
+  /** @param names all of this watcher. Others may take their share at once. */
+  remove(watcher: Watcher, names: ReadonlySet<string>): void {
+    this.#watchers.delete(watcher);
+    this.#count -= names.size;
+    this.#release(watcher, names.values());
+  }
+
+  notify(paid: PaidAddresses): void {
+    if (paid === "unknown") for (const watcher of this.#watchers) watcher.paid();
+    else if (this.#count > 0)
+      for (const name of paid)
+        for (const watcher of this.#byName.get(name) ?? []) watcher.paid(name);
+  }
+
+  #release(watcher: Watcher, names: Iterator<string>): void {
+    for (let released = 0; released < RELEASE_SLICE; released++) {
+      const next = names.next();
+      if (next.done === true) return;
+      const others = this.#byName.get(next.value)?.filter((one) => one !== watcher) ?? [];
+      if (others.length === 0) this.#byName.delete(next.value);
+      else this.#byName.set(next.value, others);
+    }
+    setImmediate(() => this.#release(watcher, names));
+  }
+}
