@@ -56,6 +56,7 @@ import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
+import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
@@ -97,6 +98,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...FIRST_MINUTE_BENCHMARKS,
   ...PERF_BENCHMARKS,
   SUBSCRIPTIONS_BENCHMARK,
+  MANY_ADDRESSES_BENCHMARK,
   HISTORY_BENCHMARK,
   CONSOLE_BENCHMARK,
   SAFETY_BENCHMARK,

@@ -14,6 +14,7 @@ import {
 import { Payments } from "../../tools/processes/payments.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { counterOf, total } from "../comparison/counters.ts";
+import { commitTimes, heightOf, intervalMs, type Period, periodOf } from "./block-periods.ts";
 import { subscribeMany } from "./subscribers.ts";
 
 const SUBSCRIBERS = 1_000;
@@ -26,34 +27,6 @@ const PAUSE_MS = 500;
 const WAIT_MS = 60_000;
 const MAX_P99_MS = 250;
 const MAX_CHANGE = 0.1;
-
-interface Period {
-  readonly from: number;
-  readonly to: number;
-}
-
-const heightOf = (node: LocalNode): Promise<number> => node.rpc<number>("getblockcount");
-
-async function periodOf(node: LocalNode, durationMs: number): Promise<Period> {
-  const from = (await heightOf(node)) + 1;
-  await sleep(durationMs);
-  return { from, to: await heightOf(node) };
-}
-
-/** When the node logged the commit of each height. */
-function commitTimes(node: LocalNode): ReadonlyMap<number, number> {
-  const lines = node.log().split("\n").slice(0, -1);
-  const commits = lines
-    .filter((line) => line.includes('"block committed"'))
-    .map((line) => JSON.parse(line) as { readonly height: number; readonly time: string });
-  return new Map(commits.map(({ height, time }) => [height, new Date(time).getTime()]));
-}
-
-function intervalMs(node: LocalNode, periods: readonly Period[]): number {
-  const times = commitTimes(node);
-  const spans = periods.map(({ from, to }) => (times.get(to) ?? NaN) - (times.get(from) ?? NaN));
-  return total(spans) / total(periods.map(({ from, to }) => to - from));
-}
 
 async function subscribedPeriod(node: LocalNode, count: number, durationMs: number) {
   const first = (await heightOf(node)) + 1;

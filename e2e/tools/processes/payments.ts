@@ -20,14 +20,23 @@ import type { LocalNetwork, LocalNode } from "./local-network.ts";
 const AMOUNT = 100_000_000n;
 const FINAL_MS = 20_000;
 
+/** Key hashes. */
+export type Receivers = readonly [Uint8Array, ...Uint8Array[]];
+
 /** Resolves with the txid once the node reports it as final. */
-async function pay(node: LocalNode | undefined, key: KeyPair, genesis: Genesis): Promise<string> {
+async function pay(
+  node: LocalNode | undefined,
+  key: KeyPair,
+  genesis: Genesis,
+  [to, ...others]: Receivers,
+): Promise<string> {
   if (node === undefined) throw new Error("no node is running");
   const url = rpcUrlOf(node.plan);
   const coins = await coinsAt(url, addressOf(key.publicKey, "testnet"));
   const transfer = buildTransfer({
     coins: coins.filter(({ isHeld }) => !isHeld),
-    to: randomBytes(KEY_HASH_BYTES),
+    to,
+    others: others.map((address) => ({ address, value: AMOUNT })),
     changeTo: keyHashOf(key.publicKey),
     amount: AMOUNT,
     leastFee: 0n,
@@ -52,14 +61,20 @@ export class Payments {
   /**
    * @param nodes the nodes that currently accept payments; they are used in turn.
    * @param pauseMs between two attempts of one account.
+   * @param receivers of the next payment; each gets 1 TIME.
    */
-  constructor(network: LocalNetwork, nodes: () => readonly LocalNode[], pauseMs: number) {
+  constructor(
+    network: LocalNetwork,
+    nodes: () => readonly LocalNode[],
+    pauseMs: number,
+    receivers = (): Receivers => [randomBytes(KEY_HASH_BYTES)],
+  ) {
     const { genesis, plan, paths } = network;
     let turn = 0;
     this.#loops = plan.accounts.map(async ({ name }) => {
       const key = readKeyFile(paths.accountKey(name));
       while (!this.#isStopped) {
-        await pay(nodes()[turn++ % nodes().length], key, genesis).then(
+        await pay(nodes()[turn++ % nodes().length], key, genesis, receivers()).then(
           (txid) => this.finalTxids.push(txid),
           () => this.failed++,
         );
