@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { formatKey, generateKey } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { execa } from "execa";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
@@ -180,6 +181,30 @@ it("does the same from a page in Chromium, verifies and logs in there, and serve
   await expect
     .poll(() => errors)
     .toEqual([expect.stringContaining(`add http://127.0.0.1:${port} to`)]);
+});
+
+it("pays once by the listings of payments.md, and signs with Web Crypto", async () => {
+  const PAGE = "develop/payments.md";
+  const key = devnet.accounts[0]?.key ?? expect.unreachable();
+  const [address, ALICE] = [generateKey(), generateKey()].map((one) =>
+    devnet.network.addressOf(one),
+  );
+  writeFileSync(join(project, "my.wallet"), formatKey(key), { mode: 0o600 });
+  const given = `import { parseKey } from "@timecoin/sdk"; import { readFileSync } from "node:fs";
+    const [urls, address, genesisHash] = ${JSON.stringify([devnet.nodes[0]?.rpcUrl, address, devnet.network.genesisHash])};
+    const key = parseKey(readFileSync("my.wallet", "utf8"));\n`;
+  const keyed = given + listingOf(PAGE, "Use an idempotency key");
+  writeFileSync(join(project, "once.mjs"), keyed + listingOf(PAGE, "Cancel an open payment"));
+  const signing = keyed.replace("{ genesisHash,", `{ faucet: "${devnet.faucetUrl}",`);
+  writeFileSync(join(project, "signer.mjs"), signing + listingOf(PAGE, "Sign elsewhere"));
+  expect((await bash("node once.mjs; node once.mjs; node signer.mjs")).stdout).toMatch(/^too late/);
+  writeFileSync(join(project, "salaries.csv"), `${ALICE},10\n`);
+  const commands = [`ALICE=${ALICE}\n`, ...blocksOf(PAGE, "Use an idempotency key")];
+  await type([...commands, ...commands, ...blocksOf(PAGE, "Resume an open payment")].join(""));
+  const late = await type(`set +e\n${blocksOf(PAGE, "Cancel an open payment").join("")}echo $?`);
+  expect(late.stdout).toMatch(/status: +paid.*status: +paid.*5$/s);
+  await expect.poll(() => devnet.network.balance(`${ALICE}`)).toBe("13");
+  expect(await devnet.network.balance(`${address}`)).toBe("3");
 });
 
 it("starts a devnet for a test in one call", async () => {

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
+import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import {
   type CodedError,
   connect,
@@ -13,8 +14,11 @@ import {
   keyFromPhrase,
   type Network,
   type Payment,
+  type PaymentStore,
   parseKey,
   RemoteError,
+  type Signer,
+  type SigningRequest,
   satoshiOf,
   timeOf,
 } from "@timecoin/sdk";
@@ -113,21 +117,81 @@ it("says that a payment may be made if no response arrives, and finishes it with
   expect([final.txid, await network.balance(to)]).toEqual([error.details["txid"], "2"]);
 });
 
-it("waits as a busy node asks", async () => {
-  const [from, to] = [await keyWith("5"), newAddress()];
-  const prepared = await network.prepare({ from, to, amount: "1" });
-  const data = { code: "RPC_BUSY", action: "", retryAfterMs: 1 };
-  const busy = JSON.stringify({
-    jsonrpc: "2.0",
-    id: 1,
-    error: { code: -12, message: "busy", data },
+it("keeps a payment open if submit() reaches no node", async () => {
+  const prepared = await network.prepare({
+    from: await keyWith("5"),
+    to: newAddress(),
+    amount: "1",
   });
-  let refusals = 3;
-  misbehave((method) =>
-    method === "sendrawtransaction" && refusals-- > 0 ? () => busy : undefined,
+  misbehave(() => "bad gateway");
+  for (const wait of [{ timeoutMs: 200 }, { signal: AbortSignal.abort() }])
+    await expect(network.submit(prepared, wait)).rejects.toMatchObject({
+      code: "PAYMENT_UNKNOWN",
+      details: { hex: prepared.hex },
+    });
+});
+
+it("ends a queued payment by its timeout or signal, and does not queue another key's", async () => {
+  const [key, other, to] = [await keyWith("5"), await keyWith("5"), newAddress()];
+  const [asked, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const requests: SigningRequest[] = [];
+  const sign = async (message: Uint8Array, request: SigningRequest) => {
+    requests.push(request);
+    asked.resolve();
+    await allowed.promise;
+    return signWithSeed(key.seed, message);
+  };
+  const first = network.send({ from: { publicKey: key.publicKey, sign }, to, amount: "1" });
+  await asked.promise;
+  const order = { from: key, to, amount: "2" };
+  await expect(network.send({ ...order, timeoutMs: 50 })).rejects.toMatchObject({
+    code: "PAYMENT_NOT_STARTED",
+  });
+  await expect(network.send({ ...order, signal: AbortSignal.timeout(50) })).rejects.toMatchObject({
+    name: "TimeoutError",
+  });
+  await network.send({ from: other, to, amount: "0.5" });
+  allowed.resolve();
+  const { txid } = await first;
+  expect(requests).toMatchObject([{ txid, genesisHash: network.genesisHash }]);
+  expect(JSON.parse(`${requests[0]?.draft}`).coins).toMatchObject([{ amount: "5" }]);
+  // It waits for every earlier call of the key.
+  await network.send({ from: key, to: newAddress(), amount: "all" });
+  expect(await network.balance(to)).toBe("1.5");
+});
+
+it("sends nothing if its signer fails, signs wrongly or is too late", async () => {
+  const [key, to] = [await keyWith("5"), newAddress()];
+  const methods: string[] = [];
+  misbehave((method) => void methods.push(method));
+  const codeOf = (sign: Signer["sign"], timeoutMs?: number) =>
+    network
+      .send({ from: { publicKey: key.publicKey, sign }, to, amount: "1", timeoutMs })
+      .catch(({ code }: CodedError) => code);
+  expect(await codeOf(() => Promise.reject(new Error("declined")))).toBe("SIGNER_FAILED");
+  expect(await codeOf((text) => signWithSeed(generateKey().seed, text))).toBe("SIGNER_FAILED");
+  expect(await codeOf(() => new Promise(() => undefined), 300)).toBe("PAYMENT_NOT_STARTED");
+  expect(methods).not.toContain("sendrawtransaction");
+});
+
+it("pays once through the caller's own store, and nothing through one that loses entries", async () => {
+  const order = { from: await keyWith("5"), to: newAddress(), amount: "1", idempotencyKey: "a" };
+  const through = async (store: PaymentStore) =>
+    (await connect(`${proxies[0]?.url}`, { store, timeoutMs: 200_000 })).send(order);
+  const refused = { code: "PAYMENT_STORE" };
+  await expect(through({ get: () => null, add: () => true })).rejects.toMatchObject(refused);
+  await expect(through({ get: () => null, add: (() => 1) as never })).rejects.toMatchObject(
+    refused,
   );
-  expect(await network.submit(prepared)).toMatchObject({ txid: prepared.txid });
-  expect(refusals).toBeLessThan(0);
+  await expect(network.send(order)).rejects.toMatchObject({ code: "SDK_USAGE" });
+  const entries = new Map<string, string>();
+  const store: PaymentStore = {
+    get: (name) => entries.get(name),
+    add: (name, text) => !entries.has(name) && entries.set(name, text).has(name),
+  };
+  const receipts = await Promise.all([through(store), through(store), through(store)]);
+  expect(receipts.filter(({ repeated }) => repeated)).toHaveLength(2);
+  expect(await network.call("listunspent", { address: order.to })).toHaveLength(1);
 });
 
 it("pays many from several keys, merges, and reports a history that sums up to the balance", async () => {

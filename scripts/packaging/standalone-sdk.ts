@@ -10,7 +10,7 @@ import { compileDeclarations } from "./compile-modules.ts";
 
 export const SDK = "packages/sdk";
 const BUNDLE = "timecoin-sdk.js";
-const ENTRIES = { ".": "index", "./testing": "testing" };
+const ENTRIES = { ".": "index", "./file-store": "file-store", "./testing": "testing" };
 
 interface CompiledManifest {
   readonly name: string;
@@ -45,6 +45,9 @@ export async function makeSdkStandalone(lib: string, manifest: CompiledManifest)
       default: `./lib/src/${name}.js`,
     },
   ]);
+  const subpaths = Object.values(ENTRIES)
+    .filter((name) => name !== "index")
+    .map((name) => [name, [declarations("types-cjs", name)]]);
   const needed = Object.entries(manifest.dependencies);
   const libraries = needed.filter(([name]) => name.startsWith("@timecoin/"));
   return {
@@ -53,7 +56,7 @@ export async function makeSdkStandalone(lib: string, manifest: CompiledManifest)
     // For tools that do not read `exports`, such as TypeScript with `moduleResolution: node10`.
     main: "./lib/src/index.js",
     types: declarations("types-cjs", "index"),
-    typesVersions: { "*": { testing: [declarations("types-cjs", "testing")] } },
+    typesVersions: { "*": Object.fromEntries(subpaths) },
     dependencies: Object.fromEntries(needed.filter((each) => !libraries.includes(each))),
     peerDependencies: Object.fromEntries(libraries),
     peerDependenciesMeta: Object.fromEntries(libraries.map(([name]) => [name, { optional: true }])),

@@ -8,6 +8,7 @@ import { ExperimentSpec } from "@timecoin/chaos/plan/experiment";
 import * as client from "@timecoin/operator/internal/client/client";
 import { GenesisFileSchema } from "@timecoin/protocol/genesis";
 import * as sdk from "@timecoin/sdk";
+import * as sdkFileStore from "@timecoin/sdk/file-store";
 import { Network } from "@timecoin/sdk/network";
 import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
@@ -92,6 +93,7 @@ function* packageEntries(): Generator<NamedEntry> {
     "@timecoin/client": client,
     "@timecoin/node/chaos-builder": chaosBuilder,
     "@timecoin/sdk": sdk,
+    "@timecoin/sdk/file-store": sdkFileStore,
     "@timecoin/sdk/testing": sdkTesting,
   };
   for (const [name, module] of Object.entries(documented)) {

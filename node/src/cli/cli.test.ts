@@ -63,17 +63,14 @@ beforeEach(() => {
 const path = (name: string): string => join(directory, name);
 
 const ignore = (): void => {};
-const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal }) => {
-  urls.push(url);
-  if (url.includes("dead")) throw new TypeError("fetch failed", { cause: new Error("refused") });
-  const { method } = JSON.parse(init.body) as { method: string };
-  const instead = intercept(method);
-  if (instead !== undefined) return new Response(instead);
+async function respond(call: { method: string }, signal: AbortSignal): Promise<string> {
+  const instead = intercept(call.method);
+  if (instead !== undefined) return instead;
   const text = await dispatch(
-    init.body,
+    JSON.stringify(call),
     {
       client: "here",
-      signal: init.signal,
+      signal,
       takeWaitingSlot: () => ignore,
       buffer: new ResponseBuffer(RESPONSE_LIMITS).open(),
     },
@@ -86,7 +83,15 @@ const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal
       turns: new CallScheduler(() => 0),
     },
   );
-  return new Response(distort(text ?? "", method));
+  return distort(text ?? "", call.method);
+}
+
+const fakeFetch = (async (url: string, init: { body: string; signal: AbortSignal }) => {
+  urls.push(url);
+  if (url.includes("dead")) throw new TypeError("fetch failed", { cause: new Error("refused") });
+  const calls = JSON.parse(init.body);
+  const texts = await Promise.all([calls].flat().map((call) => respond(call, init.signal)));
+  return new Response(Array.isArray(calls) ? `[${texts.join()}]` : texts[0]);
 }) as unknown as typeof fetch;
 
 async function run(
@@ -309,6 +314,7 @@ describe("send", () => {
       change: "87.40009733",
       inputs: 1,
       final: true,
+      status: "final",
       height: 1,
       blockhash: expect.stringMatching(/^[0-9a-f]{64}$/) as string,
       seconds: 0,
@@ -317,25 +323,6 @@ describe("send", () => {
     const message = txSignBytes(node.genesisHash, txidOf(body));
     expect(witness && verifyPure(witness.signature, message, RICH.publicKey)).toBe(true);
   });
-
-  it.each(["TX_CONFLICT", "TX_INPUT_MISSING"] as const)(
-    "takes other coins where a payment made at the same time has taken these: %s",
-    async (code) => {
-      node.fund(2, 10_000_000_000n);
-      const { submit } = node;
-      node.submit = (own) => {
-        node.submit = submit;
-        submit({ ...own, body: { ...own.body, outputs: own.body.outputs.slice(1) } });
-        return fail(code, "spent already");
-      };
-      const line = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait --trust-node`;
-      expect(await json(line)).toMatchObject({ amount: "1", final: false });
-      const [first, second] = [...node.pending.values()].map(({ body }) => body.inputs);
-      expect(first).toHaveLength(1);
-      expect(second).toHaveLength(1);
-      expect(second).not.toEqual(first);
-    },
-  );
 
   it("returns at once with --no-wait, and submits nothing with --dry-run", async () => {
     const dry = await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --dry-run --fee 2`);
@@ -393,13 +380,14 @@ describe("send", () => {
     expect(monotonicMs).toBeLessThanOrEqual(4_500);
   });
 
-  it("reports a refusal, and no txid, if the network is busy until --timeout", async () => {
+  it("leaves the payment open if the network is busy until --timeout", async () => {
     intercept = (method) => (method === "sendrawtransaction" ? BUSY : undefined);
     const { code, out, err } = await run(
       `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 10`,
     );
-    expect([code, out, node.pending.size]).toEqual([5, "", 0]);
-    expect(err).toContain("RPC_BUSY");
+    expect([code, node.pending.size]).toEqual([4, 0]);
+    expect(out).toMatch(/^hex: /m);
+    expect(err).toMatch(/PAYMENT_UNKNOWN.*RPC_BUSY/);
     expect(monotonicMs).toBeLessThanOrEqual(10_000);
   });
 
@@ -453,7 +441,7 @@ describe("send", () => {
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --timeout 1m1.5s`;
     const { code, err, out } = await run(send);
     expect([code, out.includes("txid:"), monotonicMs]).toEqual([7, true, 61_500]);
-    expect(err).toMatch(/PAYMENT_PENDING: .*the node does not respond.*ask another node/);
+    expect(err).toMatch(/PAYMENT_PENDING: .*The node does not respond.*ask another node/);
   });
 
   it("says once that the node has gone while it waits, and that it is back", async () => {
@@ -469,12 +457,6 @@ describe("send", () => {
     expect(code).toBe(0);
   });
 
-  it("passes on the node's refusal with its code", async () => {
-    node.submit = () => fail("TX_CONFLICT", "spent already");
-    const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
-    expect(await failure(send)).toEqual([5, "TX_CONFLICT"]);
-  });
-
   it("asks no node that is behind for coins", async () => {
     node.facts.isCaughtUp = () => false;
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
@@ -485,30 +467,6 @@ describe("send", () => {
   it("shows the bytes of what is not final yet", async () => {
     const sent = await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait`);
     expect(decodeTransaction(fromHex(sent.hex as string))).toEqual(submitted());
-  });
-
-  it("takes no payment of another `send` for its own", async () => {
-    const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
-    // Both looked at the coins before either had paid.
-    node.submit = () => fail("TX_KNOWN", "it waits already");
-    expect(await failure(send)).toEqual([5, "PAYMENT_KNOWN"]);
-    node.submit = (equal) => {
-      node.commit([equal]);
-      return fail("TX_INPUT_MISSING", "spent already");
-    };
-    expect(await failure(send)).toEqual([5, "PAYMENT_KNOWN"]);
-    expect(node.blocks).toHaveLength(1);
-  });
-
-  it("pays through an older node, which lacks the parameter onlyNew", async () => {
-    intercept = (method) => {
-      if (method !== "sendrawtransaction") return undefined;
-      intercept = () => undefined;
-      const data = { code: "RPC_INVALID_PARAMS", action: "Compare" };
-      return JSON.stringify({ jsonrpc: "2.0", id: 1, error: { code: -32602, message: "", data } });
-    };
-    await json(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait`);
-    expect(node.pending.size).toBe(1);
   });
 
   it("finds a payment whose response was lost", async () => {
@@ -531,7 +489,7 @@ describe("send", () => {
     expect(code).toBe(4);
     expect(err).toContain(`error PAYMENT_UNKNOWN`);
     expect(err).toContain(txid);
-    expect(err).toContain("next: Do not pay again before you know");
+    expect(err).toContain("next: Do not pay again.");
   });
 
   it("refuses an absurd fee, names it, and takes the user's word for it", async () => {

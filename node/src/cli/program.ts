@@ -20,6 +20,7 @@ import { addHistoryCommand } from "./commands/history-command.ts";
 import { addKeyCommands } from "./commands/key-commands.ts";
 import { addLoadCommand } from "./commands/load-command.ts";
 import { addOfflineCommands } from "./commands/offline-commands.ts";
+import { addOpenPaymentCommands } from "./commands/open-payment-commands.ts";
 import { addPaymentCommands } from "./commands/payment-commands.ts";
 import { addQueryCommands } from "./commands/query-commands.ts";
 import { addStatusCommand } from "./commands/status-command.ts";
@@ -63,6 +64,7 @@ export function createProgram(
   addGenesisCommands(program, io);
   addWalletCommands(program, io);
   addPaymentCommands(program, io);
+  addOpenPaymentCommands(program, io);
   addOfflineCommands(program, io);
   addStatusCommand(program, io);
   addFaucetCommand(program, io);

@@ -1,6 +1,5 @@
 // The wallet's commands against a node in memory. e2e/process/wallet-guide.test.ts runs them on a real chain.
 
-import { randomBytes } from "node:crypto";
 import {
   cpSync,
   lstatSync,
@@ -14,7 +13,6 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setImmediate } from "node:timers/promises";
 import { decodeTransaction, encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
@@ -26,10 +24,8 @@ import { formatWallet, newSeal } from "@timecoin/sdk/wallet-file";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
-import { errorObject } from "../rpc/error-numbers.ts";
-import { methodNamed } from "../rpc/method-table.ts";
+import { runInMemory } from "../../test/memory-cli.ts";
 import type { CliIo } from "./cli-io.ts";
-import { runCli } from "./program.ts";
 
 const TIME = 100_000_000n;
 const PHRASE = "legal winner thank year wave sausage worth useful legal winner thank yellow";
@@ -56,42 +52,11 @@ beforeEach(() => {
   write("pass", `\ufeff${PASSPHRASE} \r\n`);
 });
 
-async function respond(_url: string, { body, signal }: { body: string; signal: AbortSignal }) {
-  const { method, params } = JSON.parse(body) as {
-    method: string;
-    params: Record<string, unknown>;
-  };
-  const context = { signal, takeWaitingSlot: () => undefined };
-  const called =
-    intercept(method, params) ?? methodNamed(method)?.call(node.facts, params, context);
-  const outcome = await Promise.resolve(called).then(
-    (result) =>
-      result === undefined ? { error: errorObject("RPC_METHOD_UNKNOWN", method) } : { result },
-    ({ code, message }: { code: "RPC_NOT_FOUND"; message: string }) => ({
-      error: errorObject(code, message),
-    }),
-  );
-  return Response.json({ jsonrpc: "2.0", id: 1, ...outcome });
-}
-
 /** @name is a file in the test's directory. */
-async function run(line: string, more: Partial<CliIo> = {}) {
-  let [out, err, monotonicMs] = ["", "", 0];
-  const io: CliIo = {
-    env: { TIME_PASSPHRASE_FILE: path("pass") },
-    out: (text) => void (out += text),
-    err: (text) => void (err += text),
-    handedOver: () => undefined,
-    fetch: respond as unknown as typeof fetch,
-    randomBytes,
-    nowMs: () => 0,
-    monotonicMs: () => monotonicMs,
-    pause: (delayMs) => setImmediate(void (monotonicMs += delayMs)),
-    timedEntry: "",
-    ...more,
-  };
+function run(line: string, more: Partial<CliIo> = {}) {
   const args = line.split(" ").map((word) => (word.startsWith("@") ? path(word.slice(1)) : word));
-  return { code: await runCli(args, io, "1"), out, err };
+  const io = { env: { TIME_PASSPHRASE_FILE: path("pass") }, ...more };
+  return runInMemory(args, { node, intercept: (method, params) => intercept(method, params), io });
 }
 
 async function json<T = Record<string, unknown>>(line: string, more?: Partial<CliIo>): Promise<T> {
@@ -280,7 +245,7 @@ describe("a payment from a wallet", () => {
     expect(await failure(`send-to-address ${TO} 1 --dry-run`)).toMatch(
       /^2 .*--dry-run needs --key/,
     );
-    expect(await failure(`send ${TO} 1 ${PAY} --request-id a`)).toMatch(/^2 .*--request-id/);
+    expect(await failure(`send ${TO} 1 ${PAY} --token-file a`)).toMatch(/^2 .*--token-file/);
     expect(await failure(`send-many ${TO} 1 ${TO} ${PAY}`)).toMatch(/^2 CLI_USAGE/);
   });
 

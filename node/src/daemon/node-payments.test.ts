@@ -5,7 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { fail } from "@timecoin/protocol/types/errors";
+import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { NODE, RICH } from "../../test/fake-node-facts.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
@@ -76,6 +78,19 @@ it("pays once for a request id, also after a restart that lost the transaction",
   await send(1, "b");
   expect([await send(1, "a"), paid()]).toEqual([txid, [TIME]]);
   expect(readSentPayments(dataDir).map(({ hex }) => hex !== undefined)).toEqual([false, true]);
+});
+
+it("builds the payment of a request id again only after another one has spent its coin", async () => {
+  const txid = await send(1, "a");
+  const { body } = node.pending.get(String(txid)) ?? expect.unreachable();
+  const outputs = [{ address: keyHashOf(RICH.publicKey), value: 9n * TIME }];
+  node.pending.clear();
+  node.submit(signTransfer({ ...body, outputs }, RICH, node.genesisHash));
+  expect(await send(1, "a")).toBe("NODE_PAYMENT_UNKNOWN");
+  node.settle();
+  const replacement = await send(1, "a");
+  expect([await send(1, "a"), ...node.pending.keys()]).toEqual([replacement, replacement]);
+  expect([replacement === txid, paid()]).toEqual([false, [TIME]]);
 });
 
 it("refuses an equal call without an id for ten minutes, unless the first was rejected", async () => {

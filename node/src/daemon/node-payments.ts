@@ -1,17 +1,19 @@
-// The payments behind the RPC methods sendtoaddress and mergeutxos. A call that repeats an earlier one gets no new
-// transaction: at most the earlier one's bytes are submitted again. Calls must not overlap.
+// The payments behind the RPC methods sendtoaddress and mergeutxos. It finds the earlier call that a call repeats, and
+// keeps the journal of make-payment.ts in sent-payments.json. Calls must not overlap.
 
 import { randomBytes } from "node:crypto";
-import { fromHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import { addressNetworkOf, genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { satoshiOf } from "@timecoin/sdk/arguments";
+import { draftAttempt, signAttempt } from "@timecoin/sdk/draft-attempt";
 import type { Spending } from "@timecoin/sdk/draft-transfer";
+import { type Attempt, makePayment, type PaymentJournal } from "@timecoin/sdk/make-payment";
+import { pause } from "@timecoin/sdk/pause";
+import { errorOfPayment } from "@timecoin/sdk/payment-errors";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
-import { prepareSpending } from "@timecoin/sdk/send-transfer";
-import { saltOf } from "@timecoin/sdk/submit-transfer";
 import type { Log } from "../ports.ts";
 import type { NodeFacts, WalletOrder } from "../rpc/node-facts.ts";
 import { readSentPayments, type SentPayment, writeSentPayments } from "./sent-payments.ts";
@@ -56,60 +58,120 @@ function isRepeatOf(sent: SentPayment, order: WalletOrder, tools: PaymentTools):
   return isRecent || isPending(sent, tools.facts);
 }
 
-async function repeat(sent: SentPayment, order: WalletOrder, tools: PaymentTools): Promise<void> {
-  const { txid, hex } = sent;
-  if (sent.order !== textOf(order)) {
-    const reason = `this requestId belongs to another payment, ${txid}: ${sent.order}`;
-    throw new CodedError("RPC_INVALID_PARAMS", reason);
-  }
-  if (hex !== undefined && !isPending(sent, tools.facts))
-    await tools.client.call("sendrawtransaction", { hex });
-  if (order.kind === "send" && order.requestId === undefined)
-    throw new CodedError("PAYMENT_REPEATED", `payment ${txid} pays this amount to this address`);
-}
-
 function withoutFinalBytes(sent: SentPayment, { store }: NodeFacts): SentPayment {
   const { hex, ...rest } = sent;
   return hex === undefined || store.transaction(fromHex(sent.txid)) !== undefined ? rest : sent;
 }
 
-export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<SentPayment> {
-  const { key, dataDir, facts, client, log, nowMs } = tools;
-  const spending = spendingOf(order, tools);
-  const before = readSentPayments(dataDir).map((sent) => withoutFinalBytes(sent, facts));
-  const earlier = before.findLast((sent) => isRepeatOf(sent, order, tools));
-  if (earlier !== undefined) {
-    await repeat(earlier, order, tools);
-    return earlier;
-  }
-  const { txid, hex, inputs, amount, fee } = await prepareSpending({
+/** The bytes are known. */
+type Unfinished = SentPayment & { readonly hex: string; readonly ancestors?: readonly string[] };
+
+async function sign(
+  order: WalletOrder,
+  spending: Spending,
+  tools: PaymentTools,
+): Promise<Attempt<Unfinished>> {
+  const { client, key, facts, nowMs } = tools;
+  const terms = {
     client,
     keys: [key],
-    spending,
     leastFee: 0n,
     maxFee: order.maxFee,
-    salt: saltOf(randomBytes(2)),
-    genesis: facts.genesis,
+    randomBytes,
+    ...networkOf(facts),
     isNodeTrusted: true,
-    spendsPendingChange: true,
-  });
+  };
+  const { transfer } = await signAttempt(await draftAttempt(terms, spending), [key]);
   const sent = {
     requestId: order.requestId,
     order: textOf(order),
     atMs: nowMs,
-    txid,
-    inputs,
-    satoshi: satoshiOf(amount).toString(),
-    feeSatoshi: satoshiOf(fee).toString(),
-    hex,
+    txid: transfer.txid,
+    inputs: transfer.inputs,
+    satoshi: satoshiOf(transfer.amount).toString(),
+    feeSatoshi: satoshiOf(transfer.fee).toString(),
+    hex: transfer.hex,
   };
-  writeSentPayments(dataDir, [...before, sent]);
-  try {
-    await client.call("sendrawtransaction", { hex, onlyNew: true });
-  } catch (error) {
-    if (error instanceof CodedError) writeSentPayments(dataDir, before);
-    throw error;
+  // The wallet's own calls never overlap, so none of them can have this transaction.
+  return { transfer: sent, isDistinct: true };
+}
+
+const networkOf = ({ genesis }: NodeFacts) => ({
+  genesis,
+  genesisHash: toHex(genesisHashOf(genesis)),
+});
+
+/** The ancestors of a payment are the wallet's other payments, so the file needs no field for them. */
+function journalOf(
+  dataDir: string,
+  others: readonly SentPayment[],
+  earlier: Unfinished | undefined,
+): PaymentJournal<Unfinished> {
+  const ancestors = others.flatMap(({ hex }) => hex ?? []);
+  const stored = earlier && { transfer: { ...earlier, ancestors }, isCancelled: false };
+  return {
+    load: () => Promise.resolve(stored),
+    save({ transfer: { ancestors: _ancestors, ...sent }, end }) {
+      if (end === undefined) writeSentPayments(dataDir, [...others, sent]);
+      return Promise.resolve(true);
+    },
+  };
+}
+
+async function deliver(
+  signNew: () => Promise<Attempt<Unfinished>>,
+  before: readonly SentPayment[],
+  earlier: Unfinished | undefined,
+  tools: PaymentTools,
+): Promise<SentPayment> {
+  const { client, dataDir, facts, nowMs } = tools;
+  const others = before.filter((sent) => sent !== earlier);
+  // The call responds at once, so it submits once. Its caller repeats it.
+  const route = {
+    client,
+    ...networkOf(facts),
+    isNodeTrusted: true,
+    pause,
+    leftMs: () => 0,
+    nowMs: () => nowMs,
+    monotonicMs: () => performance.now(),
+  };
+  const journal = journalOf(dataDir, others, earlier);
+  const plan = { journal, sign: signNew, until: "accepted" } as const;
+  const result = await makePayment(route, plan);
+  if (result.status === "final" || (result.status === "open" && result.wasSeen))
+    return result.transfer;
+  if (result.status === "open" && !result.isResumed && result.problem instanceof CodedError) {
+    // Its own mempool has rejected new bytes, so they have not left this process.
+    writeSentPayments(dataDir, others);
+    throw result.problem;
   }
-  log.info({ order: sent.order, txid }, "admin: payment sent");
+  const error = errorOfPayment(result, { when: "now" });
+  if (result.status === "conflict") throw error;
+  const { requestId } = result.transfer;
+  const named = requestId === undefined ? "" : `--request-id ${requestId}: `;
+  throw new CodedError("NODE_PAYMENT_UNKNOWN", named + error.message, { cause: error });
+}
+
+const isUnfinished = (sent: SentPayment): sent is Unfinished => sent.hex !== undefined;
+
+export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<SentPayment> {
+  const before = readSentPayments(tools.dataDir).map((sent) =>
+    withoutFinalBytes(sent, tools.facts),
+  );
+  const spending = spendingOf(order, tools);
+  const earlier = before.findLast((sent) => isRepeatOf(sent, order, tools));
+  if (earlier !== undefined && earlier.order !== textOf(order)) {
+    const reason = `this requestId belongs to another payment, ${earlier.txid}: ${earlier.order}`;
+    throw new CodedError("RPC_INVALID_PARAMS", reason);
+  }
+  const sent =
+    earlier === undefined || isUnfinished(earlier)
+      ? await deliver(() => sign(order, spending, tools), before, earlier, tools)
+      : earlier;
+  const { txid } = sent;
+  if (txid !== earlier?.txid) tools.log.info({ order: sent.order, txid }, "admin: payment sent");
+  else if (order.kind === "send" && order.requestId === undefined)
+    throw new CodedError("PAYMENT_REPEATED", `payment ${txid} pays this amount to this address`);
   return sent;
 }

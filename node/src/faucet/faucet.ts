@@ -10,6 +10,7 @@ import type { Funding } from "@timecoin/sdk/faucet-client";
 import type { Network } from "@timecoin/sdk/network";
 import { FAUCET_PAYMENT_MS } from "@timecoin/sdk/node/faucet-settings";
 import { isOperatingError } from "@timecoin/sdk/node-pool";
+import { isPaymentOpen } from "@timecoin/sdk/payment-errors";
 import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";
 
 /** Requests that wait for their payment. */
@@ -108,8 +109,7 @@ export class Faucet {
     if (!isOperatingError(cause))
       return new CodedError("FAUCET_FAILED", "no node took the payment in time", { cause });
     const { code } = cause;
-    if (code === "PAYMENT_PENDING" || code === "PAYMENT_UNKNOWN")
-      return new CodedError("FAUCET_PENDING", reason, { cause });
+    if (isPaymentOpen(cause)) return new CodedError("FAUCET_PENDING", reason, { cause });
     if (code === "AMOUNT_INVALID" || code === "TX_DUST")
       return new CodedError("FAUCET_AMOUNT", reason, { cause });
     if (code === "FUNDS_INSUFFICIENT" || code === "FUNDS_FRAGMENTED")

@@ -4,7 +4,9 @@
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 
 const RESUBMIT =
-  "Do not call send again. Call submit(error.details.hex), which waits for the same payment and cannot pay twice.";
+  "Do not call send again. Call submit(error.details), which waits for the same payment and cannot pay twice, or cancel({ from, payment: error.details }).";
+const RESEND =
+  "Call send again with the same idempotencyKey, which waits for the same payment and cannot pay twice, or cancel({ from, idempotencyKey }). Do not pay with another key.";
 
 const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
   RPC_UNREACHABLE:
@@ -20,6 +22,15 @@ const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
     "Add a node that keeps all blocks to connect(). If the nodes are your own, set trustNode.",
   PAYMENT_PENDING: RESUBMIT,
   PAYMENT_UNKNOWN: RESUBMIT,
+  PAYMENT_CONFLICT: "Nothing was paid. To pay, call send again.",
+  PAYMENT_CANCELLED: "Nothing was paid. To pay after all, call send with a new idempotencyKey.",
+  PAYMENT_KNOWN:
+    "Resume the earlier payment with submit(), or wait until it is final. A maxFee above fee lets equal payments differ.",
+  PAYMENT_STORE:
+    "Repair the store, and repeat the call with the same idempotencyKey. An earlier call may have paid, so do not use another key.",
+  IDEMPOTENCY_MISMATCH:
+    "This call paid nothing. Give each payment its own idempotencyKey, and each network its own store.",
+  IDEMPOTENCY_UNKNOWN: "Check the idempotencyKey, and the store given to connect().",
   TRUST_MISMATCH: "Check the trusted height and hash. If they are right, do not use this node.",
   TRUST_OLD: "Pass a newer trusted block, from a source other than this node.",
 };
@@ -32,13 +43,18 @@ function pageNote(code: ErrorCode): string {
     : "";
 }
 
+function actionOf({ code, details }: CodedError): string | undefined {
+  if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];
+  if (details["idempotencyKey"] !== undefined) return RESEND;
+  // verify() also reports a pending payment, and has no bytes to submit.
+  return details["hex"] === undefined ? "Wait until it is final, and try again." : RESUBMIT;
+}
+
 /** The same error, with the advice for an application. */
 export function advised(error: unknown): unknown {
   if (!(error instanceof CodedError)) return error;
   const { code, message, details, cause } = error;
-  // verify() also reports a pending payment, and has no bytes to submit.
-  const isWithoutBytes = ACTIONS[code] === RESUBMIT && details["hex"] === undefined;
-  const action = isWithoutBytes ? "Wait until it is final, and try again." : ACTIONS[code];
+  const action = actionOf(error);
   if (action === undefined || action === error.action) return error;
   return new CodedError(code, message + pageNote(code), { details, cause, action });
 }

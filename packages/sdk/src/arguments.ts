@@ -8,6 +8,7 @@ import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import { advised, withAdvice } from "./advice.ts";
+import type { PayingKey, Signer } from "./signer.ts";
 
 /** TIME as a decimal string, such as "1.5", or satoshi as a bigint. */
 export type Amount = string | bigint;
@@ -32,10 +33,12 @@ export const timeOf = (satoshi: bigint): string =>
 const isBytes32 = (value: unknown): boolean => value instanceof Uint8Array && value.length === 32;
 
 /** It is passed on as it is: a copy would lose a seed that is not enumerable. */
-export const KeyArgument = z.custom<KeyPair>((value) => {
-  const { seed, publicKey } = (value ?? {}) as Partial<KeyPair>;
-  return isBytes32(seed) && isBytes32(publicKey);
-}, "expected a key from generateKey() or parseKey()");
+export const KeyArgument = z.custom<PayingKey>((value) => {
+  const { seed, publicKey, sign } = (value ?? {}) as Partial<KeyPair & Signer>;
+  return (
+    isBytes32(publicKey) && (sign === undefined ? isBytes32(seed) : typeof sign === "function")
+  );
+}, "expected a key from generateKey() or parseKey(), or a signer with publicKey and sign()");
 
 export const AmountArgument = z
   .custom<Amount>((value) => value !== undefined, "an amount is missing")

@@ -29,6 +29,9 @@ export const MAX_COINS = Math.min(
 /** Most receivers of one payment. The change takes the last output. */
 export const MAX_RECEIVERS = MAX_TX_OUTPUTS - 1;
 
+/** A salt is below this: 0.0001 TIME. */
+export const SALT_VALUES: Satoshi = 10_000n;
+
 export interface Coin {
   readonly outPoint: OutPoint;
   readonly value: Satoshi;
@@ -50,6 +53,8 @@ export interface TransferRequest {
   readonly leastFee: Satoshi;
   /** An extra fee, taken from the change, that makes two payments of one amount from the same coins differ. */
   readonly salt?: Satoshi;
+  /** A random number. If the fee cannot take every salt, it divides the change into two outputs instead. */
+  readonly splitAt?: Satoshi | undefined;
   /** Refuse a fee above this; the usual limit if absent. */
   readonly maxFee?: Satoshi | undefined;
   readonly rules: Pick<LedgerParams, "minFee" | "feePermille" | "dust" | "rulesVersion">;
@@ -62,6 +67,10 @@ export interface Transfer {
   readonly fee: Satoshi;
   /** 0 if there is no change output. */
   readonly change: Satoshi;
+  /** How many outputs at the end hold the change, if not one. */
+  readonly changeOutputs?: number;
+  /** False if nothing random went into it, so that an equal payment from these coins would be the same transaction. */
+  readonly isDistinct?: boolean;
 }
 
 export type TransferErrorCode =
@@ -140,6 +149,31 @@ function salted(left: Satoshi, spare: Satoshi, request: TransferRequest): Satosh
   return less >= request.rules.dust && spare - less <= feeLimit(request) ? less : left;
 }
 
+/** The values of the change outputs, of which the salt or the split makes many. `spare` is change plus fee. */
+function changeOf(
+  left: Satoshi,
+  spare: Satoshi,
+  { inputs, outputs }: { readonly inputs: number; readonly outputs: number },
+  request: TransferRequest,
+): { readonly values: readonly Satoshi[]; readonly isDistinct: boolean } {
+  const { rules, splitAt } = request;
+  const isDistinct = salted(left, spare, { ...request, salt: SALT_VALUES - 1n }) !== left;
+  const splitFee = max(
+    spare - left,
+    requiredFee({ inputs, outputs: outputs + 2, outputsSum: 0n }, rules),
+  );
+  const least = max(rules.dust, 1n);
+  const choices = spare - splitFee - 2n * least;
+  const maySplit = splitFee <= feeLimit(request) && outputs < MAX_RECEIVERS;
+  if (!isDistinct && splitAt !== undefined && maySplit && choices >= SALT_VALUES) {
+    const first = least + (splitAt % choices);
+    return { values: [first, spare - splitFee - first], isDistinct: true };
+  }
+  const change = salted(left, spare, request);
+  // Change below the dust limit goes to the fee.
+  return { values: change >= least ? [change] : [], isDistinct };
+}
+
 function feeTooHigh(request: TransferRequest, { fee, change, coins }: Transfer) {
   const [amount, { rules }] = [paidBy(request), request];
   const limit = feeLimit(request);
@@ -191,15 +225,20 @@ export function buildTransfer(request: TransferRequest): Result<Transfer, Transf
     return fail("FUNDS_FRAGMENTED", reason);
   }
   const total = sumOf(coins) - locked;
-  const left = salted(
-    total - amount - max(feeFor(coins.length), feeOfAll(total, rules)),
-    total - amount,
-    request,
-  );
-  // Change below the dust limit goes to the fee.
-  const change = left >= rules.dust ? left : 0n;
-  if (change > 0n) outputs.push({ value: change, address: changeTo });
-  const transfer = { body: bodyOf(coins, outputs), coins, fee: total - amount - change, change };
+  const spare = total - amount;
+  const left = spare - max(feeFor(coins.length), feeOfAll(total, rules));
+  const shape = { inputs: coins.length, outputs: outputs.length };
+  const { values, isDistinct } = changeOf(left, spare, shape, request);
+  const changes = values.map((value) => ({ value, address: changeTo }));
+  const change = sumOf(changes);
+  const transfer = {
+    body: bodyOf(coins, [...outputs, ...changes]),
+    coins,
+    fee: spare - change,
+    change,
+    ...(changes.length > 1 && { changeOutputs: changes.length }),
+    ...(request.splitAt !== undefined && { isDistinct }),
+  };
   return feeTooHigh(request, transfer) ?? ok(transfer);
 }
 

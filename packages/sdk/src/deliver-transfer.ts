@@ -1,84 +1,245 @@
-// Takes a signed payment to finality over a pool of nodes. Whatever fails, only the same bytes are sent again, so the
-// payment is made at most once.
+// Takes one signed payment to its result: final, excluded by another final transaction, or still open. No response to a
+// submission decides anything: a request may arrive twice, and a rejection may be false. Only the chain does. So this
+// never throws, and whatever fails, only the same bytes are sent again.
 
-import { CodedError } from "@timecoin/protocol/types/errors";
-import { advised } from "./advice.ts";
-import { type FinalTransfer, followTransfer } from "./follow-transfer.ts";
-import type { Budget, NodePool } from "./node-pool.ts";
-import type { RpcClient } from "./rpc-client.ts";
+import { codeOf } from "./error-code.ts";
+import { type Conflict, ConflictSearch, type ConflictSource } from "./find-conflict.ts";
+import { type FinalTransfer, finalIfPruned, pollOnce } from "./follow-transfer.ts";
+import { isOperatingError, isPassing } from "./node-pool.ts";
+import { type BusyRetry, busyDelayMs } from "./retry-busy.ts";
+import { RemoteError } from "./rpc-client.ts";
+import { lineageOf, type SignedPayment } from "./signed-payment.ts";
 
-export interface Delivery {
-  readonly txid: string;
-  readonly hex: string;
-  /** Whether a node is known to have accepted it. */
-  readonly isAccepted: boolean;
+/** The network, and the time that a payment has on it. */
+export interface PaymentRoute extends ConflictSource, BusyRetry {
+  readonly monotonicMs: () => number;
+  /** Makes the client use another node, if it has one. */
+  readonly leaveNode?: () => void;
+  /** Called with the height of the block that decides a payment, so that later reads include it. */
+  readonly onFinal?: (height: number) => void;
+  /** Called after each submission, with the error if the node did not accept it. */
+  readonly onSubmitted?: (refusal: Error | undefined) => void;
+  /** Called with a reason when the node stops responding, and with undefined when it responds again. */
+  readonly onSilence?: (reason: string | undefined) => void;
 }
 
-/** One poll. After it, a node that has not shown the payment as final gives way to the next. */
-const POLL_MS = 5_000;
-
-/**
- * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN when the budget is over. Neither means that the payment failed,
- * and `details` has its txid and hex.
- */
-export async function deliverTransfer(
-  pool: NodePool,
-  { txid, hex, isAccepted }: Delivery,
-  budget: Budget,
-): Promise<FinalTransfer> {
-  // The loop below does the waiting, so each call only passes over the nodes once.
-  const client = pool.client({ ...budget, leftMs: () => 0 });
-  let wasSeen = isAccepted;
-  let refusal = "";
-  const sendAgain = (): Promise<void> =>
-    client.call("sendrawtransaction", { hex }).then(
-      () => {
-        [wasSeen, refusal] = [true, ""];
-      },
-      (error: unknown) => {
-        refusal = error instanceof Error ? `. Its last submission failed: ${error.message}` : "";
-      },
-    );
-  if (!isAccepted) await sendAgain();
-  for (;;) {
-    const followed = await poll(client, txid, budget);
-    if (followed?.final !== undefined) return followed.final;
-    wasSeen ||= followed?.wasSeen === true;
-    if (budget.leftMs() <= 0) break;
-    pool.leave(client.url);
-    await sendAgain();
-  }
-  const details = { txid, hex };
-  const when = budget.signal?.aborted === true ? "when the wait was aborted" : "in time";
-  const [code, what] = wasSeen
-    ? (["PAYMENT_PENDING", `payment ${txid} was not seen to be final ${when}`] as const)
-    : (["PAYMENT_UNKNOWN", `whether a node accepted payment ${txid} is not known`] as const);
-  throw advised(new CodedError(code, what + refusal, { details }));
+export interface OpenDelivery {
+  readonly status: "open";
+  /** Whether a node has reported that it has the payment. */
+  readonly wasSeen: boolean;
+  /** What went wrong last. */
+  readonly problem: Error | undefined;
+  /** Whether it ended before its time, because the problem kept recurring and waiting does not help. */
+  readonly isStuck: boolean;
 }
 
-/** Whether the payment of a failed send() may still become final. */
-export const isPaymentOpen = (
-  error: unknown,
-): error is CodedError & { readonly details: { readonly txid: string; readonly hex: string } } =>
-  error instanceof CodedError && typeof error.details["hex"] === "string";
+export type Delivered =
+  | ({ readonly status: "final"; readonly wasKnown: boolean } & FinalTransfer)
+  | ({ readonly status: "conflict" } & Conflict)
+  | OpenDelivery;
 
-/** Undefined if it was aborted. */
-async function poll(client: RpcClient, txid: string, budget: Budget) {
-  const options = {
-    monotonicMs: () => performance.now(),
-    pause: budget.pause,
-    onSilence: () => undefined,
-    sendAgain: undefined,
-  };
-  try {
-    return await followTransfer(
-      client,
-      txid,
-      Math.min(POLL_MS, Math.max(budget.leftMs(), 0)),
-      options,
-    );
-  } catch (error) {
-    if (budget.signal?.aborted !== true) throw error;
-    return undefined;
+export interface DeliveryTerms {
+  /** With "accepted", it ends as open once a node has the payment. */
+  readonly until: "accepted" | "final";
+  /** Whether the bytes may have been submitted before. */
+  readonly isResumed: boolean;
+  /** Whether to report it, as `wasKnown`, if the node has the transaction at its first submission. */
+  readonly checksNovelty?: boolean;
+  /** If set, its transaction is submitted instead of the payment. It returns undefined if no coin is left to spend. */
+  readonly signCancellation?: (() => Promise<SignedPayment | undefined>) | undefined;
+}
+
+/** A lost conflict shows only between polls, so the first ones are short. */
+const FIRST_POLL_MS = 500;
+/** After so long without a result, the next node takes over. */
+const MAX_POLL_MS = 5_000;
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 1_000;
+/** A search for a conflict gets so long even if the time is over. */
+const MIN_SEARCH_MS = 500;
+const MAX_LASTING_PROBLEMS = 3;
+/** A later block, or another node, may remove the reason. */
+const PASSING_REJECTIONS = new Set([
+  "TX_CONFLICT",
+  "TX_INPUT_MISSING",
+  "TX_CHAIN_TOO_LONG",
+  "MEMPOOL_FULL",
+]);
+
+const isLasting = (error: Error): boolean =>
+  !isPassing(error) && !PASSING_REJECTIONS.has(codeOf(error) ?? "");
+
+const errorOf = (thrown: unknown): Error =>
+  thrown instanceof Error ? thrown : new Error(String(thrown));
+
+/** Returns an error of a node or of the connection. Anything else, such as an abort, ends the delivery. */
+function operating(error: unknown): Error {
+  if (isOperatingError(error)) return error;
+  throw error;
+}
+
+class Delivery {
+  readonly #route: PaymentRoute;
+  readonly #payment: SignedPayment;
+  readonly #terms: DeliveryTerms;
+  #search: ConflictSearch | undefined;
+  #cancellation: SignedPayment | undefined;
+  #submissions = 0;
+  #lastingProblems = 0;
+  #problem: Error | undefined;
+  #wasSeen = false;
+  #wasKnown = false;
+  #isSilent = false;
+  #atNodeSinceMs: number;
+
+  constructor(route: PaymentRoute, payment: SignedPayment, terms: DeliveryTerms) {
+    this.#route = route;
+    this.#payment = payment;
+    this.#terms = terms;
+    this.#atNodeSinceMs = route.monotonicMs();
   }
+
+  open(thrown?: unknown): OpenDelivery {
+    const problem = thrown === undefined ? this.#problem : errorOf(thrown);
+    const isStuck = !this.#wasSeen && this.#lastingProblems >= MAX_LASTING_PROBLEMS;
+    return { status: "open", wasSeen: this.#wasSeen, problem, isStuck };
+  }
+
+  async run(): Promise<Delivered> {
+    const route = this.#route;
+    const earlier = this.#terms.isResumed ? await this.#look(0, false) : undefined;
+    if (earlier !== undefined) return earlier;
+    for (let round = 0; ; round++) {
+      const refusal = await this.#submit();
+      const isAccepted = refusal === undefined;
+      if (isAccepted && this.#terms.until === "accepted") return this.open();
+      const retryAfterMs = refusal instanceof RemoteError ? refusal.retryAfterMs : undefined;
+      if (retryAfterMs !== undefined && route.leftMs() > 0) {
+        await this.#pause(busyDelayMs(retryAfterMs, Math.random()));
+        continue;
+      }
+      const startMs = route.monotonicMs();
+      const pollMs = isAccepted ? Math.min(FIRST_POLL_MS * 2 ** round, MAX_POLL_MS) : 0;
+      const result = await this.#look(Math.min(pollMs, Math.max(route.leftMs(), 0)), isAccepted);
+      if (result !== undefined) return result;
+      const isEnough = this.#terms.until === "accepted" && this.#wasSeen;
+      if (isEnough || route.leftMs() <= 0 || this.open().isStuck) return this.open();
+      this.#leaveIfDue();
+      const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** round, MAX_PAUSE_MS);
+      await this.#pause(pauseMs - (route.monotonicMs() - startMs));
+    }
+  }
+
+  #pause(delayMs: number): Promise<void> {
+    return this.#route.pause(Math.max(0, Math.min(delayMs, this.#route.leftMs())));
+  }
+
+  #leaveIfDue(): void {
+    const nowMs = this.#route.monotonicMs();
+    if (this.#lastingProblems === 0 && nowMs - this.#atNodeSinceMs < MAX_POLL_MS) return;
+    this.#atNodeSinceMs = nowMs;
+    this.#route.leaveNode?.();
+  }
+
+  /** Undefined if the node accepted it. */
+  async #submit(): Promise<Error | undefined> {
+    const refusal = await this.#offer().then(() => undefined, operating);
+    this.#problem = refusal;
+    this.#lastingProblems =
+      refusal !== undefined && isLasting(refusal) ? this.#lastingProblems + 1 : 0;
+    this.#route.onSubmitted?.(refusal);
+    return refusal;
+  }
+
+  async #offer(): Promise<void> {
+    const { signCancellation, checksNovelty = false } = this.#terms;
+    if (signCancellation !== undefined) {
+      this.#cancellation ??= await signCancellation();
+      if (this.#cancellation !== undefined)
+        await this.#sendWithAncestors(this.#cancellation, false);
+      return;
+    }
+    const onlyNew = checksNovelty && this.#submissions++ === 0;
+    await this.#sendWithAncestors(this.#payment, onlyNew);
+    this.#wasSeen = true;
+  }
+
+  async #sendWithAncestors(payment: SignedPayment, onlyNew: boolean): Promise<void> {
+    try {
+      return await this.#send(payment.hex, onlyNew);
+    } catch (error) {
+      if (codeOf(error) !== "TX_INPUT_MISSING" || !payment.ancestors?.length) throw error;
+    }
+    for (const { hex } of lineageOf(payment).slice(0, -1))
+      await this.#send(hex, false).catch(operating);
+    await this.#send(payment.hex, false);
+  }
+
+  async #send(hex: string, onlyNew: boolean): Promise<void> {
+    try {
+      await this.#route.client.call("sendrawtransaction", onlyNew ? { hex, onlyNew } : { hex });
+    } catch (error) {
+      if (codeOf(error) !== "TX_KNOWN") throw error;
+      this.#wasKnown ||= onlyNew;
+    }
+  }
+
+  /** Undefined if the node shows no result within `waitMs`. */
+  async #look(waitMs: number, isAccepted: boolean): Promise<Delivered | undefined> {
+    const { client } = this.#route;
+    const { txid } = this.#payment;
+    const cancelled = await this.#cancelled(waitMs);
+    if (cancelled !== undefined) return { status: "conflict", ...cancelled };
+    const seen = await pollOnce(client, txid, this.#cancellation === undefined ? waitMs : 0);
+    this.#noteSilence(seen instanceof Error ? seen : undefined);
+    if (seen instanceof Error) return undefined;
+    this.#wasSeen ||= seen === "pending";
+    if (seen === "pending") return undefined;
+    const mayBePruned = isAccepted || this.#terms.isResumed;
+    const final =
+      typeof seen === "object" ? seen : mayBePruned && (await finalIfPruned(client, txid));
+    if (final) return { status: "final", wasKnown: this.#wasKnown, ...final };
+    const { leftMs, monotonicMs } = this.#route;
+    const leastUntilMs = monotonicMs() + MIN_SEARCH_MS;
+    const mayGoOn = (): boolean => leftMs() > 0 || monotonicMs() < leastUntilMs;
+    const conflict = await this.#conflict((search) => search.find(mayGoOn));
+    return conflict && { status: "conflict", ...conflict };
+  }
+
+  async #cancelled(waitMs: number): Promise<Conflict | undefined> {
+    const txid = this.#cancellation?.txid;
+    if (txid === undefined) return undefined;
+    const seen = await pollOnce(this.#route.client, txid, waitMs);
+    const isFinal = typeof seen === "object" && !(seen instanceof Error);
+    return isFinal ? await this.#conflict((search) => search.check(txid)) : undefined;
+  }
+
+  async #conflict(
+    look: (search: ConflictSearch) => Promise<Conflict | undefined>,
+  ): Promise<Conflict | undefined> {
+    this.#search ??= new ConflictSearch(this.#route, this.#payment);
+    try {
+      return await look(this.#search);
+    } catch (error) {
+      this.#problem = operating(error);
+      return undefined;
+    }
+  }
+
+  #noteSilence(silence: Error | undefined): void {
+    if (silence !== undefined) this.#problem = silence;
+    if (this.#isSilent === (silence !== undefined)) return;
+    this.#isSilent = silence !== undefined;
+    this.#route.onSilence?.(silence?.message);
+  }
+}
+
+/** Submits at least once, unless a resumed payment has its result already. */
+export function deliverTransfer(
+  route: PaymentRoute,
+  payment: SignedPayment,
+  terms: DeliveryTerms,
+): Promise<Delivered> {
+  const delivery = new Delivery(route, payment, terms);
+  return delivery.run().catch((thrown: unknown) => delivery.open(thrown));
 }

@@ -79,6 +79,12 @@ export interface DraftTerms {
   readonly maxFee: Satoshi | undefined;
   /** An extra fee, taken from the change, so that two equal payments become two transactions. */
   readonly salt: Satoshi;
+  /** A random number, which makes them differ if the fee limit leaves nothing for the salt (build-transfer.ts). */
+  readonly splitAt?: Satoshi;
+  /** Pins the network: nothing is drafted for a node of another one. */
+  readonly genesisHash?: string | undefined;
+  /** Coins that open payments spend, as TXID:INDEX. */
+  readonly reserved?: ReadonlySet<string>;
   /** Pins the network, and the values of genesis outputs. */
   readonly genesis: Genesis | undefined;
   readonly asking?: Asking;
@@ -102,14 +108,14 @@ export interface DraftInput extends OwnedCoin {
 }
 
 /** A transaction without its signatures. */
-export interface Draft {
+export interface Draft extends Pick<Transfer, "changeOutputs" | "isDistinct"> {
   readonly genesisHash: Uint8Array;
   readonly network: AddressNetwork;
   readonly body: TransactionBody;
   /** In the order of the body's inputs. */
   readonly inputs: readonly DraftInput[];
   readonly fee: Satoshi;
-  /** The value of the last output if that is change, otherwise 0. */
+  /** The value of the outputs at the end that are change; 0 if there are none. */
   readonly change: Satoshi;
   /** The bond that it locks. */
   readonly locked: Satoshi;
@@ -118,15 +124,18 @@ export interface Draft {
 /** A block can commit a pending payment between the node's reads of its coins and of its change. */
 const PENDING_LOOKS = 2;
 
-const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
+export const keyHashIn = (address: string, network: AddressNetwork): Uint8Array =>
   orThrow(decodeAddress(address, network), `address ${address} `);
 
-async function chainOf({ client, genesis }: DraftTerms): Promise<z.output<typeof ChainInfo>> {
+type Pin = Pick<DraftTerms, "client" | "genesis" | "genesisHash">;
+
+async function chainOf({ client, genesis, genesisHash }: Pin): Promise<z.output<typeof ChainInfo>> {
   const chain = await ask(client, "getblockchaininfo", {}, ChainInfo);
-  if (genesis !== undefined && toHex(genesisHashOf(genesis)) !== chain.genesisHash) {
+  const pinned = genesis === undefined ? genesisHash : toHex(genesisHashOf(genesis));
+  if (pinned !== undefined && pinned !== chain.genesisHash) {
     throw new CodedError(
       "CLI_CHAIN_MISMATCH",
-      `${client.url} serves ${chain.chainId} with genesis ${chain.genesisHash}, not ${genesis.chainId}`,
+      `${client.url} serves ${chain.chainId} with genesis ${chain.genesisHash}, not ${genesis?.chainId ?? pinned}`,
     );
   }
   if (chain.caughtUp) return chain;
@@ -144,7 +153,7 @@ type Builder = (
 
 /** @throws CodedError ADDRESS_… */
 function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
-  const { spending, asking, leastFee, maxFee, salt } = request;
+  const { spending, asking, leastFee, maxFee, salt, splitAt } = request;
   if (spending.kind === "all") {
     const to = keyHashIn(spending.to, network);
     return (coins, rules) => buildSweep({ coins, to, leastFee, maxFee, rules });
@@ -167,7 +176,7 @@ function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
   });
   const { address: to, value } = outputOf(spending.receivers[0]);
   const others = spending.receivers.slice(1).map(outputOf);
-  const terms = { to, others, locked: asking?.locked ?? 0n, leastFee, maxFee, salt };
+  const terms = { to, others, locked: asking?.locked ?? 0n, leastFee, maxFee, salt, splitAt };
   return (coins, rules, changeTo) => {
     // A request pays its sender, so any amount will do that the rules allow.
     const amount = asking !== undefined && value < rules.dust ? rules.dust : value;
@@ -194,7 +203,8 @@ interface Payers {
   readonly addresses: readonly [string, ...string[]];
 }
 
-async function payersOf(request: Omit<DraftRequest, "spending">): Promise<Payers> {
+/** @throws CodedError CLI_CHAIN_MISMATCH or NODE_BEHIND */
+export async function payersOf(request: Pin & Pick<DraftRequest, "from">): Promise<Payers> {
   const chain = await chainOf(request);
   const network = addressNetworkOf(chain.profile);
   const [first, ...others] = new Set(request.from(network));
@@ -207,24 +217,33 @@ async function payersOf(request: Omit<DraftRequest, "spending">): Promise<Payers
   };
 }
 
+export async function feeRulesOf(client: RpcClient): Promise<TransferRequest["rules"]> {
+  const info = await ask(client, "getmempoolinfo", {}, MempoolInfo);
+  const { minFeeSatoshi: minFee, dustSatoshi: dust, feePermille, rulesVersion } = info;
+  return { minFee, dust, feePermille, rulesVersion };
+}
+
 /** Final coins come first: a payment that spends pending change is lost if the earlier one is. */
 async function choose(
   request: DraftRequest,
   { addresses, network }: Payers,
 ): Promise<Omit<Transfer, "coins"> & { readonly coins: readonly OwnedCoin[] }> {
-  const { client, mostCoins: limit, spending, spendsPendingChange = false } = request;
+  const { client, mostCoins: limit, spending, reserved, spendsPendingChange = false } = request;
   const build = builderOf(request, network);
   const first = keyHashIn(addresses[0], network);
-  const info = await ask(client, "getmempoolinfo", {}, MempoolInfo);
-  const { minFeeSatoshi: minFee, dustSatoshi: dust, feePermille, rulesVersion } = info;
-  const rules = { minFee, dust, feePermille, rulesVersion };
+  const rules = await feeRulesOf(client);
   for (let look = 0; ; look++) {
-    const list = await listCoins({ client, addresses, limit, pendingChange: look > 0 });
+    const list = await listCoins({ client, addresses, limit, pendingChange: look > 0, reserved });
     const built = build(list.coins, rules, first);
     const wantsMore = built.ok
       ? spending.kind === "all" && look === 0
       : built.code === "FUNDS_INSUFFICIENT" || built.code === "FUNDS_FRAGMENTED";
     if (wantsMore && spendsPendingChange && list.isAnyHeld && look < PENDING_LOOKS) continue;
+    const needsAll = built.ok ? spending.kind === "all" : wantsMore;
+    if (needsAll && list.lacksOpenPayment) {
+      const reason = `${client.url} lacks an earlier payment from ${addresses[0]}, whose change this one needs`;
+      throw new CodedError("NODE_BEHIND", reason);
+    }
     const payer = addresses.length === 1 ? addresses[0] : `${addresses.length} addresses`;
     const made = orThrow(built, `from ${payer}${list.note}: `);
     const coins = coinsOf(made.body, list);
@@ -237,9 +256,9 @@ async function choose(
 }
 
 /** Verifies each coin's value, and adds its proof. */
-async function proven(
+export async function proven(
   coins: readonly OwnedCoin[],
-  terms: DraftTerms,
+  terms: Pick<DraftTerms, "client" | "genesis" | "isNodeTrusted">,
   { genesisHash, network }: Payers,
 ): Promise<readonly DraftInput[]> {
   const makers: InputTrust["makers"] = new Map();
@@ -256,13 +275,13 @@ export async function draftTransfer(request: DraftRequest): Promise<Draft> {
   const { asking } = request;
   const payers = await payersOf(request);
   const { genesisHash, headHash, network } = payers;
-  const { fee, change, coins, ...made } = await choose(request, payers);
+  const { coins, ...made } = await choose(request, payers);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
   const payload = asking?.payloadFor({ genesisHash, headHash, firstInput });
   const body = payload === undefined ? made.body : { ...made.body, payload };
   const inputs = await proven(coins, request, payers);
-  return { genesisHash, network, body, inputs, fee, change, locked: asking?.locked ?? 0n };
+  return { ...made, genesisHash, network, body, inputs, locked: asking?.locked ?? 0n };
 }
 
 /** What a signer needs of a draft. It works out the fee and the change itself. */

@@ -2,6 +2,7 @@
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex } from "@timecoin/protocol/codec/hex";
+import { outPointText } from "@timecoin/protocol/codec/out-point";
 import * as z from "zod";
 import type { Coin } from "./build-transfer.ts";
 import { ask, boundedArray, RemoteError, type RpcClient } from "./rpc-client.ts";
@@ -33,12 +34,18 @@ export interface CoinQuery {
   readonly limit: number | undefined;
   /** Also the change of pending payments. */
   readonly pendingChange: boolean;
+  /** Coins that open payments spend, as TXID:INDEX. They are left out, even if the node lacks those payments. */
+  readonly reserved?: ReadonlySet<string> | undefined;
+  /** Also the coins that pending payments spend. */
+  readonly listsHeld?: boolean;
 }
 
 export interface CoinList {
   readonly coins: readonly OwnedCoin[];
   /** True if pending payments spend further coins. */
   readonly isAnyHeld: boolean;
+  /** True if the node offers a reserved coin: it lacks an open payment, and so that payment's change. */
+  readonly lacksOpenPayment: boolean;
   /** What an error about funds should add; "" if the list is all that the addresses own. */
   readonly note: string;
 }
@@ -60,19 +67,24 @@ export async function listCoins(query: CoinQuery): Promise<CoinList> {
   const coins: OwnedCoin[] = [];
   const notes = new Set<string>();
   let held = 0n;
+  let lacksOpenPayment = false;
   for (const address of query.addresses) {
     const unspent = await unspentOf(address, limit, query);
     if (unspent.length >= limit)
       notes.add(`only the largest ${limit} of its outputs are considered: merge small ones first`);
     for (const { txid, vout: index, satoshi: value, height, spentByPending } of unspent) {
-      if (spentByPending) held += value;
-      else coins.push({ outPoint: { txid: fromHex(txid, 32), index }, value, height, address });
+      const outPoint = { txid: fromHex(txid, 32), index };
+      const isReserved = query.reserved?.has(outPointText(outPoint)) === true;
+      lacksOpenPayment ||= isReserved && !spentByPending;
+      if ((spentByPending || isReserved) && query.listsHeld !== true) held += value;
+      else coins.push({ outPoint, value, height, address });
     }
   }
   if (held > 0n) notes.add(`pending payments spend coins of ${formatTime(held)} TIME`);
   return {
     coins,
     isAnyHeld: held > 0n,
+    lacksOpenPayment,
     note: notes.size === 0 ? "" : ` (${[...notes].join("; ")})`,
   };
 }

@@ -4,7 +4,6 @@
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
-import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import {
   addressNetworkOf,
   type Genesis,
@@ -12,7 +11,6 @@ import {
   parseGenesisFor,
 } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
-import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import { AddressList } from "./address-list.ts";
 import { rethrowAdvised, withAdvice } from "./advice.ts";
@@ -39,14 +37,19 @@ import {
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
 import { type Budget, type Chain, NodePool } from "./node-pool.ts";
-import { Payer, type Receipt } from "./payer.ts";
+import { type Cancellation, Payer, type Receipt } from "./payer.ts";
 import {
+  type CancelOrder,
+  checkCancel,
   checkMerge,
   checkOrder,
   type MergeOrder,
   type PaymentOrder,
+  Signed,
+  type SignedInput,
   type Wait,
 } from "./payment-order.ts";
+import { type PaymentStore, StoreArgument } from "./payment-store.ts";
 import {
   type Anchor,
   anchorOfGenesis,
@@ -57,6 +60,7 @@ import {
 import { retryFor } from "./retry-busy.ts";
 import { ask } from "./rpc-client.ts";
 import type { PreparedTransfer } from "./send-transfer.ts";
+import type { PayingKey } from "./signer.ts";
 import {
   blocksFrom,
   interruptible,
@@ -80,6 +84,8 @@ export interface ConnectOptions extends Access {
   readonly requestTimeoutMs?: number | undefined;
   /** Believe a node about the value of a coin whose transaction it has pruned. */
   readonly trustNode?: boolean | undefined;
+  /** Keeps the payments that have an idempotency key: fileStore(), browserStore(), or your own. */
+  readonly store?: PaymentStore | undefined;
 }
 
 export interface BlocksOptions extends Wait {
@@ -136,6 +142,7 @@ const Settings = z.strictObject({
   timeoutMs: TimeoutArgument.default(60_000),
   requestTimeoutMs: z.number().min(1).max(HOUR_MS).default(10_000),
   trustNode: z.boolean().default(false),
+  store: StoreArgument.optional(),
 });
 const Waiting = z.strictObject(WAIT_FIELDS);
 const Blocks = Waiting.extend({ fromHeight: z.int().min(0).optional() });
@@ -207,6 +214,7 @@ interface Parts {
   readonly faucet?: string | undefined;
   readonly timeoutMs: number;
   readonly trustNode: boolean;
+  readonly store?: PaymentStore | undefined;
 }
 
 export class Network {
@@ -221,7 +229,13 @@ export class Network {
   /** Use connect(). */
   constructor(parts: Parts) {
     this.#parts = parts;
-    this.#payer = new Payer(parts.pool, { genesis: parts.genesis, isNodeTrusted: parts.trustNode });
+    this.#payer = new Payer({
+      ...parts,
+      store: parts.store,
+      genesisHash: parts.chain.genesisHash,
+      isNodeTrusted: parts.trustNode,
+      whenReady: () => this.#started,
+    });
     this.chainId = parts.chain.chainId;
     this.genesisHash = parts.chain.genesisHash;
     this.profile = parts.chain.profile;
@@ -250,7 +264,7 @@ export class Network {
   }
 
   /** The address of a key on this network. */
-  addressOf(key: KeyPair): string {
+  addressOf(key: PayingKey): string {
     return addressOf(
       checked("the key", KeyArgument, key).publicKey,
       addressNetworkOf(this.profile),
@@ -293,41 +307,47 @@ export class Network {
 
   /**
    * Pays, and resolves when the payment is final.
-   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final: pass `details.hex` to
-   * submit(), and do not send again. After any other error nothing was paid.
+   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if the payment may still become final: pass `details` to
+   * submit() or cancel(), and do not send again. After any other error nothing was paid. With an idempotency key, call
+   * send() again after any error.
    */
   async send(order: PaymentOrder): Promise<Receipt> {
-    const payment = checkOrder(order);
-    await this.#started;
-    return this.#final(await this.#payer.send(payment, this.#budget(payment)));
+    return await this.#payer.send(checkOrder(order));
   }
 
   /** Turns the smallest coins of the keys into one. Resolves and fails as send() does. */
   async merge(order: MergeOrder): Promise<Receipt> {
-    const merge = checkMerge(order);
-    await this.#started;
-    return this.#final(await this.#payer.send(merge, this.#budget(merge)));
+    return await this.#payer.send(checkMerge(order));
   }
 
-  /** Builds and signs a payment without sending it. Store it before submit(), and a crash cannot make you pay twice. */
+  /** Builds and signs a payment without sending it. */
   async prepare(order: PaymentOrder): Promise<PreparedTransfer> {
     const payment = checkOrder(order);
-    return await this.#payer.prepare(payment, this.#budget(payment));
+    if (payment.idempotencyKey === undefined) return await this.#payer.prepare(payment);
+    throw new CodedError(
+      "SDK_USAGE",
+      "prepare() takes no idempotencyKey, because it stores nothing",
+    );
   }
 
-  /** Sends a signed transaction, and resolves when it is final. It is safe to repeat. */
+  /**
+   * Sends a signed transaction, and resolves when it is final. It is safe to repeat.
+   * @throws CodedError PAYMENT_CONFLICT if it can never be final; PAYMENT_PENDING or PAYMENT_UNKNOWN as send() does.
+   */
   async submit(
-    signed: string | { readonly hex: string },
+    signed: SignedInput,
     wait: Wait = {},
   ): Promise<FinalTransfer & { readonly txid: string }> {
-    const Signed = z.union(
-      [z.string(), z.object({ hex: z.string() }).transform(({ hex }) => hex)],
-      "expected its hex, or the result of prepare()",
-    );
-    const hex = plainHex(checked("the transaction", Signed, signed));
-    const budget = this.#budget(checked("the options", Waiting, wait));
-    await this.#started;
-    return this.#final(await this.#payer.submit(hex, budget));
+    const payment = checked("the transaction", Signed, signed);
+    return await this.#payer.submit(payment, checked("the options", Waiting, wait));
+  }
+
+  /**
+   * Pays the coins of an open payment back to their owner, and resolves when one of the two is final.
+   * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if neither is yet. It is safe to repeat.
+   */
+  async cancel(order: CancelOrder): Promise<Cancellation> {
+    return await this.#payer.cancel(checkCancel(order));
   }
 
   /** Asked at once, not at the first read of the iterator. */

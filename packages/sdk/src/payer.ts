@@ -1,134 +1,308 @@
-// Makes the payments of an application. They are built and submitted one at a time, so that each sees the pending change
-// of the one before it, and then wait for finality together.
+// Makes the payments of an application over a pool of nodes. make-payment.ts decides what is signed and sent. This adds
+// what concurrent calls need: turns, the coins that open payments hold, and a deadline that holds at every step.
 
-import { decodeTransaction } from "@timecoin/protocol/codec/chain";
-import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
-import { withAdvice } from "./advice.ts";
-import { deliverTransfer } from "./deliver-transfer.ts";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { outPointText } from "@timecoin/protocol/codec/out-point";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { AddressTurns, type Turn } from "./address-turns.ts";
+import { advised, rethrowAdvised, withAdvice } from "./advice.ts";
+import type { PaymentRoute } from "./deliver-transfer.ts";
+import {
+  type AttemptTerms,
+  draftAttempt,
+  draftCancellation,
+  signAttempt,
+} from "./draft-attempt.ts";
 import type { DraftTerms } from "./draft-transfer.ts";
+import { codeOf } from "./error-code.ts";
 import type { FinalTransfer } from "./follow-transfer.ts";
 import {
-  type Budget,
-  isOperatingError,
-  isPassing,
-  type NodePool,
-  type PoolNode,
-} from "./node-pool.ts";
-import type { CheckedOrder } from "./payment-order.ts";
+  type Attempt,
+  makePayment,
+  memoryJournal,
+  type PaymentPlan,
+  type PaymentResult,
+} from "./make-payment.ts";
+import { type Budget, type NodePool } from "./node-pool.ts";
+import { pause, unlessAborted } from "./pause.ts";
+import { errorOfPayment } from "./payment-errors.ts";
+import type { CheckedCancel, CheckedOrder, CheckedTerms, Wait } from "./payment-order.ts";
+import { type PaymentStore, StoredPayment } from "./payment-store.ts";
+import { retryFor } from "./retry-busy.ts";
 import type { RpcClient } from "./rpc-client.ts";
-import { type PreparedTransfer, prepareSpending } from "./send-transfer.ts";
-import { isUnclear, type Submitted, saltOf, submitNew } from "./submit-transfer.ts";
+import type { PreparedTransfer } from "./send-transfer.ts";
+import { checkSigned, decodePayment, type SignedPayment } from "./signed-payment.ts";
 
 /** A final payment. */
-export type Receipt = PreparedTransfer & FinalTransfer;
+export type Receipt = Omit<PreparedTransfer, "ancestors"> &
+  FinalTransfer & {
+    /** Set if an earlier call with this idempotency key built the transaction. */
+    readonly repeated?: true;
+    /** Set if the node already had this transaction, and an equal payment of another process could be the same one. */
+    readonly mayBeShared?: true;
+  };
 
-type Trust = Pick<DraftTerms, "genesis" | "isNodeTrusted">;
+/** Which transaction became final: the payment, or one that excludes it. */
+export type Cancellation =
+  | ({ readonly status: "paid"; readonly txid: string } & FinalTransfer)
+  | { readonly status: "cancelled"; readonly txid: string; readonly conflictTxid: string };
 
-/** Before the payment is built again, while earlier ones have to become final. */
-const REBUILD_MS = 200;
-/** The node has rejected the payment, for a reason that passes or that another salt removes. */
-const REBUILT = new Set([
-  "TX_CHAIN_TOO_LONG",
-  "TX_CONFLICT",
-  "TX_INPUT_MISSING",
-  "MEMPOOL_FULL",
-  "PAYMENT_KNOWN",
-]);
+export interface PayerOptions extends Pick<DraftTerms, "genesis" | "isNodeTrusted"> {
+  readonly pool: NodePool;
+  readonly genesisHash: string;
+  readonly timeoutMs: number;
+  readonly store: PaymentStore | undefined;
+  /** Nothing is sent before it has settled. */
+  readonly whenReady: () => Promise<unknown>;
+}
+
+/** The time of one call. */
+interface Call extends Budget {
+  readonly timeoutMs: number;
+  readonly callerSignal: AbortSignal | undefined;
+}
+
+/** A request that is under way when the time is over gets so much longer, so that a last lookup can respond. */
+const GRACE_MS = 1_000;
+/** The longest delay that a timer takes. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+/** How many transactions of earlier calls are remembered. */
+const MAX_RECENT = 1_000;
 
 /** Another node may keep the blocks that prove a coin. */
-const isLocal = (error: unknown): boolean =>
-  isOperatingError(error) && error.code === "COIN_UNPROVEN";
+const isLocal = (error: unknown): boolean => codeOf(error) === "COIN_UNPROVEN";
+
+const notStarted = ({ timeoutMs }: Call): CodedError =>
+  new CodedError(
+    "PAYMENT_NOT_STARTED",
+    `the timeout of ${timeoutMs} ms was over before the payment could be sent. Nothing was paid`,
+  );
 
 export class Payer {
-  readonly #pool: NodePool;
-  readonly #trust: Trust;
-  /** The bytes of payments that are not final, in their order, with the node that has them. */
-  readonly #open = new Map<string, PoolNode | undefined>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #options: PayerOptions;
+  readonly #turns = new AddressTurns();
+  /** The transactions that calls are waiting for. Their coins are not offered to other payments. */
+  readonly #open = new Map<object, SignedPayment & { readonly coins: readonly string[] }>();
+  /** By txid, the oldest first. A caller that has kept only the hex gets its ancestors from here. */
+  readonly #recent = new Map<string, SignedPayment>();
 
-  constructor(pool: NodePool, trust: Trust) {
-    this.#pool = pool;
-    this.#trust = trust;
+  constructor(options: PayerOptions) {
+    this.#options = options;
   }
 
-  #prepareAt(client: RpcClient, order: CheckedOrder): Promise<PreparedTransfer> {
-    const salt = saltOf(crypto.getRandomValues(new Uint8Array(2)));
-    return prepareSpending({ ...order, ...this.#trust, client, salt, spendsPendingChange: true });
-  }
-
-  prepare(order: CheckedOrder, budget: Budget): Promise<PreparedTransfer> {
-    const pool = this.#pool;
-    return pool.run(
-      ({ url }) => this.#prepareAt(pool.clientOf(url, budget.signal), order),
-      budget,
-      isLocal,
-    );
-  }
-
-  /** A node that lacks the open payments would offer their coins again. */
-  async #shareOpen(node: PoolNode, client: RpcClient): Promise<void> {
-    for (const [hex, holder] of this.#open) {
-      if (holder === node) continue;
-      await client.call("sendrawtransaction", { hex }).catch((error: unknown) => {
-        if (isPassing(error)) throw error;
-      });
-      if (this.#open.has(hex)) this.#open.set(hex, node);
-    }
-  }
-
-  /** submitNew throws only if no node has the bytes, so it is safe to repeat. */
-  async #submitNew(order: CheckedOrder, budget: Budget): Promise<Submitted> {
-    const atNode = async (node: PoolNode): Promise<Submitted> => {
-      const client = this.#pool.clientOf(node.url, budget.signal, budget);
-      await this.#shareOpen(node, client);
-      const submitted = await submitNew(client, () => this.#prepareAt(client, order), budget.pause);
-      this.#open.set(submitted.prepared.hex, submitted.unclear === undefined ? node : undefined);
-      return submitted;
-    };
-    for (;;) {
-      try {
-        return await this.#pool.run(atNode, budget, isLocal);
-      } catch (error) {
-        const isRebuilt = isOperatingError(error) && REBUILT.has(error.code);
-        if (!isRebuilt || budget.leftMs() < REBUILD_MS) throw error;
-      }
-      await budget.pause(REBUILD_MS);
-    }
-  }
-
-  async send(order: CheckedOrder, budget: Budget): Promise<Receipt> {
-    const submitted = this.#last.then(() => this.#submitNew(order, budget));
-    // The caller gets the error; the next payment only waits for this one to settle.
-    this.#last = submitted.catch(() => undefined);
-    const { prepared, unclear } = await submitted;
-    const delivery = { ...prepared, isAccepted: unclear === undefined };
+  /** With a timeout of 0, each step is tried once. */
+  async #timed<T>(wait: Wait, work: (call: Call) => Promise<T>): Promise<T> {
+    const { timeoutMs = this.#options.timeoutMs, signal: callerSignal } = wait;
+    const late = new AbortController();
+    const signal = AbortSignal.any([late.signal, ...(callerSignal ? [callerSignal] : [])]);
+    const call = { ...retryFor(timeoutMs, signal), signal, timeoutMs, callerSignal };
+    const hasTimer = timeoutMs > 0 && timeoutMs + GRACE_MS <= MAX_TIMER_MS;
+    const abort = (): void => late.abort(notStarted(call));
+    const timer = hasTimer ? setTimeout(abort, timeoutMs + GRACE_MS) : undefined;
     try {
-      return { ...prepared, ...(await deliverTransfer(this.#pool, delivery, budget)) };
+      return await work(call).catch(rethrowAdvised);
     } finally {
-      this.#open.delete(prepared.hex);
+      clearTimeout(timer);
     }
+  }
+
+  /** @throws the signal's reason; CodedError PAYMENT_NOT_STARTED. */
+  #refuseIfOver(call: Call): void {
+    call.signal?.throwIfAborted();
+    if (call.timeoutMs > 0 && call.leftMs() <= 0) throw notStarted(call);
+  }
+
+  async #waitFor(event: Promise<unknown>, call: Call): Promise<void> {
+    const came = new AbortController();
+    const isLimited = call.timeoutMs < MAX_TIMER_MS;
+    const over = isLimited
+      ? [pause(Math.max(0, Math.ceil(call.leftMs())), came.signal).then(() => false)]
+      : [];
+    try {
+      const isInTime = Promise.race([event.then(() => true), ...over]);
+      if (!(await unlessAborted(isInTime, call.signal))) throw notStarted(call);
+    } finally {
+      came.abort();
+    }
+  }
+
+  #termsAt(client: RpcClient, terms: CheckedTerms): AttemptTerms {
+    const { genesis, genesisHash, isNodeTrusted } = this.#options;
+    const open = [...this.#open.values()];
+    return {
+      client,
+      genesis,
+      genesisHash,
+      isNodeTrusted,
+      keys: terms.keys,
+      leastFee: terms.leastFee,
+      maxFee: terms.maxFee,
+      randomBytes: (sizeBytes) => crypto.getRandomValues(new Uint8Array(sizeBytes)),
+      reserved: new Set(open.flatMap(({ coins }) => coins)),
+      ownPayment: (txid) => open.find((one) => one.txid === txid),
+    };
+  }
+
+  async #sign(
+    order: CheckedOrder,
+    call: Call,
+    claim?: (txid: string) => Promise<boolean> | boolean,
+  ): Promise<Attempt<PreparedTransfer>> {
+    const { pool } = this.#options;
+    const draftAt = ({ url }: { readonly url: string }) =>
+      draftAttempt(this.#termsAt(pool.clientOf(url, call.signal), order), order.spending, claim);
+    const drafted = await pool.run(draftAt, call, isLocal);
+    this.#refuseIfOver(call);
+    const attempt = await signAttempt(drafted, order.keys, call.signal);
+    this.#refuseIfOver(call);
+    return attempt;
+  }
+
+  async #signCancellation(
+    terms: CheckedTerms,
+    payment: SignedPayment,
+    call: Call,
+  ): Promise<SignedPayment | undefined> {
+    const client = this.#options.pool.client({ ...call, leftMs: () => 0 });
+    const drafted = await draftCancellation(this.#termsAt(client, terms), payment);
+    return drafted && (await signAttempt(drafted, terms.keys, call.signal)).transfer;
+  }
+
+  #remember({ txid, hex, ancestors }: SignedPayment): void {
+    this.#recent.set(txid, { txid, hex, ancestors });
+    const [oldest = ""] = this.#recent.keys();
+    if (this.#recent.size > MAX_RECENT) this.#recent.delete(oldest);
+  }
+
+  async #run<T extends SignedPayment>(
+    call: Call,
+    plan: Omit<PaymentPlan<T>, "until">,
+    onSubmitted?: () => void,
+  ): Promise<PaymentResult<T>> {
+    const { pool, genesis, genesisHash, isNodeTrusted } = this.#options;
+    // The delivery does the waiting, so each of its requests passes over the nodes only once.
+    const client = pool.client({ ...call, leftMs: () => 0 });
+    const route: PaymentRoute = {
+      client,
+      genesis,
+      genesisHash,
+      isNodeTrusted,
+      leftMs: call.leftMs,
+      pause: call.pause,
+      nowMs: () => Date.now(),
+      monotonicMs: () => performance.now(),
+      onFinal: (height) => pool.noteFinal(height),
+      leaveNode: () => pool.leave(client.url),
+      ...(onSubmitted && { onSubmitted }),
+    };
+    const onDelivery = (transfer: T): void => {
+      const coins = decodePayment(transfer.hex).body.inputs.map(outPointText);
+      this.#open.set(call, { ...transfer, coins });
+      this.#remember(transfer);
+    };
+    try {
+      return await makePayment(route, { ...plan, until: "final", onDelivery });
+    } finally {
+      this.#open.delete(call);
+    }
+  }
+
+  #failure(
+    result: Parameters<typeof errorOfPayment>[0],
+    { callerSignal, signal }: Call,
+    idempotencyKey?: string,
+  ): unknown {
+    const when = callerSignal?.aborted === true ? "before the wait was aborted" : "in time";
+    const isAbort = result.status === "open" && result.problem === signal?.reason;
+    const reported = isAbort ? { ...result, problem: undefined } : result;
+    return advised(errorOfPayment(reported, { idempotencyKey, when }));
+  }
+
+  #stored(idempotencyKey: string): StoredPayment {
+    const { store } = this.#options;
+    if (store !== undefined) return new StoredPayment(store, idempotencyKey);
+    throw new CodedError("SDK_USAGE", "idempotencyKey needs the option store of connect()");
+  }
+
+  /** @throws CodedError CODEC_MALFORMED, TX_WITNESS_COUNT or TX_SIGNATURE. */
+  #checked(signed: Omit<SignedPayment, "txid">): SignedPayment {
+    const payment = withAdvice(() => checkSigned(this.#options.genesisHash, signed));
+    return payment.ancestors?.length ? payment : (this.#recent.get(payment.txid) ?? payment);
+  }
+
+  prepare(order: CheckedOrder): Promise<PreparedTransfer> {
+    return this.#timed(order, async (call) => {
+      const { transfer } = await this.#sign(order, call);
+      if (transfer.ancestors !== undefined) this.#remember(transfer);
+      return transfer;
+    });
+  }
+
+  send(order: CheckedOrder): Promise<Receipt> {
+    return this.#timed(order, async (call) => {
+      const { idempotencyKey, spending, keys } = order;
+      const stored = idempotencyKey === undefined ? undefined : this.#stored(idempotencyKey);
+      const claim = (txid: string) => stored?.claim(txid) ?? !this.#recent.has(txid);
+      let turn: Turn | undefined;
+      const endTurn = (): void => turn?.end();
+      const sign = async (): Promise<Attempt<PreparedTransfer>> => {
+        endTurn();
+        this.#open.delete(call);
+        turn = this.#turns.take(keys.map(({ publicKey }) => toHex(publicKey)));
+        await this.#waitFor(Promise.all([turn.ready, this.#options.whenReady()]), call);
+        return await this.#sign(order, call, claim);
+      };
+      const plan = {
+        journal:
+          stored?.journal(this.#options.genesisHash, spending) ?? memoryJournal<PreparedTransfer>(),
+        sign,
+        signCancellation: (payment: SignedPayment) => this.#signCancellation(order, payment, call),
+      };
+      const result = await this.#run(call, plan, endTurn).finally(endTurn);
+      if (result.status !== "final") throw this.#failure(result, call, idempotencyKey);
+      const { ancestors: _ancestors, ...facts } = result.transfer;
+      return {
+        ...facts,
+        height: result.height,
+        blockhash: result.blockhash,
+        ...(result.isResumed && { repeated: true }),
+        ...(result.wasKnown && { mayBeShared: true }),
+      };
+    });
   }
 
   /** Submits bytes that may have been submitted before. */
-  async submit(hex: string, budget: Budget): Promise<FinalTransfer & { readonly txid: string }> {
-    const txid = withAdvice(() => toHex(txidOf(decodeTransaction(fromHex(hex)).body)));
-    let wasUnclear = false;
-    const once = async ({ url }: { readonly url: string }): Promise<boolean> => {
-      try {
-        await this.#pool.clientOf(url, budget.signal, budget).call("sendrawtransaction", { hex });
-      } catch (error) {
-        if (isOperatingError(error) && error.code === "TX_KNOWN") return true;
-        wasUnclear ||= isUnclear(error);
-        throw error;
-      }
-      return true;
-    };
-    const isAccepted = await this.#pool.run(once, budget).catch((error: unknown) => {
-      // After an unclear attempt, a rejection may be caused by that attempt.
-      if (wasUnclear) return false;
-      throw error;
+  submit(
+    signed: Omit<SignedPayment, "txid">,
+    wait: Wait,
+  ): Promise<FinalTransfer & { readonly txid: string }> {
+    return this.#timed(wait, async (call) => {
+      const payment = this.#checked(signed);
+      // Others may have the bytes, so the payment is open even if this call ends here.
+      await this.#waitFor(this.#options.whenReady(), call).catch(() => undefined);
+      const result = await this.#run(call, { journal: memoryJournal(payment) });
+      if (result.status !== "final") throw this.#failure(result, call);
+      return { txid: payment.txid, height: result.height, blockhash: result.blockhash };
     });
-    return { txid, ...(await deliverTransfer(this.#pool, { txid, hex, isAccepted }, budget)) };
+  }
+
+  cancel(order: CheckedCancel): Promise<Cancellation> {
+    return this.#timed(order, async (call) => {
+      const { payment } = order;
+      const idempotencyKey = typeof payment === "string" ? payment : undefined;
+      const result = await this.#run<SignedPayment>(call, {
+        journal:
+          typeof payment === "string"
+            ? this.#stored(payment).journal(this.#options.genesisHash, undefined)
+            : memoryJournal(this.#checked(payment)),
+        cancels: true,
+        signCancellation: (transfer) => this.#signCancellation(order, transfer, call),
+      });
+      const { txid } = result.transfer;
+      if (result.status === "open") throw this.#failure(result, call, idempotencyKey);
+      return result.status === "final"
+        ? { status: "paid", txid, height: result.height, blockhash: result.blockhash }
+        : { status: "cancelled", txid, conflictTxid: result.conflictTxid };
+    });
   }
 }

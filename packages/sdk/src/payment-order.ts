@@ -1,10 +1,14 @@
-// What an application asks `send` to pay, and its checked form.
+// What an application asks to be paid, submitted or cancelled, and its checked form.
 
-import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { Satoshi } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
 import { type Amount, AmountArgument, checked, KeyArgument, WAIT_FIELDS } from "./arguments.ts";
 import type { Spending } from "./draft-transfer.ts";
+import { IdempotencyKey } from "./payment-store.ts";
+import { MAX_ANCESTORS, type SignedPayment } from "./signed-payment.ts";
+import type { PayingKey } from "./signer.ts";
 
 export interface Wait {
   /** How long to keep trying. Default: that of connect(). */
@@ -13,12 +17,14 @@ export interface Wait {
 }
 
 export interface OrderTerms extends Wait {
-  /** The keys whose coins pay. The change goes to the first whose coins are spent. */
-  readonly from: KeyPair | readonly KeyPair[];
+  /** The keys or signers whose coins pay. The change goes to the first whose coins are spent. */
+  readonly from: PayingKey | readonly PayingKey[];
   /** Pay at least this fee. A higher one gets in sooner if the network is busy. */
   readonly fee?: Amount;
   /** Refuse a higher fee. Default: 1 % of the amount, or 0.1 TIME if that is more. */
   readonly maxFee?: Amount;
+  /** Names the payment in the `store` of connect(). All calls with one key together pay once. */
+  readonly idempotencyKey?: string | undefined;
 }
 
 export type PaymentOrder = OrderTerms &
@@ -36,17 +42,41 @@ export interface MergeOrder extends OrderTerms {
   readonly maxCoins?: number;
 }
 
-export interface CheckedOrder extends Wait {
-  readonly keys: readonly KeyPair[];
-  readonly spending: Spending;
+/** A signed payment: its hex, the result of prepare(), or the `details` of an error that reports it as open. */
+export type SignedInput =
+  | string
+  | {
+      readonly hex: string;
+      readonly ancestors?: string | readonly string[] | undefined;
+      readonly idempotencyKey?: string | undefined;
+    };
+
+/** It needs `payment` or `idempotencyKey`. */
+export interface CancelOrder extends OrderTerms {
+  readonly payment?: SignedInput;
+}
+
+export interface CheckedTerms extends Wait {
+  readonly keys: readonly PayingKey[];
   readonly leastFee: Satoshi;
   readonly maxFee: Satoshi | undefined;
+}
+
+export interface CheckedOrder extends CheckedTerms {
+  readonly spending: Spending;
+  readonly idempotencyKey: string | undefined;
+}
+
+export interface CheckedCancel extends CheckedTerms {
+  /** Its idempotency key, or its bytes. */
+  readonly payment: string | Omit<SignedPayment, "txid">;
 }
 
 const Terms = z.strictObject({
   from: z.preprocess((keys) => (Array.isArray(keys) ? keys : [keys]), z.array(KeyArgument).min(1)),
   fee: AmountArgument.optional(),
   maxFee: AmountArgument.optional(),
+  idempotencyKey: IdempotencyKey.optional(),
   ...WAIT_FIELDS,
 });
 const to = z.string("expected an address").trim();
@@ -56,13 +86,34 @@ const All = Terms.extend({ to, amount: z.literal("all") });
 const ToMany = Terms.extend({ receivers: z.tuple([Receiver], Receiver) });
 const Merge = Terms.extend({ maxCoins: z.int().min(2).optional() });
 
-const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrder => ({
+const Hex = z.string().overwrite(plainHex);
+const wordsIn = (value: unknown): unknown =>
+  typeof value === "string" ? (value.match(/\S+/g) ?? []) : value;
+export const Signed = z.preprocess(
+  (value) => (typeof value === "string" ? { hex: value } : value),
+  z.object(
+    {
+      hex: Hex,
+      ancestors: z.preprocess(wordsIn, z.array(Hex).max(MAX_ANCESTORS)).optional(),
+      idempotencyKey: IdempotencyKey.optional(),
+    },
+    "expected its hex, or the result of prepare()",
+  ),
+);
+const Cancel = Terms.extend({ payment: Signed.optional() });
+
+const termsOf = (terms: z.output<typeof Terms>): CheckedTerms => ({
   keys: terms.from,
-  spending,
   leastFee: terms.fee ?? 0n,
   maxFee: terms.maxFee,
   timeoutMs: terms.timeoutMs,
   signal: terms.signal,
+});
+
+const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrder => ({
+  ...termsOf(terms),
+  spending,
+  idempotencyKey: terms.idempotencyKey,
 });
 
 /** @throws CodedError SDK_USAGE or AMOUNT_INVALID. */
@@ -83,4 +134,12 @@ export function checkOrder(order: PaymentOrder): CheckedOrder {
 export function checkMerge(order: MergeOrder): CheckedOrder {
   const merge = checked("the merge", Merge, order);
   return orderOf(merge, { kind: "merge", maxCoins: merge.maxCoins });
+}
+
+export function checkCancel(order: CancelOrder): CheckedCancel {
+  const cancel = checked("the cancellation", Cancel, order);
+  // By its bytes alone, a payment with a key would be cancelled and then made again by the next send().
+  const payment = cancel.idempotencyKey ?? cancel.payment?.idempotencyKey ?? cancel.payment;
+  if (payment !== undefined) return { ...termsOf(cancel), payment };
+  throw new CodedError("SDK_USAGE", "cancel() needs payment or idempotencyKey");
 }

@@ -7,7 +7,7 @@ import { txSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { addressOf, encodeAddress } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
-import type { Satoshi, Transaction } from "@timecoin/protocol/types/chain";
+import type { Satoshi, Witness } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import {
   type Asking,
@@ -53,33 +53,45 @@ export interface PreparedTransfer {
   /** The bond that the transaction locks, if any. */
   readonly bond?: string;
   readonly inputs: number;
+  /** The hex of the pending transactions whose change it spends, if any. Store them with it. */
+  readonly ancestors?: readonly string[];
 }
 
-function witnessesOf(draft: Draft, keys: readonly KeyPair[]): Transaction["witnesses"] {
-  const message = txSignBytes(draft.genesisHash, txidOf(draft.body));
+/** The key of each input. @throws CodedError KEY_NOT_OWNER */
+export function ownersOf<K extends Pick<KeyPair, "publicKey">>(
+  draft: Draft,
+  keys: readonly K[],
+): readonly K[] {
   const byAddress = new Map(keys.map((key) => [addressOf(key.publicKey, draft.network), key]));
-  const signatures = new Map<KeyPair, Uint8Array>();
   return draft.inputs.map(({ address }) => {
     const key = byAddress.get(address);
-    if (key === undefined)
-      throw new CodedError("KEY_NOT_OWNER", `none of the keys owns the coins of ${address}`);
-    const signature = signatures.get(key) ?? signWithSeed(key.seed, message);
-    signatures.set(key, signature);
-    return { publicKey: key.publicKey, signature };
+    if (key !== undefined) return key;
+    throw new CodedError("KEY_NOT_OWNER", `none of the keys owns the coins of ${address}`);
   });
 }
 
 /** @throws CodedError KEY_NOT_OWNER */
 export function signDraft(draft: Draft, keys: readonly KeyPair[]): PreparedTransfer {
-  const { body, inputs, network, fee, change, locked } = draft;
-  const paid = change === 0n ? body.outputs : body.outputs.slice(0, -1);
+  const message = txSignBytes(draft.genesisHash, txidOf(draft.body));
+  const signatures = new Map<KeyPair, Uint8Array>();
+  const witnesses = ownersOf(draft, keys).map((key) => {
+    const signature = signatures.get(key) ?? signWithSeed(key.seed, message);
+    signatures.set(key, signature);
+    return { publicKey: key.publicKey, signature };
+  });
+  return transferOf(draft, witnesses);
+}
+
+export function transferOf(draft: Draft, witnesses: readonly Witness[]): PreparedTransfer {
+  const { body, inputs, network, fee, change, changeOutputs = 1, locked } = draft;
+  const paid = change === 0n ? body.outputs : body.outputs.slice(0, -changeOutputs);
   invariant(
     paid[0] !== undefined && inputs[0] !== undefined,
     "a payment has a coin and a receiver",
   );
   return {
     txid: toHex(txidOf(body)),
-    hex: toHex(encodeTransaction({ body, witnesses: witnessesOf(draft, keys) })),
+    hex: toHex(encodeTransaction({ body, witnesses })),
     from: inputs[0].address,
     to: encodeAddress(paid[0].address, network),
     amount: formatTime(paid.reduce((sum, { value }) => sum + value, 0n)),

@@ -5,7 +5,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { msOfSeconds } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
-import { followTransfer } from "@timecoin/sdk/follow-transfer";
+import { pollOnce } from "@timecoin/sdk/follow-transfer";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { isUnclear } from "@timecoin/sdk/submit-transfer";
 import type { Command } from "commander";
@@ -13,16 +13,18 @@ import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { addAdminOptions, adminRpcOf } from "./admin-options.ts";
 import { isJson, show, warn } from "./command-tools.ts";
+import { idempotencyKeyOf } from "./send-command.ts";
 
 const PAUSE_MS = 1_000;
 /** An admin call may take 10 s. */
 const WAIT_CALL_MS = 5_000;
-const ONLY_WITH_KEY = ["fee", "genesis", "trustNode", "dryRun", "passphraseFile"];
-const ONLY_WITHOUT_KEY = ["requestId", "tokenFile", "adminUrl", "nodeId"];
+const ONLY_WITH_KEY = ["fee", "genesis", "trustNode", "dryRun", "passphraseFile", "paymentsDir"];
+const ONLY_WITHOUT_KEY = ["tokenFile", "adminUrl", "nodeId"];
 
 interface NodePayOptions {
   readonly maxFee?: string;
   readonly requestId?: string;
+  readonly idempotencyKey?: string;
   readonly wait: boolean;
   readonly timeout: number;
 }
@@ -31,10 +33,7 @@ const txid = z.string().regex(/^[0-9a-f]{64}$/);
 const Paid = z.union([txid.transform((id) => ({ txid: id })), z.looseObject({ txid })]);
 
 export const addNodePayOptions = (command: Command, io: CliIo): Command =>
-  addAdminOptions(command, io, false).option(
-    "--request-id <id>",
-    "without --key: the node pays once for this id, however often the command runs",
-  );
+  addAdminOptions(command, io, false).option("--request-id <id>", "the same as --idempotency-key");
 
 /** An option that would be ignored, such as --dry-run, must not let a payment through. */
 export function refuseOtherMode(command: Command, hasKey: boolean): void {
@@ -49,18 +48,6 @@ export function refuseOtherMode(command: Command, hasKey: boolean): void {
     : `${flag} needs --key. Without it, the wallet of the node at --admin-url pays`;
   throw new CodedError("CLI_USAGE", reason);
 }
-
-/** followTransfer asks for longer waits than an admin call may take. */
-const withShortWaits = (client: RpcClient): RpcClient => ({
-  url: client.url,
-  call: (method, params) =>
-    client.call(
-      method,
-      "timeoutMs" in params
-        ? { ...params, timeoutMs: Math.min(Number(params["timeoutMs"]), WAIT_CALL_MS) }
-        : params,
-    ),
-});
 
 interface Order {
   readonly client: RpcClient;
@@ -99,42 +86,45 @@ async function submit(io: CliIo, command: Command, order: Order): Promise<z.outp
   }
 }
 
+/** If the node lacks the payment, the call is repeated. Its wallet then submits it again, or one that replaces it. */
+async function follow(io: CliIo, order: Order, first: z.output<typeof Paid>) {
+  const { client, method, params, deadlineMs } = order;
+  const leftMs = (): number => Math.max(0, deadlineMs - io.monotonicMs());
+  for (let paid = first; ; await io.pause(Math.min(PAUSE_MS, leftMs()))) {
+    const seen = await pollOnce(client, paid.txid, Math.min(leftMs(), WAIT_CALL_MS));
+    if (typeof seen === "object" && !(seen instanceof Error)) return { paid, final: seen };
+    if (leftMs() === 0) return { paid, final: undefined };
+    const before = paid;
+    if (seen === "absent") paid = await ask(client, method, params, Paid).catch(() => before);
+  }
+}
+
 export async function payByNode(
   io: CliIo,
   command: Command,
   method: "sendtoaddress" | "mergeutxos",
   terms: object,
 ): Promise<void> {
-  const {
-    maxFee,
-    wait,
-    timeout,
-    requestId = toHex(io.randomBytes(16)),
-  } = command.opts<NodePayOptions>();
-  const client = withShortWaits(
-    adminRpcOf(command, "give --key, or --token-file to let the node's wallet pay"),
-  );
+  const options = command.opts<NodePayOptions>();
+  const { maxFee, wait, timeout } = options;
+  const requestId = idempotencyKeyOf(options) ?? toHex(io.randomBytes(16));
+  const client = adminRpcOf(command, "give --key, or --token-file to let the node's wallet pay");
   // A wrong URL or token fails here, where nothing can have been paid.
   await client.call("uptime", {});
   const deadlineMs = io.monotonicMs() + msOfSeconds(timeout);
   const params = { ...terms, maxFee, requestId };
-  const paid = {
-    ...(await submit(io, command, { client, method, params, deadlineMs })),
-    requestId,
-  };
-  io.handedOver(paid.txid);
-  if (isJson(command)) io.err(`${JSON.stringify({ sent: { txid: paid.txid, isTaken: true } })}\n`);
-  else show(io, command, paid);
-  const { final } = wait
-    ? await followTransfer(client, paid.txid, Math.max(0, deadlineMs - io.monotonicMs()), {
-        ...io,
-        onSilence: () => undefined,
-        sendAgain: async () => void (await client.call(method, params)),
-      })
-    : { final: undefined };
-  const outcome = { final: final !== undefined, ...final };
-  show(io, command, { ...paid, ...outcome }, formatForPeople(outcome));
+  const order = { client, method, params, deadlineMs };
+  const first = await submit(io, command, order);
+  io.handedOver(first.txid);
+  if (isJson(command)) io.err(`${JSON.stringify({ sent: { txid: first.txid, isTaken: true } })}\n`);
+  else show(io, command, { ...first, requestId });
+  const { paid, final } = wait ? await follow(io, order, first) : { paid: first, final: undefined };
+  if (paid.txid !== first.txid)
+    warn(io, command, `another payment took the coins of ${first.txid}; ${paid.txid} replaces it`);
+  const outcome = { final: final !== undefined, status: final ? "final" : "open", ...final };
+  show(io, command, { ...paid, requestId, ...outcome }, formatForPeople(outcome));
   if (!wait || final !== undefined) return;
-  const reason = `the node accepted payment ${paid.txid}; it is not final after ${timeout} s. Running the command again with --request-id ${requestId} cannot pay twice`;
-  throw new CodedError("PAYMENT_PENDING", reason);
+  const reason = `the node accepted payment ${paid.txid}; it is not final after ${timeout} s`;
+  const action = `Run the command again with --request-id ${requestId}. It waits for the same payment, and cannot pay twice.`;
+  throw new CodedError("PAYMENT_PENDING", reason, { action });
 }

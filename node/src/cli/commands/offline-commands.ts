@@ -12,6 +12,7 @@ import { decodeText, plainHex } from "@timecoin/protocol/types/user-text";
 import { readUpTo } from "@timecoin/runtime/bounded-read";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
+import { saltOf } from "@timecoin/sdk/draft-attempt";
 import {
   formatDraft,
   MAX_DRAFT_BYTES,
@@ -21,6 +22,7 @@ import {
   reviewDraft,
 } from "@timecoin/sdk/draft-file";
 import {
+  type DraftTerms,
   draftTransfer,
   type ProvenBody,
   proveBody,
@@ -29,17 +31,12 @@ import {
 import { signDraft } from "@timecoin/sdk/send-transfer";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { readGenesisFor } from "../genesis-source.ts";
 import { spendingOf } from "../receivers.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
 import { readKeyring, refuseExisting } from "../wallet-store.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
-import {
-  addTermOptions,
-  CSV_OPTION,
-  MAX_FEE_OPTION,
-  type TermOptions,
-  termsOf,
-} from "./send-command.ts";
+import { addTermOptions, CSV_OPTION, MAX_FEE_OPTION, type TermOptions } from "./send-command.ts";
 
 const FILE_MODE = 0o644;
 
@@ -78,6 +75,20 @@ function summaryOf({ draft, receivers, change }: Review): Readonly<Record<string
   };
 }
 
+async function termsOf(io: CliIo, command: Command, options: TermOptions): Promise<DraftTerms> {
+  const client = clientOf(io, command);
+  return {
+    client,
+    leastFee: amountOf(options.fee),
+    salt: saltOf(io.randomBytes(2)),
+    maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
+    genesis:
+      options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis),
+    isNodeTrusted: options.trustNode,
+    spendsPendingChange: true,
+  };
+}
+
 async function draftPayment(
   io: CliIo,
   words: readonly string[],
@@ -89,7 +100,7 @@ async function draftPayment(
     throw new CodedError("CLI_USAGE", "--raw has its receivers already");
   const order = raw === undefined ? spendingOf(words, options.csv) : paymentIn(plainHex(raw));
   refuseExisting(out);
-  const terms = await termsOf(io, clientOf(io, command), options);
+  const terms = await termsOf(io, command, options);
   const from = (network: AddressNetwork): readonly string[] =>
     options.from.flatMap((source) => addressesIn(source, network));
   const draft =

@@ -13,7 +13,13 @@ import { readKeyring } from "../wallet-store.ts";
 import { amountOf, clientOf, warn } from "./command-tools.ts";
 import { addNodePayOptions, payByNode, refuseOtherMode } from "./node-pay.ts";
 import { networkOf } from "./request-tools.ts";
-import { addPayOptions, CSV_OPTION, pay, type SendOptions } from "./send-command.ts";
+import {
+  addIdempotencyOptions,
+  addPayOptions,
+  CSV_OPTION,
+  pay,
+  type SendOptions,
+} from "./send-command.ts";
 
 const ORIGINAL_SEND = "send-to-address";
 
@@ -81,7 +87,7 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
     .description(
       "pay an amount in TIME, or `all` less the fee, and wait until it is final. As send-to-address without --key, the node's wallet pays",
     );
-  addNodePayOptions(addPayOptions(one, false), io).action(
+  addNodePayOptions(addIdempotencyOptions(addPayOptions(one, false)), io).action(
     (to: string, amount: string, options: AnyPayer, command: Command) =>
       send(io, [to, amount], options, command),
   );
@@ -89,7 +95,7 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
     .command("send-many [address-and-amount...]")
     .description("pay several receivers in one transaction")
     .option(...CSV_OPTION);
-  addPayOptions(many).action(
+  addIdempotencyOptions(addPayOptions(many)).action(
     (words: string[], options: SendOptions & { readonly csv?: string }, command: Command) =>
       pay(io, { spending: spendingOf(words, options.csv) }, options, command),
   );
@@ -105,7 +111,7 @@ export function addPaymentCommands(program: Command, io: CliIo): void {
       100,
     )
     .option("-a, --address <address>", "only the coins of this address");
-  addNodePayOptions(addPayOptions(merging, false), io).action(
+  addNodePayOptions(addIdempotencyOptions(addPayOptions(merging, false)), io).action(
     (options: MergeOptions, command: Command) => merge(io, options, command),
   );
 }

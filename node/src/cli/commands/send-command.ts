@@ -1,26 +1,30 @@
 // The payment of every command with --key: pays from a key file or wallet file and, by default, waits for finality.
-// The txid is printed as soon as the node accepts the payment. After that no failure is reported: the payment is final
-// (exit 0) or may still become final (exit 7). A user who repeated a payment reported as failed would pay twice.
 
-import { CodedError } from "@timecoin/protocol/types/errors";
-import { msOfSeconds, secondsOption } from "@timecoin/runtime/duration-option";
-import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
-import type { DraftTerms } from "@timecoin/sdk/draft-transfer";
-import { followTransfer } from "@timecoin/sdk/follow-transfer";
-import type { BusyRetry } from "@timecoin/sdk/retry-busy";
-import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import { realpathSync, statSync } from "node:fs";
+import { formatTime } from "@timecoin/protocol/codec/amount";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
+import { secondsOption } from "@timecoin/runtime/duration-option";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
 import {
-  type PreparedTransfer,
-  prepareSpending,
-  type SpendRequest,
-} from "@timecoin/sdk/send-transfer";
-import { saltOf, submitNew, type Unclear } from "@timecoin/sdk/submit-transfer";
+  type AttemptTerms,
+  draftAttempt,
+  draftCancellation,
+  signAttempt,
+} from "@timecoin/sdk/draft-attempt";
+import type { Asking, Spending } from "@timecoin/sdk/draft-transfer";
+import { fileStore } from "@timecoin/sdk/file-store";
+import { memoryJournal } from "@timecoin/sdk/make-payment";
+import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
+import { RemoteError } from "@timecoin/sdk/rpc-client";
+import type { PreparedTransfer } from "@timecoin/sdk/send-transfer";
+import type { SignedPayment } from "@timecoin/sdk/signed-payment";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { readGenesisFor } from "../genesis-source.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
 import { readKeyring } from "../wallet-store.ts";
-import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
+import { amountOf, show, warn } from "./command-tools.ts";
+import { forPeople, PaymentSession } from "./payment-session.ts";
 
 export interface TermOptions {
   readonly fee: string;
@@ -29,168 +33,158 @@ export interface TermOptions {
   readonly trustNode: boolean;
 }
 
-export interface SendOptions extends TermOptions, PassphraseOptions {
+export interface KeyOptions extends TermOptions, PassphraseOptions {
   readonly key: string;
+  readonly timeout: number;
+  readonly idempotencyKey?: string | undefined;
+  /** The same as `idempotencyKey`, under the name that the node's wallet has for it. */
+  readonly requestId?: string;
+  readonly paymentsDir?: string;
+}
+
+export interface SendOptions extends KeyOptions {
   readonly wait: boolean;
   readonly dryRun: boolean;
-  readonly timeout: number;
 }
 
-/** Repeats the payment while the network is busy, and says so once. That time counts against --timeout. */
-class BusyWait implements BusyRetry {
+/** @throws CodedError CLI_USAGE */
+export function idempotencyKeyOf({
+  idempotencyKey,
+  requestId,
+}: Pick<KeyOptions, "idempotencyKey" | "requestId">): string | undefined {
+  if (idempotencyKey !== undefined && requestId !== undefined)
+    throw new CodedError("CLI_USAGE", "give --idempotency-key or --request-id, not both");
+  const parsed = IdempotencyKey.optional().safeParse(idempotencyKey ?? requestId);
+  if (parsed.success) return parsed.data;
+  throw new CodedError("CLI_USAGE", `--idempotency-key: ${faultsOf(parsed.error)}`);
+}
+
+/** The keys of --key, with the record of their payment. A wallet is unlocked only if something must be signed. */
+export class Payer implements Disposable {
+  readonly options: KeyOptions;
+  readonly stored: StoredPayment | undefined;
   readonly #io: CliIo;
-  readonly #command: Command;
-  readonly #options: SendOptions;
-  /** When the network was first busy. */
-  #sinceMs: number | undefined;
+  readonly #keyring: ReturnType<typeof readKeyring>;
+  readonly #fees: Pick<AttemptTerms, "leastFee" | "maxFee">;
+  #keys: readonly KeyPair[] | undefined;
 
-  constructor(io: CliIo, command: Command, options: SendOptions) {
+  constructor(io: CliIo, options: KeyOptions) {
+    const { key, fee, maxFee, paymentsDir } = options;
+    const idempotencyKey = idempotencyKeyOf(options);
+    if (paymentsDir !== undefined && (idempotencyKey === undefined || paymentsDir === ""))
+      throw new CodedError("CLI_USAGE", "--payments-dir needs a path, and --idempotency-key");
     this.#io = io;
-    this.#command = command;
-    this.#options = options;
+    this.#keyring = readKeyring(key);
+    this.#fees = {
+      leastFee: amountOf(fee),
+      maxFee: maxFee === undefined ? undefined : amountOf(maxFee),
+    };
+    this.options = { ...options, idempotencyKey };
+    this.stored =
+      idempotencyKey === undefined
+        ? undefined
+        : new StoredPayment(fileStore(paymentsDir ?? recordsBeside(key)), idempotencyKey);
   }
 
-  leftMs(): number {
-    const waitedMs = this.#sinceMs === undefined ? 0 : this.#io.monotonicMs() - this.#sinceMs;
-    return Math.max(0, Math.floor(msOfSeconds(this.#options.timeout) - waitedMs));
+  /** A payment that is on record stays open, or final, while no node responds. */
+  async connect(command: Command): Promise<PaymentSession> {
+    const record = await this.stored?.read();
+    const fallback = record && ((): string => record.genesisHash);
+    return await PaymentSession.open(this.#io, command, this.options, fallback);
   }
 
-  pause(delayMs: number): Promise<void> {
-    if (this.#sinceMs === undefined) {
-      const message = `the network is busy. Retrying until --timeout (${this.#options.timeout} s); a higher --fee gets in sooner`;
-      warn(this.#io, this.#command, message);
-      this.#sinceMs = this.#io.monotonicMs();
-    }
-    return this.#io.pause(delayMs);
+  async termsOf({ client, genesis, genesisHash }: PaymentSession): Promise<AttemptTerms> {
+    this.#keys ??= await this.#keyring.unlock(this.#io, this.options);
+    return {
+      client,
+      genesis,
+      genesisHash,
+      keys: this.#keys,
+      ...this.#fees,
+      isNodeTrusted: this.options.trustNode,
+      randomBytes: this.#io.randomBytes,
+    };
+  }
+
+  async signCancellation(
+    session: PaymentSession,
+    payment: SignedPayment,
+  ): Promise<SignedPayment | undefined> {
+    const terms = await this.termsOf(session);
+    const drafted = await draftCancellation(terms, payment);
+    return drafted && (await signAttempt(drafted, terms.keys)).transfer;
+  }
+
+  [Symbol.dispose](): void {
+    for (const { seed } of this.#keys ?? []) seed.fill(0);
   }
 }
 
-export async function termsOf(
-  io: CliIo,
-  client: RpcClient,
-  options: TermOptions,
-): Promise<DraftTerms> {
-  return {
-    client,
-    leastFee: amountOf(options.fee),
-    salt: saltOf(io.randomBytes(2)),
-    maxFee: options.maxFee === undefined ? undefined : amountOf(options.maxFee),
-    genesis:
-      options.genesis === undefined ? undefined : await readGenesisFor(client, options.genesis),
-    isNodeTrusted: options.trustNode,
-    spendsPendingChange: true,
-  };
+/** Every path to one key file leads to the same records. */
+function recordsBeside(keyFile: string): string {
+  const path = statSync(keyFile).isFile() ? realpathSync(keyFile) : undefined;
+  if (path !== undefined) return `${path}.payments`;
+  throw new CodedError("CLI_USAGE", `${keyFile} is not a plain file, so give --payments-dir`);
 }
 
-interface Order extends Pick<SpendRequest, "spending" | "asking"> {
+interface Order {
+  readonly spending: Spending;
+  /** A validator request that the payment carries. */
+  readonly asking?: Asking;
   /** Only the key with this index pays. */
   readonly onlyKey?: number | undefined;
 }
 
-/** With `asking`, the payment also carries a validator request. */
 export async function pay(
   io: CliIo,
-  { onlyKey, ...order }: Order,
+  { spending, asking, onlyKey }: Order,
   options: SendOptions,
   command: Command,
 ): Promise<void> {
-  const busy = new BusyWait(io, command, options);
-  const client = clientOf(io, command, busy);
-  const keyring = readKeyring(options.key);
-  const terms = await termsOf(io, client, options);
-  const all = await keyring.unlock(io, options);
-  const keys = all.filter((_, index) => index === (onlyKey ?? index));
-  const prepare = (): Promise<PreparedTransfer> => prepareSpending({ ...terms, ...order, keys });
-  if (options.dryRun) {
-    const result = { ...(await prepare()), submitted: false };
-    return show(io, command, result, formatForPeople(forPeople(result)));
-  }
-  const { prepared, unclear } = await submitNew(client, prepare, io.pause);
-  for (const { seed } of all) seed.fill(0);
-  return await finish({ io, command, client, prepared, options, busy }, unclear);
-}
-
-interface Sent {
-  readonly io: CliIo;
-  readonly command: Command;
-  readonly client: RpcClient;
-  readonly prepared: PreparedTransfer;
-  readonly options: SendOptions;
-  readonly busy: BusyRetry;
-}
-
-/** One attempt. If it fails, the next poll sends the payment again. */
-async function sendAgain({ io, command, prepared }: Sent): Promise<void> {
-  const once = clientOf(io, command, { leftMs: () => 0, pause: io.pause });
-  await once.call("sendrawtransaction", { hex: prepared.hex });
-}
-
-async function finish(sent: Sent, unclear: Unclear | undefined): Promise<void> {
-  const { io, command, client, prepared, options } = sent;
-  const { hex, ...facts } = prepared;
-  const { txid } = facts;
-  announce(sent, unclear);
-  // A pending payment exists only in mempools. Resubmitting the same bytes is safe.
-  const open = { final: false, hex };
-  const showOpen = (): void =>
-    show(io, command, { ...facts, ...open }, formatForPeople(open, WIDTH));
-  if (unclear === undefined && !options.wait) return showOpen();
-  const startMs = io.monotonicMs();
-  const timeoutMs = options.wait ? sent.busy.leftMs() : 0;
-  const following = {
-    ...io,
-    onSilence: (reason?: string) => reportSilence(sent, reason),
-    sendAgain: unclear === undefined ? () => sendAgain(sent) : undefined,
+  using payer = new Payer(io, options);
+  const { stored } = payer;
+  const session = await payer.connect(command);
+  const sign = async () => {
+    const terms = await payer.termsOf(session);
+    const keys = terms.keys.filter((_, index) => index === (onlyKey ?? index));
+    const claim = options.dryRun ? undefined : stored?.claim.bind(stored);
+    const all = { ...terms, keys, ...(asking && { asking }) };
+    return await signAttempt(await draftAttempt(all, spending, claim), keys);
   };
-  const { final, wasSeen, silence } = await followTransfer(client, txid, timeoutMs, following);
-  if (final !== undefined) {
-    const seconds = Math.round(io.monotonicMs() - startMs) / 1000;
-    const outcome = { final: true, ...final, seconds };
-    return show(io, command, { ...facts, ...outcome }, formatForPeople(outcome, WIDTH));
+  const journal =
+    stored?.journal(session.genesisHash, spending) ?? memoryJournal<PreparedTransfer>();
+  if (options.dryRun) {
+    const earlier = (await journal.load())?.transfer.txid;
+    if (earlier !== undefined)
+      warn(io, command, `this key has payment ${earlier} already. Do not send the hex below`);
+    return showDryRun(io, command, (await sign()).transfer, spending);
   }
-  showOpen();
-  if (unclear !== undefined && !wasSeen) throw lost(unclear, txid);
-  if (!options.wait) return;
-  const state =
-    silence === undefined
-      ? `it is not final after ${options.timeout} s`
-      : `now the node does not respond (${silence}). The payment may be final: ask another node with --rpc-url`;
-  throw new CodedError("PAYMENT_PENDING", `the node accepted payment ${txid}; ${state}`);
+  const result = await session.run({
+    journal,
+    sign,
+    signCancellation: (payment) => payer.signCancellation(session, payment),
+    until: options.wait ? "final" : "accepted",
+  });
+  // A request pays no receiver, and the chain applies it once, so its rejection can be reported as one.
+  const isRejected = asking !== undefined && result.status === "open" && !result.wasSeen;
+  if (isRejected && result.problem instanceof RemoteError && result.problem.code.startsWith("TX_"))
+    throw result.problem;
+  session.finish(result, options.wait);
 }
 
-/** Reports on standard error that the node stopped responding or, without a reason, responds again. */
-function reportSilence({ io, command, options }: Sent, reason: string | undefined): void {
-  const message =
-    reason === undefined
-      ? "the node responds again"
-      : `the node does not respond (${printable(reason)}). Do not pay again. Retrying until --timeout (${options.timeout} s)`;
-  const node = { answers: reason === undefined, reason };
-  io.err(`${isJson(command) ? JSON.stringify({ node }) : message}\n`);
-}
-
-/** Beside the sum for all receivers, the first one's address would be misread. */
-const forPeople = <T extends Omit<PreparedTransfer, "hex">>({ receivers, ...facts }: T) =>
-  receivers === undefined ? facts : { ...facts, to: `${facts.to} and ${receivers - 1} more` };
-
-/** Aligns the later output with the lines printed first. */
-const WIDTH = "blockhash".length;
-
-/** The txid at once: on standard output for people, on standard error beside the JSON result. */
-function announce({ io, command, prepared }: Sent, unclear: Unclear | undefined): void {
-  const { hex: _hex, ...facts } = prepared;
-  const isTaken = unclear === undefined;
-  io.handedOver(facts.txid);
-  if (isJson(command)) {
-    return io.err(`${JSON.stringify({ sent: { txid: facts.txid, isTaken } })}\n`);
-  }
-  show(io, command, facts, formatForPeople(forPeople(facts), WIDTH));
-  if (!isTaken) io.err(`${printable(unclear.message)}; looking for the payment at the node\n`);
-}
-
-/** A lost response says nothing about the payment: the user must check, not pay again. */
-function lost(unclear: Unclear, txid: string): CodedError {
-  const reason = `${unclear.message}; whether the node accepted payment ${txid} is not known`;
-  return new CodedError("PAYMENT_UNKNOWN", reason, { cause: unclear });
+function showDryRun(
+  io: CliIo,
+  command: Command,
+  transfer: PreparedTransfer,
+  spending: Spending,
+): void {
+  const { ancestors, ...facts } = transfer;
+  const result = { ...facts, submitted: false };
+  const receivers = spending.kind === "pay" ? spending.receivers : [];
+  const rows = receivers.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
+  const listed = rows.length > 1 ? formatForPeople({ rows }) : "";
+  const json = { ...result, rows, ...(ancestors && { ancestors: ancestors.join(" ") }) };
+  show(io, command, json, formatForPeople(forPeople(result)) + listed);
 }
 
 export const CSV_OPTION = [
@@ -219,16 +213,27 @@ export const addTermOptions = (command: Command): Command =>
       false,
     );
 
+export const timeoutOption = (): Option =>
+  new Option("--timeout <seconds>", "longest wait for a busy network and for finality")
+    .argParser(secondsOption(0, 86_400))
+    .default(60);
+
+export const addIdempotencyOptions = (command: Command): Command =>
+  command
+    .option(
+      "--idempotency-key <text>",
+      "names the payment: all runs with this text together pay once, also if one is killed",
+    )
+    .option(
+      "--payments-dir <directory>",
+      "where payments with an idempotency key are recorded; by default the path of --key plus .payments",
+    );
+
 /** The options of every command that sends a transaction. */
 export function addPayOptions(command: Command, needsKey = true): Command {
   const key = new Option("--key <file>", "key file or wallet file that pays");
   return addTermOptions(addPassphraseOption(command.addOption(key.makeOptionMandatory(needsKey))))
     .option("--no-wait", "return once the node has accepted the payment")
-    .option(
-      "--timeout <seconds>",
-      "longest wait for a busy network and for finality",
-      secondsOption(0, 86_400),
-      60,
-    )
+    .addOption(timeoutOption())
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);
 }

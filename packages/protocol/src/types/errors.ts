@@ -12,6 +12,7 @@ import type { ErrorEntry } from "./errors/error-entry.ts";
 import { FAUCET_ERRORS } from "./errors/faucet-errors.ts";
 import { HISTORY_ERRORS } from "./errors/history-errors.ts";
 import { LINK_ERRORS } from "./errors/link-errors.ts";
+import { PAYMENT_ERRORS } from "./errors/payment-errors.ts";
 import { WALLET_ERRORS } from "./errors/wallet-errors.ts";
 import { shortened } from "./user-text.ts";
 
@@ -19,6 +20,7 @@ export const ERRORS = {
   ...CHAIN_ERRORS,
   ...API_ERRORS,
   ...HISTORY_ERRORS,
+  ...PAYMENT_ERRORS,
   ...WALLET_ERRORS,
   ...FAUCET_ERRORS,
   ...CONSOLE_ERRORS,

@@ -14,6 +14,7 @@ export const STORED_FORMATS = {
   genesis1: "timecoin/genesis/1",
   halt: "timecoin/halt/1",
   key: "timecoin/ed25519/1",
+  payment: "timecoin/payment/1",
   peers: "timecoin/peers/1",
   pendingTrust: "timecoin/pending-trust/1",
   sentPayments: "timecoin/sent-payments/1",

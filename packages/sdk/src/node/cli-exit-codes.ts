@@ -7,7 +7,11 @@ export const EXIT_CODES = {
   failed: { number: 1, meaning: "An unexpected failure; please report it." },
   usage: { number: 2, meaning: "The command line, an address or an amount is not valid." },
   file: { number: 3, meaning: "A file cannot be read or written, or is damaged." },
-  unreachable: { number: 4, meaning: "The node does not respond, or is not a TimeCoin node." },
+  unreachable: {
+    number: 4,
+    meaning:
+      "The node does not respond, or is not a TimeCoin node. With PAYMENT_UNKNOWN or NODE_PAYMENT_UNKNOWN, the payment may still become final.",
+  },
   refused: { number: 5, meaning: "The node or the ledger's rules reject the request." },
   notFound: { number: 6, meaning: "The node knows no such block, transaction, link or ban." },
   timeout: {
@@ -40,6 +44,9 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   WALLET_FILE_DAMAGED: "file",
   WALLET_FILE_BUSY: "file",
   DRAFT_INVALID: "file",
+  PAYMENT_STORE: "file",
+  IDEMPOTENCY_MISMATCH: "usage",
+  IDEMPOTENCY_UNKNOWN: "notFound",
   GENESIS_INVALID: "file",
   CHAOS_EXPERIMENT: "usage",
   CHAOS_TARGET: "usage",

@@ -179,18 +179,6 @@ export const API_ERRORS = {
     "The node no longer has the transaction that created a coin, so the coin's value cannot be verified. This happens on nodes that joined by snapshot or prune blocks.",
     "Pay through a node that keeps all blocks. Or, if the node is your own, add --trust-node; a dishonest node could make you pay a higher fee.",
   ),
-  PAYMENT_KNOWN: entry(
-    "An identical payment is already pending or final. A concurrent or interrupted `send` paid the same amount to the same address from the same coins. No second payment was made.",
-    "Inspect the named payment with time-cli get-transaction: it pays the amount once. If you do mean to pay a second time, wait until it is final and run send again.",
-  ),
-  PAYMENT_PENDING: entry(
-    "The node accepted the payment, but it did not become final within --timeout. It did not fail.",
-    "Do not pay again. Follow it with time-cli wait-for-transaction and its txid. If no node knows it any more (every node that held it stopped before it was final), send the same bytes again: time-cli send-raw-transaction with the hex that send printed. That cannot pay twice.",
-  ),
-  PAYMENT_UNKNOWN: entry(
-    "The node's response to a payment was lost, and a later lookup did not find the payment. The node may have accepted it.",
-    "Do not pay again before you know: look up the txid with time-cli get-transaction, on another node too. If no node knows it, send the same bytes: time-cli send-raw-transaction with the hex that send printed. That cannot pay twice.",
-  ),
   // devnet
   DEVNET_STOP: entry(
     "A devnet node did not stop in time and was killed.",

@@ -82,7 +82,7 @@ export const CHAIN_ERRORS = {
   TX_AMOUNT_OVERFLOW: entry("The amounts add up to more than 64 bits.", "Correct the amounts."),
   TX_INPUT_MISSING: entry(
     "An input does not exist or is already spent. A node that is behind, pruned or joined by snapshot can also return this for a transaction that is final.",
-    "Do not pay again yet. Look up the txid with time-cli get-transaction on a caught-up node that keeps all blocks. Build a new payment only if that node does not know the txid, and reports the transactions that created its inputs as final.",
+    "Do not pay again yet. Give the signed transaction to time-cli resume-payment, or to submit() of the SDK. They report whether it is final, or can never be.",
   ),
   TX_INSUFFICIENT: entry(
     "The outputs are worth more than the inputs.",
@@ -110,7 +110,7 @@ export const CHAIN_ERRORS = {
   ),
   TX_CONFLICT: entry(
     "Another pending transaction spends one of the inputs; the first one seen is kept.",
-    "Wait until the other one is final, and inspect it with time-cli get-transaction: it may be the same payment. Pay from other outputs only if it is not.",
+    "Do not pay again yet: either may become final. time-cli resume-payment, or submit() of the SDK, waits until one is.",
   ),
   TX_CHAIN_TOO_LONG: entry(
     "The transaction's pending ancestors are too many or too large, or one of them already has too many pending descendants.",

@@ -56,7 +56,7 @@ export const WALLET_ERRORS = {
     "If it is a repeat, follow the txid in the message. To pay a second time, give the call a new requestId.",
   ),
   NODE_PAYMENT_UNKNOWN: entry(
-    "The node's wallet was asked to pay, and its response was lost. It may have paid.",
+    "The node's wallet was asked to pay, and may have paid: its response was lost, or its mempool does not take the payment of an earlier call now.",
     "Run the same command again with the --request-id in the message. That cannot pay twice.",
   ),
 } as const;

@@ -1,0 +1,219 @@
+// One run of a command that pays, resumes or cancels: its connection, its time, and what it prints. The txid is printed
+// as soon as a node may have the payment. The end is one of three: final (exit 0), never final (exit 5), or still open
+// (exit 7 or 4). A user who repeated a payment that was reported as failed would pay twice.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { msOfSeconds } from "@timecoin/runtime/duration-option";
+import { readText } from "@timecoin/runtime/local-files";
+import { formatForPeople, printable } from "@timecoin/runtime/pure/print";
+import type { OpenDelivery, PaymentRoute } from "@timecoin/sdk/deliver-transfer";
+import { codeOf } from "@timecoin/sdk/error-code";
+import { makePayment, type PaymentPlan, type PaymentResult } from "@timecoin/sdk/make-payment";
+import { NetworkGuard } from "@timecoin/sdk/network-client";
+import { errorOfPayment } from "@timecoin/sdk/payment-errors";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
+import type { SignedPayment } from "@timecoin/sdk/signed-payment";
+import { isUnclear } from "@timecoin/sdk/submit-transfer";
+import type { Command } from "commander";
+import * as z from "zod";
+import type { CliIo } from "../cli-io.ts";
+import { clientOf, isJson, show, warn } from "./command-tools.ts";
+
+export interface SessionOptions {
+  readonly genesis?: string;
+  readonly trustNode: boolean;
+  readonly timeout: number;
+  readonly idempotencyKey?: string | undefined;
+}
+
+const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
+
+/** Aligns the later output with the lines printed first. */
+const WIDTH = "blockhash".length;
+
+const RERUN =
+  "Run the same command again: with this --idempotency-key it waits for the same payment, and cannot pay twice. Or cancel it with time-cli cancel-payment --idempotency-key. Do not pay with another key.";
+
+type Facts = SignedPayment & { readonly to?: string; readonly receivers?: number };
+
+const factsOf = ({ hex: _hex, ancestors: _ancestors, ...facts }: Facts) => facts;
+
+/** Beside the sum for all receivers, the first one's address would be misread. */
+export const forPeople = <T extends Pick<Facts, "to" | "receivers">>({ receivers, ...facts }: T) =>
+  receivers === undefined ? facts : { ...facts, to: `${facts.to} and ${receivers - 1} more` };
+
+/** A node's client that does not wait for a busy network by itself: the delivery does. */
+const singleTryClient = (io: CliIo, command: Command, guard?: NetworkGuard): RpcClient =>
+  clientOf(io, command, { leftMs: () => 0, pause: io.pause }, guard);
+
+export class PaymentSession {
+  readonly client: RpcClient;
+  readonly genesisHash: string;
+  readonly genesis: Genesis | undefined;
+  readonly #guard: NetworkGuard;
+  readonly #io: CliIo;
+  readonly #command: Command;
+  readonly #options: SessionOptions;
+  /** When the first transaction was ready. A prompt for a passphrase does not count against --timeout. */
+  #startMs: number | undefined;
+  #current: Facts | undefined;
+  #announced: string | undefined;
+  #wasBusy = false;
+
+  private constructor(io: CliIo, command: Command, options: SessionOptions, nodeHash: string) {
+    const path = options.genesis;
+    this.genesis =
+      path === undefined
+        ? undefined
+        : orThrow(parseGenesisFor(nodeHash, readText(path)), `${path}: `);
+    this.genesisHash = this.genesis === undefined ? nodeHash : toHex(genesisHashOf(this.genesis));
+    this.#guard = new NetworkGuard(this.genesisHash);
+    this.client = singleTryClient(io, command, this.#guard);
+    this.#io = io;
+    this.#command = command;
+    this.#options = options;
+  }
+
+  /**
+   * The network is that of --genesis, or else the one that the node serves now.
+   * @param fallback gives the genesis hash if the node does not respond, or throws that error.
+   */
+  static async open(
+    io: CliIo,
+    command: Command,
+    options: SessionOptions,
+    fallback: (error: unknown) => string = (error) => {
+      throw error;
+    },
+  ): Promise<PaymentSession> {
+    const nodeHash = await ask(singleTryClient(io, command), "getblockchaininfo", {}, Chain).then(
+      ({ genesisHash }) => genesisHash,
+      fallback,
+    );
+    return new PaymentSession(io, command, options, nodeHash);
+  }
+
+  #leftMs(): number {
+    const usedMs = this.#startMs === undefined ? 0 : this.#io.monotonicMs() - this.#startMs;
+    return Math.max(0, msOfSeconds(this.#options.timeout) - usedMs);
+  }
+
+  run<T extends SignedPayment>(plan: PaymentPlan<T>): Promise<PaymentResult<T>> {
+    const { client, genesis, genesisHash } = this;
+    const { nowMs, monotonicMs, pause } = this.#io;
+    const route: PaymentRoute = {
+      client,
+      genesis,
+      genesisHash,
+      nowMs,
+      monotonicMs,
+      pause,
+      isNodeTrusted: this.#options.trustNode,
+      leftMs: () => this.#leftMs(),
+      onSubmitted: (refusal) => (plan.cancels === true ? undefined : this.#submitted(refusal)),
+      onFinal: (height) => this.#guard.noteFinal(height),
+      onSilence: (reason) => this.#reportSilence(reason),
+    };
+    const onDelivery = (transfer: T): void => {
+      this.#startMs ??= monotonicMs();
+      this.#current = transfer;
+      this.#io.handedOver(transfer.txid);
+    };
+    return makePayment(route, { ...plan, onDelivery });
+  }
+
+  #submitted(refusal: Error | undefined): void {
+    if (codeOf(refusal) === "RPC_BUSY") {
+      const message = `the network is busy. Retrying until --timeout (${this.#options.timeout} s)`;
+      if (!this.#wasBusy) warn(this.#io, this.#command, message);
+      this.#wasBusy = true;
+    } else if (this.#current !== undefined && (refusal === undefined || isUnclear(refusal)))
+      this.#announce(this.#current, refusal === undefined, refusal);
+  }
+
+  /** The txid, once: on standard output for people, on standard error beside the JSON result. */
+  #announce(transfer: Facts, isTaken: boolean, unclear?: Error): void {
+    const [io, command, { txid }] = [this.#io, this.#command, transfer];
+    if (this.#announced === txid) return;
+    if (this.#announced !== undefined)
+      warn(
+        io,
+        command,
+        `another payment took the coins of ${this.#announced}; ${txid} replaces it`,
+      );
+    this.#announced = txid;
+    if (isJson(command)) return io.err(`${JSON.stringify({ sent: { txid, isTaken } })}\n`);
+    io.out(formatForPeople(forPeople(factsOf(transfer)), WIDTH));
+    if (unclear !== undefined)
+      io.err(`${printable(unclear.message)}; looking for the payment at the node\n`);
+  }
+
+  /** Reports on standard error that the node stopped responding or, without a reason, responds again. */
+  #reportSilence(reason: string | undefined): void {
+    const message =
+      reason === undefined
+        ? "the node responds again"
+        : `the node does not respond (${printable(reason)}). Do not pay again. Retrying until --timeout (${this.#options.timeout} s)`;
+    const node = { answers: reason === undefined, reason };
+    this.#io.err(`${isJson(this.#command) ? JSON.stringify({ node }) : message}\n`);
+  }
+
+  /**
+   * Prints the result.
+   * @param waits false if it is enough that a node has the payment.
+   * @throws CodedError PAYMENT_PENDING, PAYMENT_UNKNOWN, PAYMENT_CONFLICT or PAYMENT_CANCELLED.
+   */
+  finish(result: PaymentResult<Facts>, waits = true): void {
+    const { transfer } = result;
+    if (result.status !== "conflict" || this.#announced === undefined)
+      this.#announce(
+        transfer,
+        result.status === "final" || ("wasSeen" in result && result.wasSeen),
+      );
+    const outcome = this.#outcomeOf(result);
+    const shown = { ...factsOf(transfer), ...outcome };
+    show(this.#io, this.#command, shown, formatForPeople(outcome, WIDTH));
+    if (result.status === "final") {
+      const doubt =
+        "the node already had this transaction. If an equal payment from this key was made at the same moment, both are this one transaction";
+      if (result.wasKnown) warn(this.#io, this.#command, doubt);
+      return;
+    }
+    if (!waits && result.status === "open" && result.wasSeen && !result.isCancelled) return;
+    throw this.#errorOf(result);
+  }
+
+  #outcomeOf(result: PaymentResult<Facts>): Readonly<Record<string, unknown>> {
+    const { idempotencyKey } = this.#options;
+    const repeated = idempotencyKey !== undefined && result.isResumed && { repeated: true };
+    if (result.status === "conflict") {
+      const status = result.isCancelled ? "cancelled" : "conflict";
+      return { final: false, status, conflictTxid: result.conflictTxid };
+    }
+    if (result.status === "open") {
+      const { hex, ancestors = [] } = result.transfer;
+      const more = ancestors.length > 0 && { ancestors: ancestors.join(" ") };
+      return { final: false, status: "open", ...repeated, hex, ...more };
+    }
+    const { height, blockhash } = result;
+    const nowMs = this.#io.monotonicMs();
+    const seconds = Math.round(nowMs - (this.#startMs ?? nowMs)) / 1000;
+    return { final: true, status: "final", ...repeated, height, blockhash, seconds };
+  }
+
+  #errorOf(result: Exclude<PaymentResult<Facts>, { readonly status: "final" }>): CodedError {
+    const { idempotencyKey, timeout } = this.#options;
+    const error = errorOfPayment(result, { idempotencyKey, when: `within ${timeout} s` });
+    if (result.status !== "open") return error;
+    const { code, message, details } = error;
+    const action = idempotencyKey === undefined ? error.action : RERUN;
+    return new CodedError(code, message + hintOf(result), { details, action });
+  }
+}
+
+const hintOf = ({ problem }: OpenDelivery): string =>
+  /^RPC_(UNREACHABLE|BAD_ANSWER)$/.test(codeOf(problem) ?? "")
+    ? ". The node does not respond, and the payment may be final: ask another node with --rpc-url"
+    : "";

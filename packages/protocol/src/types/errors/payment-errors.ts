@@ -1,0 +1,53 @@
+// Errors that say what happened to a payment (docs/develop/payments.md).
+
+import { entry } from "./error-entry.ts";
+
+const RESUME =
+  "Do not pay again. Give the hex that send printed to time-cli resume-payment, which waits for the same payment and cannot pay twice, or to time-cli cancel-payment.";
+
+export const PAYMENT_ERRORS = {
+  PAYMENT_PENDING: entry(
+    "The payment is still open: a node accepted it, and it did not become final in time. It did not fail.",
+    RESUME,
+  ),
+  PAYMENT_UNKNOWN: entry(
+    "The payment is still open: it was signed and may have been sent, but no node was seen to accept it. A rejection does not prove that no node has it.",
+    RESUME,
+  ),
+  PAYMENT_CONFLICT: entry(
+    "The payment can never be final, because another final transaction has spent a coin that it needs. The message names that transaction.",
+    "Nothing was paid. To pay, run send again.",
+  ),
+  PAYMENT_CANCELLED: entry(
+    "The payment with this idempotency key was cancelled, and can never be final.",
+    "Nothing was paid. To pay after all, use a new --idempotency-key.",
+  ),
+  PAYMENT_FINAL: entry(
+    "The payment became final before its cancellation could.",
+    "The receiver has the coins, and only the receiver can pay them back. The cancellation cost nothing.",
+  ),
+  PAYMENT_NOT_STARTED: entry(
+    "The time was over while the payment waited for earlier ones of its key, for a node or for its signer.",
+    "Nothing was paid. Check that the nodes respond, and pay again or allow more time.",
+  ),
+  PAYMENT_KNOWN: entry(
+    "This payment would be the same transaction as an earlier one: it has the same coins, receivers and fee, and nothing in it can vary. Nothing was paid.",
+    "Resume the earlier payment, or wait until it is final. A --max-fee above --fee lets equal payments differ.",
+  ),
+  PAYMENT_STORE: entry(
+    "The record of a payment with an idempotency key cannot be read or written, or is damaged.",
+    "Repair the directory, or name a writable one with --payments-dir if no run has paid yet, and run the same command again. An earlier run may have paid, so do not delete the record or use another key.",
+  ),
+  IDEMPOTENCY_MISMATCH: entry(
+    "The idempotency key belongs to a payment with other receivers or amounts, or on another network.",
+    "This run paid nothing. Give each payment its own --idempotency-key, and each network its own --payments-dir.",
+  ),
+  IDEMPOTENCY_UNKNOWN: entry(
+    "No payment is on record for this idempotency key, so there is nothing to cancel.",
+    "Check the key, and that --key and --payments-dir are those of the payment.",
+  ),
+  SIGNER_FAILED: entry(
+    "A signer callback failed, or returned no valid signature.",
+    "Nothing was sent with it. sign() must return the Ed25519 signature of its first argument by publicKey.",
+  ),
+} as const;

@@ -1,0 +1,7 @@
+// The catalogue code of an error, whether a node returned it or this process threw it.
+
+import { isOperatingError } from "./node-pool.ts";
+
+/** Undefined for any other error. */
+export const codeOf = (error: unknown): string | undefined =>
+  isOperatingError(error) ? error.code : undefined;

@@ -1,0 +1,193 @@
+// Keeps payments by their idempotency keys (docs/reference/wallet-files.md#payment-records). A store only ever gains
+// entries. Each change of a payment is a new entry with the next number, and a name can be added once, so two runs of
+// one payment cannot both save a transaction, and neither needs a lock that a killed process would leave behind.
+
+import { sha256 } from "@noble/hashes/sha2.js";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
+import {
+  refuseOtherVersion,
+  STORED_FORMATS,
+  typeInJson,
+} from "@timecoin/protocol/types/stored-formats";
+import * as z from "zod";
+import type { Spending } from "./draft-transfer.ts";
+import { parseJson } from "./http-request.ts";
+import type { PaymentJournal, PaymentState } from "./make-payment.ts";
+import type { PreparedTransfer } from "./send-transfer.ts";
+import { decodePayment } from "./signed-payment.ts";
+
+/** A durable map from names to texts. Neither holds a secret. */
+export interface PaymentStore {
+  /** The text, or null or undefined if the name has none. */
+  get(name: string): Promise<string | null | undefined> | string | null | undefined;
+  /**
+   * Stores the text unless the name has one, in one atomic step. True once it is stored durably; false if the name
+   * was taken.
+   */
+  add(name: string, text: string): Promise<boolean> | boolean;
+}
+
+export const StoreArgument = z.custom<PaymentStore>((value) => {
+  const { get, add } = (value ?? {}) as Partial<PaymentStore>;
+  return typeof get === "function" && typeof add === "function";
+}, "expected fileStore(), browserStore(), or an object with get() and add()");
+
+export const IdempotencyKey = z
+  .string("expected a text")
+  .trim()
+  .normalize()
+  .regex(/^\P{Cc}{1,200}$/u, "expected 1 to 200 characters on one line");
+
+const hash = z.string().regex(/^[0-9a-f]{64}$/);
+const RecordSchema = z.strictObject({
+  type: z.literal(STORED_FORMATS.payment),
+  idempotencyKey: z.string(),
+  genesisHash: hash,
+  orderHash: hash,
+  transfer: z.strictObject({
+    txid: hash,
+    hex: z.string(),
+    ancestors: z.array(z.string()).exactOptional(),
+    from: z.string(),
+    to: z.string(),
+    amount: z.string(),
+    receivers: z.int().exactOptional(),
+    fee: z.string(),
+    change: z.string(),
+    inputs: z.int(),
+  }),
+  isCancelled: z.boolean(),
+  end: z
+    .union([
+      z.strictObject({ height: z.int(), blockhash: z.string() }),
+      z.strictObject({ conflictTxid: hash, conflictHeight: z.int() }),
+    ])
+    .optional(),
+});
+type PaymentRecord = z.output<typeof RecordSchema>;
+
+/** Equal for orders that pay the same. The fee, the paying keys and the order of the receivers may differ. */
+function orderHashOf(spending: Spending): string {
+  const rows =
+    spending.kind === "pay"
+      ? spending.receivers.map(({ to, amount }) => `${to} ${amount}`).toSorted()
+      : [spending.kind === "all" ? `${spending.to} all` : "merge"];
+  return toHex(sha256(new TextEncoder().encode(rows.join("\n"))));
+}
+
+function isIntact({ txid, hex }: PaymentRecord["transfer"]): boolean {
+  try {
+    return decodePayment(hex).txid === txid;
+  } catch {
+    return false;
+  }
+}
+
+/** The payment that has one idempotency key. Its methods throw CodedError PAYMENT_STORE or FORMAT_VERSION. */
+export class StoredPayment {
+  readonly #store: PaymentStore;
+  readonly #key: string;
+  #newest: PaymentRecord | undefined;
+  #entries = 0;
+
+  constructor(store: PaymentStore, idempotencyKey: string) {
+    this.#store = store;
+    this.#key = idempotencyKey;
+  }
+
+  /** Its newest entry. */
+  async read(): Promise<PaymentRecord | undefined> {
+    for (;;) {
+      const name = this.#nextName();
+      const text = await this.#guarded(() => this.#store.get(name));
+      if (text === undefined || text === null) return this.#newest;
+      refuseOtherVersion(name, STORED_FORMATS.payment, typeInJson(text));
+      const record = RecordSchema.safeParse(parseJson(text)).data;
+      if (record === undefined || !isIntact(record.transfer))
+        throw this.#failure(`the entry ${name} is damaged`);
+      // A database that ignores letter case would return the entry of another key.
+      if (record.idempotencyKey !== this.#key)
+        throw this.#failure(`the entry ${name} is that of the key ${record.idempotencyKey}`);
+      [this.#newest, this.#entries] = [record, this.#entries + 1];
+    }
+  }
+
+  /** False if a payment with another key has this transaction. Two equal payments would otherwise pay once. */
+  async claim(txid: string): Promise<boolean> {
+    const name = `transaction/${txid}`;
+    if (await this.#add(name, this.#key)) return true;
+    return (await this.#guarded(() => this.#store.get(name))) === this.#key;
+  }
+
+  /**
+   * Its `load` throws CodedError IDEMPOTENCY_MISMATCH if the key names another payment.
+   * @param spending undefined to take whatever payment the key names; without one it throws IDEMPOTENCY_UNKNOWN.
+   */
+  journal(genesisHash: string, spending: Spending | undefined): PaymentJournal<PreparedTransfer> {
+    const orderHash = spending && orderHashOf(spending);
+    return {
+      load: async () => {
+        const record = await this.read();
+        if (record !== undefined) this.#refuseOther(record, genesisHash, orderHash);
+        else if (orderHash === undefined)
+          throw new CodedError("IDEMPOTENCY_UNKNOWN", `no payment has the key ${this.#key}`);
+        return record;
+      },
+      save: (state) => this.#save(state, genesisHash, orderHash ?? this.#newest?.orderHash ?? ""),
+    };
+  }
+
+  #refuseOther(record: PaymentRecord, genesisHash: string, orderHash = record.orderHash): void {
+    const { txid, amount, to } = record.transfer;
+    const named = `the key ${this.#key} belongs to payment ${txid}`;
+    if (record.genesisHash !== genesisHash) {
+      const reason = `${named} on the network with genesis ${record.genesisHash}, not ${genesisHash}`;
+      throw new CodedError("IDEMPOTENCY_MISMATCH", reason);
+    }
+    if (record.orderHash === orderHash) return;
+    const reason = `${named} of ${amount} TIME to ${to}, whose receivers or amounts differ`;
+    throw new CodedError("IDEMPOTENCY_MISMATCH", reason);
+  }
+
+  async #save(
+    { transfer, isCancelled, end }: PaymentState<PreparedTransfer>,
+    genesisHash: string,
+    orderHash: string,
+  ): Promise<boolean> {
+    const type = STORED_FORMATS.payment;
+    const entry = { type, idempotencyKey: this.#key, genesisHash, orderHash };
+    const record = RecordSchema.parse({ ...entry, transfer, isCancelled, end });
+    const [name, text] = [this.#nextName(), `${JSON.stringify(record)}\n`];
+    const isAdded = await this.#add(name, text);
+    // Reading it back exposes a store that overwrites entries or loses them.
+    const stored = await this.#guarded(() => this.#store.get(name));
+    if (typeof stored !== "string") throw this.#failure(`get() does not return the entry ${name}`);
+    if (!isAdded || stored !== text) return false;
+    [this.#newest, this.#entries] = [record, this.#entries + 1];
+    return true;
+  }
+
+  async #add(name: string, text: string): Promise<boolean> {
+    const isAdded: unknown = await this.#guarded(() => this.#store.add(name, text));
+    if (typeof isAdded === "boolean") return isAdded;
+    throw this.#failure("add() must return true or false");
+  }
+
+  #nextName(): string {
+    return `payment/${this.#key}/${this.#entries}`;
+  }
+
+  async #guarded<T>(use: () => Promise<T> | T): Promise<T> {
+    try {
+      return await use();
+    } catch (cause) {
+      throw this.#failure(reasonOf(cause), cause);
+    }
+  }
+
+  #failure(reason: string, cause?: unknown): CodedError {
+    const message = `the record of the payment with the key ${this.#key}: ${reason}`;
+    return new CodedError("PAYMENT_STORE", message, { cause });
+  }
+}
