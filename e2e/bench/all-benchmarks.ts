@@ -58,6 +58,7 @@ import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
 import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
+import { EXACTLY_ONCE_BENCHMARK } from "./sdk/exactly-once-benchmark.ts";
 import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
 import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
@@ -101,6 +102,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   MANY_ADDRESSES_BENCHMARK,
   HISTORY_BENCHMARK,
   CONSOLE_BENCHMARK,
+  EXACTLY_ONCE_BENCHMARK,
   SAFETY_BENCHMARK,
   ...SIM_BENCHMARKS,
   ...SIM_COVER_BENCHMARKS,
