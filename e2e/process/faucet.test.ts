@@ -8,6 +8,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { connect, formatKey, generateKey, type Network } from "@timecoin/sdk";
+import { requestFunds } from "@timecoin/sdk/faucet-client";
+import type { Fetch } from "@timecoin/sdk/http";
 import { type RunningDevnet, RunningDevnetSchema } from "@timecoin/sdk/node/devnet-schema";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { blocksOf, installPrograms } from "../tools/network/guides.ts";
@@ -95,6 +97,18 @@ it("funds some dozens of keys at once", async () => {
   await Promise.all(addresses.map((address) => network.fund(address)));
   const balances = await Promise.all(addresses.map((address) => network.balance(address)));
   expect(new Set(balances)).toEqual(new Set(["100"]));
+});
+
+it("pays once for a request that arrives three times", async () => {
+  const address = newAddress();
+  const thrice: Fetch = async (url, request) => {
+    await Promise.all([fetch(url, request), fetch(url, request)]);
+    return await fetch(url, request);
+  };
+  const options = { fetch: thrice, timeoutMs: 120_000 };
+  const { txid } = await requestFunds(`${running.faucetUrl}`, { address, amount: "1" }, options);
+  await network.call("waitfortransaction", { txid });
+  expect(await network.call("listunspent", { address })).toMatchObject([{ txid }]);
 });
 
 it("refuses bad requests with a code, and pays nothing for them", async () => {

@@ -33,6 +33,10 @@ const USAGE = 'POST {"address": "TIME0…", "amount": "10"} to /';
 const Request = z.strictObject({
   address: z.string("expected an address"),
   amount: z.string('expected TIME as a string, such as "1.5"').optional(),
+  requestId: z
+    .string()
+    .regex(/^[\w.:-]{1,64}$/, "expected 1 to 64 letters, digits or _ . : -")
+    .optional(),
 });
 
 /** Any other code is the client's mistake: 400. */

@@ -39,7 +39,9 @@ it.each([
   ["PAYMENT_PENDING", "FAUCET_PENDING", "FAUCET_LIMIT"],
   ["PAYMENT_UNKNOWN", "FAUCET_PENDING", "FAUCET_LIMIT"],
 ] as const)("reports %s as %s, and the next request gets %s", async (code, first, second) => {
-  const faucet = faucetOf({ send: () => Promise.reject(new CodedError(code, "it failed")) });
+  const details = code.startsWith("PAYMENT_") ? { hex: "00" } : {};
+  const error = new CodedError(code, "it failed", { details });
+  const faucet = faucetOf({ send: () => Promise.reject(error) });
   expect(await codeOf(faucet.fund({ address }))).toBe(first);
   expect(await codeOf(faucet.fund({ address }))).toBe(second);
 });

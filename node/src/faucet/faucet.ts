@@ -15,6 +15,8 @@ import { Allowance, type FaucetLimits, type Grant } from "./allowance.ts";
 
 /** Requests that wait for their payment. */
 export const MAX_WAITING = 256;
+/** Requests whose ids are remembered. */
+const MAX_REMEMBERED = 10_000;
 const BUSY_RETRY_MS = 1_000;
 
 export interface FaucetParts {
@@ -29,12 +31,16 @@ export interface FaucetParts {
 export interface FundingRequest {
   readonly address: string;
   readonly amount?: string | undefined;
+  /** An equal request with this id gets the same result, and no second payment. */
+  readonly requestId?: string | undefined;
 }
 
 export class Faucet {
   readonly address: string;
   readonly #parts: FaucetParts;
   readonly #allowance: Allowance;
+  /** Requests that have paid or may still pay, the oldest first. */
+  readonly #results = new Map<string, Promise<Funding>>();
   #waiting = 0;
 
   /** @throws CodedError FAUCET_MAINNET */
@@ -60,6 +66,23 @@ export class Faucet {
     const address = request.address.trim();
     orThrow(decodeAddress(address, "testnet"), "the address ");
     const amount = this.#amountOf(request);
+    if (request.requestId === undefined) return await this.#grant(address, amount);
+    const name = `${request.requestId} ${address} ${amount}`;
+    const result = this.#results.get(name) ?? this.#grant(address, amount);
+    this.#results.set(name, result);
+    try {
+      return await result;
+    } catch (error) {
+      const isUnpaid = error instanceof CodedError && error.code !== "FAUCET_PENDING";
+      if (isUnpaid) this.#results.delete(name);
+      throw error;
+    } finally {
+      const [oldest = ""] = this.#results.keys();
+      if (this.#results.size > MAX_REMEMBERED) this.#results.delete(oldest);
+    }
+  }
+
+  async #grant(address: string, amount: Satoshi): Promise<Funding> {
     if (this.#waiting >= MAX_WAITING) {
       const details = { retryAfterMs: BUSY_RETRY_MS };
       throw new CodedError("FAUCET_BUSY", `${MAX_WAITING} requests are waiting`, { details });

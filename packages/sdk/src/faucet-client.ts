@@ -1,5 +1,7 @@
-// The client of a faucet. A request is never repeated: one whose response was lost may have been paid.
+// The client of a faucet. It never repeats a request whose response was lost. A browser or proxy may, so each request
+// has an id, for which the faucet pays once.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { endpointAt, type Target } from "./endpoint.ts";
@@ -39,6 +41,18 @@ export async function requestFunds(
   request: { readonly address: string; readonly amount?: string | undefined },
   options: HttpOptions,
 ): Promise<Funding> {
+  const requestId = toHex(crypto.getRandomValues(new Uint8Array(16)));
+  try {
+    return await post(target, { ...request, requestId }, options);
+  } catch (error) {
+    // A faucet before version 0.2.0 refuses the field.
+    const isOlder = error instanceof RemoteError && error.code === "FAUCET_REQUEST";
+    if (!isOlder || !error.message.includes("requestId")) throw error;
+    return await post(target, request, options);
+  }
+}
+
+async function post(target: Target, request: object, options: HttpOptions): Promise<Funding> {
   const bounded = { maxAnswerBytes: MAX_RESPONSE_BYTES, ...options };
   const faucet = endpointAt(target);
   const response = await faucet.post(JSON.stringify(request), bounded).catch((cause: unknown) => {
