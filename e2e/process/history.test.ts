@@ -143,3 +143,22 @@ it("follows a growing list of addresses with one cursor, across a crash and with
   await second.return();
   expect(seen).toMatchObject(wanted);
 });
+
+it("reports a payment as never final once the next reward has replaced its coin", async () => {
+  const sdk = await connect(reader.rpcUrl, { timeoutMs: WAIT_MS });
+  const from = readKeyFile(network.paths.validatorKey(network.node(1).plan.name));
+  const [address, to] = [sdk.addressOf(from), encodeAddress(randomBytes(20), "testnet")];
+  const prepared = await sdk.prepare({ from, to, amount: "20" });
+  const { vin } = await sdk.call("decoderawtransaction", { hex: prepared.hex });
+  const coin = { txid: vin[0]?.txid ?? "", n: vin[0]?.vout ?? 0 };
+  await expect.poll(() => sdk.call("gettxout", coin)).toBeNull();
+  const error = await sdk.submit(prepared).catch((cause: unknown) => cause);
+  const txids = (await list(network.node(0), address)).payments.map(({ txid }) => txid);
+  const conflictTxid = txids[txids.indexOf(coin.txid) + 1];
+  expect(error).toMatchObject({ code: "PAYMENT_CONFLICT", details: { conflictTxid } });
+  const strict = await connect(reader.rpcUrl, { genesis: network.genesisText });
+  await expect(strict.submit(prepared, { timeoutMs: 0 })).rejects.toMatchObject({
+    code: "PAYMENT_UNKNOWN",
+    details: { lastError: "CHAIN_UNPROVEN" },
+  });
+});

@@ -2,14 +2,18 @@
 // coin of one of its ancestors. A rejection proves nothing, so none is used here. The other transaction must carry the
 // owner's signature for this network, so no node or proxy can invent it. With a genesis, the validators' signatures
 // must also prove its block; without one, the node is believed that it is final.
+//
+// The ledger itself removes one kind of coin: a reward replaces its owner's previous one. That counts as a conflict too.
 
 import { decodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { outPointText } from "@timecoin/protocol/codec/out-point";
 import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
-import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { payoutIdOf, txidOf } from "@timecoin/protocol/crypto/ids";
+import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf, type Genesis } from "@timecoin/protocol/genesis";
 import type { Height, OutPoint, Transaction } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { codeOf } from "./error-code.ts";
 import { blockAt, decodeShown } from "./follow-chain.ts";
@@ -48,12 +52,44 @@ const MAX_BLOCKS = 10_000;
 
 const hash = z.string().regex(/^[0-9a-f]{64}$/);
 const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]), blocks: z.int() });
+const Entry = z.object({
+  txid: hash,
+  kind: z.string(),
+  height: z.int().min(0),
+  satoshi: z
+    .string()
+    .regex(/^-?\d{1,19}$/)
+    .transform(BigInt),
+  from: z.array(z.string()),
+});
+type Entry = z.output<typeof Entry>;
 const Page = z.object({
-  payments: boundedArray(z.object({ txid: hash, from: z.array(z.string()) }), PAGE_SIZE),
+  payments: boundedArray(Entry, PAGE_SIZE),
   next: z.string().nullable(),
   completeFrom: z.int(),
 });
 const Found = z.object({ hex: z.string(), finality: z.object({ height: z.int().optional() }) });
+
+/** The owner's history since it got a coin. */
+interface History {
+  /** The txids of its payments, the newest first. */
+  readonly spends: readonly string[];
+  /** The reward that has replaced the coin, if that was a reward. */
+  readonly replacement?: Entry | undefined;
+}
+
+/**
+ * The id of a payout commits to its whole value, and the history has the change of the balance. The two differ if the
+ * payout has replaced a reward, which is the one before it.
+ */
+function replaces(next: Entry, maker: Entry, owner: Uint8Array): boolean {
+  const hasValue = ({ txid, height }: Entry, value: bigint): boolean =>
+    value >= 0n && txid === toHex(payoutIdOf({ height, value, address: keyHashOf(owner) }));
+  // A payout that has replaced nothing may be a returned bond, which no reward replaces.
+  return hasValue(maker, maker.satoshi)
+    ? hasValue(next, maker.satoshi + next.satoshi)
+    : !hasValue(next, next.satoshi);
+}
 
 export class ConflictSearch {
   readonly #source: ConflictSource;
@@ -111,40 +147,58 @@ export class ConflictSearch {
 
   async #search(coin: NeededCoin, mayGoOn: () => boolean): Promise<Conflict | undefined> {
     const { profile, blocks } = await ask(this.#source.client, "getblockchaininfo", {}, Chain);
-    let candidates: readonly string[];
+    let history: History;
     try {
-      candidates = await this.#spendsSince(coin, addressNetworkOf(profile));
+      history = await this.#historySince(coin, addressNetworkOf(profile));
     } catch (error) {
       if (!/^(HISTORY_|RPC_METHOD_UNKNOWN$)/.test(codeOf(error) ?? "")) throw error;
       return await this.#searchBlocks(blocks, mayGoOn);
     }
     // A coin is spent once. If its intended spender is final, there is no other.
-    if (candidates.includes(coin.spender)) return undefined;
-    for (const txid of candidates) {
+    if (history.spends.includes(coin.spender)) return undefined;
+    if (history.replacement !== undefined) return this.#believed(history.replacement);
+    for (const txid of history.spends) {
       const conflict = await this.check(txid);
       if (conflict !== undefined || !mayGoOn()) return conflict;
     }
     return undefined;
   }
 
-  /** The final transactions in which the coin's owner has paid since it got the coin, the newest first. */
-  async #spendsSince(coin: NeededCoin, network: AddressNetwork): Promise<readonly string[]> {
+  async #historySince(coin: NeededCoin, network: AddressNetwork): Promise<History> {
     const address = addressOf(coin.owner, network);
     const maker = toHex(coin.outPoint.txid);
     const spends: string[] = [];
+    const payouts: Entry[] = [];
     let after: string | undefined;
     for (let pages = 0; pages < MAX_PAGES; pages++) {
       const params = { address, order: "desc", limit: PAGE_SIZE, after };
       const page = await ask(this.#source.client, "listpayments", params, Page);
-      for (const { txid, from } of page.payments) {
-        if (txid === maker) return spends;
-        if (from.includes(address) || from.length >= MAX_PARTIES) spends.push(txid);
+      for (const entry of page.payments) {
+        const { txid, kind, from } = entry;
+        if (txid === maker) {
+          const next = payouts.findLast(({ height }) => kind === "payout" && height > entry.height);
+          return {
+            spends,
+            replacement: next && replaces(next, entry, coin.owner) ? next : undefined,
+          };
+        }
+        if (kind === "payout") payouts.push(entry);
+        else if (from.includes(address) || from.length >= MAX_PARTIES) spends.push(txid);
       }
       // A whole history without the coin: its transaction is not final, so nothing final spends it.
-      if (page.next === null) return page.completeFrom === 0 ? [] : spends;
+      if (page.next === null) return { spends: page.completeFrom === 0 ? [] : spends };
       after = page.next;
     }
-    return spends;
+    return { spends };
+  }
+
+  /** A reward is in no block, so no signature proves it. */
+  #believed({ txid, height }: Entry): Conflict {
+    const { client, genesis, isNodeTrusted } = this.#source;
+    if (genesis === undefined || isNodeTrusted)
+      return { conflictTxid: txid, conflictHeight: height };
+    const reason = `${client.url} reports that the reward ${txid} has replaced a coin of this payment, which no signature proves. Resume it without the genesis if you trust that node`;
+    throw new CodedError("CHAIN_UNPROVEN", reason);
   }
 
   async #searchBlocks(head: Height, mayGoOn: () => boolean): Promise<Conflict | undefined> {
