@@ -375,7 +375,7 @@ describe("send", () => {
     intercept = (method) => (method === "sendrawtransaction" && ++attempts <= 3 ? BUSY : undefined);
     const { code, err } = await run(`send ${OTHER_ADDRESS} 1 --key ${path("rich.json")} --no-wait`);
     expect([code, attempts, node.pending.size]).toEqual([0, 4, 1]);
-    expect(err.match(/the network is busy/g)).toHaveLength(1);
+    expect(err.match(/warning: the network is busy/g)).toHaveLength(1);
     expect(monotonicMs).toBeGreaterThanOrEqual(3_000);
     expect(monotonicMs).toBeLessThanOrEqual(4_500);
   });

@@ -33,6 +33,9 @@ const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
 /** Aligns the later output with the lines printed first. */
 const WIDTH = "blockhash".length;
 
+/** A rejected transaction is often replaced within a block or two, so its txid is not printed at once. */
+const QUIET_MS = 5_000;
+
 const RERUN =
   "Run the same command again: with this --idempotency-key it waits for the same payment, and cannot pay twice. Or cancel it with time-cli cancel-payment --idempotency-key. Do not pay with another key.";
 
@@ -95,9 +98,8 @@ export class PaymentSession {
     return new PaymentSession(io, command, options, nodeHash);
   }
 
-  #leftMs(): number {
-    const usedMs = this.#startMs === undefined ? 0 : this.#io.monotonicMs() - this.#startMs;
-    return Math.max(0, msOfSeconds(this.#options.timeout) - usedMs);
+  #usedMs(): number {
+    return this.#startMs === undefined ? 0 : this.#io.monotonicMs() - this.#startMs;
   }
 
   run<T extends SignedPayment>(plan: PaymentPlan<T>): Promise<PaymentResult<T>> {
@@ -111,7 +113,7 @@ export class PaymentSession {
       monotonicMs,
       pause,
       isNodeTrusted: this.#options.trustNode,
-      leftMs: () => this.#leftMs(),
+      leftMs: () => Math.max(0, msOfSeconds(this.#options.timeout) - this.#usedMs()),
       onSubmitted: (refusal) => (plan.cancels === true ? undefined : this.#submitted(refusal)),
       onFinal: (height) => this.#guard.noteFinal(height),
       onSilence: (reason) => this.#reportSilence(reason),
@@ -125,16 +127,18 @@ export class PaymentSession {
   }
 
   #submitted(refusal: Error | undefined): void {
-    if (codeOf(refusal) === "RPC_BUSY") {
-      const message = `the network is busy. Retrying until --timeout (${this.#options.timeout} s)`;
-      if (!this.#wasBusy) warn(this.#io, this.#command, message);
-      this.#wasBusy = true;
-    } else if (this.#current !== undefined && (refusal === undefined || isUnclear(refusal)))
+    const isBusy = codeOf(refusal) === "RPC_BUSY";
+    const message = `the network is busy. Do not pay again. Retrying until --timeout (${this.#options.timeout} s)`;
+    if (isBusy && !this.#wasBusy) warn(this.#io, this.#command, message);
+    this.#wasBusy ||= isBusy;
+    if (this.#current === undefined) return;
+    if (refusal === undefined || isUnclear(refusal))
       this.#announce(this.#current, refusal === undefined, refusal);
+    else if (this.#usedMs() >= QUIET_MS) this.#announce(this.#current, false, refusal);
   }
 
   /** The txid, once: on standard output for people, on standard error beside the JSON result. */
-  #announce(transfer: Facts, isTaken: boolean, unclear?: Error): void {
+  #announce(transfer: Facts, isTaken: boolean, refusal?: Error): void {
     const [io, command, { txid }] = [this.#io, this.#command, transfer];
     if (this.#announced === txid) return;
     if (this.#announced !== undefined)
@@ -146,8 +150,8 @@ export class PaymentSession {
     this.#announced = txid;
     if (isJson(command)) return io.err(`${JSON.stringify({ sent: { txid, isTaken } })}\n`);
     io.out(formatForPeople(forPeople(factsOf(transfer)), WIDTH));
-    if (unclear !== undefined)
-      io.err(`${printable(unclear.message)}; looking for the payment at the node\n`);
+    if (refusal !== undefined)
+      io.err(`${printable(refusal.message)}; looking for the payment at the node\n`);
   }
 
   /** Reports on standard error that the node stopped responding or, without a reason, responds again. */
@@ -198,8 +202,7 @@ export class PaymentSession {
       return { final: false, status: "open", ...repeated, hex, ...more };
     }
     const { height, blockhash } = result;
-    const nowMs = this.#io.monotonicMs();
-    const seconds = Math.round(nowMs - (this.#startMs ?? nowMs)) / 1000;
+    const seconds = Math.round(this.#usedMs()) / 1000;
     return { final: true, status: "final", ...repeated, height, blockhash, seconds };
   }
 
