@@ -183,6 +183,11 @@ it("pays once through the caller's own store, and nothing through one that loses
   await expect(through({ get: () => null, add: (() => 1) as never })).rejects.toMatchObject(
     refused,
   );
+  const hanging = { get: () => new Promise<never>(() => undefined), add: () => true };
+  const aborted = { ...order, signal: AbortSignal.abort() };
+  await expect(
+    (await connect(`${proxies[0]?.url}`, { store: hanging })).send(aborted),
+  ).rejects.toMatchObject(refused);
   await expect(network.send(order)).rejects.toMatchObject({ code: "SDK_USAGE" });
   const entries = new Map<string, string>();
   const store: PaymentStore = {

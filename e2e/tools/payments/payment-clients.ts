@@ -33,7 +33,7 @@ export type Report =
   | { readonly status: "final"; readonly txid: string }
   | { readonly status: "conflict" | "cancelled"; readonly conflictTxid: string }
   | { readonly status: "open"; readonly payment: Sdk.OpenPayment; readonly message?: string }
-  | { readonly status: "unpaid" | "not connected"; readonly message: string }
+  | { readonly status: "unpaid" | "no result"; readonly message: string }
   | { readonly status: "killed" };
 
 export type Client = (call: Call, connection: Connection) => Promise<Report>;
@@ -55,7 +55,7 @@ async function callSdk(sdk: typeof Sdk, call: Call, platform: Platform): Promise
     return request(target, init);
   };
   const network = await sdk.connect(url, { ...pin, store, fetch, requestTimeoutMs }).catch(String);
-  if (typeof network === "string") return { status: "not connected", message: network };
+  if (typeof network === "string") return { status: "no result", message: network };
   const wait = { timeoutMs, signal: AbortSignal.any([abort.signal, killed].flat()) };
   const from = {
     seed: Uint8Array.from(call.key.seed),
@@ -75,6 +75,8 @@ async function callSdk(sdk: typeof Sdk, call: Call, platform: Platform): Promise
   } catch (error) {
     const message = String(error);
     if (sdk.isPaymentOpen(error)) return { status: "open", payment: error.details, message };
+    if (sdk.isTimeCoinError(error) && error.code === "PAYMENT_STORE")
+      return { status: "no result", message };
     if (!sdk.isPaymentConflict(error)) return { status: "unpaid", message };
     const status = error.code === "PAYMENT_CANCELLED" ? "cancelled" : "conflict";
     return { status, conflictTxid: error.details.conflictTxid };
@@ -162,5 +164,5 @@ export const cliClient =
     if (status === "final" || status === "paid") return { status: "final", txid: payment.txid };
     if (status === "open") return { status, payment, message };
     if (status !== undefined) return { status, conflictTxid };
-    return { status: stderr.includes("PAYMENT_UNKNOWN") ? "not connected" : "unpaid", message };
+    return { status: stderr.includes("PAYMENT_UNKNOWN") ? "no result" : "unpaid", message };
   };

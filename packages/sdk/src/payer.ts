@@ -64,6 +64,8 @@ interface Call extends Budget {
 
 /** A request that is under way when the time is over gets so much longer, so that a last lookup can respond. */
 const GRACE_MS = 1_000;
+/** Only the store knows whether an aborted call has an open payment, so it gets so much longer. */
+const STORE_GRACE_MS = 5_000;
 /** The longest delay that a timer takes. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 /** How many transactions of earlier calls are remembered. */
@@ -77,6 +79,18 @@ const notStarted = ({ timeoutMs }: Call): CodedError =>
     "PAYMENT_NOT_STARTED",
     `the timeout of ${timeoutMs} ms was over before the payment could be sent. Nothing was paid`,
   );
+
+async function soonAfterAbort<T>(
+  work: Promise<T> | T,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  try {
+    return await unlessAborted(work, signal);
+  } catch (error) {
+    if (signal?.aborted !== true) throw error;
+    return await unlessAborted(work, AbortSignal.timeout(STORE_GRACE_MS));
+  }
+}
 
 export class Payer {
   readonly #options: PayerOptions;
@@ -218,10 +232,15 @@ export class Payer {
     return advised(errorOfPayment(reported, { idempotencyKey, when }));
   }
 
-  #stored(idempotencyKey: string): StoredPayment {
+  #stored(idempotencyKey: string, { signal }: Call): StoredPayment {
     const { store } = this.#options;
-    if (store !== undefined) return new StoredPayment(store, idempotencyKey);
-    throw new CodedError("SDK_USAGE", "idempotencyKey needs the option store of connect()");
+    if (store === undefined)
+      throw new CodedError("SDK_USAGE", "idempotencyKey needs the option store of connect()");
+    const bounded: PaymentStore = {
+      get: (name) => soonAfterAbort(store.get(name), signal),
+      add: (name, text) => soonAfterAbort(store.add(name, text), signal),
+    };
+    return new StoredPayment(bounded, idempotencyKey);
   }
 
   /** @throws CodedError CODEC_MALFORMED, TX_WITNESS_COUNT or TX_SIGNATURE. */
@@ -241,7 +260,7 @@ export class Payer {
   send(order: CheckedOrder): Promise<Receipt> {
     return this.#timed(order, async (call) => {
       const { idempotencyKey, spending, keys } = order;
-      const stored = idempotencyKey === undefined ? undefined : this.#stored(idempotencyKey);
+      const stored = idempotencyKey === undefined ? undefined : this.#stored(idempotencyKey, call);
       const claim = (txid: string) => stored?.claim(txid) ?? !this.#recent.has(txid);
       let turn: Turn | undefined;
       const endTurn = (): void => turn?.end();
@@ -293,7 +312,7 @@ export class Payer {
       const result = await this.#run<SignedPayment>(call, {
         journal:
           typeof payment === "string"
-            ? this.#stored(payment).journal(this.#options.genesisHash, undefined)
+            ? this.#stored(payment, call).journal(this.#options.genesisHash, undefined)
             : memoryJournal(this.#checked(payment)),
         cancels: true,
         signCancellation: (transfer) => this.#signCancellation(order, transfer, call),
