@@ -48,3 +48,6 @@ export const isPlainName = (cell: string): boolean => PLAIN_NAME.test(nameOf(cel
 
 /** Whether a column of this name is meant for numbers, such as those of invoices. */
 export const namesNumbers = (cell: string): boolean => NUMBER_NAME.test(nameOf(cell));
+
+export const namesCurrency = (cell: string): boolean =>
+  /^(?:currency|asset|w.e?hrung|devise|moneda|valuta|moeda)$/.test(nameOf(cell));

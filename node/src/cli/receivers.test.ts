@@ -70,6 +70,8 @@ it.each([
   [`${A},1\n`.repeat(512), "line 512: a payment has at most 511"],
   [",".repeat(100_000), "line 1: it has more than 1000 cells"],
   [`address,amount,note\n${A},1,"open\n${B},2,shut"\n`, "line 2: a quoted cell"],
+  [`address,amount,currency\n${A},1,time\n${B},5000,EUR`, 'line 3: the currency is "EUR"'],
+  [`${A};1\ufffd234,5`, "Save the file as UTF-8"],
 ])("refuses case %#", (text, reason) => {
   expect(() => parseReceivers(text)).toThrow(reason);
 });

@@ -9,7 +9,7 @@ import { MAX_RECEIVERS } from "@timecoin/sdk/build-transfer";
 import type { Receiver, Spending } from "@timecoin/sdk/draft-transfer";
 import { amountOf } from "./commands/command-tools.ts";
 import { amountIn, formatOf, isNumber, type Mark, type NumberFormat } from "./csv-amounts.ts";
-import { columnsOf, isPlainName, namesNumbers } from "./csv-columns.ts";
+import { columnsOf, isPlainName, namesCurrency, namesNumbers } from "./csv-columns.ts";
 
 const MAX_LINES = 10_000;
 const MAX_CELLS = 1_000;
@@ -142,11 +142,19 @@ function receiverIn(row: Row, table: Table): Receiver {
   const address = decodeAddress(to, to.startsWith("TIME1") ? "mainnet" : "testnet");
   if (!address.ok) {
     const hint =
-      table.header === undefined ? `. A header has the columns "address" and "amount"` : "";
+      table.header === undefined
+        ? `. A header has the columns "address" and "amount", in TIME`
+        : "";
     throw refusal(line, `the address ${quoted(to)} ${address.reason}${hint}`);
   }
   const amount = amountIn(cell, table.format);
-  if (!amount.ok) throw refusal(line, `the amount ${quoted(cell)} ${amount.reason}`);
+  if (!amount.ok) {
+    const hint = cell.includes("\ufffd") ? ". Save the file as UTF-8" : "";
+    throw refusal(line, `the amount ${quoted(cell)} ${amount.reason}${hint}`);
+  }
+  const currency = row.cells[table.header?.cells.findIndex(namesCurrency) ?? -1] ?? "";
+  if (!/^(TIME(COIN)?)?$/i.test(currency))
+    throw refusal(line, `the currency is ${quoted(currency)}, and amounts must be in TIME`);
   if (amount.value === 0n) throw refusal(line, "the amount is 0");
   return { to, amount: amount.value };
 }
