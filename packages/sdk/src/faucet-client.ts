@@ -34,7 +34,7 @@ const Refusal = z.object({
 /**
  * Resolves when the faucet's payment is final.
  * @param request its amount is in TIME; without one, the faucet chooses.
- * @throws RemoteError if the faucet refuses; CodedError FAUCET_UNREACHABLE.
+ * @throws RemoteError if the faucet refuses; CodedError FAUCET_UNREACHABLE, or FAUCET_PENDING after the timeout.
  */
 export async function requestFunds(
   target: Target,
@@ -57,7 +57,12 @@ async function post(target: Target, request: object, options: HttpOptions): Prom
   const faucet = endpointAt(target);
   const response = await faucet.post(JSON.stringify(request), bounded).catch((cause: unknown) => {
     if (!(cause instanceof CodedError)) throw cause;
-    throw new CodedError("FAUCET_UNREACHABLE", cause.message, { cause, details: cause.details });
+    // A faucet responds only when its payment is final.
+    const isLate = cause.cause instanceof Error && cause.cause.name === "TimeoutError";
+    throw new CodedError(isLate ? "FAUCET_PENDING" : "FAUCET_UNREACHABLE", cause.message, {
+      cause,
+      details: cause.details,
+    });
   });
   const json = parseJson(response.text);
   const funding = FundingSchema.safeParse(json);
