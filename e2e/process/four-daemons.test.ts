@@ -83,7 +83,7 @@ describe("four daemons", () => {
       spawnSync(process.execPath, args, { encoding: "utf8", stdio: ["ignore", full, stderr] });
     const { status, stderr } = sendWith("pipe");
     expect(stderr).toMatch(
-      /^pending PAYMENT_PENDING: standard output: ENOSPC.*; payment [0-9a-f]{64} is at the node\nnext: Do not pay again/,
+      /^pending PAYMENT_PENDING: standard output: ENOSPC.*; payment [0-9a-f]{64} may be final, or may still become final\nnext: Do not pay again/,
     );
     expect(status).toBe(7);
     expect(sendWith(full).status).toBe(7);

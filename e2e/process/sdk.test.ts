@@ -4,11 +4,13 @@ import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import {
+  browserStore,
   type CodedError,
   connect,
   formatKey,
   generateKey,
   generatePhrase,
+  isPaymentConflict,
   isPaymentOpen,
   isTimeCoinError,
   keyFromPhrase,
@@ -131,6 +133,18 @@ it("keeps a payment open if submit() reaches no node", async () => {
     });
 });
 
+it("names the conflict of the second of two equal prepared payments with a fixed fee", async () => {
+  const order = { from: await keyWith("5"), to: newAddress(), amount: "1" };
+  const prepare = () => network.prepare({ ...order, fee: "0.05", maxFee: "0.05" });
+  const [first, second] = [await prepare(), await prepare()];
+  await network.submit(first);
+  const error = await network.submit(second).catch((cause: unknown) => cause);
+  expect(isPaymentConflict(error) && error.details).toEqual({
+    txid: second.txid,
+    conflictTxid: first.txid,
+  });
+});
+
 it("ends a queued payment by its timeout or signal, and does not queue another key's", async () => {
   const [key, other, to] = [await keyWith("5"), await keyWith("5"), newAddress()];
   const [asked, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
@@ -196,7 +210,21 @@ it("pays once through the caller's own store, and nothing through one that loses
   };
   const receipts = await Promise.all([through(store), through(store), through(store)]);
   expect(receipts.filter(({ repeated }) => repeated)).toHaveLength(2);
+  const { idempotencyKey, ...plain } = order;
+  const stored = await connect(`${proxies[0]?.url}`, { store });
+  expect(await stored.send(plain, { idempotencyKey })).toMatchObject({ repeated: true });
   expect(await network.call("listunspent", { address: order.to })).toHaveLength(1);
+
+  const stop = new AbortController();
+  misbehave((method) =>
+    method === "sendrawtransaction" ? (stop.abort(), "lose request") : undefined,
+  );
+  const second = { ...order, idempotencyKey: "b" };
+  const open = await stored.send({ ...second, signal: stop.signal }).catch((error) => error);
+  misbehave(() => undefined);
+  const cancelled = await stored.cancel({ from: order.from, payment: open.details.hex });
+  expect(cancelled).toMatchObject({ status: "cancelled", txid: open.details.txid });
+  await expect(stored.send(second)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });
 });
 
 it("pays many from several keys, merges, and reports a history that sums up to the balance", async () => {
@@ -290,6 +318,8 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
     [() => network.send({ from, receivers: [] }), "SDK_USAGE", "receivers"],
     [() => network.send({ from, to, amount: "1" }), "FUNDS_INSUFFICIENT", "0 TIME"],
     [() => network.submit("zz"), "CODEC_MALFORMED", "hex"],
+    [() => network.verify({ address: to }), "SDK_USAGE", "txid"],
+    [() => browserStore(), "SDK_USAGE", "fileStore()"],
     [() => network.fund(to), "SDK_USAGE", "faucet"],
     [() => network.payments(to, { after: "x" }), "SDK_USAGE", "cursor"],
     [() => network.call("getblok" as "uptime"), "RPC_METHOD_UNKNOWN", "getblock"],

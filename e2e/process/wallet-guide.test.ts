@@ -79,8 +79,15 @@ it("spends pending change while the chain is held", async () => {
   const send = (amount: number) => `time-cli send ${to} ${amount} --key restored.wallet`;
   const printed = await type(`${send(1)} --no-wait\n${send(1)} --timeout 0 || echo "exit $?"`);
   expect([printed.endsWith("exit 7\n"), await balanceOf(to)]).toEqual([true, "0"]);
+  const interrupted = await type(`${send(1)} > sent.txt 2> said.txt &
+    until grep -q txid sent.txt; do sleep 0.1; done; kill $!; wait $! || echo "exit $?"; cat said.txt`);
+  const [resume = ""] = /time-cli resume-payment .*/.exec(interrupted) ?? [];
+  expect(interrupted).toMatch(/exit 143\npending PAYMENT_PENDING: interrupted by SIGTERM/);
   network.node(1).signal("SIGCONT");
-  await expect.poll(() => balanceOf(to)).toBe("2");
+  expect([await type(resume), await balanceOf(to)]).toEqual([
+    expect.stringMatching(/status: +final/),
+    "3",
+  ]);
 });
 
 /** Whether a TLS client has sent an encrypted record, which it does once it has all of the server's handshake. */

@@ -18,16 +18,24 @@ obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 let isOutputLost = false;
-let handedOver: string | undefined;
+let handedOver: { readonly txid: string; readonly action: string } | undefined;
 
-/** A payment that was made is never reported as failed. */
+/** A payment that may have been made is never reported as failed. */
 function sayLost(reason: string): number {
-  const code = handedOver === undefined ? "CLI_FILE" : "PAYMENT_PENDING";
-  const what =
-    handedOver === undefined ? reason : `${reason}; payment ${handedOver} is at the node`;
-  const kind = handedOver === undefined ? "error" : "pending";
-  process.stderr.write(`${kind} ${code}: ${what}\nnext: ${ERRORS[code].action}\n`);
-  return handedOver === undefined ? EXIT_CODES.file.number : EXIT_CODES.timeout.number;
+  if (handedOver === undefined) {
+    process.stderr.write(`error CLI_FILE: ${reason}\nnext: ${ERRORS.CLI_FILE.action}\n`);
+    return EXIT_CODES.file.number;
+  }
+  const { txid, action } = handedOver;
+  const what = `${reason}; payment ${txid} may be final, or may still become final`;
+  process.stderr.write(`pending PAYMENT_PENDING: ${what}\nnext: ${action}\n`);
+  return EXIT_CODES.timeout.number;
+}
+
+/** The signal still ends the program. */
+function reportInterruption(signal: NodeJS.Signals): void {
+  sayLost(`interrupted by ${signal}`);
+  process.kill(process.pid, signal);
 }
 
 onOutputLost((reason) => {
@@ -43,8 +51,13 @@ const exitCode = await runCli(
     env: process.env,
     out: (text) => process.stdout.write(text),
     err: (text) => process.stderr.write(text),
-    handedOver: (txid) => {
-      handedOver = txid;
+    handedOver: (
+      txid,
+      action = `Do not pay again. Follow it with time-cli wait-for-transaction ${txid}`,
+    ) => {
+      if (handedOver === undefined)
+        for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, reportInterruption);
+      handedOver = { txid, action };
     },
     ...standardInput(isatty(0) && isatty(2)),
     fetch: globalThis.fetch,

@@ -162,7 +162,7 @@ class Trial {
         : calmTimeoutMs,
       requestTimeoutMs: isFaulty ? pick(random, [500, 5_000, 5_000]) : CALM_TIMEOUT_MS,
       abortAtRequest: end === "abort" ? atRequest : undefined,
-      killAtStoreStep: end === "kill in store" ? 1 + random.below(12) : undefined,
+      killAtStoreStep: end === "kill in store" ? 5 + random.below(16) : undefined,
     };
     this.#log.push(
       `${action} with key ${call.idempotencyKey}, ${call.timeoutMs} ms, ends by ${end}`,

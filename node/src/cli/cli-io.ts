@@ -4,8 +4,8 @@ export interface CliIo {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
-  /** A payment was, or may have been, submitted. This must be reported even if standard output fails. */
-  readonly handedOver: (txid: string) => void;
+  /** A payment was, or may have been, submitted. Report it even if standard output fails, or on a signal. */
+  readonly handedOver: (txid: string, action?: string) => void;
   /** Asks on the terminal without echo. Absent if there is none. */
   readonly askHidden?: (prompt: string, until: "line" | "emptyLine") => Promise<string>;
   /** All of standard input. Absent if that is the terminal. @throws Error above `maxBytes`. */

@@ -66,11 +66,14 @@ function rejectingAll(code: ErrorCode): Disposable {
 
 /** A payment that no node has. */
 async function openPayment(more = "") {
+  let hex: unknown;
+  const intercept = (_method: string, params: Record<string, unknown>) =>
+    void (hex ??= params["hex"]);
   using _ = rejectingAll("MEMPOOL_FULL");
-  const open = await run(`${SEND} --timeout 1${more}`);
+  const open = await run(`${SEND} --timeout 1${more}`, { intercept });
   expect(open).toMatchObject({ code: 4, errorCode: "PAYMENT_UNKNOWN", status: "open" });
   writeFileSync(path("open.json"), `\uFEFF${JSON.stringify(open)}\r\n`);
-  return open;
+  return { ...open, hex };
 }
 
 /** Spends the coins of a transaction otherwise. */
@@ -181,11 +184,14 @@ describe("a payment from pending change", () => {
 });
 
 it("resumes nothing that is not signed for the node's network, and keeps it open without a node", async () => {
-  const { hex } = await openPayment();
+  const { hex, txid } = await openPayment();
   expect(await run(`resume-payment ${hex}`, DOWN)).toMatchObject({ errorCode: "PAYMENT_UNKNOWN" });
   const damaged = hex.replace(/.$/, (digit: string) => (digit === "0" ? "1" : "0"));
   expect(await run(`resume-payment ${damaged}`)).toMatchObject({ errorCode: "TX_SIGNATURE" });
-  expect(await run(`resume-payment ${hex.slice(0, 64)}`)).toMatchObject({ code: 2 });
+  expect(await run(`resume-payment ${hex.slice(0, 80)}`)).toMatchObject({ code: 2 });
+  expect(await run(`resume-payment ${txid}`)).toMatchObject({ errorCode: "PAYMENT_UNKNOWN" });
+  node.submit(decode(hex));
+  expect(await run(`resume-payment ${txid}`, makingBlocks)).toMatchObject({ status: "final" });
   expect(await run("resume-payment @missing")).toMatchObject({ code: 3 });
 });
 
@@ -233,7 +239,8 @@ describe("an idempotency key", () => {
   it("is refused for another amount, and on another network", async () => {
     await run(KEYED, makingBlocks);
     const refused = { code: 2, errorCode: "IDEMPOTENCY_MISMATCH" };
-    expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject(refused);
+    const error = { message: expect.stringContaining("is final in block 1") };
+    expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject({ ...refused, error });
     Object.assign(node.facts, { genesisHash: fakeHash(1) });
     expect(await run(KEYED)).toMatchObject(refused);
     expect(node.pending.size).toBe(0);
@@ -257,6 +264,15 @@ describe("an idempotency key", () => {
     expect(node.pending.size).toBe(0);
   });
 
+  it("survives the loss of its older entries", async () => {
+    const { txid } = await run(KEYED, makingBlocks);
+    const [first = ""] = readdirSync(path("key.payments")).filter((one) =>
+      /^payment.*-0\./.test(one),
+    );
+    rmSync(join(path("key.payments"), first));
+    expect(await run(KEYED, makingBlocks)).toMatchObject({ txid, repeated: true });
+  });
+
   it("resumes a record of version 1", async () => {
     const stored = new URL("../../../fixtures/payments-1", import.meta.url);
     cpSync(stored, path("stored"), { recursive: true });
@@ -269,7 +285,12 @@ describe("a cancellation", () => {
   it("returns the coin less a fee, and its key never pays", async () => {
     const { txid, hex } = await openPayment(" --idempotency-key a");
     const cancel = "cancel-payment --key @key --idempotency-key a";
-    expect(await run(`${cancel} --timeout 1`)).toMatchObject({ txid, status: "open" });
+    const action = expect.stringContaining("cancel-payment again");
+    expect(await run(`${cancel} --timeout 1`)).toMatchObject({
+      txid,
+      status: "open",
+      error: { action },
+    });
     const { conflictTxid, ...cancelled } = await run(cancel, makingBlocks);
     expect(cancelled).toMatchObject({ code: 0, txid, status: "cancelled" });
     const back = node.utxos.find(({ outPoint }) => toHex(outPoint.txid) === conflictTxid);
@@ -279,6 +300,28 @@ describe("a cancellation", () => {
     expect(again).toMatchObject({ code: 5, errorCode: "PAYMENT_CANCELLED", conflictTxid });
     expect([node.submit(decode(hex)).ok, coinsOfReceiver()]).toEqual([false, 0]);
     expect(await run(`${cancel}b`)).toMatchObject({ code: 6, errorCode: "IDEMPOTENCY_UNKNOWN" });
+  });
+
+  it.each(["@open.json", "HEX", "TXID"])("by %s also ends the payment's key", async (form) => {
+    const { txid, hex } = await openPayment(" --idempotency-key a");
+    const named = form.replace("HEX", hex).replace("TXID", txid);
+    expect((await run(`cancel-payment ${named} --key @key`, makingBlocks)).status).toBe(
+      "cancelled",
+    );
+    const again = await run(`${SEND} --idempotency-key a`, makingBlocks);
+    expect([again.errorCode, coinsOfReceiver()]).toEqual(["PAYMENT_CANCELLED", 0]);
+  });
+
+  it("of a transaction that a later run has replaced reports what that one paid", async () => {
+    const { hex } = await openPayment(" --idempotency-key a");
+    commit(rivalOf(decode(hex)));
+    const { txid } = await run(`${SEND} --idempotency-key a`, makingBlocks);
+    expect(await run("resume-payment @open.json")).toMatchObject({ txid, status: "final" });
+    for (const named of ["@open.json", hex])
+      expect(await run(`cancel-payment ${named} --key @key`)).toMatchObject({
+        txid,
+        status: "paid",
+      });
   });
 
   it("reports a payment that became final first", async () => {

@@ -22,14 +22,15 @@ const ACTIONS: Readonly<Partial<Record<ErrorCode, string>>> = {
     "Add a node that keeps all blocks to connect(). If the nodes are your own, set trustNode.",
   PAYMENT_PENDING: RESUBMIT,
   PAYMENT_UNKNOWN: RESUBMIT,
-  PAYMENT_CONFLICT: "Nothing was paid. To pay, call send again.",
+  PAYMENT_CONFLICT:
+    "Nothing was paid. To pay, call send again, with the same idempotencyKey if it had one.",
   PAYMENT_CANCELLED: "Nothing was paid. To pay after all, call send with a new idempotencyKey.",
   PAYMENT_KNOWN:
     "Resume the earlier payment with submit(), or wait until it is final. A maxFee above fee lets equal payments differ.",
   PAYMENT_STORE:
     "Repair the store, and repeat the call with the same idempotencyKey. An earlier call may have paid, so do not use another key.",
   IDEMPOTENCY_MISMATCH:
-    "This call paid nothing. Give each payment its own idempotencyKey, and each network its own store.",
+    "This call paid nothing. A new idempotencyKey would pay every receiver again, so use one only for what the earlier payment does not pay. Each network needs its own store.",
   IDEMPOTENCY_UNKNOWN: "Check the idempotencyKey, and the store given to connect().",
   TRUST_MISMATCH: "Check the trusted height and hash. If they are right, do not use this node.",
   TRUST_OLD: "Pass a newer trusted block, from a source other than this node.",
@@ -45,6 +46,7 @@ function pageNote(code: ErrorCode): string {
 
 function actionOf({ code, details }: CodedError): string | undefined {
   if (ACTIONS[code] !== RESUBMIT) return ACTIONS[code];
+  if (details["isCancelling"] === true) return "Do not pay again yet. Call cancel() again.";
   if (details["idempotencyKey"] !== undefined) return RESEND;
   // verify() also reports a pending payment, and has no bytes to submit.
   return details["hex"] === undefined ? "Wait until it is final, and try again." : RESUBMIT;

@@ -49,7 +49,7 @@ const addressesOf =
 
 /**
  * Nothing is signed or submitted.
- * @param claim returns false if another payment has this txid. Two equal sweeps do the same, so they are not asked.
+ * @param claim returns false if another payment has this txid. Two equal sweeps do the same, so they may share one.
  * @throws CodedError PAYMENT_KNOWN, or as draftTransfer does.
  */
 export async function draftAttempt(
@@ -69,7 +69,7 @@ export async function draftAttempt(
       spendsPendingChange: true,
     });
     const txid = toHex(txidOf(draft.body));
-    if (spending.kind !== "pay" || (await claim(txid)))
+    if ((await claim(txid)) || spending.kind !== "pay")
       return { draft, ancestors: await ancestorsOf(client, draft.inputs, ownPayment) };
     if (draws < MAX_DRAWS) continue;
     const reason = `this payment would be the same transaction as the earlier payment ${txid}. Nothing was paid`;

@@ -36,7 +36,7 @@ import {
   type Payment,
 } from "./node/payment-schema.ts";
 import type { EventOf, Topic } from "./node/subscription-schema.ts";
-import { type Budget, type Chain, NodePool } from "./node-pool.ts";
+import { type Budget, type Chain, isOperatingError, NodePool } from "./node-pool.ts";
 import { type Cancellation, Payer, type Receipt } from "./payer.ts";
 import {
   type CancelOrder,
@@ -44,10 +44,12 @@ import {
   checkMerge,
   checkOrder,
   type MergeOrder,
+  type OrderOptions,
   type PaymentOrder,
   Signed,
   type SignedInput,
   type Wait,
+  withOptions,
 } from "./payment-order.ts";
 import { type PaymentStore, StoreArgument } from "./payment-store.ts";
 import {
@@ -122,6 +124,8 @@ type CallArguments<M extends keyof Methods> =
     ? [params?: Methods[M]["params"], wait?: Wait]
     : [params: Methods[M]["params"], wait?: Wait];
 
+/** How long a node may take to show a faucet's final payment. */
+const FUND_WAIT_MS = 30_000;
 const HOUR_MS = 3_600_000;
 /** The longest delay that a timer takes. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -173,7 +177,10 @@ const Verify = Waiting.extend({
     )
     .optional(),
   trustPeriodMs: TimeoutArgument.optional(),
-});
+}).refine(
+  ({ txid, address }) => txid !== undefined || address === undefined,
+  "address needs a txid",
+);
 
 const budgetOf = (timeoutMs: number, signal?: AbortSignal): Budget => ({
   ...retryFor(timeoutMs, signal),
@@ -301,7 +308,13 @@ export class Network {
       signal,
     });
     // The faucet's node may be a block ahead of this one.
-    await this.call("waitfortransaction", { txid: funding.txid }, wait);
+    const { txid } = funding;
+    const params = { txid, timeoutMs: Math.min(Math.ceil(timeoutMs), FUND_WAIT_MS) };
+    await this.call("waitfortransaction", params, wait).catch((cause: unknown) => {
+      if (!isOperatingError(cause)) throw cause;
+      const reason = `the faucet has paid with ${txid}, but no node shows that (${cause.message}). It may serve another network`;
+      throw new CodedError("FAUCET_PENDING", reason, { cause });
+    });
     return this.#final(funding);
   }
 
@@ -311,18 +324,18 @@ export class Network {
    * submit() or cancel(), and do not send again. After any other error nothing was paid. With an idempotency key, call
    * send() again after any error.
    */
-  async send(order: PaymentOrder): Promise<Receipt> {
-    return await this.#payer.send(checkOrder(order));
+  async send(order: PaymentOrder, options?: OrderOptions): Promise<Receipt> {
+    return await this.#payer.send(checkOrder(withOptions(order, options)));
   }
 
   /** Turns the smallest coins of the keys into one. Resolves and fails as send() does. */
-  async merge(order: MergeOrder): Promise<Receipt> {
-    return await this.#payer.send(checkMerge(order));
+  async merge(order: MergeOrder, options?: OrderOptions): Promise<Receipt> {
+    return await this.#payer.send(checkMerge(withOptions(order, options)));
   }
 
   /** Builds and signs a payment without sending it. */
-  async prepare(order: PaymentOrder): Promise<PreparedTransfer> {
-    const payment = checkOrder(order);
+  async prepare(order: PaymentOrder, options?: Wait): Promise<PreparedTransfer> {
+    const payment = checkOrder(withOptions(order, options));
     if (payment.idempotencyKey === undefined) return await this.#payer.prepare(payment);
     throw new CodedError(
       "SDK_USAGE",
@@ -346,8 +359,8 @@ export class Network {
    * Pays the coins of an open payment back to their owner, and resolves when one of the two is final.
    * @throws CodedError PAYMENT_PENDING or PAYMENT_UNKNOWN if neither is yet. It is safe to repeat.
    */
-  async cancel(order: CancelOrder): Promise<Cancellation> {
-    return await this.#payer.cancel(checkCancel(order));
+  async cancel(order: CancelOrder, options?: OrderOptions): Promise<Cancellation> {
+    return await this.#payer.cancel(checkCancel(withOptions(order, options)));
   }
 
   /** Asked at once, not at the first read of the iterator. */

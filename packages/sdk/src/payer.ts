@@ -20,13 +20,20 @@ import {
   type Attempt,
   makePayment,
   memoryJournal,
+  type PaymentJournal,
   type PaymentPlan,
   type PaymentResult,
 } from "./make-payment.ts";
 import { type Budget, type NodePool } from "./node-pool.ts";
 import { pause, unlessAborted } from "./pause.ts";
 import { errorOfPayment } from "./payment-errors.ts";
-import type { CheckedCancel, CheckedOrder, CheckedTerms, Wait } from "./payment-order.ts";
+import type {
+  CheckedCancel,
+  CheckedOrder,
+  CheckedTerms,
+  SignedBytes,
+  Wait,
+} from "./payment-order.ts";
 import { type PaymentStore, StoredPayment } from "./payment-store.ts";
 import { retryFor } from "./retry-busy.ts";
 import type { RpcClient } from "./rpc-client.ts";
@@ -232,15 +239,36 @@ export class Payer {
     return advised(errorOfPayment(reported, { idempotencyKey, when }));
   }
 
-  #stored(idempotencyKey: string, { signal }: Call): StoredPayment {
+  #storeFor({ signal }: Call): PaymentStore | undefined {
     const { store } = this.#options;
-    if (store === undefined)
-      throw new CodedError("SDK_USAGE", "idempotencyKey needs the option store of connect()");
-    const bounded: PaymentStore = {
-      get: (name) => soonAfterAbort(store.get(name), signal),
-      add: (name, text) => soonAfterAbort(store.add(name, text), signal),
-    };
-    return new StoredPayment(bounded, idempotencyKey);
+    return (
+      store && {
+        get: (name) => soonAfterAbort(store.get(name), signal),
+        add: (name, text) => soonAfterAbort(store.add(name, text), signal),
+      }
+    );
+  }
+
+  #stored(idempotencyKey: string, call: Call): StoredPayment {
+    const store = this.#storeFor(call);
+    if (store !== undefined) return new StoredPayment(store, idempotencyKey);
+    throw new CodedError("SDK_USAGE", "idempotencyKey needs the option store of connect()");
+  }
+
+  /** The payment that a key or signed bytes name. Bytes that the store knows stand for their whole payment. */
+  async #find(
+    named: CheckedCancel["payment"],
+    call: Call,
+  ): Promise<{ journal: PaymentJournal<SignedPayment>; idempotencyKey: string | undefined }> {
+    const ofRecord = (stored: StoredPayment) => ({
+      journal: stored.journal(this.#options.genesisHash, undefined),
+      idempotencyKey: stored.idempotencyKey,
+    });
+    if (typeof named === "string") return ofRecord(this.#stored(named, call));
+    const [payment, store] = [this.#checked(named), this.#storeFor(call)];
+    const stored = store && (await StoredPayment.ofTransaction(store, payment.txid));
+    if (stored !== undefined) return ofRecord(stored);
+    return { journal: memoryJournal(payment), idempotencyKey: named.idempotencyKey };
   }
 
   /** @throws CodedError CODEC_MALFORMED, TX_WITNESS_COUNT or TX_SIGNATURE. */
@@ -291,29 +319,22 @@ export class Payer {
   }
 
   /** Submits bytes that may have been submitted before. */
-  submit(
-    signed: Omit<SignedPayment, "txid">,
-    wait: Wait,
-  ): Promise<FinalTransfer & { readonly txid: string }> {
+  submit(signed: SignedBytes, wait: Wait): Promise<FinalTransfer & { readonly txid: string }> {
     return this.#timed(wait, async (call) => {
-      const payment = this.#checked(signed);
+      const { journal, idempotencyKey } = await this.#find(signed, call);
       // Others may have the bytes, so the payment is open even if this call ends here.
       await this.#waitFor(this.#options.whenReady(), call).catch(() => undefined);
-      const result = await this.#run(call, { journal: memoryJournal(payment) });
-      if (result.status !== "final") throw this.#failure(result, call);
-      return { txid: payment.txid, height: result.height, blockhash: result.blockhash };
+      const result = await this.#run(call, { journal });
+      if (result.status !== "final") throw this.#failure(result, call, idempotencyKey);
+      return { txid: result.transfer.txid, height: result.height, blockhash: result.blockhash };
     });
   }
 
   cancel(order: CheckedCancel): Promise<Cancellation> {
     return this.#timed(order, async (call) => {
-      const { payment } = order;
-      const idempotencyKey = typeof payment === "string" ? payment : undefined;
-      const result = await this.#run<SignedPayment>(call, {
-        journal:
-          typeof payment === "string"
-            ? this.#stored(payment, call).journal(this.#options.genesisHash, undefined)
-            : memoryJournal(this.#checked(payment)),
+      const { journal, idempotencyKey } = await this.#find(order.payment, call);
+      const result = await this.#run(call, {
+        journal,
         cancels: true,
         signCancellation: (transfer) => this.#signCancellation(order, transfer, call),
       });

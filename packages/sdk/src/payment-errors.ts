@@ -17,6 +17,8 @@ export interface OpenPayment {
   readonly idempotencyKey?: string;
   /** The code of the last error that a node returned, or that kept it from responding. */
   readonly lastError?: string;
+  /** Set if its cancellation is under way. */
+  readonly isCancelling?: true;
 }
 
 /** Whether the payment of a failed call may still become final. */
@@ -50,6 +52,7 @@ function openError(
     ...(ancestors.length === 0 ? {} : { ancestors: ancestors.join(" ") }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
     ...(lastError === undefined ? {} : { lastError }),
+    ...(isCancelled && { isCancelling: true }),
   };
   const state = isCancelled
     ? `neither payment ${txid} nor its cancellation was seen to be final`

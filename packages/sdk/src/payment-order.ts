@@ -67,9 +67,13 @@ export interface CheckedOrder extends CheckedTerms {
   readonly idempotencyKey: string | undefined;
 }
 
+export interface SignedBytes extends Omit<SignedPayment, "txid"> {
+  readonly idempotencyKey?: string | undefined;
+}
+
 export interface CheckedCancel extends CheckedTerms {
   /** Its idempotency key, or its bytes. */
-  readonly payment: string | Omit<SignedPayment, "txid">;
+  readonly payment: string | SignedBytes;
 }
 
 const Terms = z.strictObject({
@@ -115,6 +119,18 @@ const orderOf = (terms: z.output<typeof Terms>, spending: Spending): CheckedOrde
   spending,
   idempotencyKey: terms.idempotencyKey,
 });
+
+/** Other methods take their options last, so a caller may put these there. To ignore a key would pay twice. */
+export type OrderOptions = Pick<OrderTerms, "idempotencyKey" | "timeoutMs" | "signal">;
+
+const Options = Terms.pick({ idempotencyKey: true, timeoutMs: true, signal: true });
+
+/** The order with the options that follow it. Array.map passes an index there. @throws CodedError SDK_USAGE */
+export function withOptions<T extends OrderTerms>(order: T, options: OrderOptions | undefined): T {
+  if (options === undefined || typeof options === "number") return order;
+  const given = Object.entries(checked("the options", Options, options));
+  return { ...order, ...Object.fromEntries(given.filter(([, value]) => value !== undefined)) };
+}
 
 /** @throws CodedError SDK_USAGE or AMOUNT_INVALID. */
 export function checkOrder(order: PaymentOrder): CheckedOrder {

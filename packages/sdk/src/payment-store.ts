@@ -84,6 +84,28 @@ function isIntact({ txid, hex }: PaymentRecord["transfer"]): boolean {
   }
 }
 
+/** So many entries are asked for at once. */
+const READ_AHEAD = 4;
+
+const claimName = (txid: string): string => `transaction/${txid}`;
+
+const failure = (subject: string, reason: string, cause?: unknown): CodedError =>
+  new CodedError("PAYMENT_STORE", `the record of ${subject}: ${reason}`, { cause });
+
+async function guarded<T>(subject: string, use: () => Promise<T> | T): Promise<T> {
+  try {
+    return await use();
+  } catch (cause) {
+    throw failure(subject, reasonOf(cause), cause);
+  }
+}
+
+function stateOf({ end, isCancelled }: PaymentRecord): string {
+  if (end === undefined) return "may be final, or may still become final";
+  if ("height" in end) return `is final in block ${end.height}`;
+  return isCancelled ? "was cancelled" : "has paid nothing so far";
+}
+
 /** The payment that has one idempotency key. Its methods throw CodedError PAYMENT_STORE or FORMAT_VERSION. */
 export class StoredPayment {
   readonly #store: PaymentStore;
@@ -96,28 +118,48 @@ export class StoredPayment {
     this.#key = idempotencyKey;
   }
 
-  /** Its newest entry. */
+  /** The payment that built a transaction. Its bytes alone would not show that a later transaction has replaced it. */
+  static async ofTransaction(
+    store: PaymentStore,
+    txid: string,
+  ): Promise<StoredPayment | undefined> {
+    const key = await guarded(`payment ${txid}`, () => store.get(claimName(txid)));
+    const payment = typeof key === "string" ? new StoredPayment(store, key) : undefined;
+    return (await payment?.read()) && payment;
+  }
+
+  get idempotencyKey(): string {
+    return this.#key;
+  }
+
+  /** Its newest entry. Each has the whole state, so a few earlier ones may be lost or damaged. */
   async read(): Promise<PaymentRecord | undefined> {
     for (;;) {
-      const name = this.#nextName();
-      const text = await this.#guarded(() => this.#store.get(name));
-      if (text === undefined || text === null) return this.#newest;
-      refuseOtherVersion(name, STORED_FORMATS.payment, typeInJson(text));
-      const record = RecordSchema.safeParse(parseJson(text)).data;
-      if (record === undefined || !isIntact(record.transfer))
-        throw this.#failure(`the entry ${name} is damaged`);
-      // A database that ignores letter case would return the entry of another key.
-      if (record.idempotencyKey !== this.#key)
-        throw this.#failure(`the entry ${name} is that of the key ${record.idempotencyKey}`);
-      [this.#newest, this.#entries] = [record, this.#entries + 1];
+      const names = Array.from({ length: READ_AHEAD }, (_, at) => this.#nameOf(this.#entries + at));
+      const texts = await Promise.all(names.map((name) => this.#get(name)));
+      const last = texts.findLastIndex((text) => typeof text === "string");
+      if (last < 0) return this.#newest;
+      this.#newest = this.#recordIn(names[last] ?? "", texts[last] ?? "");
+      this.#entries += last + 1;
+      if (last === 0) return this.#newest;
     }
+  }
+
+  #recordIn(name: string, text: string): PaymentRecord {
+    refuseOtherVersion(name, STORED_FORMATS.payment, typeInJson(text));
+    const record = RecordSchema.safeParse(parseJson(text)).data;
+    if (record === undefined || !isIntact(record.transfer))
+      throw this.#failure(`the entry ${name} is damaged`);
+    // A database that ignores letter case would return the entry of another key.
+    if (record.idempotencyKey === this.#key) return record;
+    throw this.#failure(`the entry ${name} is that of the key ${record.idempotencyKey}`);
   }
 
   /** False if a payment with another key has this transaction. Two equal payments would otherwise pay once. */
   async claim(txid: string): Promise<boolean> {
-    const name = `transaction/${txid}`;
+    const name = claimName(txid);
     if (await this.#add(name, this.#key)) return true;
-    return (await this.#guarded(() => this.#store.get(name))) === this.#key;
+    return (await this.#get(name)) === this.#key;
   }
 
   /**
@@ -139,14 +181,15 @@ export class StoredPayment {
   }
 
   #refuseOther(record: PaymentRecord, genesisHash: string, orderHash = record.orderHash): void {
-    const { txid, amount, to } = record.transfer;
+    const { txid, amount, to, receivers } = record.transfer;
     const named = `the key ${this.#key} belongs to payment ${txid}`;
     if (record.genesisHash !== genesisHash) {
       const reason = `${named} on the network with genesis ${record.genesisHash}, not ${genesisHash}`;
       throw new CodedError("IDEMPOTENCY_MISMATCH", reason);
     }
     if (record.orderHash === orderHash) return;
-    const reason = `${named} of ${amount} TIME to ${to}, whose receivers or amounts differ`;
+    const whom = receivers === undefined ? to : `${receivers} receivers`;
+    const reason = `${named} of ${amount} TIME to ${whom}, which ${stateOf(record)}. Its receivers or amounts differ from these`;
     throw new CodedError("IDEMPOTENCY_MISMATCH", reason);
   }
 
@@ -158,10 +201,10 @@ export class StoredPayment {
     const type = STORED_FORMATS.payment;
     const entry = { type, idempotencyKey: this.#key, genesisHash, orderHash };
     const record = RecordSchema.parse({ ...entry, transfer, isCancelled, end });
-    const [name, text] = [this.#nextName(), `${JSON.stringify(record)}\n`];
+    const [name, text] = [this.#nameOf(this.#entries), `${JSON.stringify(record)}\n`];
     const isAdded = await this.#add(name, text);
     // Reading it back exposes a store that overwrites entries or loses them.
-    const stored = await this.#guarded(() => this.#store.get(name));
+    const stored = await this.#get(name);
     if (typeof stored !== "string") throw this.#failure(`get() does not return the entry ${name}`);
     if (!isAdded || stored !== text) return false;
     [this.#newest, this.#entries] = [record, this.#entries + 1];
@@ -169,25 +212,24 @@ export class StoredPayment {
   }
 
   async #add(name: string, text: string): Promise<boolean> {
-    const isAdded: unknown = await this.#guarded(() => this.#store.add(name, text));
+    const isAdded: unknown = await guarded(this.#subject, () => this.#store.add(name, text));
     if (typeof isAdded === "boolean") return isAdded;
     throw this.#failure("add() must return true or false");
   }
 
-  #nextName(): string {
-    return `payment/${this.#key}/${this.#entries}`;
+  #get(name: string): Promise<string | null | undefined> {
+    return guarded(this.#subject, () => this.#store.get(name));
   }
 
-  async #guarded<T>(use: () => Promise<T> | T): Promise<T> {
-    try {
-      return await use();
-    } catch (cause) {
-      throw this.#failure(reasonOf(cause), cause);
-    }
+  #nameOf(entry: number): string {
+    return `payment/${this.#key}/${entry}`;
   }
 
-  #failure(reason: string, cause?: unknown): CodedError {
-    const message = `the record of the payment with the key ${this.#key}: ${reason}`;
-    return new CodedError("PAYMENT_STORE", message, { cause });
+  get #subject(): string {
+    return `the payment with the key ${this.#key}`;
+  }
+
+  #failure(reason: string): CodedError {
+    return failure(this.#subject, reason);
   }
 }

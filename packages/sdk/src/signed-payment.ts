@@ -57,7 +57,9 @@ export function checkSigned(
   const distinct = new Map(witnesses.map((one) => [toHex(one.signature), one]));
   if (![...distinct.values()].every((witness) => isSignedFor(genesisHash, txid, witness))) {
     const reason = `transaction ${txid} is not signed for the network with genesis ${genesisHash}. It may be open on another network`;
-    throw new CodedError("TX_SIGNATURE", reason);
+    const action =
+      "Do not pay again yet. Check that the node is one of the payment's network, and that the hex is whole.";
+    throw new CodedError("TX_SIGNATURE", reason, { action });
   }
   for (const ancestor of ancestors) decodePayment(ancestor);
   return { txid, hex, ancestors };

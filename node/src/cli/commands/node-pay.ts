@@ -115,7 +115,8 @@ export async function payByNode(
   const params = { ...terms, maxFee, requestId };
   const order = { client, method, params, deadlineMs };
   const first = await submit(io, command, order);
-  io.handedOver(first.txid);
+  const action = `Run the command again with --request-id ${requestId}. It waits for the same payment, and cannot pay twice.`;
+  io.handedOver(first.txid, action);
   if (isJson(command)) io.err(`${JSON.stringify({ sent: { txid: first.txid, isTaken: true } })}\n`);
   else show(io, command, { ...first, requestId });
   const { paid, final } = wait ? await follow(io, order, first) : { paid: first, final: undefined };
@@ -125,6 +126,5 @@ export async function payByNode(
   show(io, command, { ...paid, requestId, ...outcome }, formatForPeople(outcome));
   if (!wait || final !== undefined) return;
   const reason = `the node accepted payment ${paid.txid}; it is not final after ${timeout} s`;
-  const action = `Run the command again with --request-id ${requestId}. It waits for the same payment, and cannot pay twice.`;
   throw new CodedError("PAYMENT_PENDING", reason, { action });
 }

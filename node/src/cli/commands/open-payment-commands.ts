@@ -2,12 +2,17 @@
 
 import { existsSync } from "node:fs";
 import { CodedError, faultsOf, reasonOf } from "@timecoin/protocol/types/errors";
+import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
+import { fileStore } from "@timecoin/sdk/file-store";
 import { parseJson } from "@timecoin/sdk/http-request";
-import { memoryJournal } from "@timecoin/sdk/make-payment";
+import { memoryJournal, type PaymentJournal } from "@timecoin/sdk/make-payment";
 import { Signed } from "@timecoin/sdk/payment-order";
+import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
+import { ask } from "@timecoin/sdk/rpc-client";
 import { checkSigned, decodePayment, type SignedPayment } from "@timecoin/sdk/signed-payment";
 import type { Command } from "commander";
+import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption } from "../secrets.ts";
 import { show } from "./command-tools.ts";
@@ -15,39 +20,85 @@ import { PaymentSession, type SessionOptions } from "./payment-session.ts";
 import {
   addIdempotencyOptions,
   addTermOptions,
+  idempotencyKeyOf,
   type KeyOptions,
   Payer,
+  paymentsDirOf,
   timeoutOption,
 } from "./send-command.ts";
 
 const PAYMENT_WORDS =
-  "Give the hex that send printed, followed by its ancestors if it printed any, or a file with the hex or with the output of send --json";
+  "Give a file with the output of send --json; or the hex that send printed, followed by its ancestors if it printed any; or the txid, if the node has the payment";
+
+const Txid = z.string().overwrite(plainHex).length(64);
+const Keyed = z.object({ idempotencyKey: IdempotencyKey, paymentsDir: z.string().min(1) });
+type Keyed = z.output<typeof Keyed>;
+
+/** A payment with a key, signed bytes, or only a txid. */
+type Named = Keyed | SignedPayment | { readonly txid: string };
 
 /** @throws CodedError CLI_USAGE or CLI_FILE */
-function paymentIn(words: readonly string[]): SignedPayment {
+function paymentIn(words: readonly string[]): Named {
   const [first = ""] = words;
   const isFile = words.length === 1 && (existsSync(first) || !/^\s*(0x)?[0-9a-f\s]+$/i.test(first));
   const text = isFile ? readText(first) : words.join(" ");
   const [hex = "", ...ancestors] = text.trim().split(/\s+/);
-  const parsed = Signed.safeParse(/^\s*\{/.test(text) ? parseJson(text) : { hex, ancestors });
+  const fields = /^\s*\{/.test(text) ? parseJson(text) : { hex, ancestors, txid: hex };
+  const keyed = Keyed.safeParse(fields).data;
+  if (keyed !== undefined) return keyed;
+  const [signed, byTxid] = [
+    Signed.safeParse(fields),
+    z.object({ txid: Txid }).safeParse(fields).data,
+  ];
+  if (byTxid !== undefined && (signed.data?.hex ?? byTxid.txid) === byTxid.txid) return byTxid;
   const refuse = (reason: string) =>
     new CodedError("CLI_USAGE", `the payment: ${reason}`, { action: `${PAYMENT_WORDS}.` });
-  if (!parsed.success) throw refuse(faultsOf(parsed.error));
+  if (!signed.success) throw refuse(faultsOf(signed.error));
   try {
-    return { ...parsed.data, txid: decodePayment(parsed.data.hex).txid };
+    return {
+      hex: signed.data.hex,
+      ancestors: signed.data.ancestors,
+      txid: decodePayment(signed.data.hex).txid,
+    };
   } catch (cause) {
     throw refuse(`it is not a signed transaction: ${reasonOf(cause)}`);
   }
 }
 
-/** Others may have the bytes, so the payment stays open if no node responds. */
+/** Others may have the bytes, so the payment stays open if no node responds, or if this one lacks it. */
 const unknownOf =
-  ({ txid }: SignedPayment) =>
+  (txid: string) =>
   (cause: unknown): never => {
     if (cause instanceof CodedError && !cause.code.startsWith("RPC_")) throw cause;
     const reason = `${reasonOf(cause)}. Payment ${txid} may be final, or may still become final`;
     throw new CodedError("PAYMENT_UNKNOWN", reason, { cause });
   };
+
+interface Opened {
+  readonly session: PaymentSession;
+  readonly journal: PaymentJournal<SignedPayment>;
+}
+
+async function open(
+  io: CliIo,
+  command: Command,
+  options: SessionOptions,
+  named: Named,
+): Promise<Opened> {
+  if ("idempotencyKey" in named) {
+    const stored = new StoredPayment(fileStore(named.paymentsDir), named.idempotencyKey);
+    const session = await PaymentSession.resume(io, command, { ...options, ...named }, stored);
+    return { session, journal: stored.journal(session.genesisHash, undefined) };
+  }
+  const { txid } = named;
+  const session = await PaymentSession.open(io, command, options, unknownOf(txid));
+  const fetchBytes = () =>
+    ask(session.client, "gettransaction", { txid }, z.object({ hex: z.string() }));
+  const bytes = "hex" in named ? named : await fetchBytes().catch(unknownOf(txid));
+  const payment = checkSigned(session.genesisHash, bytes);
+  if (payment.txid !== txid) unknownOf(txid)("the node shows another transaction");
+  return { session, journal: memoryJournal(payment) };
+}
 
 async function resume(
   io: CliIo,
@@ -55,10 +106,23 @@ async function resume(
   options: SessionOptions,
   command: Command,
 ): Promise<void> {
-  const payment = paymentIn(words);
-  const session = await PaymentSession.open(io, command, options, unknownOf(payment));
-  const journal = memoryJournal(checkSigned(session.genesisHash, payment));
+  const { session, journal } = await open(io, command, options, paymentIn(words));
   session.finish(await session.run({ journal, until: "final" }));
+}
+
+/** A transaction that is on record stands for its key, or the next run of that key would pay after all. */
+async function paymentToCancel(words: readonly string[], options: KeyOptions): Promise<Named> {
+  const [idempotencyKey, paymentsDir] = [idempotencyKeyOf(options), paymentsDirOf(options)];
+  if (words.length > 0 === (idempotencyKey !== undefined))
+    throw new CodedError("CLI_USAGE", "give either the payment or its --idempotency-key");
+  if (idempotencyKey !== undefined) {
+    if (paymentsDir !== undefined) return { idempotencyKey, paymentsDir };
+    throw new CodedError("CLI_USAGE", "--idempotency-key needs --payments-dir here");
+  }
+  const named = paymentIn(words);
+  if (!("txid" in named) || paymentsDir === undefined) return named;
+  const stored = await StoredPayment.ofTransaction(fileStore(paymentsDir), named.txid);
+  return stored === undefined ? named : { idempotencyKey: stored.idempotencyKey, paymentsDir };
 }
 
 async function cancel(
@@ -67,20 +131,18 @@ async function cancel(
   options: KeyOptions,
   command: Command,
 ): Promise<void> {
-  if (words.length > 0 === (options.idempotencyKey !== undefined))
-    throw new CodedError("CLI_USAGE", "give either the payment or its --idempotency-key");
-  const given = words.length > 0 ? paymentIn(words) : undefined;
-  using payer = new Payer(io, options);
-  const session =
-    given === undefined
-      ? await payer.connect(command)
-      : await PaymentSession.open(io, command, payer.options, unknownOf(given));
+  const terms = { ...options, idempotencyKey: undefined, paymentsDir: undefined };
+  using payer = new Payer(io, terms);
+  const { session, journal } = await open(
+    io,
+    command,
+    terms,
+    await paymentToCancel(words, options),
+  );
   // A wrong passphrase must fail before the payment is marked as cancelled.
   await payer.termsOf(session);
-  const result = await session.run<SignedPayment>({
-    journal:
-      payer.stored?.journal(session.genesisHash, undefined) ??
-      memoryJournal(given && checkSigned(session.genesisHash, given)),
+  const result = await session.run({
+    journal,
     cancels: true,
     signCancellation: (payment) => payer.signCancellation(session, payment),
     until: "final",

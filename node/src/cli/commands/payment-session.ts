@@ -13,6 +13,7 @@ import { codeOf } from "@timecoin/sdk/error-code";
 import { makePayment, type PaymentPlan, type PaymentResult } from "@timecoin/sdk/make-payment";
 import { NetworkGuard } from "@timecoin/sdk/network-client";
 import { errorOfPayment } from "@timecoin/sdk/payment-errors";
+import type { StoredPayment } from "@timecoin/sdk/payment-store";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import type { SignedPayment } from "@timecoin/sdk/signed-payment";
 import { isUnclear } from "@timecoin/sdk/submit-transfer";
@@ -26,6 +27,8 @@ export interface SessionOptions {
   readonly trustNode: boolean;
   readonly timeout: number;
   readonly idempotencyKey?: string | undefined;
+  /** Where the payment with that key is recorded. */
+  readonly paymentsDir?: string | undefined;
 }
 
 const Chain = z.object({ genesisHash: z.string().regex(/^[0-9a-f]{64}$/) });
@@ -38,6 +41,7 @@ const QUIET_MS = 5_000;
 
 const RERUN =
   "Run the same command again: with this --idempotency-key it waits for the same payment, and cannot pay twice. Or cancel it with time-cli cancel-payment --idempotency-key. Do not pay with another key.";
+const CANCEL_AGAIN = "Do not pay again yet. Run time-cli cancel-payment again.";
 
 type Facts = SignedPayment & { readonly to?: string; readonly receivers?: number };
 
@@ -98,6 +102,17 @@ export class PaymentSession {
     return new PaymentSession(io, command, options, nodeHash);
   }
 
+  /** A payment that is on record stays open, or final, while no node responds. */
+  static async resume(
+    io: CliIo,
+    command: Command,
+    options: SessionOptions,
+    stored: StoredPayment | undefined,
+  ): Promise<PaymentSession> {
+    const record = await stored?.read();
+    return await PaymentSession.open(io, command, options, record && (() => record.genesisHash));
+  }
+
   #usedMs(): number {
     return this.#startMs === undefined ? 0 : this.#io.monotonicMs() - this.#startMs;
   }
@@ -121,7 +136,10 @@ export class PaymentSession {
     const onDelivery = (transfer: T): void => {
       this.#startMs ??= monotonicMs();
       this.#current = transfer;
-      this.#io.handedOver(transfer.txid);
+      const bytes = [transfer.hex, ...(transfer.ancestors ?? [])].join(" ");
+      const resume = `Do not pay again. To learn its result: time-cli resume-payment ${bytes}`;
+      const action = this.#options.idempotencyKey === undefined ? resume : RERUN;
+      this.#io.handedOver(transfer.txid, plan.cancels === true ? CANCEL_AGAIN : action);
     };
     return makePayment(route, { ...plan, onDelivery });
   }
@@ -190,29 +208,32 @@ export class PaymentSession {
   }
 
   #outcomeOf(result: PaymentResult<Facts>): Readonly<Record<string, unknown>> {
-    const { idempotencyKey } = this.#options;
-    const repeated = idempotencyKey !== undefined && result.isResumed && { repeated: true };
+    const { idempotencyKey, paymentsDir } = this.#options;
+    const repeated = result.isResumed && { repeated: true };
+    const record = idempotencyKey !== undefined && { idempotencyKey, paymentsDir, ...repeated };
     if (result.status === "conflict") {
       const status = result.isCancelled ? "cancelled" : "conflict";
-      return { final: false, status, conflictTxid: result.conflictTxid };
+      return { final: false, status, conflictTxid: result.conflictTxid, ...record };
     }
     if (result.status === "open") {
       const { hex, ancestors = [] } = result.transfer;
-      const more = ancestors.length > 0 && { ancestors: ancestors.join(" ") };
-      return { final: false, status: "open", ...repeated, hex, ...more };
+      const bytes = { hex, ...(ancestors.length > 0 && { ancestors: ancestors.join(" ") }) };
+      // A later run may replace the transaction of a key, so only its record resumes it.
+      return { final: false, status: "open", ...(record || bytes) };
     }
     const { height, blockhash } = result;
     const seconds = Math.round(this.#usedMs()) / 1000;
-    return { final: true, status: "final", ...repeated, height, blockhash, seconds };
+    return { final: true, status: "final", height, blockhash, seconds, ...record };
   }
 
   #errorOf(result: Exclude<PaymentResult<Facts>, { readonly status: "final" }>): CodedError {
     const { idempotencyKey, timeout } = this.#options;
     const error = errorOfPayment(result, { idempotencyKey, when: `within ${timeout} s` });
     if (result.status !== "open") return error;
-    const { code, message, details } = error;
-    const action = idempotencyKey === undefined ? error.action : RERUN;
-    return new CodedError(code, message + hintOf(result), { details, action });
+    const { code, message } = error;
+    const resume = idempotencyKey === undefined ? error.action : RERUN;
+    const action = result.isCancelled ? CANCEL_AGAIN : resume;
+    return new CodedError(code, message + hintOf(result), { action });
   }
 }
 

@@ -1,6 +1,7 @@
 // The payment of every command with --key: pays from a key file or wallet file and, by default, waits for finality.
 
 import { realpathSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
@@ -39,7 +40,7 @@ export interface KeyOptions extends TermOptions, PassphraseOptions {
   readonly idempotencyKey?: string | undefined;
   /** The same as `idempotencyKey`, under the name that the node's wallet has for it. */
   readonly requestId?: string;
-  readonly paymentsDir?: string;
+  readonly paymentsDir?: string | undefined;
 }
 
 export interface SendOptions extends KeyOptions {
@@ -69,28 +70,22 @@ export class Payer implements Disposable {
   #keys: readonly KeyPair[] | undefined;
 
   constructor(io: CliIo, options: KeyOptions) {
-    const { key, fee, maxFee, paymentsDir } = options;
+    const { key, fee, maxFee } = options;
     const idempotencyKey = idempotencyKeyOf(options);
-    if (paymentsDir !== undefined && (idempotencyKey === undefined || paymentsDir === ""))
-      throw new CodedError("CLI_USAGE", "--payments-dir needs a path, and --idempotency-key");
+    if (options.paymentsDir !== undefined && idempotencyKey === undefined)
+      throw new CodedError("CLI_USAGE", "--payments-dir needs --idempotency-key");
     this.#io = io;
     this.#keyring = readKeyring(key);
     this.#fees = {
       leastFee: amountOf(fee),
       maxFee: maxFee === undefined ? undefined : amountOf(maxFee),
     };
-    this.options = { ...options, idempotencyKey };
-    this.stored =
-      idempotencyKey === undefined
-        ? undefined
-        : new StoredPayment(fileStore(paymentsDir ?? recordsBeside(key)), idempotencyKey);
-  }
-
-  /** A payment that is on record stays open, or final, while no node responds. */
-  async connect(command: Command): Promise<PaymentSession> {
-    const record = await this.stored?.read();
-    const fallback = record && ((): string => record.genesisHash);
-    return await PaymentSession.open(this.#io, command, this.options, fallback);
+    const paymentsDir = idempotencyKey && paymentsDirOf(options);
+    this.options = { ...options, idempotencyKey, paymentsDir };
+    if (idempotencyKey === undefined) return;
+    if (paymentsDir === undefined)
+      throw new CodedError("CLI_USAGE", `${key} is not a plain file, so give --payments-dir`);
+    this.stored = new StoredPayment(fileStore(paymentsDir), idempotencyKey);
   }
 
   async termsOf({ client, genesis, genesisHash }: PaymentSession): Promise<AttemptTerms> {
@@ -120,11 +115,15 @@ export class Payer implements Disposable {
   }
 }
 
-/** Every path to one key file leads to the same records. */
-function recordsBeside(keyFile: string): string {
-  const path = statSync(keyFile).isFile() ? realpathSync(keyFile) : undefined;
-  if (path !== undefined) return `${path}.payments`;
-  throw new CodedError("CLI_USAGE", `${keyFile} is not a plain file, so give --payments-dir`);
+/** Every path to one key file leads to the same records. Undefined for a key from a pipe. */
+export function paymentsDirOf({
+  key,
+  paymentsDir,
+}: Pick<KeyOptions, "key" | "paymentsDir">): string | undefined {
+  if (paymentsDir === "") throw new CodedError("CLI_USAGE", "--payments-dir is empty");
+  if (paymentsDir !== undefined) return resolve(paymentsDir);
+  const isFile = statSync(key, { throwIfNoEntry: false })?.isFile() === true;
+  return isFile ? `${realpathSync(key)}.payments` : undefined;
 }
 
 interface Order {
@@ -143,7 +142,7 @@ export async function pay(
 ): Promise<void> {
   using payer = new Payer(io, options);
   const { stored } = payer;
-  const session = await payer.connect(command);
+  const session = await PaymentSession.resume(io, command, payer.options, stored);
   const sign = async () => {
     const terms = await payer.termsOf(session);
     const keys = terms.keys.filter((_, index) => index === (onlyKey ?? index));
@@ -222,7 +221,7 @@ export const addIdempotencyOptions = (command: Command): Command =>
   command
     .option(
       "--idempotency-key <text>",
-      "names the payment: all runs with this text together pay once, also if one is killed",
+      "names the payment: all runs with this text and one --payments-dir together pay once, also if one is killed. The node's wallet keeps a separate record",
     )
     .option(
       "--payments-dir <directory>",

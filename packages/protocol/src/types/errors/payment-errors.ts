@@ -3,7 +3,7 @@
 import { entry } from "./error-entry.ts";
 
 const RESUME =
-  "Do not pay again. Give the hex that send printed to time-cli resume-payment, which waits for the same payment and cannot pay twice, or to time-cli cancel-payment.";
+  "Do not pay again. Give the hex that send printed, and its ancestors if it printed any, to time-cli resume-payment, which waits for the same payment and cannot pay twice, or to time-cli cancel-payment.";
 
 export const PAYMENT_ERRORS = {
   PAYMENT_PENDING: entry(
@@ -16,7 +16,7 @@ export const PAYMENT_ERRORS = {
   ),
   PAYMENT_CONFLICT: entry(
     "The payment can never be final, because another final transaction has spent a coin that it needs. The message names that transaction.",
-    "Nothing was paid. To pay, run send again.",
+    "Nothing was paid. To pay, run send again, with the same --idempotency-key if it had one.",
   ),
   PAYMENT_CANCELLED: entry(
     "The payment with this idempotency key was cancelled, and can never be final.",
@@ -36,15 +36,15 @@ export const PAYMENT_ERRORS = {
   ),
   PAYMENT_STORE: entry(
     "The record of a payment with an idempotency key cannot be read or written, or is damaged.",
-    "Repair the directory, or name a writable one with --payments-dir if no run has paid yet, and run the same command again. An earlier run may have paid, so do not delete the record or use another key.",
+    "An earlier run may have paid, so do not delete the record or use another key. Restore the directory from a backup, or make it writable, and run the same command again (docs/develop/payments.md#if-the-store-fails).",
   ),
   IDEMPOTENCY_MISMATCH: entry(
     "The idempotency key belongs to a payment with other receivers or amounts, or on another network.",
-    "This run paid nothing. Give each payment its own --idempotency-key, and each network its own --payments-dir.",
+    "This run paid nothing. A new --idempotency-key would pay every row again, so use one only for the rows that the earlier payment does not pay. Each network needs its own --payments-dir.",
   ),
   IDEMPOTENCY_UNKNOWN: entry(
     "No payment is on record for this idempotency key, so there is nothing to cancel.",
-    "Check the key, and that --key and --payments-dir are those of the payment.",
+    "Check the key, and that --key and --payments-dir are those of the payment. Name a payment of the node's wallet by its txid.",
   ),
   SIGNER_FAILED: entry(
     "A signer callback failed, or returned no valid signature.",
