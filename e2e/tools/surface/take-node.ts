@@ -124,6 +124,7 @@ async function takePayments(chain: Chain): Promise<void> {
   const address = chain.keys.node.testnetAddress;
   const payment = [address, "1", "--key", "payer.json"];
   const { txid } = await cli<{ txid: string }>("send", ...payment);
+  await cli("send --idempotency-key", "surface", ...payment);
   const { hex } = await cli<{ hex: string }>("send --dry-run", ...payment);
   const request = "--key payer.json --validator-key validator.json";
   await runLines(cli, [
@@ -131,6 +132,7 @@ async function takePayments(chain: Chain): Promise<void> {
     `validator ready --dry-run: ${request}`,
     `validator rotate --dry-run: ${request} --new-key follower.json --skip-node-check`,
     `validator exit --dry-run: ${request}`,
+    `resume-payment: ${txid}`,
     "validator status",
     "status",
     "trusted-block",

@@ -156,7 +156,7 @@ export async function pay(
     const earlier = (await journal.load())?.transfer.txid;
     if (earlier !== undefined)
       warn(io, command, `this key has payment ${earlier} already. Do not send the hex below`);
-    return showDryRun(io, command, (await sign()).transfer, spending);
+    return showDryRun(io, command, (await sign()).transfer, asking ? undefined : spending);
   }
   const result = await session.run({
     journal,
@@ -175,14 +175,18 @@ function showDryRun(
   io: CliIo,
   command: Command,
   transfer: PreparedTransfer,
-  spending: Spending,
+  spending: Spending | undefined,
 ): void {
   const { ancestors, ...facts } = transfer;
   const result = { ...facts, submitted: false };
-  const receivers = spending.kind === "pay" ? spending.receivers : [];
+  const receivers = spending?.kind === "pay" ? spending.receivers : [];
   const rows = receivers.map(({ to, amount }) => ({ address: to, amount: formatTime(amount) }));
   const listed = rows.length > 1 ? formatForPeople({ rows }) : "";
-  const json = { ...result, rows, ...(ancestors && { ancestors: ancestors.join(" ") }) };
+  const json = {
+    ...result,
+    ...(rows.length > 0 && { rows }),
+    ...(ancestors && { ancestors: ancestors.join(" ") }),
+  };
   show(io, command, json, formatForPeople(forPeople(result)) + listed);
 }
 
