@@ -11,6 +11,7 @@ import {
   shownUrl,
   type WebFetch,
 } from "./http-request.ts";
+import { unlessAborted } from "./pause.ts";
 
 /** By name, or as pairs, as in a `Headers` object. */
 export type HeaderList = Readonly<Record<string, string>> | Iterable<readonly [string, string]>;
@@ -65,16 +66,6 @@ export function checkedHeaders(list: unknown): Record<string, string> {
   return Object.fromEntries(checked);
 }
 
-/** The caller's functions may ignore the signal. */
-function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => reject(signal.reason);
-    signal.addEventListener("abort", abort);
-    if (signal.aborted) abort();
-    void work.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
-  });
-}
-
 export class Endpoint {
   /** The URL without its query string. */
   readonly name: string;
@@ -122,7 +113,7 @@ export class Endpoint {
         headers: { ...(await this.#headers()), ...request.headers },
       });
     const fetch: Fetch = (name, request) =>
-      untilAborted(withHeaders(name, request), request.signal);
+      unlessAborted(withHeaders(name, request), request.signal);
     const response = await send(this.name, { ...options, fetch }, json).catch((error: unknown) => {
       throw this.#withoutSecrets(error);
     });
