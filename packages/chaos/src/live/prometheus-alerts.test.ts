@@ -38,7 +38,7 @@ it("leaves out the alerts of other networks", async () => {
 it.each([
   [400, { status: "error", errorType: "bad_data", error: "bad regexp" }, /request: bad regexp$/],
   [200, { private: "page" }, /sent status 200 and no response of its API for \/api\/v1\/query$/],
-  [302, {}, /cannot be reached: unexpected redirect$/],
+  [302, {}, /cannot be reached: .*a redirect is not followed/],
 ])("never takes status %i with %j for silence", async (status, body, reason) => {
   const { source, paths } = await serving(status, body);
   await expect(source.active()).rejects.toThrow(reason);
