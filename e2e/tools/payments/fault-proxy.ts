@@ -99,7 +99,6 @@ export class Route {
   /** Ends the faults. Requests that were held back stay so. */
   heal(): void {
     this.faultPermille = 0;
-    this.divert("", 0);
   }
 
   /** Resolves when no submission is on its way to a node. */
@@ -134,7 +133,8 @@ export class Route {
   }
 
   #pass(body: string): Promise<string | undefined> {
-    const isDiverted = this.#detour.requests-- > 0;
+    // A request of a killed client may begin a detour after the faults have ended.
+    const isDiverted = this.faultPermille > 0 && this.#detour.requests-- > 0;
     return this.#forward(
       isDiverted ? this.#detour.url : pick(this.#random, this.#urls.validators),
       body,
