@@ -36,6 +36,10 @@ describe("runs across activations", () => {
     expect(simulateRules({ seed: 1 })).toEqual(reports[0]);
   });
 
+  it("finish the first vote although a partition has lost the reports of support", () => {
+    expect(simulateRules({ seed: 551 })).toMatchObject({ outcome: "ok" });
+  });
+
   it("keep the first vote out until the last validator is upgraded", () => {
     expect(play({ oldProtocol: 4 })).toMatchObject({ votesKeptOut: 1, activations: 1 });
   });

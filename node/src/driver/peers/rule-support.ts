@@ -99,6 +99,8 @@ export class RuleSupport implements Feature<"ruleSupport"> {
    */
   mayPropose(tx: Transaction, round: Round): boolean {
     if (!this.#needsSupport(tx)) return true;
+    // Every validator leads in turn, so all repeat their reports, and only while an approval waits.
+    this.#reports.repeat();
     return round === 0 && this.missingValidators.length === 0 && this.#reports.isConfirmedByQuorum;
   }
 

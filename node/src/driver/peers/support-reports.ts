@@ -39,9 +39,15 @@ export class SupportReports {
   readonly #informed = new Set<string>();
   /** Until when this node's own report counts for its vote. */
   #ownUntilMs = -Infinity;
+  #isRepeating = false;
 
   constructor(options: SupportReportsOptions) {
     this.#options = options;
+  }
+
+  /** Makes the next report go to every validator. An earlier one may have been lost, or ignored by a lagging peer. */
+  repeat(): void {
+    this.#isRepeating = true;
   }
 
   /** Reports this node's view to the validators that do not have it. */
@@ -49,11 +55,13 @@ export class SupportReports {
     const { peers, outbound } = this.#options;
     this.#ownUntilMs = isComplete ? Infinity : Math.min(this.#ownUntilMs, this.#withdrawnUntilMs());
     for (const { peer } of peers.validators()) {
-      if (peer.version < REPORTING_PROTOCOL || this.#informed.has(peer.id) === isComplete) continue;
+      const isInformed = !this.#isRepeating && this.#informed.has(peer.id) === isComplete;
+      if (peer.version < REPORTING_PROTOCOL || isInformed) continue;
       if (!outbound.to(peer.id, { type: "ruleSupport", isComplete })) continue;
       if (isComplete) this.#informed.add(peer.id);
       else this.#informed.delete(peer.id);
     }
+    this.#isRepeating = false;
   }
 
   received({ id, nodeKey }: Peer, isComplete: boolean): void {
