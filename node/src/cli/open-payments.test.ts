@@ -274,8 +274,8 @@ describe("an idempotency key", () => {
   });
 
   it("resumes a record of version 1", async () => {
-    const stored = new URL("../../../fixtures/payments-1", import.meta.url);
-    cpSync(stored, path("stored"), { recursive: true });
+    const stored = new URL("../../../fixtures/payment-1.json", import.meta.url);
+    cpSync(stored, path("stored/payment-stored-0.972eefcac948301d1c68f5e0dfed75c6"));
     const paid = await run(`${SEND} --idempotency-key stored --payments-dir @stored`, makingBlocks);
     expect([paid.status, paid.repeated, coinsOfReceiver()]).toEqual(["final", true, 1]);
   });
