@@ -17,3 +17,8 @@ it.each([
     expect(report.payShare).toBeGreaterThan(0.9);
   },
 );
+
+it("does not skip a distant leader from which three leaders in a row withhold their blocks", () => {
+  const report = simulateFair({ seed: 562, nodes: 10, heights: 8 });
+  expect(report).toMatchObject({ outcome: "ok", reason: "" });
+});

@@ -300,6 +300,7 @@ export class Driver implements DriverCallbacks {
   #enterHeight(): void {
     const { hold, flow, pace, loop, sync } = this.#parts;
     const context = this.#nextContext();
+    pace.entering(context);
     loop.feed({ type: "enterHeight", context, startInMs: pace.delayMs(flow.expectsTransactions) });
     this.#parts.gossip.uncounted.entered();
     if (hold.mayBegin(context.height)) this.#takeFuture();

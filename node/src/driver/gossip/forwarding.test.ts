@@ -7,6 +7,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { Forwarding } from "./forwarding.ts";
 
 /** Whether a frame of validator `from` reaches validator `to`. */
 type Shape = (from: number, to: number) => boolean;
@@ -336,4 +337,26 @@ describe("what it costs", () => {
     }
     expect(Math.max(...copies.values())).toBe(3);
   });
+});
+
+it("forwards the certificates of a leader whose votes are relayed to a validator that lacks it", () => {
+  const leader = new Uint8Array(32).fill(7);
+  const distant = { peer: { id: "distant" } };
+  const sent: string[] = [];
+  const forwarding = new Forwarding({
+    chain: { head: { height: 36 }, selfIndex: 1, validators: [{ publicKey: leader }] },
+    outbound: { to: (id: string, { type }: { type: string }) => sent.push(`${type} to ${id}`) },
+    metrics: { count: () => undefined },
+    reach: {
+      isPartial: true,
+      served: () => [distant],
+      lacks: () => true,
+      lackedBy: () => new Set([toHex(leader)]),
+    },
+    compactFromBytes: 1,
+  } as never);
+  const message = { proposal: { height: 37, proposerIndex: 0 }, block: { transactions: [] } };
+  for (const input of [{ type: "proposal", message }, { type: "certificate" }])
+    forwarding.onNewInput(input as never, { id: "leader" } as never);
+  expect(sent).toEqual(["proposal to distant", "certificate to distant"]);
 });

@@ -17,7 +17,7 @@ import type { PeerState } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import { proposalFrame } from "./proposal-frame.ts";
 
-/** A validator has voted recently if it voted in the current height or in the one before. */
+/** A validator has voted recently if it voted or proposed in the current height or in the one before. */
 const RECENT_HEIGHTS = 1;
 
 export interface ForwardingOptions {
@@ -32,7 +32,7 @@ export interface ForwardingOptions {
 export class Forwarding {
   readonly #options: ForwardingOptions;
 
-  /** The last height that each validator voted in, by public key. */
+  /** The last height that each validator voted or proposed in, by public key. */
   readonly #votedAt = new Map<HashHex, Height>();
   /** Other validators' messages of the last stalled round, and its height. */
   #held: HeldMessages | undefined;
@@ -58,9 +58,10 @@ export class Forwarding {
       }
       case "proposal": {
         const key = this.#keyOf(input.message.proposal.proposerIndex);
-        return key === undefined
-          ? undefined
-          : this.#forward(key, sender, () => this.#frameOf(input));
+        if (key === undefined) return;
+        // With the vote relay, a leader's votes reach this node only inside its certificates.
+        this.#votedAt.set(key, input.message.proposal.height);
+        return this.#forward(key, sender, () => this.#frameOf(input));
       }
       case "certificate":
       case "roundCertificate":

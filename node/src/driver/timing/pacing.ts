@@ -14,9 +14,14 @@
 // A node that began before the leader counts from the leader's start, which is the block's timestamp (Pace.received).
 // Otherwise it would always stay early, and give up each round before the proposal arrives. This only moves the
 // node's start later, and never into the future.
+//
+// If a height was decided before it began here, this node lags, and the others may already wait for its proposal. So if
+// it leads one of the next two heights and transactions are pending, it begins up to T_propose / 4 sooner. The others
+// keep their own pace.
 
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { UnixMs } from "@timecoin/protocol/types/chain";
-import type { Input } from "../../consensus/api.ts";
+import type { HeightContext, Input } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
 import type { ConsensusTimers } from "../core/timers.ts";
@@ -27,6 +32,10 @@ export interface PacingParams {
 }
 
 const CURRENT_MS = 10_000;
+/** For this many heights after one that it missed, a leader begins sooner. */
+const LATE_HEIGHTS = 2;
+/** A leader that was not late after all is early by this share of T_propose, which costs it no vote. */
+const HEAD_START_SHARE = 1 / 4;
 
 /** Whether a head of this age is about as new as the chain. An older one may lie far behind it. */
 export const isCurrent = ({ emptyBlockIntervalMs }: PacingParams, headAgeMs: number): boolean =>
@@ -46,23 +55,34 @@ export interface PaceOptions {
   readonly clock: Pick<Clock, "nowMs" | "monotonicMs">;
   readonly pacing: PacingParams;
   readonly timers: Pick<ConsensusTimers, "waitsForHeight" | "hurry">;
-  readonly core: Pick<CoreView, "round" | "step" | "othersPower" | "faultyPower">;
+  readonly core: Pick<CoreView, "round" | "step" | "proposeMs" | "othersPower" | "faultyPower">;
 }
 
 /** When the last height began here, on the monotonic clock, and so when the next one may. */
 export class Pace {
   readonly #options: PaceOptions;
   #startedAtMs: number;
+  /** Heights decided since the last one that never began here, that one included. */
+  #heightsSinceMissed = Infinity;
+  #headStartMs = 0;
 
   constructor(options: PaceOptions) {
     this.#options = options;
     this.#startedAtMs = options.clock.monotonicMs();
   }
 
+  /** This height is about to be entered. */
+  entering(context: HeightContext): void {
+    const isLate = this.#heightsSinceMissed <= LATE_HEIGHTS;
+    const isLateLeader = isLate && leaderOf(context, 0) === context.self;
+    this.#headStartMs = isLateLeader ? HEAD_START_SHARE * this.#options.core.proposeMs : 0;
+  }
+
   /** How long the height that is entered now has to wait. */
   delayMs(transactionsWait: boolean): number {
     const sinceStartMs = this.#options.clock.monotonicMs() - this.#startedAtMs;
-    return startDelayMs(this.#options.pacing, sinceStartMs, transactionsWait);
+    const headStartMs = transactionsWait ? this.#headStartMs : 0;
+    return startDelayMs(this.#options.pacing, sinceStartMs + headStartMs, transactionsWait);
   }
 
   /** A height begins now. */
@@ -75,7 +95,9 @@ export class Pace {
    * interval counts from now.
    */
   decided(more: boolean): void {
-    if (more || this.#options.core.step === "newHeight") this.begun();
+    const wasMissed = more || this.#options.core.step === "newHeight";
+    this.#heightsSinceMissed = wasMissed ? 1 : this.#heightsSinceMissed + 1;
+    if (wasMissed) this.begun();
   }
 
   /** There is work: the height need not wait for its empty-block time. */
