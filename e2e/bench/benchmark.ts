@@ -1,19 +1,35 @@
 // A benchmark is a target and the code that measures it. To add one, write a file and add a row to all-benchmarks.ts.
 
+import type { Figure } from "./figure.ts";
+
 export interface Measurement {
-  /** The measured figure with its unit, as people read it. */
-  readonly figure: string;
-  readonly pass: boolean;
-  /** Supporting detail: parts, counts, conditions. */
-  readonly detail: string;
+  /** One of them counts the benchmark's subject, such as replaced pods, so that a run without it fails. */
+  readonly figures?: readonly Figure[];
+  /** Without `figures`: the result as text. */
+  readonly figure?: string;
+  /** Without `figures`: the verdict. */
+  readonly pass?: boolean | undefined;
+  /** What a reader needs to follow up a missed target. It is printed, and not recorded. */
+  readonly detail?: string;
   /** The cells of the table behind it, by the table's name. */
   readonly tables?: Readonly<Record<string, readonly object[]>>;
+}
+
+/** A fault that was planted, and a figure that the benchmark's own code then took. It must miss its target. */
+export interface Control {
+  readonly fault: string;
+  readonly figure: Figure;
+}
+
+/** The result of a small form: the benchmark's own code with the least work that reaches all of it, and a control. */
+export interface SmallRun extends Measurement {
+  readonly control: Control;
 }
 
 /** Prints a line of what a benchmark does. */
 export type Say = (line: string) => void;
 
-/** The part of a long benchmark to run. A benchmark ignores what does not apply to it, and a part never passes. */
+/** The part of a long benchmark to run. A benchmark ignores what does not apply to it. */
 export interface Selection {
   readonly validators?: readonly number[] | undefined;
   readonly repeats?: number | undefined;
@@ -29,8 +45,12 @@ export interface Benchmark {
   /** The figure that must hold, as people read it. */
   readonly target: string;
   readonly what: string;
-  /** At a scale below 1, a benchmark may do only that share of its work. It then does not pass. */
+  /** At a scale below 1, a benchmark may do only that share of its work. */
   readonly measure: (say: Say, scale: number, selection?: Selection) => Promise<Measurement>;
+  /** Proves that it still runs and can fail. small-form.ts judges the result. */
+  readonly small?: (say: Say) => Promise<SmallRun>;
+  /** Other names that run it. */
+  readonly aliases?: readonly string[];
 }
 
 export const seconds = (ms: number): string =>

@@ -10,6 +10,7 @@ import {
 } from "@timecoin/node/sim/modes/fair";
 import { type FairChoice, LAYOUTS } from "@timecoin/node/sim/modes/fair-scene";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { atLeast, atMost, exactly, figure } from "../figure.ts";
 
 const SIZES = [4, 7, 10, 16] as const;
 const ADVERSARIES: readonly FairChoice[] = [
@@ -58,8 +59,22 @@ function measure(say: Say, scale: number): Promise<Measurement> {
   const slowest = results.reduce((a, b) => (b.slowdown > a.slowdown ? b : a));
   const failures = failed.map(({ name, report }) => `; ${name}: ${report.reason}`).join("");
   return Promise.resolve({
-    figure: `${failed.length} of ${results.length} runs fail; least pay ${percent(poorest.report.payShare)}; slow leaders cost at most ${slowest.slowdown.toFixed(2)} times what dead ones do`,
-    pass: scale === 1 && failed.length === 0,
+    figures: [
+      figure("runs", results.length, atLeast(1)),
+      figure("runs that fail a check", failed.length, exactly(0)),
+      figure(
+        "least pay of an honest validator, against the best",
+        100 * poorest.report.payShare,
+        atLeast(90),
+        "%",
+      ),
+      figure(
+        "cost of slow leaders, against dead ones",
+        slowest.slowdown,
+        atMost(MAX_SLOWDOWN),
+        "times",
+      ),
+    ],
     detail: `least pay: ${poorest.name}; slowest: ${slowest.name}${failures}`,
   });
 }

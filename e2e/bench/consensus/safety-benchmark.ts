@@ -3,6 +3,7 @@
 // seeds.
 
 import type { Benchmark, Measurement, Say, Selection } from "../benchmark.ts";
+import { exactly, figure } from "../figure.ts";
 import { describePlan, partOfPlan, SAFETY_PLAN, scaledPlan } from "./seed-plan.ts";
 import { runSimulations } from "./simulations.ts";
 
@@ -10,10 +11,13 @@ async function measure(say: Say, scale: number, { part }: Selection = {}): Promi
   const plan = partOfPlan(scaledPlan(scale, SAFETY_PLAN), part);
   const { runs, unsafe, stuck, unfair } = await runSimulations(plan, say);
   const planned = plan.reduce((sum, range) => sum + range.runs, 0);
-  const isWhole = scale === 1 && (part?.count ?? 1) === 1;
   return {
-    figure: `${unsafe} unsafe, ${stuck} stuck and ${unfair} unfair in ${runs} runs${isWhole ? "" : ", in a part of the benchmark"}`,
-    pass: isWhole && unsafe + stuck + unfair === 0 && runs === planned,
+    figures: [
+      figure("runs", runs, exactly(planned)),
+      figure("unsafe runs", unsafe, exactly(0)),
+      figure("stuck runs", stuck, exactly(0)),
+      figure("unfair runs", unfair, exactly(0)),
+    ],
     detail: `seeds ${describePlan(plan)}`,
   };
 }

@@ -38,6 +38,10 @@ export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE_PLAN];
 
 /** The benchmark `safety`: together 10,000. Each kind draws chains of rules versions 1 and 2. */
 export const SAFETY_PLAN: readonly SeedRange[] = [
+  { nodes: 10, firstSeed: 531, runs: 70, mode: "fair" },
+  { nodes: 7, firstSeed: 421, runs: 110, mode: "fair" },
+  { nodes: 5, firstSeed: 301, runs: 120, mode: "fair" },
+  { nodes: 4, firstSeed: 1, runs: 300, mode: "fair" },
   { nodes: 3, firstSeed: 10_000_000, runs: 300, mode: "whole" },
   { nodes: 4, firstSeed: 10_000_000, runs: 6_100, mode: "whole" },
   { nodes: 5, firstSeed: 10_000_000, runs: 700, mode: "whole" },
@@ -49,10 +53,6 @@ export const SAFETY_PLAN: readonly SeedRange[] = [
   { nodes: 4, firstSeed: 1, runs: 500, mode: "members" },
   { nodes: 4, firstSeed: 1, runs: 900, mode: "rules" },
   { nodes: 7, firstSeed: 901, runs: 100, mode: "rules" },
-  { nodes: 4, firstSeed: 1, runs: 300, mode: "fair" },
-  { nodes: 5, firstSeed: 301, runs: 120, mode: "fair" },
-  { nodes: 7, firstSeed: 421, runs: 110, mode: "fair" },
-  { nodes: 10, firstSeed: 531, runs: 70, mode: "fair" },
 ];
 
 /** Runs with f + 1 faulty validators, one more than the protocol bears. */

@@ -88,5 +88,5 @@ if (import.meta.main) {
   const say: Say = (line) => process.stdout.write(`${line}\n`);
   const run = { minutes: Number(values.minutes), seed: Number(values.seed), sizes };
   const { figure } = await measureConvergence(say, run);
-  say(figure);
+  say(figure ?? "");
 }

@@ -160,6 +160,6 @@ if (import.meta.main) {
   );
   const say: Say = (line) => process.stdout.write(`${line}\n`);
   const { detail, tables } = await measureOverhead(say, chosen);
-  say(detail);
+  say(detail ?? "");
   say(JSON.stringify(tables, undefined, 1));
 }

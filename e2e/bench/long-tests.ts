@@ -1,0 +1,52 @@
+// Names of `npm run benchmarks` that run the long form of a test: more seeds, cases or members than CI has time for.
+// packages/protocol/test/long-form.ts gives the test its amount of work.
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { execa } from "execa";
+import { fromRoot } from "../tools/network/product-images.ts";
+import type { Measurement, Say } from "./benchmark.ts";
+import { atLeast, exactly, figure } from "./figure.ts";
+
+export interface LongTest {
+  readonly name: string;
+  /** From the project's root. */
+  readonly file: string;
+  /** Only the tests whose full name matches this regular expression. */
+  readonly tests?: string;
+}
+
+export const LONG_TESTS: readonly LongTest[] = [
+  // The node.
+  // The operator.
+];
+
+export const LONG_TEST_TARGET = "every test passes";
+
+export async function runLongTest(
+  { file, tests }: LongTest,
+  say: Say,
+  scale: number,
+): Promise<Measurement> {
+  const folder = mkdtempSync(join(tmpdir(), "timecoin-long-"));
+  const report = join(folder, "report.json");
+  const reporters = ["--reporter=verbose", "--reporter=json", `--outputFile.json=${report}`];
+  const args = ["run", file, ...reporters, ...(tests === undefined ? [] : ["-t", tests])];
+  const options = { cwd: fromRoot(), preferLocal: true, reject: false, all: true } as const;
+  try {
+    const vitest = execa("vitest", args, { ...options, env: { TIMECOIN_LONG_FORM: `${scale}` } });
+    for await (const line of vitest.iterable({ from: "all" })) say(line);
+    const { exitCode = 1 } = await vitest;
+    const counts = JSON.parse(readFileSync(report, "utf8")) as Record<string, number>;
+    const { numPassedTests = 0, numFailedTests = 0 } = counts;
+    return {
+      figures: [
+        figure("passed tests", numPassedTests, atLeast(1)),
+        figure("failed tests", Math.max(numFailedTests, Math.sign(exitCode)), exactly(0)),
+      ],
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

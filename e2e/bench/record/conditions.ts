@@ -1,0 +1,42 @@
+// The commit and the hardware of a measurement.
+
+import { execFileSync } from "node:child_process";
+import { availableParallelism, cpus, totalmem } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fromRoot } from "../../tools/network/product-images.ts";
+
+export interface Conditions {
+  /** With a plus if files outside docs/ differ from it. */
+  readonly commit: string;
+  readonly hardware: string;
+  readonly date: string;
+}
+
+const SAMPLE_MS = 1_000;
+/** An idle kind cluster uses less than this. */
+const QUIET_CORES = 0.5;
+
+const git = (...args: readonly string[]): string =>
+  execFileSync("git", args, { cwd: fromRoot(), encoding: "utf8" }).trim();
+
+const busyMs = (): number =>
+  cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
+
+/** How many cores are busy during the next second. */
+export async function busyCores(): Promise<number> {
+  const [before, startedAtMs] = [busyMs(), performance.now()];
+  await sleep(SAMPLE_MS);
+  return (busyMs() - before) / (performance.now() - startedAtMs);
+}
+
+/** Call it before the benchmark starts, so that only other programs make the hardware "busy". */
+export async function currentConditions(): Promise<Conditions> {
+  const isChanged = git("status", "--porcelain", "--", ".", ":!docs", ":!README.md") !== "";
+  const model = cpus()[0]?.model.replace(/\((?:R|TM)\)| Processor/g, "") ?? "unknown processor";
+  const load = (await busyCores()) > QUIET_CORES ? ", busy" : "";
+  return {
+    commit: `${git("rev-parse", "--short=8", "HEAD")}${isChanged ? "+" : ""}`,
+    hardware: `${availableParallelism()} cores of ${model}, ${Math.round(totalmem() / 2 ** 30)} GiB${load}`,
+    date: new Date().toISOString().slice(0, 10),
+  };
+}
