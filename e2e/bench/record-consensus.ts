@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism, cpus } from "node:os";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { runProgram } from "../tools/run-command.ts";
 import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
 import {
   type ConsensusFigures,
@@ -14,7 +15,6 @@ import {
 import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
 import { figuresText } from "./figures-file.ts";
-import { runProgram } from "./own-program.ts";
 
 const JSON_FILE = fromRoot("docs/benchmarks/generated/consensus.json");
 const PAGE = fromRoot("docs/benchmarks/generated/consensus.md");
@@ -53,7 +53,7 @@ if (unknown.length > 0) {
 } else {
   for (const name of wanted) {
     say(`==> ${name}`);
-    const { output } = await runProgram(["e2e/bench/main.ts", name, "--json"], say);
+    const { stdout: output } = await runProgram(["e2e/bench/main.ts", name, "--json"], say);
     const measured = JSON.parse(output.trim().split("\n").at(-1) ?? "") as MeasuredVerdict;
     const { tables, ...rest } = measured;
     const verdict = { ...rest, ...stamp() };

@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fromRoot } from "../tools/network/product-images.ts";
+import { run } from "../tools/run-command.ts";
 import type { Benchmark, Measurement } from "./benchmark.ts";
 import { seconds } from "./benchmark.ts";
-import { RunningCommand } from "./processes.ts";
 
 const COLD_MS = 13 * 60_000;
 const WARM_MS = 10_000;
@@ -18,13 +18,14 @@ async function must(
   cwd: string,
   options: { env?: Record<string, string>; say: (line: string) => void },
 ): Promise<number> {
-  const { code, elapsedMs } = await new RunningCommand(command, args, {
+  const startedAtMs = performance.now();
+  await run(command, args, {
     cwd,
+    env: options.env,
     timeoutMs: 45 * 60_000,
-    ...options,
-  }).end();
-  if (code !== 0) throw new Error(`${command} ${args.join(" ")} ended with code ${code}`);
-  return elapsedMs;
+    onLine: ({ text }) => options.say(`  | ${text}`),
+  });
+  return performance.now() - startedAtMs;
 }
 
 async function measureCold(say: (line: string) => void): Promise<Measurement> {

@@ -107,6 +107,23 @@ describe("run", () => {
     await vi.waitFor(() => expect(processIdentity(pid)).toBeUndefined(), { timeout: 60_000 });
   });
 
+  it("reports each line as it arrives, and interrupts the program on request", async () => {
+    const script = `
+      process.on("SIGINT", () => (console.error("bye"), process.exit(0)));
+      console.log("ready");
+      setInterval(() => 0, 1e6);`;
+    const lines: string[] = [];
+    const result = await run(node, ["-e", script], {
+      timeoutMs,
+      onLine({ text, stream }, interrupt) {
+        lines.push(`${stream} ${text}`);
+        if (text === "ready") interrupt();
+      },
+    });
+    expect(lines).toEqual(["stdout ready", "stderr bye"]);
+    expect(result).toEqual({ exitCode: 0, stdout: "ready\n", stderr: "bye\n" });
+  });
+
   it("names a program that does not exist", async () => {
     const seen = await failureOf(run("no-such-program-here", [], { timeoutMs }));
     expect(seen).toMatchObject({ code: "RUN_NOT_FOUND", thing: "no-such-program-here" });

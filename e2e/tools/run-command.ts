@@ -2,7 +2,8 @@
 // log file, and its last lines are attached to a failure. Arguments are visible to every user of the
 // machine, so pass secrets through `env` or `input`, never `args`.
 import { appendFileSync, mkdirSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename, dirname, join } from "node:path";
+import { createInterface } from "node:readline";
 import { execa, type Result } from "execa";
 import { type Failure, ToolingError } from "./coded-error.ts";
 import type { ToolingErrorCode } from "./tooling-errors.ts";
@@ -10,6 +11,14 @@ import type { ToolingErrorCode } from "./tooling-errors.ts";
 const maxCapturedCharacters = 16 * 1024 * 1024;
 const tailLines = 16;
 const killGraceMs = 5_000;
+const projectRoot = join(import.meta.dirname, "../..");
+/** A simulation or a search may compute for hours before it prints its result. */
+const programTimeoutMs = 12 * 3_600_000;
+
+export interface OutputLine {
+  readonly text: string;
+  readonly stream: "stdout" | "stderr";
+}
 
 export interface RunOptions {
   /** The program is stopped after this long without output. That detects a hang, but allows a slow machine. */
@@ -23,6 +32,8 @@ export interface RunOptions {
   readonly inputFile?: string | undefined;
   /** All output is appended here. */
   readonly logFile?: string | undefined;
+  /** Called with each line of output as it arrives. `interrupt` is Ctrl-C for the program. */
+  readonly onLine?: ((line: OutputLine, interrupt: () => void) => void) | undefined;
   /** Return any exit code instead of throwing RUN_FAILED. */
   readonly allowFailure?: boolean | undefined;
   /** A more specific error code and next step than RUN_FAILED's. */
@@ -54,7 +65,7 @@ export async function run(
   args: readonly string[],
   options: RunOptions,
 ): Promise<RunResult> {
-  const { logFile, timeoutMs } = options;
+  const { logFile, timeoutMs, onLine } = options;
   if (logFile !== undefined) openLog(logFile, `$ ${command} ${args.join(" ")}\n`);
   const output =
     logFile === undefined ? "pipe" : (["pipe", { file: logFile, append: true }] as const);
@@ -72,8 +83,11 @@ export async function run(
     reject: false,
   });
   const timer = setTimeout(() => idle.abort(), timeoutMs);
-  for (const stream of [subprocess.stdout, subprocess.stderr]) {
-    stream?.on("data", () => timer.refresh());
+  const interrupt = (): void => void subprocess.kill("SIGINT");
+  for (const stream of ["stdout", "stderr"] as const) {
+    const input = subprocess[stream].on("data", () => timer.refresh());
+    if (onLine === undefined) continue;
+    createInterface({ input }).on("line", (text) => onLine({ text, stream }, interrupt));
   }
   const result = await subprocess;
   clearTimeout(timer);
@@ -91,6 +105,28 @@ export async function run(
     throw failureOf(argv, options, `exit code ${exitCode}`, { logTail, complaint });
   }
   return { exitCode, stdout, stderr };
+}
+
+/** Runs `node ARGS` from the project's root, and passes its standard error to `log`. It returns any exit code. */
+export const runProgram = (
+  args: readonly string[],
+  log: (line: string) => void,
+  allowFailure = true,
+): Promise<RunResult> =>
+  run(process.execPath, args, {
+    cwd: projectRoot,
+    timeoutMs: programTimeoutMs,
+    allowFailure,
+    onLine: ({ text, stream }) => (stream === "stderr" ? log(text) : undefined),
+  });
+
+/** Runs a program of the project that must succeed, and parses the JSON that it prints. */
+export async function resultOf<T>(
+  args: readonly string[],
+  log: (line: string) => void,
+): Promise<T> {
+  const { stdout } = await runProgram(args, log, false);
+  return JSON.parse(stdout || "null") as T;
 }
 
 function stdinOf({ input, inputFile }: RunOptions) {

@@ -3,8 +3,9 @@
 
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
+import { resultOf } from "../../tools/run-command.ts";
 import { type Benchmark, type Measurement, NO_TARGET, type Say, seconds } from "../benchmark.ts";
-import { resultOf, writeChain } from "../own-program.ts";
+import { writeChain } from "./write-chain.ts";
 
 async function measureApply(say: Say, scale: number): Promise<Measurement> {
   const us = await resultOf<Record<"signedUs" | "checkedUs" | "writeUs", number>>(

@@ -3,9 +3,9 @@
 
 import { simulateChurn } from "@timecoin/node/sim/modes/churn";
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
+import { runProgram } from "../../tools/run-command.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
 import { runSimulator, summaryOf } from "../consensus/simulations.ts";
-import { runProgram } from "../own-program.ts";
 
 const RUNS = 50_000;
 const EPOCHS_AN_HOUR = 60;
@@ -15,14 +15,14 @@ async function measureMembership(say: Say, scale: number): Promise<Measurement> 
   const args = ["--members", "--seed", "1", "--runs", `${wanted}`, "--jobs", "all", "--json"];
   const startedMs = performance.now();
   const { runs, unsafe, stuck, unfair, heights } = summaryOf(
-    (await runSimulator(args, say)).output,
+    (await runSimulator(args, say)).stdout,
   );
   const tookMs = performance.now() - startedMs;
   const bugs = PLANTED_BUGS.filter(({ members }) => members).flatMap(({ name }) => ["--bug", name]);
   const search = await runProgram(["node/sim/planted/find.ts", "--seed", "1", ...bugs], say);
   return {
-    figure: `${runs} runs: ${unsafe} unsafe, ${stuck} stuck, ${unfair} unfair; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
-    pass: scale === 1 && runs === RUNS && unsafe + stuck + unfair === 0 && search.code === 0,
+    figure: `${runs} runs: ${unsafe} unsafe, ${stuck} stuck, ${unfair} unfair; planted bugs: ${search.stdout.trim().replaceAll("\n", "; ")}`,
+    pass: scale === 1 && runs === RUNS && unsafe + stuck + unfair === 0 && search.exitCode === 0,
     detail: `${heights} heights in ${seconds(tookMs)}, ${((1_000 * runs) / tookMs).toFixed(1)} runs a second on all cores`,
   };
 }

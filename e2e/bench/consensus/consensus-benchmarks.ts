@@ -8,8 +8,8 @@ import { quantile } from "@timecoin/runtime/pure/quantile";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { partialLinksTrial } from "../../tools/processes/partial-links.ts";
 import { processTrial, type TrialReport } from "../../tools/processes/process-trial.ts";
+import { runProgram } from "../../tools/run-command.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
 
 interface MutationResult {
   readonly mutants: number;

@@ -3,8 +3,8 @@
 
 import { availableParallelism } from "node:os";
 import type { CrashPointsReport } from "@timecoin/node/sim/modes/crash-points";
+import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { resultOf } from "../own-program.ts";
 import { onAllCores } from "./simulations.ts";
 import type { SimulationSpeed } from "./speed-part.ts";
 

@@ -1,8 +1,8 @@
 // Half of chain.rules-upgrade: simulated runs across activations, and the planted bugs that only such runs can show.
 
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
+import { runProgram } from "../../tools/run-command.ts";
 import { type Measurement, type Say, seconds } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
 import { runSimulator, summaryOf } from "./simulations.ts";
 
 /** Together 5,000. A run of seven costs about three of four. */
@@ -30,7 +30,7 @@ export async function measureSimulatedUpgrades(say: Say, scale: number): Promise
     const seeds = ["--seed", `${range.firstSeed}`, "--runs", `${Math.ceil(range.runs * scale)}`];
     const args = ["--rules", "--nodes", `${range.nodes}`, ...seeds, "--jobs", "all", "--json"];
     const { runs, unsafe, stuck, unfair, coverage } = summaryOf(
-      (await runSimulator(args, say)).output,
+      (await runSimulator(args, say)).stdout,
     );
     for (const [name, count] of Object.entries({ runs, unsafe, stuck, unfair, ...coverage }))
       totals.set(name, total(name) + count);
@@ -43,8 +43,8 @@ export async function measureSimulatedUpgrades(say: Say, scale: number): Promise
   const isCovered = Object.keys(REACHED).every((name) => total(name) > 0);
   const reached = Object.entries(REACHED).map(([name, what]) => `${total(name)} ${what}`);
   return {
-    figure: `${total("runs")} runs: ${total("unsafe")} unsafe, ${total("stuck")} stuck, ${total("unfair")} unfair; planted bugs: ${search.output.trim().replaceAll("\n", "; ")}`,
-    pass: scale === 1 && isClean && isCovered && search.code === 0,
+    figure: `${total("runs")} runs: ${total("unsafe")} unsafe, ${total("stuck")} stuck, ${total("unfair")} unfair; planted bugs: ${search.stdout.trim().replaceAll("\n", "; ")}`,
+    pass: scale === 1 && isClean && isCovered && search.exitCode === 0,
     detail: `${reached.join(", ")}; the runs took ${seconds(tookMs)} on all cores`,
   };
 }

@@ -49,7 +49,7 @@ async function timedTable<T>(
   table: "view-change" | "round-zero",
 ): Promise<T> {
   const args = ["--mode", "timed", "--table", table, "--scale", `${scale}`, "--json"];
-  const { code, output } = await runSimulator(args, say);
+  const { exitCode: code, stdout: output } = await runSimulator(args, say);
   if (code !== 0) throw new Error(`the timed simulator ended with code ${code}`);
   return JSON.parse(output) as T;
 }

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { type Search, totalsOf } from "@timecoin/node/sim/planted/table";
 import { fromRoot } from "../../tools/network/product-images.ts";
+import { runProgram } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
 import { jobsOf, onAllCores, runSimulator, type SeedRange, summaryOf } from "./simulations.ts";
 
 const COVERAGE_RUNS = 10_000;
@@ -16,7 +16,7 @@ const atScale = (scale: number): string => (scale === 1 ? "" : `, scale ${scale}
 async function measureCoverage(say: Say, scale: number): Promise<Measurement> {
   const runs = Math.max(1, Math.round(COVERAGE_RUNS * scale));
   const args = ["--nodes", "mixed", "--runs", `${runs}`, "--jobs", "all", "--covers", "--json"];
-  const { code, output } = await runSimulator(args, say);
+  const { exitCode: code, stdout: output } = await runSimulator(args, say);
   const { coverage, unsafe, stuck } = summaryOf(output);
   const missing = Object.entries(coverage).flatMap(([name, count]) => (count === 0 ? [name] : []));
   return {
@@ -35,7 +35,7 @@ const TABLE_FOLDER = "docs/benchmarks/generated";
 /** The search gives each bug 600 CPU seconds, and writes its table. */
 async function measurePlantedBugs(say: Say): Promise<Measurement> {
   const options = ["--jobs", `${availableParallelism()}`, "--out", TABLE_FOLDER];
-  const { code } = await runProgram(["node/sim/planted/find.ts", ...options], say);
+  const { exitCode: code } = await runProgram(["node/sim/planted/find.ts", ...options], say);
   const table = readFileSync(fromRoot(TABLE_FOLDER, "planted-bugs.json"), "utf8");
   const { text, medianSeconds } = totalsOf(JSON.parse(table) as readonly Search[]);
   return {
@@ -73,7 +73,7 @@ async function paceOf(range: SeedRange, isMesh: boolean, say: Say): Promise<Pace
     const size = ["--nodes", `${nodes}`, "--seed", `${firstSeed}`, "--runs", `${runs}`, "--json"];
     const faults = ["--only-faults", "deadLinks,jitterMs"];
     const links = isMesh ? ["--plan", JSON.stringify({ deadLinks: [] })] : [];
-    const { output } = await runSimulator([...size, ...faults, ...links], say);
+    const { stdout: output } = await runSimulator([...size, ...faults, ...links], say);
     const summary = summaryOf(output);
     pace = {
       runs: pace.runs + summary.runs,

@@ -2,7 +2,7 @@
 // seeds, so a benchmark runs exactly what `npm run sim` replays.
 
 import { availableParallelism } from "node:os";
-import { type ProgramEnd, runProgram } from "../own-program.ts";
+import { type RunResult, runProgram } from "../../tools/run-command.ts";
 
 /** A range of seeds for one size of network. */
 export interface SeedRange {
@@ -70,7 +70,7 @@ export async function runSimulations(
     const isScene = mode !== "fast" && mode !== "whole";
     const network = [...size, ...(isScene ? [`--${mode}`] : ["--mode", mode, "--faulty", faulty])];
     const seeds = ["--seed", `${firstSeed}`, "--runs", `${runs}`];
-    const { output } = await runSimulator([...network, ...seeds, "--json"], say);
+    const { stdout: output } = await runSimulator([...network, ...seeds, "--json"], say);
     const counts = countsOf(output);
     total.runs += counts.runs;
     total.unsafe += counts.unsafe;
@@ -90,7 +90,7 @@ export async function runSimulations(
 export const runSimulator = (
   args: readonly string[],
   say: (line: string) => void,
-): Promise<ProgramEnd> => runProgram(["node/sim/main.ts", ...args], say);
+): Promise<RunResult> => runProgram(["node/sim/main.ts", ...args], say);
 
 /** What a command says of its runs, beside the counts. */
 export interface SimulationSummary extends SimulationCounts {

@@ -10,7 +10,7 @@ import {
   withNetwork,
 } from "../../tools/processes/local-network.ts";
 import { type Benchmark, type Measurement, NO_TARGET, type Say } from "../benchmark.ts";
-import { writeChain } from "../own-program.ts";
+import { writeChain } from "../chain/write-chain.ts";
 
 const PAIRS = 3;
 /** Full blocks of payments with one input and two outputs. */

@@ -11,7 +11,7 @@ import {
 } from "../../tools/processes/local-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { writeChain } from "../own-program.ts";
+import { writeChain } from "../chain/write-chain.ts";
 
 const BLOCKS = 100_000;
 const TARGET_MS = 15_000;

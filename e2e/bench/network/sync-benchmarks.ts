@@ -12,8 +12,8 @@ import {
   type Selection,
   seconds,
 } from "../benchmark.ts";
+import { writeChain } from "../chain/write-chain.ts";
 import { median } from "../comparison/median.ts";
-import { writeChain } from "../own-program.ts";
 import { signatureCheckUs } from "../signature-check.ts";
 
 const BLOCKS = 1_000;

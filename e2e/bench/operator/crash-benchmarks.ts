@@ -1,8 +1,8 @@
 // operator.crash: the operator dies before each write of each change in turn, and the next one must reach the same end
 // (operator/test/crash-trials.ts). On the fake API server, with the real ledger behind fake members.
 
+import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { resultOf } from "../own-program.ts";
 
 interface Trial {
   readonly change: string;

@@ -1,8 +1,8 @@
 // operator.planner: the operator's pure plan against a model of StatefulSets, budget, evictions and chain
 // (operator/test/model). Then each guard of the plan is taken out, and the model must notice.
 
+import { runProgram } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
 
 const STATES = 1_000_000;
 
@@ -101,7 +101,7 @@ interface Trial {
 async function measurePlanner(say: Say, scale: number): Promise<Measurement> {
   const trial = async (...change: readonly string[]) => {
     const args = ["operator/test/model/trial.ts", `${STATES * scale}`, ...change];
-    return JSON.parse((await runProgram(args, say)).output) as Trial;
+    return JSON.parse((await runProgram(args, say)).stdout) as Trial;
   };
   const { states, histories, failure, ...acts } = await trial();
   if (failure !== "") return { figure: failure, pass: false, detail: `after ${states} states` };

@@ -1,8 +1,8 @@
 // operator.restores: the operator's controllers against a model of losses and restores (operator/test/model). Then each
 // fault below is planted, and the model must notice.
 
+import { runProgram } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { runProgram } from "../own-program.ts";
 
 const HISTORIES = 300;
 const CUSTODY = "plan/keys/custody.ts";
@@ -38,7 +38,7 @@ interface Trial {
 async function measureRestores(say: Say, scale: number): Promise<Measurement> {
   const trial = async (changes: readonly string[]) => {
     const args = ["operator/test/model/restore-trial.ts", `${HISTORIES * scale}`, ...changes];
-    return JSON.parse((await runProgram(args, say)).output) as Trial;
+    return JSON.parse((await runProgram(args, say)).stdout) as Trial;
   };
   const { histories, failure } = await trial([]);
   if (failure !== "") return { figure: failure, pass: false, detail: `in history ${histories}` };
