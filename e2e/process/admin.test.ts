@@ -199,7 +199,7 @@ describe("a node with a wallet", () => {
   });
 
   it("locks one bond, however often it is called", async () => {
-    // No block comes meanwhile, so the first request still waits.
+    // No block is made meanwhile, so the first request stays pending.
     network.node(0).signal("SIGSTOP");
     const responses = await Promise.all(
       [1, 2, 3].map(() => call("registervalidator", { maxFee: "9" })),

@@ -1,5 +1,5 @@
-// The cases of alerts.test.ts. Each changes some series of a healthy network for a while, and says exactly which alerts
-// fire when. Two of its members are scraped.
+// The cases of alerts.test.ts. Each changes some series of a healthy network for a while, and lists exactly which
+// alerts fire when. Two members of the network are scraped.
 
 /** `seconds` is the time now, and `start` that of the case's change. null or NaN removes the series. */
 type Value = number | null | ((seconds: number, start: number) => number);
@@ -144,7 +144,7 @@ const silent = (name: string, minutes: number, state: State): AlertCase =>
     state,
     Object.fromEntries(Array.from({ length: minutes + 10 }, (_, minute) => [minute, []])),
   );
-/** The event leaves its trace in the series. */
+/** A change that stays in the series afterwards. */
 const event = (name: string, state: State, firing: AlertCase["firing"]): AlertCase => ({
   ...fires(name, 1, state, firing),
   after: state,

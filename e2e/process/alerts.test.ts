@@ -22,7 +22,7 @@ const START_SECONDS = 600;
 const folder = mkdtempSync(join(tmpdir(), "timecoin-alerts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-async function complaintsOf(name: MonitoringProgram, args: string[], input?: string) {
+async function errorsOf(name: MonitoringProgram, args: string[], input?: string) {
   // By default, promtool spends two fifths of its time collecting garbage.
   const options = { input, env: { GOGC: "1000" }, timeoutMs: 240_000, allowFailure: true };
   const { exitCode, stdout, stderr } = await run(await monitoringProgram(name), args, options);
@@ -70,7 +70,7 @@ it("fires and clears each alert with its default times, and no other alert", asy
     file,
     stringify({ rule_files: rules, evaluation_interval: `${STEP_SECONDS}s`, tests }),
   );
-  expect(await complaintsOf("promtool", ["test", "rules", file])).toBe("");
+  expect(await errorsOf("promtool", ["test", "rules", file])).toBe("");
   const fired = CASES.flatMap(({ firing }) => Object.values(firing).flat());
   expect(new Set(fired.map((name) => `TimeCoin${name}`))).toEqual(
     new Set(plainRules().map(({ alert }) => alert)),
@@ -100,8 +100,7 @@ it("passes promtool's check with the metrics of both programs, and queries no ot
   });
   operator.created("network");
   const texts = [await operator.text(), await createMetrics({ runtime: true }).text()];
-  for (const text of texts)
-    expect(await complaintsOf("promtool", ["check", "metrics"], text)).toBe("");
+  for (const text of texts) expect(await errorsOf("promtool", ["check", "metrics"], text)).toBe("");
   const queries = [...plainRules(), ...dashboardQueries({})].map(({ expr }) => expr).join();
   const names = queries.match(/\b(timecoin_(?!dev_)|process_|nodejs_|event_loop)\w+/g) ?? [];
   const isExported = (name: string) =>
@@ -125,9 +124,9 @@ it("scrapes a real node with the example, and accepts every query of the dashboa
       1,
     ]);
     expect(await values('timecoin_p2p_bytes_total{direction="in", type="vote"}')).toEqual([0]);
-    expect(
-      await complaintsOf("promtool", ["check", "metrics"], await network.node(0).metrics()),
-    ).toBe("");
+    expect(await errorsOf("promtool", ["check", "metrics"], await network.node(0).metrics())).toBe(
+      "",
+    );
     const variables = { namespace: "servers", network: "testnet", member: "node-1" };
     const queries = dashboardQueries({ ...variables, __rate_interval: "1m", __range: "1h" });
     const results = await Promise.all(

@@ -40,7 +40,7 @@ const networkFrom = (facts: Facts) =>
 const network = (spec: Partial<NetworkSpecInput>, change = (each: MemberFacts) => each) =>
   networkFrom(withMembers(healthyFacts({ spec, status: HEALTHY }), change));
 
-const answering = (fields: object) => (each: MemberFacts) => ({
+const responding = (fields: object) => (each: MemberFacts) => ({
   ...each,
   response: each.response && { ...each.response, ...fields },
 });
@@ -74,8 +74,8 @@ const CASES = [
   [network({}), "Healthy Complete"],
   [network({}, outdated), "Progressing RollingOut"],
   [networkFrom(withStatus(healthyFacts(), { ...HEALTHY, upgrade })), "Degraded RolledBack"],
-  [network({}, answering({ commitAgeMs: 90_000 })), "Degraded NoRecentCommit"],
-  [network({}, answering({ commitAgeMs: 25_000 })), "Degraded Slow"],
+  [network({}, responding({ commitAgeMs: 90_000 })), "Degraded NoRecentCommit"],
+  [network({}, responding({ commitAgeMs: 25_000 })), "Degraded Slow"],
   [network({}, (each) => ({ ...each, response: undefined })), "Progressing ProbesUnanswered"],
   [network({ paused: true }), "Suspended Paused"],
   [network({ paused: true }, outdated), "Suspended Paused"],

@@ -1,4 +1,4 @@
-// `timed chain` on the data of a real validator: a backup holds no sign state, and a restore leaves the one that is there.
+// `timed chain` on the data of a real validator. A backup holds no sign state, and a restore keeps the existing one.
 
 import { spawnSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
@@ -204,7 +204,7 @@ it("restores into an empty directory, after which the validator waits and then s
   expect((await network.node(0).answer()).validators.ejected).toEqual([]);
 });
 
-it("prints who owns what, for a new genesis", async () => {
+it("prints the balances as allocations for a new genesis", async () => {
   const args = [TIMED, "chain", "allocations", "-d", data, "--genesis-file", network.paths.genesis];
   const [comment, list = ""] = spawnSync(process.execPath, args, { encoding: "utf8" }).stdout.split(
     "\n",

@@ -105,7 +105,7 @@ it.concurrent("passes the tutorial's experiment, which kills the leader three ti
     Number(offered),
   ]);
   expect(existsSync(join(directory, "good", "devnet"))).toBe(false);
-  // A later run without a verdict must not leave this one behind.
+  // A later run that has no verdict must not leave the earlier report in place.
   await chaos("no experiment", "good");
   expect(readdirSync(join(directory, "good"))).toEqual([]);
 });
@@ -207,7 +207,7 @@ steps:
   ]);
 });
 
-it.concurrent("restarts all members under a delay, which each of them has again afterwards", async () => {
+it.concurrent("restarts all members under a delay, which applies again to each restarted member", async () => {
   const text = `
 baseline: 1s
 load: {ratePerSecond: 20}

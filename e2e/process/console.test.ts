@@ -183,7 +183,7 @@ it("copies without the clipboard API, which a page over plain HTTP lacks", async
   expect(await ui.copy("block hash")).toBe(paid.blockhash);
 });
 
-it("says what it cannot find", async () => {
+it("reports what it cannot find", async () => {
   await ui.search("999,999,999");
   await ui.shows("No block at height 999999999");
   await ui.search(paid.to.slice(0, -1));
@@ -249,7 +249,7 @@ it("shows validators, evidence and a pending rule change", async () => {
   await ui.shows("Vote by node-1", ui.panel("History"));
 });
 
-it("marks its data as stale without the server, reconnects, and shows a member's words as text", async () => {
+it("marks its data as stale without the server, reconnects, and escapes text from a member", async () => {
   await ui.follow("Network");
   await ui.page.route("**/api/**", (route) => route.abort());
   await ui.shows(/Stale\. This is as of .* The console does not respond/);
@@ -277,7 +277,7 @@ it("works by keyboard", async () => {
 it("shows who is missing, a halt with its pending payments, and the recovery", async () => {
   await ui.page.goto(`${url}networks/local/devnet/consensus`);
   await ui.shows(/\d ms$/, ui.row("Links", "node-2"));
-  // The console has been reading from this one.
+  // The console has been reading from this member.
   const thawFirst = await freeze("node-1");
   await ui.shows("No response from node-1.");
   await ui.shows("No response", ui.row("Links", "node-1"));
@@ -306,7 +306,7 @@ it("shows who is missing, a halt with its pending payments, and the recovery", a
   await ui.shows("node-1 node-3", ui.row("Where the members wait", "No response"));
   await ui.shows(/^(propose|prevote|precommit)/, ui.row("Where the members wait", "Waiting"));
   expect(await ui.barriers("all")).toEqual([]);
-  // The console reads from node-2, and these enter at another member.
+  // The console reads from node-2, and these transactions enter at another member.
   const alive = await connect(`${devnet.nodes[3]?.rpcUrl}`);
   const from = devnet.accounts[2]?.key ?? expect.unreachable("no account");
   const { hex } = await alive.prepare({ from, to: paid.to, amount: "77" });
@@ -358,7 +358,7 @@ describe("the server", () => {
     "sec-websocket-key": `${"A".repeat(22)}==`,
   };
 
-  const ask = (
+  const fetchPath = (
     path: string,
     options: { method?: string; headers?: Record<string, string>; body?: string } = {},
   ) =>
@@ -380,7 +380,7 @@ describe("the server", () => {
         .on("error", reject)
         .end(options.body);
     });
-  const call = (body: unknown) => ask(rpc, { method: "POST", body: JSON.stringify(body) });
+  const call = (body: unknown) => fetchPath(rpc, { method: "POST", body: JSON.stringify(body) });
 
   it("needs the token, its own host and its own origin", async () => {
     const { origin, port } = new URL(url);
@@ -391,14 +391,14 @@ describe("the server", () => {
       [rpc, upgrade, 101],
     ] as const) {
       const statusOf = async (at: string, more = {}) =>
-        (await ask(at, { headers: { ...headers, ...more } })).status;
+        (await fetchPath(at, { headers: { ...headers, ...more } })).status;
       expect(await statusOf(path, { origin }), path).toBe(status);
       expect(await statusOf(`/${path}`), path).toBe(403);
       expect(await statusOf(`/${"0".repeat(32)}/${path}`), path).toBe(403);
       expect(await statusOf(path, { host: `rebound.example:${port}` }), path).toBe(403);
       expect(await statusOf(path, { origin: "http://127.0.0.1:1" }), path).toBe(403);
     }
-    const { policy } = await ask("");
+    const { policy } = await fetchPath("");
     expect(policy).toContain("default-src 'none'");
     expect(policy).not.toContain("unsafe");
   });
@@ -413,7 +413,7 @@ describe("the server", () => {
     const pair = await call([check, { id: 1, method: "getblockcount" }]);
     expect(JSON.parse(pair.body)).toMatchObject([{ id: 0 }, { id: 1, result: expect.any(Number) }]);
     expect((await call([check, { method: "getpeerinfo" }])).status).toBe(403);
-    expect((await ask(rpc, { method: "PUT" })).status).toBe(403);
+    expect((await fetchPath(rpc, { method: "PUT" })).status).toBe(403);
     for (const path of [
       "api/networks",
       "api/networks/local/other",
@@ -422,6 +422,6 @@ describe("the server", () => {
       "files/other.js",
       "api/networks/local/devnet/experiments",
     ])
-      expect((await ask(path)).status, path).toBe(404);
+      expect((await fetchPath(path)).status, path).toBe(404);
   });
 });

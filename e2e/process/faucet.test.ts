@@ -17,7 +17,7 @@ import { run } from "../tools/run-command.ts";
 
 const GUIDE = "develop/faucet.md";
 const PAGE = "http://localhost:5173";
-/** Above the ports that other devnets try first, and by worker away from other runs. */
+/** Above the ports that other devnets try first. The process id keeps parallel runs apart. */
 const BASE_PORT = 29_200 + (process.pid % 70) * 10;
 
 const folder = mkdtempSync(join(tmpdir(), "timecoin-faucet-"));

@@ -67,7 +67,7 @@ describe("four daemons, one of them with faults", () => {
     await cli("set-fault", "cut", "partition", "--ttl", "600");
     const cutAt = await heightOf(VICTIM);
     await network.node(0).waitForHeight(cutAt + 10, WAIT_MS);
-    // What had arrived before may have decided one more.
+    // Messages that arrived before the cut may have decided one more block.
     expect(await heightOf(VICTIM)).toBeLessThanOrEqual(cutAt + 1);
     // The same name replaces the fault, here with a short time to live.
     await cli("set-fault", "cut", "partition", "--ttl", "1");

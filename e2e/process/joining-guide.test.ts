@@ -59,7 +59,7 @@ it("leads to a node that has the network's blocks, and reports it", async () => 
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
 });
 
-it("starts it again with a trusted block, which does no harm", async () => {
+it("restarts the node with a trusted block, which does no harm", async () => {
   await reader.start(filled(startTrusting));
   expect(await reader.end("SIGTERM")).toMatchObject({ code: 0 });
 });
@@ -72,7 +72,7 @@ it("accepts the settings that the example has in comments", async () => {
   expect(printed).toContain(`trust: ${trust}`);
 });
 
-it("proves a payment without a node of one's own", async () => {
+it("proves a payment without running a node", async () => {
   const node = `time-cli --json --rpc-url ${rpcUrlOf(network.node(0).plan)}`;
   const payer = network.paths.accountKey("account-1");
   const sent = await reader.type(

@@ -12,7 +12,7 @@ it("continues if one of four is killed and two of the others have no link", asyn
     emptyBlockIntervalMs: 300,
     say: () => undefined,
   });
-  // Each of a circle of four has two links; killing one leaves a line of three.
+  // Each node in a ring of four has two links. Killing one leaves a line of three.
   expect(report.mostLinks).toBe(2);
   expect(report.forks).toEqual([]);
 });

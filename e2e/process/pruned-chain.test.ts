@@ -1,5 +1,5 @@
-// All nodes keep few blocks, and restart without the pruned ones. A node that was down for long logs that no peer has
-// its next block, and joins by snapshot once its old chain is moved away.
+// All nodes keep few blocks, and restart without the pruned ones. A node that was down for a long time logs that no
+// peer has its next block, and joins by snapshot once its old chain is moved away.
 
 import { renameSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ const FEW_BLOCKS = [
 let network: LocalNetwork;
 let servers: readonly LocalNode[] = [];
 
-/** It is down while the others continue. */
+/** The node that is down while the others continue. */
 const late = (): LocalNode => network.node(3);
 
 /** Waits for a text in the part of the log that follows `before`. */

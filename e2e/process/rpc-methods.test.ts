@@ -158,7 +158,9 @@ function validatorCalls({ admin, outsider, self, absent, height, shop }: HeldCha
 const calls = (): readonly Call[] =>
   [chainCalls, coinCalls, transactionCalls, validatorCalls].flatMap((rows) => rows(chain));
 
-/** `time-cli validator` does what the first three do. `stop` has a test of its own, and the wallet's guide the last two. */
+/**
+ * `time-cli validator` covers the first three. `stop` has its own test, and wallet-guide.test.ts covers the last two.
+ */
 const WITHOUT_COMMAND = [
   "readyvalidator",
   "exitvalidator",
@@ -258,7 +260,7 @@ it("refuses a wrong type, an unknown name and a surplus parameter for every meth
   }
 });
 
-it("refuses nonsense in place of each argument of each command", async () => {
+it("refuses an invalid value for each argument of each command", async () => {
   const lines = calls().flatMap(([method, , command]) =>
     method === "validateaddress" ? [] : (command ?? []),
   );
@@ -277,7 +279,7 @@ it("refuses nonsense in place of each argument of each command", async () => {
   }
 });
 
-it("explains what it refuses", async () => {
+it("explains each refusal", async () => {
   for (const [method, params, command, code, text] of refusals(chain)) {
     const error = { code, message: containing(text) };
     await expect.soft(chain.open.call(method, params), method).rejects.toMatchObject(error);

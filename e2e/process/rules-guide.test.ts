@@ -38,7 +38,7 @@ function as(validator: number, commands: string): Promise<string> {
   return reader.type(commands);
 }
 
-/** A server that shows a header with node-4 as the only validator. Returns its URL. */
+/** Starts a server that serves a header with node-4 as the only validator. Returns its URL. */
 async function forger(height: number): Promise<string> {
   const { hex } = await network.node(0).rpc<{ hex: string }>("getlightblock", [height]);
   const real = decodeLightBlock(fromHex(hex));

@@ -111,7 +111,7 @@ it("runs a shop that records each payment once, also across its restart", async 
   await expect.poll(() => first.sold).toEqual(["2.5", "0.75"]);
   await first.stop();
   await type(shop + pay.replace("0.75", "0.5"));
-  // It refuses a record of another network, and takes one that names none.
+  // The shop refuses a record of another network, and accepts one that names no network.
   const file = join(project, "sales.jsonl");
   const sales = readFileSync(file, "utf8");
   writeFileSync(file, sales.replaceAll(/@\w{16}/g, `@${"0".repeat(16)}`));

@@ -1,4 +1,4 @@
-// The SDK and time-cli against two real networks, behind a proxy that wants a login, changes its target or lags.
+// The SDK and time-cli against two real networks, behind a proxy that requires a login, changes its target or lags.
 
 import { writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
@@ -24,7 +24,7 @@ const LOGIN = { authorization: `Bearer ${SECRET}` };
 let devnet: TestDevnet;
 let other: TestDevnet;
 let proxy: UnreliableProxy;
-/** Stands in for a server that must get no credentials. */
+/** A server that must receive no credentials. */
 let outsider: UnreliableProxy;
 let seenByOutsider: string[];
 
@@ -44,7 +44,7 @@ const cli = (env: Record<string, string>, ...args: string[]) =>
     all: true,
   });
 
-/** Its error page repeats the request, as some do. */
+/** An error page that repeats the request, as some proxies have. */
 const echo = (status: number, { url, headers }: IncomingMessage): Refusal => ({
   status,
   body: `${headers.authorization} ${url}`,
@@ -189,7 +189,7 @@ describe("behind a login", () => {
 });
 
 describe("behind a URL that changes its node", () => {
-  it("takes no result, error or event of another network", async () => {
+  it("accepts no result, error or event of another network", async () => {
     const network = await connect(proxy.url);
     const mismatch = { code: "CLI_CHAIN_MISMATCH" };
     // Only requests for the identity alone still reach the right network.
@@ -292,11 +292,11 @@ it("ends an iterator that waits for an event, or for a node", async () => {
   const network = await connect(proxy.url, { timeoutMs: Infinity });
   const done = { done: true, value: undefined };
   for (const refusal of [undefined, { status: 502 }]) {
-    const asked = Promise.withResolvers<void>();
-    proxy.refusalOf = () => (asked.resolve(), refusal);
+    const requested = Promise.withResolvers<void>();
+    proxy.refusalOf = () => (requested.resolve(), refusal);
     const payments = network.payments(newAddress(), { fromHeight: 0 });
     const next = payments.next();
-    await asked.promise;
+    await requested.promise;
     await devnet.network.send({ from: payer(), to: newAddress(), amount: "1" });
     expect(await Promise.all([payments.return(), next])).toEqual([done, done]);
   }

@@ -90,14 +90,14 @@ it("pays each of many equal payments once, and reports each once, while calls an
   const txidsOf = (all: readonly { txid: string }[]) => all.map(({ txid }) => txid).toSorted();
   expect(new Set(txidsOf(receipts)).size).toBe(count);
   expect(txidsOf(await seen)).toEqual(txidsOf(receipts));
-  // Whatever else was submitted is final or void once the last coin is spent.
+  // Spending the last coin makes every other submission either final or invalid.
   misbehave(() => undefined);
   const rest = await network.send({ from, to, amount: "all" });
   const fees = [...receipts, rest].reduce((sum, { fee }) => sum + satoshiOf(fee), 0n);
   expect(rest.amount).toBe(timeOf(satoshiOf(`${100 - count}`) - fees));
 });
 
-it("says that a payment may be made if no response arrives, and finishes it with the same bytes", async () => {
+it("reports an unknown outcome if no response arrives, and finishes the payment with the same bytes", async () => {
   const [from, to] = [await keyWith("5"), newAddress()];
   const stop = new AbortController();
   misbehave((method) => {
@@ -147,16 +147,16 @@ it("names the conflict of the second of two equal prepared payments with a fixed
 
 it("ends a queued payment by its timeout or signal, and does not queue another key's", async () => {
   const [key, other, to] = [await keyWith("5"), await keyWith("5"), newAddress()];
-  const [asked, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const [requested, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const requests: SigningRequest[] = [];
   const sign = async (message: Uint8Array, request: SigningRequest) => {
     requests.push(request);
-    asked.resolve();
+    requested.resolve();
     await allowed.promise;
     return signWithSeed(key.seed, message);
   };
   const first = network.send({ from: { publicKey: key.publicKey, sign }, to, amount: "1" });
-  await asked.promise;
+  await requested.promise;
   const order = { from: key, to, amount: "2" };
   await expect(network.send({ ...order, timeoutMs: 50 })).rejects.toMatchObject({
     code: "PAYMENT_NOT_STARTED",
@@ -227,7 +227,7 @@ it("pays once through the caller's own store, and nothing through one that loses
   await expect(stored.send(second)).rejects.toMatchObject({ code: "PAYMENT_CANCELLED" });
 });
 
-it("pays many from several keys, merges, and reports a history that sums up to the balance", async () => {
+it("pays many from several keys, merges, and reports a history that adds up to the balance", async () => {
   const [first, second] = [await keyWith("3"), await keyWith("3")];
   const phrase = generatePhrase();
   const key = parseKey(formatKey(keyFromPhrase(phrase, 1)));
@@ -263,7 +263,7 @@ it("follows blocks without a gap across broken connections, and ends with its si
   expect(await take(network.rounds(), 1)).toMatchObject([{ leader: expect.any(String) }]);
 });
 
-it("verifies a payment from a trusted block, and is not fooled by a node", async () => {
+it("verifies a payment from a trusted block, and detects a node's false claim", async () => {
   const from = await keyWith("5");
   const { blocks: height, bestblockhash: hash } = await network.call("getblockchaininfo");
   const [trust, address] = [{ height, hash }, newAddress()];
@@ -277,7 +277,7 @@ it("verifies a payment from a trusted block, and is not fooled by a node", async
   expect(await codeOf({ trust: `${height}:${blockhash}\n` })).toBe("TRUST_MISMATCH");
   expect(await codeOf({ trustPeriodMs: 0 })).toBe("TRUST_OLD");
   expect(await codeOf({ trust: undefined })).toBe("SDK_USAGE");
-  // The node places a transaction that it invented in that block.
+  // The node claims that this block holds a transaction that does not exist.
   const real = { jsonrpc: "2.0", id: 1, result: await network.call("gettransaction", { txid }) };
   const invent = (response: string): string => JSON.stringify([JSON.parse(response)[0], real]);
   misbehave((method) => (method === "gettransaction" ? invent : undefined));
@@ -285,19 +285,19 @@ it("verifies a payment from a trusted block, and is not fooled by a node", async
 });
 
 it("uses no node of another network", async () => {
-  const [liar, honest] = proxies;
-  if (liar === undefined || honest === undefined) throw new Error("two proxies are needed");
+  const [otherNetwork, honest] = proxies;
+  if (otherNetwork === undefined || honest === undefined) throw new Error("two proxies are needed");
   const methods: string[] = [];
-  liar.mishapOf = (method) => (
+  otherNetwork.mishapOf = (method) => (
     methods.push(method), (text) => text.replace(network.genesisHash, "ab".repeat(32))
   );
   const genesis = `\uFEFF${readFileSync(devnet.genesisFile, "utf8")}`;
-  await expect(connect(liar.url, { genesis })).rejects.toMatchObject({
+  await expect(connect(otherNetwork.url, { genesis })).rejects.toMatchObject({
     code: "CLI_CHAIN_MISMATCH",
   });
-  expect(await (await connect([liar.url, honest.url], { genesis })).balance(newAddress())).toBe(
-    "0",
-  );
+  expect(
+    await (await connect([otherNetwork.url, honest.url], { genesis })).balance(newAddress()),
+  ).toBe("0");
   expect(new Set(methods)).toEqual(new Set(["getblockchaininfo"]));
 });
 
@@ -324,11 +324,11 @@ it("refuses bad arguments with a code, and shows no secret", async () => {
     [() => network.payments(to, { after: "x" }), "SDK_USAGE", "cursor"],
     [() => network.call("getblok" as "uptime"), "RPC_METHOD_UNKNOWN", "getblock"],
   ];
-  for (const [call, code, words] of cases) {
+  for (const [call, code, text] of cases) {
     const error = await Promise.resolve()
       .then(call)
       .catch((cause: unknown) => cause);
-    expect(error, String(call)).toMatchObject({ code, message: expect.stringContaining(words) });
+    expect(error, String(call)).toMatchObject({ code, message: expect.stringContaining(text) });
     expect(isTimeCoinError(error) && !isPaymentOpen(error)).toBe(true);
     if (code !== "RPC_METHOD_UNKNOWN")
       expect((error as CodedError).action, code).not.toMatch(/time-cli| --/);

@@ -112,7 +112,7 @@ describe("a node with a trusted block", () => {
     expect(await joiner.ended()).toMatchObject({ code: 1 });
     expect(joiner.log()).toContain("no peer has the trusted block");
     for (const node of network.nodes) expect(node.log()).not.toContain("PEER_BANNED");
-    // A start without the flag has not forgotten it.
+    // A start without the flag still remembers the trusted block.
     joiner.start();
     expect(await joiner.ended()).toMatchObject({ code: 70 });
     joiner.start("--trust", `${height}:${await blockHash(network.node(0), height)}`);

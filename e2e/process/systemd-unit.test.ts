@@ -100,13 +100,13 @@ describe("the unit's node", () => {
     expect(exit).toEqual({ code: DAEMON_EXITS.stopped.number, signal: null });
   });
 
-  it("has more time to stop than it gives itself", async () => {
+  it("gets a longer stop timeout from systemd than its own", async () => {
     const printed = await reader.type("timed config --config node.yaml");
     const [, shutdownTimeoutMs] = /^shutdownTimeoutMs\D+(\d+)/m.exec(printed) ?? [];
     expect(Number(setting("TimeoutStopSec")) * 1000).toBeGreaterThan(Number(shutdownTimeoutMs));
   });
 
-  it("is restarted after every failure that a restart can help", () => {
+  it("is restarted after every failure that a restart can fix", () => {
     const restarted = Object.entries(DAEMON_EXITS)
       .filter(([, { number }]) => number !== 0 && !noRestart.includes(number))
       .map(([name]) => name);

@@ -72,7 +72,7 @@ it("signs a genesis coin offline only with the genesis file", async () => {
   );
 });
 
-it("spends pending change while the chain is held", async () => {
+it("spends pending change while the chain is halted", async () => {
   const to = newAddress();
   await type(`time-cli send "$(time-cli wallet new-address restored.wallet)" 10 --key funded.json`);
   network.node(1).signal("SIGSTOP");
@@ -97,7 +97,7 @@ function isPastHandshake(sent: Buffer): boolean {
   return false;
 }
 
-/** Passes connections on to the admin API, but cuts the second one in place of the response that follows a payment. */
+/** Relays connections to the admin API. On the second one, it drops the response to a payment and disconnects. */
 async function lossyRelay(): Promise<string> {
   const node = network.node(0);
   const payments = (): number => node.log().split("admin: payment sent").length;

@@ -178,17 +178,17 @@ export class Checks {
   }
 
   /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */
-  hears(machine: Machine, message: Message, from: string): void {
+  receives(machine: Machine, message: Message, from: string): void {
     if (!this.isHonest(machine)) return;
     if (this.#options.mayFork === true) return this.#hearsFork(machine, message);
-    this.#found.hears(machine, { message, peerId: from, nowMs: nowMsOf(machine) });
+    this.#found.receives(machine, { message, peerId: from, nowMs: nowMsOf(machine) });
     const { chain, culprits } = this.#options;
     const sender = chain.nodeIds.indexOf(from);
-    if (sender !== -1 && !culprits.has(sender)) this.#sentMessages.says(sender, message);
-    this.#sentMessages.hears(machine, message);
-    this.#shown.hears(machine, message);
+    if (sender !== -1 && !culprits.has(sender)) this.#sentMessages.sends(sender, message);
+    this.#sentMessages.receives(machine, message);
+    this.#shown.receives(machine, message);
     if (message.type === "evidence")
-      this.#ownMessages.hears(machine, toHex(message.evidence.publicKey));
+      this.#ownMessages.receives(machine, toHex(message.evidence.publicKey));
   }
 
   /** Two heights above a fork, the sets may differ on its two sides. */
@@ -196,7 +196,7 @@ export class Checks {
     const at = this.#rounds.get(machine);
     const { forkedAt = Infinity } = this.decisions;
     if (at === undefined || at.height <= machine.height || at.height > forkedAt + 1) return;
-    this.#forks.hears(machine, message, { ...at, nowMs: nowMsOf(machine) });
+    this.#forks.receives(machine, message, { ...at, nowMs: nowMsOf(machine) });
   }
 
   /** A culprit has signed a vote that its node did not ask for. */
@@ -283,7 +283,7 @@ export class Checks {
     else if (message === "not signing") this.coverage.count("signHolds");
     else if (message === "signing")
       this.#shown.waited(machine, (fields as { height: Height }).height);
-    else if (message === ACCUSATION) this.#accuses(machine, fields as Accusation);
+    else if (message === ACCUSATION) this.#detectsOffense(machine, fields as Accusation);
   }
 
   /** A frame leaves a node. Only the few types that are judged here are decoded. */
@@ -366,7 +366,7 @@ export class Checks {
   }
 
   /** Nobody honest is reported. */
-  #accuses(machine: Machine, { validator, kind, height }: Accusation): void {
+  #detectsOffense(machine: Machine, { validator, kind, height }: Accusation): void {
     const { chain, culprits } = this.#options;
     const accused = indexOfKey(chain, fromHex(validator));
     if (!culprits.has(accused)) {
@@ -374,7 +374,8 @@ export class Checks {
       return;
     }
     if (height <= machine.height) this.coverage.count("lateEvidence");
-    if (this.#options.mayFork !== true) this.#ownMessages.accuses(machine, validator, height);
+    if (this.#options.mayFork !== true)
+      this.#ownMessages.detectsOffense(machine, validator, height);
   }
 }
 

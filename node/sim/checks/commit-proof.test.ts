@@ -26,7 +26,7 @@ function signedBy(...signers: readonly number[]): Certificate {
 }
 
 describe("a commit certificate", () => {
-  it("holds with more than two thirds", () => {
+  it("is valid with more than two thirds", () => {
     expect(commitFault(signedBy(0, 1, 3), claim)).toBeUndefined();
     expect(commitFault(signedBy(0, 1, 2, 3), claim)).toBeUndefined();
   });
@@ -34,10 +34,10 @@ describe("a commit certificate", () => {
   const whole = signedBy(0, 1, 3);
   it.each<[string, Certificate, string]>([
     ["a signer is missing", signedBy(0, 3), "power 2"],
-    ["it is of prevotes", { ...whole, type: 1 }, "no commit of its height"],
-    ["it is of another height", { ...whole, height: 6 }, "no commit of its height"],
-    ["it is of another block", { ...whole, blockHash: new Uint8Array(32) }, "of another block"],
-    ["it is of another set", { ...whole, signers: [true, true, true] }, "3 bits"],
+    ["it consists of prevotes", { ...whole, type: 1 }, "no commit of its height"],
+    ["it is for another height", { ...whole, height: 6 }, "no commit of its height"],
+    ["it is for another block", { ...whole, blockHash: new Uint8Array(32) }, "of another block"],
+    ["it is for another set", { ...whole, signers: [true, true, true] }, "3 bits"],
     ["a signature is missing", { ...whole, signatures: whole.signatures.slice(1) }, "2 signatures"],
     [
       "a signature occurs twice",
@@ -48,7 +48,7 @@ describe("a commit certificate", () => {
       },
       "a signature that is not its validator's",
     ],
-    ["its round is another", { ...whole, round: 2 }, "a signature that is not its validator's"],
+    ["it claims another round", { ...whole, round: 2 }, "a signature that is not its validator's"],
   ])("proves nothing if %s", (_name, certificate, fault) => {
     expect(commitFault(certificate, claim)).toBe(fault);
   });

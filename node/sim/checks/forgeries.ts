@@ -81,7 +81,7 @@ export class Forgeries {
   }
 
   /** The node reads a message, so it has finished with the previous one. */
-  hears(machine: Judged, reading: Reading): void {
+  receives(machine: Judged, reading: Reading): void {
     const { votes, report } = this.#options;
     const { index } = machine.options;
     const lie = this.#lies.get(machine);

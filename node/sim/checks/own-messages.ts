@@ -126,12 +126,12 @@ export class OwnMessages {
   }
 
   /** An honest validator has seen two messages of one validator that exclude each other. */
-  accuses(machine: Judged, publicKey: string, height: Height): void {
+  detectsOffense(machine: Judged, publicKey: string, height: Height): void {
     this.#keeps(machine, { publicKey, height });
   }
 
   /** The node receives evidence that may be invalid, so what it keeps against this validator is unknown. */
-  hears(machine: Judged, publicKey: string): void {
+  receives(machine: Judged, publicKey: string): void {
     this.#keeps(machine, { publicKey, height: Infinity });
   }
 

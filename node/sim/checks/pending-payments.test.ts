@@ -58,7 +58,7 @@ describe("an admitted payment", () => {
     expect(payments.count).toBe(0);
   });
 
-  it("is given up if a rival of its parent is final, or if its process ends", () => {
+  it("is dropped if a payment that conflicts with its parent is final, or if its process ends", () => {
     const { payments, machine, admit, commit } = scene();
     for (const tx of [spend(0), paymentAfter(chain, 0, spend(0)), spend(1)]) admit(tx);
     commit(spend(0, 5));

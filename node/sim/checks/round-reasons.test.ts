@@ -11,7 +11,10 @@ const [A, B, NIL] = [1, 2, 0].map((byte) => new Uint8Array(32).fill(byte)) as [
 ];
 const HEIGHT = 5;
 
-function judge(act: (reasons: RoundReasons) => void, members = [0, 1, 2, 3]): readonly string[] {
+function violationsOf(
+  act: (reasons: RoundReasons) => void,
+  members = [0, 1, 2, 3],
+): readonly string[] {
   const reported: string[] = [];
   act(
     new RoundReasons(
@@ -37,10 +40,10 @@ const entersNext = (reasons: RoundReasons): void => {
 describe("a round", () => {
   it.each<[string, VoteType, readonly Uint8Array[]]>([
     ["a quorum prevoted nil", 1, [NIL, NIL, NIL]],
-    ["a quorum precommitted, whatever", 2, [A, NIL, B]],
+    ["a quorum precommitted, for any values", 2, [A, NIL, B]],
     ["no value can have a quorum of prevotes any more", 1, [A, A, NIL, NIL]],
   ])("may be entered if %s", (_name, type, values) => {
-    const reported = judge((reasons) => {
+    const reported = violationsOf((reasons) => {
       cast(reasons, type, ...values);
       entersNext(reasons);
     });
@@ -53,15 +56,15 @@ describe("a round", () => {
     ["one precommit is missing", 2, [A, NIL]],
     ["three may still prevote one block", 1, [A, A, NIL]],
   ])("may not be entered if %s", (_name, type, values) => {
-    const reported = judge((reasons) => {
+    const reported = violationsOf((reasons) => {
       cast(reasons, type, ...values);
       entersNext(reasons);
     });
     expect(reported).toEqual(["rounds: validator 1 is in 5/1, honest in 0: nothing ended that"]);
   });
 
-  it("may be entered if a validator that voted twice can be shown with either vote", () => {
-    const reported = judge((reasons) => {
+  it("may be entered if either vote of a validator that voted twice justifies it", () => {
+    const reported = violationsOf((reasons) => {
       cast(reasons, 1, A, A, NIL, A);
       reasons.votes(0, { type: 1, height: HEIGHT, round: 0, blockHash: NIL });
       entersNext(reasons);
@@ -70,7 +73,7 @@ describe("a round", () => {
   });
 
   it("may not be skipped, but others may follow into it at any time", () => {
-    const reported = judge((reasons) => {
+    const reported = violationsOf((reasons) => {
       reasons.enters(1, HEIGHT, 0);
       reasons.enters(1, HEIGHT, 2);
       reasons.enters(0, HEIGHT, 1);
@@ -83,12 +86,12 @@ describe("a round", () => {
 
   it("is not ended by a member that has no vote at its height", () => {
     const votes = [NIL, NIL, NIL];
-    const judged = (members: number[]) =>
-      judge((reasons) => {
+    const violationsAmong = (members: number[]) =>
+      violationsOf((reasons) => {
         cast(reasons, 1, ...votes);
         entersNext(reasons);
       }, members);
-    expect(judged([1, 2])).toEqual([]);
-    expect(judged([1, 3, 4, 5])).toHaveLength(1);
+    expect(violationsAmong([1, 2])).toEqual([]);
+    expect(violationsAmong([1, 3, 4, 5])).toHaveLength(1);
   });
 });

@@ -63,7 +63,7 @@ export class SeenForks {
     this.#shown.delete(machine);
   }
 
-  hears(machine: Judged, message: Message, at: InProgress): void {
+  receives(machine: Judged, message: Message, at: InProgress): void {
     const known = this.#shown.get(machine);
     const shown =
       known?.height === at.height

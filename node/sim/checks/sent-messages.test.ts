@@ -23,10 +23,10 @@ const [A, B] = [1, 2].map((byte) => new Uint8Array(32).fill(byte)) as [Uint8Arra
 const genuine = () => new Genuine(chain, { setAt: () => chain.set });
 
 const groupOf = (signers: readonly number[], change: Partial<VoteGroup> = {}): VoteGroup => {
-  const said = { type: PREVOTE, round: 0, blockHash: A, ...change } as const;
-  const bytes = voteSignBytes(chain.genesisHash, { ...said, height: HEIGHT });
+  const body = { type: PREVOTE, round: 0, blockHash: A, ...change } as const;
+  const bytes = voteSignBytes(chain.genesisHash, { ...body, height: HEIGHT });
   return {
-    ...said,
+    ...body,
     signers: chain.set.map((_, index) => signers.includes(index)),
     signatures: signers.map((index) => keyOf(chain, index).sign(bytes)),
     ...change,
@@ -36,45 +36,58 @@ const certificate = (signers: readonly number[], change: Partial<Certificate> = 
   type: "certificate",
   certificate: { ...groupOf(signers), height: HEIGHT, ...change },
 });
-const why = (kind: RoundCertificate["kind"], ...groups: readonly VoteGroup[]): Message => ({
+const roundCertificate = (
+  kind: RoundCertificate["kind"],
+  ...groups: readonly VoteGroup[]
+): Message => ({
   type: "roundCertificate",
   certificate: { kind, height: HEIGHT, round: 1, groups },
 });
 
-const said = (message: Message): string | undefined => {
+const faultWhenSent = (message: Message): string | undefined => {
   const reported: string[] = [];
-  new SentMessages(genuine(), (what) => reported.push(what)).says(1, message);
+  new SentMessages(genuine(), (what) => reported.push(what)).sends(1, message);
   return reported[0]?.split(" with ")[1];
 };
 
-it("shows certificates that hold", () => {
-  expect(said(certificate([0, 1, 2]))).toBeUndefined();
-  expect(said(certificate([0, 1]))).toBe("power 2");
-  expect(said(certificate([0, 1, 2], { blockHash: B }))).toBe(
+it("sends only valid certificates", () => {
+  expect(faultWhenSent(certificate([0, 1, 2]))).toBeUndefined();
+  expect(faultWhenSent(certificate([0, 1]))).toBe("power 2");
+  expect(faultWhenSent(certificate([0, 1, 2], { blockHash: B }))).toBe(
     "a signature that is not its validator's",
   );
 });
 
-it("shows why a round may be entered", () => {
+it("sends only round certificates that justify their round", () => {
   const nil = { blockHash: B };
-  expect(said(why("noQuorum", groupOf([0, 1]), groupOf([2, 3], nil)))).toBeUndefined();
-  expect(said(why("noQuorum", groupOf([0, 1]), groupOf([2], nil)))).toBe(
+  expect(
+    faultWhenSent(roundCertificate("noQuorum", groupOf([0, 1]), groupOf([2, 3], nil))),
+  ).toBeUndefined();
+  expect(faultWhenSent(roundCertificate("noQuorum", groupOf([0, 1]), groupOf([2], nil)))).toBe(
     "3 voters, 2 of them for one value",
   );
   const precommits = (signers: readonly number[], blockHash = A) =>
     groupOf(signers, { type: PRECOMMIT, blockHash });
-  expect(said(why("precommits", precommits([0, 1]), precommits([2], B)))).toBeUndefined();
-  expect(said(why("precommits", precommits([0, 1]), precommits([1], B)))).toBe("a voter twice");
-  expect(said(why("precommits", groupOf([0, 1, 2])))).toBe("votes of round 0");
+  expect(
+    faultWhenSent(roundCertificate("precommits", precommits([0, 1]), precommits([2], B))),
+  ).toBeUndefined();
+  expect(
+    faultWhenSent(roundCertificate("precommits", precommits([0, 1]), precommits([1], B))),
+  ).toBe("a voter twice");
+  expect(faultWhenSent(roundCertificate("precommits", groupOf([0, 1, 2])))).toBe(
+    "votes of round 0",
+  );
   const wider = { ...precommits([0, 1, 2]), signers: [true, true, true, false, false] };
-  expect(said(why("precommits", wider))).toBe("5 bits");
-  expect(said(why("higherVotes", groupOf([0, 1], { round: 1 })))).toBeUndefined();
-  expect(said(why("higherVotes", groupOf([0], { round: 1 })))).toBe(
+  expect(faultWhenSent(roundCertificate("precommits", wider))).toBe("5 bits");
+  expect(
+    faultWhenSent(roundCertificate("higherVotes", groupOf([0, 1], { round: 1 }))),
+  ).toBeUndefined();
+  expect(faultWhenSent(roundCertificate("higherVotes", groupOf([0], { round: 1 })))).toBe(
     "1 voters, 1 of them for one value",
   );
 });
 
-it("prevotes only what it was shown a sound proposal of", () => {
+it("prevotes only a block for which it has received a valid proposal", () => {
   const machine = { options: { index: 0 } };
   const [first] = historyOf(chain, 1, 1_700_000_000_000);
   const block = first?.certified.block as Block;
@@ -82,24 +95,24 @@ it("prevotes only what it was shown a sound proposal of", () => {
   const blockHash = blockHashOf(block.header);
   const proposal: Proposal = { ...unsigned, blockHash, signature: new Uint8Array(64) };
   const signature = keyOf(chain, 3).sign(proposalSignBytes(chain.genesisHash, proposal));
-  const sound = { proposal: { ...proposal, signature }, block, polc: undefined };
+  const valid = { proposal: { ...proposal, signature }, block, polc: undefined };
   const faultsOf = (round: number, ...shown: readonly ProposalMessage[]) => {
     const reported: string[] = [];
-    const words = new SentMessages(genuine(), (what) => reported.push(what));
-    for (const proposal of shown) words.hears(machine, { type: "proposal", proposal });
-    words.prevotes(machine, { type: PREVOTE, height: 1, round, blockHash });
+    const check = new SentMessages(genuine(), (what) => reported.push(what));
+    for (const proposal of shown) check.receives(machine, { type: "proposal", proposal });
+    check.prevotes(machine, { type: PREVOTE, height: 1, round, blockHash });
     return reported;
   };
-  expect(faultsOf(2, sound)).toEqual([]);
+  expect(faultsOf(2, valid)).toEqual([]);
   const taken = (round: number) => [
     `taken: validator 0 prevotes in 1/${round} what nobody proposed well`,
   ];
-  // Its received messages were not reported.
+  // The check is off in runs that do not report received messages.
   expect(faultsOf(2)).toEqual([]);
-  expect(faultsOf(3, sound)).toEqual(taken(3));
-  expect(faultsOf(2, { ...sound, proposal })).toEqual(taken(2));
+  expect(faultsOf(3, valid)).toEqual(taken(3));
+  expect(faultsOf(2, { ...valid, proposal })).toEqual(taken(2));
   const otherBody = { ...block, lastCommit: { ...groupOf([0]), height: 0 } };
-  expect(faultsOf(2, { ...sound, block: otherBody })).toEqual(taken(2));
+  expect(faultsOf(2, { ...valid, block: otherBody })).toEqual(taken(2));
 });
 
 it("may drop a forged copy of a certificate that it read before the height began", () => {
@@ -108,26 +121,26 @@ it("may drop a forged copy of a certificate that it read before the height began
     const reported: string[] = [];
     const report = (what: string) => reported.push(what);
     const found = new Forgeries({ genuine: genuine(), votes: () => true, report });
-    found.hears(machine, { message: early, peerId: "other", nowMs: 0 });
+    found.receives(machine, { message: early, peerId: "other", nowMs: 0 });
     found.enters(machine, { height: HEIGHT, round: 0 });
     for (const nowMs of [1, 2])
-      found.hears(machine, { message: certificate([0, 1]), peerId: "liar", nowMs });
+      found.receives(machine, { message: certificate([0, 1]), peerId: "liar", nowMs });
     return reported.length;
   };
   expect(reportsAfter(certificate([0, 1, 2]))).toBe(0);
   expect(reportsAfter(certificate([0, 2]))).toBe(1);
 });
 
-it("refuses whoever lies to it, and follows whoever does not", () => {
+it("bans a peer that sends an invalid certificate, and enters the round of a valid one", () => {
   const machine = { options: { index: 0 }, height: HEIGHT - 1 };
-  const taken = (lie: Message, act: (found: Forgeries) => void = () => undefined) => {
+  const taken = (forgery: Message, act: (found: Forgeries) => void = () => undefined) => {
     const reported: string[] = [];
     const report = (what: string) => reported.push(what);
     const found = new Forgeries({ genuine: genuine(), votes: () => true, report });
     found.enters(machine, { height: HEIGHT, round: 0 });
-    found.hears(machine, { message: lie, peerId: "liar", nowMs: 0 });
+    found.receives(machine, { message: forgery, peerId: "liar", nowMs: 0 });
     act(found);
-    found.hears(machine, {
+    found.receives(machine, {
       message: { type: "getPeers" } as unknown as Message,
       peerId: "other",
       nowMs: 9,
@@ -138,15 +151,15 @@ it("refuses whoever lies to it, and follows whoever does not", () => {
   expect(taken(certificate([0, 1, 2]))).toEqual([]);
   expect(taken(certificate([0, 1]))).toEqual(TAKEN);
   expect(taken(certificate([0, 1]), (found) => found.bans(machine, "liar"))).toEqual([]);
-  // Another height's is not new, and neither is what it was shown before.
+  // A node may drop a certificate of another height, or one that it already has, without verifying it.
   expect(taken(certificate([0, 1], { height: HEIGHT - 1 }))).toEqual([]);
   expect(
     taken(certificate([0, 1, 2]), (found) =>
-      found.hears(machine, { message: certificate([0, 1]), peerId: "liar", nowMs: 1 }),
+      found.receives(machine, { message: certificate([0, 1]), peerId: "liar", nowMs: 1 }),
     ),
   ).toEqual([]);
 
-  const open = why("noQuorum", groupOf([0, 1]), groupOf([2, 3], { blockHash: B }));
+  const open = roundCertificate("noQuorum", groupOf([0, 1]), groupOf([2, 3], { blockHash: B }));
   expect(taken(open, (found) => found.enters(machine, { height: HEIGHT, round: 1 }))).toEqual([]);
   expect(taken(open)).toEqual(["taken: validator 0 stays in 5/0, and 1 is open"]);
 });

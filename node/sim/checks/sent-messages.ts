@@ -33,14 +33,14 @@ export class SentMessages {
   }
 
   /** Honest validator `index` has sent a message. */
-  says(index: number, message: Message): void {
+  sends(index: number, message: Message): void {
     const fault = this.#faultOf(message);
     if (fault === undefined) return;
     this.#report(`said: honest validator ${index} shows a ${message.type} with ${fault}`);
   }
 
   /** An honest validator reads a message. */
-  hears(machine: Judged, message: Message): void {
+  receives(machine: Judged, message: Message): void {
     this.#seesMessages = true;
     if (message.type !== "proposal" && message.type !== "compactProposal") return;
     if (this.#faultOf(message) === undefined) this.proposes(machine, message.proposal.proposal);

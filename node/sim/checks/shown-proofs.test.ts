@@ -14,26 +14,26 @@ const chain = chainOf(4);
 const machine = { options: { index: 0 } };
 const BLOCK = new Uint8Array(32).fill(1);
 
-type Said = Pick<Vote, "type" | "round" | "blockHash">;
+type VoteBody = Pick<Vote, "type" | "round" | "blockHash">;
 
-const signed = (index: number, said: Said) =>
-  keyOf(chain, index).sign(voteSignBytes(chain.genesisHash, { ...said, height: HEIGHT }));
+const signed = (index: number, body: VoteBody) =>
+  keyOf(chain, index).sign(voteSignBytes(chain.genesisHash, { ...body, height: HEIGHT }));
 
-const voteOf = (index: number, said: Said): Vote => ({
-  ...said,
+const voteOf = (index: number, body: VoteBody): Vote => ({
+  ...body,
   height: HEIGHT,
   validatorIndex: index,
-  signature: signed(index, said),
+  signature: signed(index, body),
 });
 
-const certificateOf = (signers: readonly number[], said: Said): Certificate => ({
-  ...said,
+const certificateOf = (signers: readonly number[], body: VoteBody): Certificate => ({
+  ...body,
   height: HEIGHT,
   signers: chain.set.map((_, index) => signers.includes(index)),
-  signatures: signers.map((index) => signed(index, said)),
+  signatures: signers.map((index) => signed(index, body)),
 });
 
-function judge(act: (proofs: ShownProofs) => void): readonly string[] {
+function violationsOf(act: (proofs: ShownProofs) => void): readonly string[] {
   const reported: string[] = [];
   const decisions = { setAt: () => chain.set, votersAt: () => [0, 1, 2, 3] };
   const report = (what: string) => reported.push(what);
@@ -44,45 +44,49 @@ function judge(act: (proofs: ShownProofs) => void): readonly string[] {
   return reported;
 }
 
-const shows = (proofs: ShownProofs, said: Said, voters: readonly number[] = [1, 2]): void => {
-  for (const index of voters) proofs.hears(machine, { type: "vote", vote: voteOf(index, said) });
+const deliverVotes = (
+  proofs: ShownProofs,
+  body: VoteBody,
+  voters: readonly number[] = [1, 2],
+): void => {
+  for (const index of voters) proofs.receives(machine, { type: "vote", vote: voteOf(index, body) });
 };
 const signs = (proofs: ShownProofs, type: VoteType, round: number, blockHash = BLOCK): void =>
   proofs.votes(machine, { type, height: HEIGHT, round, blockHash });
 const enters = (proofs: ShownProofs, round: number): void =>
   proofs.enters(machine, { height: HEIGHT, round });
 
-const COMMIT: Said = { type: 2, round: 0, blockHash: BLOCK };
-const POLKA: Said = { type: 1, round: 0, blockHash: BLOCK };
+const COMMIT: VoteBody = { type: 2, round: 0, blockHash: BLOCK };
+const POLKA: VoteBody = { type: 1, round: 0, blockHash: BLOCK };
 
-describe("a node that has the block, and was shown its commit", () => {
-  const TOLD = ["shown: validator 0 enters 5/2 with a commit of 0"];
+describe("a node that has the block, and has received its commit", () => {
+  const VIOLATION = ["shown: validator 0 enters 5/2 with a commit of 0"];
 
   it("enters no further round: by votes, its own among them, or by a certificate", () => {
-    const byVotes = judge((proofs) => {
+    const byVotes = violationsOf((proofs) => {
       signs(proofs, 1, 0);
       signs(proofs, 2, 0);
       enters(proofs, 1);
-      shows(proofs, COMMIT);
+      deliverVotes(proofs, COMMIT);
       enters(proofs, 2);
     });
-    const byCertificate = judge((proofs) => {
+    const byCertificate = violationsOf((proofs) => {
       signs(proofs, 1, 0);
       enters(proofs, 1);
       const certificate = certificateOf([1, 2, CULPRIT], COMMIT);
-      proofs.hears(machine, { type: "certificate", certificate });
+      proofs.receives(machine, { type: "certificate", certificate });
       enters(proofs, 2);
     });
-    expect([byVotes, byCertificate]).toEqual([TOLD, TOLD]);
+    expect([byVotes, byCertificate]).toEqual([VIOLATION, VIOLATION]);
   });
 
   it.each<[string, (proofs: ShownProofs) => void]>([
-    ["the block is not held", (proofs) => shows(proofs, COMMIT, [1, 2, 0])],
+    ["it does not have the block", (proofs) => deliverVotes(proofs, COMMIT, [1, 2, 0])],
     [
-      "a vote is a culprit's, who may have said something else before",
+      "a vote is from a culprit, which may have sent a different one before",
       (proofs) => {
         signs(proofs, 1, 0);
-        shows(proofs, COMMIT, [1, 2, CULPRIT]);
+        deliverVotes(proofs, COMMIT, [1, 2, CULPRIT]);
       },
     ],
     [
@@ -90,32 +94,32 @@ describe("a node that has the block, and was shown its commit", () => {
       (proofs) => {
         signs(proofs, 1, 0);
         signs(proofs, 2, 0);
-        shows(proofs, COMMIT, [1]);
+        deliverVotes(proofs, COMMIT, [1]);
         const vote = { ...voteOf(1, COMMIT), validatorIndex: 2 };
-        proofs.hears(machine, { type: "vote", vote });
+        proofs.receives(machine, { type: "vote", vote });
         const certificate = certificateOf([1, 2], COMMIT);
-        proofs.hears(machine, { type: "certificate", certificate });
+        proofs.receives(machine, { type: "certificate", certificate });
       },
     ],
     [
-      "its own vote is of this very moment",
+      "it has only just signed its own vote",
       (proofs) => {
         signs(proofs, 1, 0);
-        shows(proofs, COMMIT);
+        deliverVotes(proofs, COMMIT);
         signs(proofs, 2, 0);
       },
     ],
     [
-      "its process has started since",
+      "its process has restarted since",
       (proofs) => {
         signs(proofs, 1, 0);
         signs(proofs, 2, 0);
-        shows(proofs, COMMIT);
+        deliverVotes(proofs, COMMIT);
         proofs.starts(machine);
       },
     ],
-  ])("may, if %s", (_name, act) => {
-    const reported = judge((proofs) => {
+  ])("may enter the next round if %s", (_name, act) => {
+    const reported = violationsOf((proofs) => {
       act(proofs);
       enters(proofs, 1);
     });
@@ -123,26 +127,26 @@ describe("a node that has the block, and was shown its commit", () => {
   });
 });
 
-describe("a node that has the block, and was shown its polka", () => {
+describe("a node that has the block, and has received its polka", () => {
   const proposal = (validRound: number) =>
-    judge((proofs) => {
+    violationsOf((proofs) => {
       signs(proofs, 1, 0);
       enters(proofs, 1);
-      shows(proofs, POLKA);
+      deliverVotes(proofs, POLKA);
       enters(proofs, 2);
       proofs.proposes(machine, { height: HEIGHT, round: 2 }, validRound);
     });
 
-  it("proposes nothing older", () => {
+  it("proposes no older value", () => {
     expect(proposal(-1)).toEqual(["shown: validator 0 proposes 5/2 without the polka of 0"]);
     expect(proposal(0)).toEqual([]);
   });
 
-  it("may, if it was shown after the round began", () => {
-    const reported = judge((proofs) => {
+  it("may propose an older value if the polka arrived after the round began", () => {
+    const reported = violationsOf((proofs) => {
       signs(proofs, 1, 0);
       enters(proofs, 1);
-      shows(proofs, POLKA);
+      deliverVotes(proofs, POLKA);
       proofs.proposes(machine, { height: HEIGHT, round: 1 }, -1);
     });
     expect(reported).toEqual([]);

@@ -82,7 +82,7 @@ export class ShownProofs {
   }
 
   /** It reads a message. */
-  hears(machine: Judged, message: Message): void {
+  receives(machine: Judged, message: Message): void {
     const shown = this.#shown.get(machine);
     if (shown === undefined) return;
     for (const value of shown.own.splice(0)) this.#count(shown, machine.options.index, value);

@@ -14,7 +14,7 @@ const vote = (type: 1 | 2, round: number, blockHash = A ?? GENESIS): SignRequest
   return { height: 5, round, step: type === 1 ? 2 : 3, signBytes };
 };
 
-function judge(act: (signatures: Signatures) => void) {
+function violationsOf(act: (signatures: Signatures) => void) {
   const reported: string[] = [];
   const coverage = new Coverage();
   const report = (what: string) => reported.push(what);
@@ -27,7 +27,7 @@ const prevotes = (signatures: Signatures, round: number, hash = A, voters = [0, 
 };
 
 describe("sign bytes", () => {
-  it("are read back", () => {
+  it("contain the block hash and the valid round", () => {
     const blockHash = new Uint8Array(32).fill(9);
     const signBytes = proposalSignBytes(GENESIS, {
       height: 1,
@@ -42,8 +42,8 @@ describe("sign bytes", () => {
 });
 
 describe("signatures", () => {
-  it("of one place are one, however often it is given", () => {
-    const { reported } = judge((signatures) => {
+  it("must not differ for one height, round and step", () => {
+    const { reported } = violationsOf((signatures) => {
       signatures.signs(1, vote(1, 0), true);
       signatures.signs(1, vote(1, 0), true);
       signatures.signs(1, vote(1, 0, B), true);
@@ -54,8 +54,8 @@ describe("signatures", () => {
     expect(reported).toEqual(["double sign: validator 1, height 5, prevote of round 0"]);
   });
 
-  it("under a precommit need a polka, to which Byzantine prevotes count", () => {
-    const { reported } = judge((signatures) => {
+  it("of a precommit need a polka, towards which Byzantine prevotes count", () => {
+    const { reported } = violationsOf((signatures) => {
       prevotes(signatures, 0, A, [0, 1]);
       signatures.signs(0, vote(2, 0), true);
       const byzantine = { type: 1, height: 5, round: 0, blockHash: A ?? GENESIS } as const;
@@ -67,8 +67,8 @@ describe("signatures", () => {
     expect(reported).toEqual(["lock: validator 0 precommits without a polka, 5/0"]);
   });
 
-  it("keep to the lock until a later polka", () => {
-    const { reported, counts } = judge((signatures) => {
+  it("respect the lock until a later polka", () => {
+    const { reported, counts } = violationsOf((signatures) => {
       prevotes(signatures, 1, A);
       signatures.signs(0, vote(2, 1), true);
       prevotes(signatures, 0, B, [1, 2, 3]);

@@ -21,21 +21,21 @@ const outcome = (logged: readonly string[]) => {
   return rest;
 };
 
-/** The options of a line that repeats a run. */
+/** The options in a replay command. */
 const lineIn = (line: string) => ({
   seed: /--seed (\d+)/.exec(line)?.[1] ?? "none",
   heights: /--heights (\d)/.exec(line)?.[1] ?? "none",
   plan: /--plan '(.*)'$/.exec(line)?.[1] ?? "none",
 });
 
-/** What went wrong, without where. */
+/** The kind of a failure, without its position. */
 const kindIn = (line: string | undefined): string => {
   const kind = /^(?:stuck|unsafe: [a-z ]+)(?=:)/.exec(line ?? "")?.[0];
   if (kind === undefined) throw new Error(`no failure in: ${line}`);
   return kind;
 };
 
-/** One culprit too many, which the run does not expect: it fails. */
+/** More culprits than the protocol tolerates, so that the run fails. */
 const PLOTTERS = [0, 1].map((index) => ({ index, kind: "plotter" }));
 const BROKEN = ["--plan", JSON.stringify({ culprits: PLOTTERS })];
 
@@ -62,10 +62,10 @@ describe("simCli", () => {
   });
 
   it.each(["fast", "whole"])(
-    "%s: returns 1, the line that repeats the failure, and a smaller one that fails alike",
+    "%s: returns 1 with the replay command, and a smaller run that fails in the same way",
     async (mode) => {
       const way = ["--mode", mode, ...BROKEN];
-      // --json spares the shrinking here.
+      // --json turns shrinking off.
       const { code, errors } = await call("--seed", "3", "--runs", "12", "--json", ...way);
       expect(code).toBe(1);
       const [first, again] = (errors[0] ?? "").split("\n");
@@ -96,7 +96,7 @@ describe("simCli", () => {
     },
   );
 
-  it("gives the same over several jobs and sizes", async () => {
+  it("gives the same result with one job and with several", async () => {
     const args = ["--runs", "4", "--nodes", "4,5", "--heights", "3", ...BROKEN, "--json"];
     const alone = await call(...args);
     const together = await call(...args, "--jobs", "2");
@@ -106,7 +106,7 @@ describe("simCli", () => {
     expect(together.errors).toEqual(alone.errors);
   });
 
-  it("mixes sizes by seed, and says what was met", async () => {
+  it("mixes sizes by seed, and prints the coverage counters", async () => {
     const { code, logged } = await call("--nodes", "mixed", "--runs", "6");
     expect(code).toBe(0);
     expect(logged[0]).toMatch(/^6 runs of mixed nodes/);
@@ -115,13 +115,13 @@ describe("simCli", () => {
     expect(Object.keys(coverage)).toEqual([...COUNTERS]);
   });
 
-  it("fails if something was never met, if asked to", async () => {
+  it("fails with --covers if a counter stays at zero", async () => {
     const { code, errors } = await call("--only-faults", "none", "--covers", "--json");
     expect(code).toBe(1);
     expect(errors).toContain("not met in these runs: roundsAbove64");
   });
 
-  it("leaves faults out, or draws no other", async () => {
+  it("draws only the faults of --only-faults", async () => {
     const { code, errors } = await call(
       "--only-faults",
       "deaths,jitterMs",

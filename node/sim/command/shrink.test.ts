@@ -1,5 +1,5 @@
-// One culprit too many, which the run does not expect: it fails for one of the first seeds, which is fine without
-// it, and shrinks to less that fails in the same way.
+// With more culprits than the protocol tolerates, one of the first seeds fails. That seed passes without them, and its
+// run shrinks to a smaller one that fails in the same way.
 
 import { describe, expect, it } from "vitest";
 import type { CulpritKind } from "../faults/culprit-kinds.ts";
@@ -35,7 +35,7 @@ function found(kind: CulpritKind): { readonly request: RunRequest; readonly repo
   throw new Error(`no seed up to ${SEARCHED} finds: ${kind}`);
 }
 
-/** Faults of a plan, one by one, and its heights. */
+/** The number of faults in a plan, plus its heights. */
 const sizeOf = (request: RunRequest): number =>
   Object.values(drawFaults(request)).reduce<number>(
     (sum, part: unknown) => sum + (Array.isArray(part) ? part.length : part === 0 ? 0 : 1),
@@ -45,13 +45,13 @@ const sizeOf = (request: RunRequest): number =>
 describe.each(["plotter", "silent", "runaway"] as const)("two of four: %s", (kind) => {
   const state: { request?: RunRequest; report?: RunReport; smallest?: RunRequest } = {};
 
-  it("is found, by a seed that is fine without it", () => {
+  it("fails for a seed that passes without the culprits", () => {
     const { request, report } = found(kind);
     Object.assign(state, { request, report, smallest: shrink(request, report) });
     expect(runRequest({ ...request, change: {} }).outcome).toBe("ok");
   });
 
-  it("shrinks to less that fails in the same way, whenever it is run", () => {
+  it("shrinks to a smaller run that always fails in the same way", () => {
     const { request, report, smallest } = state as Required<typeof state>;
     const again = runRequest(smallest);
     expect(kindOf(again)).toBe(kindOf(report));
@@ -59,7 +59,7 @@ describe.each(["plotter", "silent", "runaway"] as const)("two of four: %s", (kin
     expect(sizeOf(smallest)).toBeLessThan(sizeOf(request));
   });
 
-  it("leaves all of the plan that was not taken from it", () => {
+  it("leaves the other parts of the plan unchanged", () => {
     const { request, smallest } = state as Required<typeof state>;
     const [before, after] = [drawFaults(request), drawFaults(smallest)];
     for (const key of Object.keys(before) as (keyof FaultPlan)[]) {

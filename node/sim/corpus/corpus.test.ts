@@ -12,7 +12,7 @@ interface Entry {
   readonly why: string;
   readonly nodes: number;
   readonly plan: PlanChange;
-  /** Of a run across activations. */
+  /** Set for a run that changes the rules. */
   readonly scene?: Scene;
 }
 

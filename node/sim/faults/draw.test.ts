@@ -17,14 +17,14 @@ const isEmpty = (part: unknown): boolean =>
 describe("a plan", () => {
   const drawn = plans({ nodes: 4 });
 
-  it("is the same for the same seed, and another for another", () => {
+  it("is the same for the same seed, and differs between seeds", () => {
     expect(plans({ nodes: 4 })).toEqual(drawn);
     expect(new Set(drawn.map((plan) => JSON.stringify(plan))).size).toBe(seeds.length);
   });
 
-  it.each(FAULT_NAMES)("has %s about as often as its weight says", (name) => {
+  it.each(FAULT_NAMES)("has %s about as often as its weight specifies", (name) => {
     const share = drawn.filter((plan) => !isEmpty(plan[name])).length / seeds.length;
-    // Amnesiacs are few; a part may come out empty.
+    // Few runs have an amnesia culprit. The other parts get a tolerance, because a drawn list may be empty.
     if (name === "forgets") expect(share).toBeLessThan(0.1);
     else {
       const expected = CALM * shareOf(name, true) + (1 - CALM) * shareOf(name, false);
@@ -33,13 +33,13 @@ describe("a plan", () => {
   });
 
   it("keeps all other parts if one is left out", () => {
-    for (const [place, plan] of plans({ nodes: 4, without: ["deaths", "loss"] }).entries()) {
+    for (const [i, plan] of plans({ nodes: 4, without: ["deaths", "loss"] }).entries()) {
       expect([plan.deaths, plan.loss]).toEqual([[], 0]);
-      expect(plan).toEqual({ ...drawn[place], deaths: [], loss: 0 });
+      expect(plan).toEqual({ ...drawn[i], deaths: [], loss: 0 });
     }
   });
 
-  it("has nothing but what is asked for", () => {
+  it("has only the requested faults", () => {
     const only: readonly FaultName[] = ["cuts", "deaths"];
     for (const plan of plans({ nodes: 7, only })) {
       const parts = FAULT_NAMES.filter((name) => !isEmpty(plan[name]));
@@ -62,23 +62,26 @@ describe("a plan", () => {
   );
 });
 
-describe("links that are dead permanently", () => {
-  it.each([4, 5, 7, 10, 22])("leave the honest of %i connected, both ways", (nodes) => {
-    for (const plan of plans({ nodes, only: ["deadLinks"] })) {
-      const dead = new Set(plan.deadLinks.map(([from, to]) => `${from}-${to}`));
-      const silent = new Set(plan.culprits.map(({ index }) => index));
-      if (dead.size === 0) continue;
-      expect(silent.size).toBeLessThanOrEqual(faultyPower(nodes));
-      const honest = [...Array(nodes).keys()].filter((index) => !silent.has(index));
-      const reached = new Set(honest.slice(0, 1));
-      for (const from of reached) {
-        for (const to of honest) {
-          if (!dead.has(`${from}-${to}`) && !dead.has(`${to}-${from}`)) reached.add(to);
+describe("permanently dead links", () => {
+  it.each([4, 5, 7, 10, 22])(
+    "leave the honest validators among %i connected in both directions",
+    (nodes) => {
+      for (const plan of plans({ nodes, only: ["deadLinks"] })) {
+        const dead = new Set(plan.deadLinks.map(([from, to]) => `${from}-${to}`));
+        const silent = new Set(plan.culprits.map(({ index }) => index));
+        if (dead.size === 0) continue;
+        expect(silent.size).toBeLessThanOrEqual(faultyPower(nodes));
+        const honest = [...Array(nodes).keys()].filter((index) => !silent.has(index));
+        const reached = new Set(honest.slice(0, 1));
+        for (const from of reached) {
+          for (const to of honest) {
+            if (!dead.has(`${from}-${to}`) && !dead.has(`${to}-${from}`)) reached.add(to);
+          }
         }
+        expect(reached.size).toBe(honest.length);
       }
-      expect(reached.size).toBe(honest.length);
-    }
-  });
+    },
+  );
 
   it("often leave an honest validator with a single link", () => {
     const sparse = plans({ nodes: 7, only: ["deadLinks"] }).filter(

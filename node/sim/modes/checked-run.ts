@@ -59,7 +59,7 @@ export abstract class CheckedRun implements MachineEvents {
     this.chain = chain;
     this.checks = new Checks(options);
     this.#all = judges === "all" ? this.checks : undefined;
-    this.heard = this.#all?.hears.bind(this.#all);
+    this.heard = this.#all?.receives.bind(this.#all);
     this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
     this.hub = new MemoryHub({
       scheduler: this.time,

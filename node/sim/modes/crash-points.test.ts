@@ -10,20 +10,20 @@ describe("a crash at a boundary of log, sign state or store", () => {
     const report = crashPoints({ stride });
     expect(report.failures).toEqual([]);
     expect(report).toMatchObject({ recovered: report.tried, doubleSigns: 0 });
-    // Every node has a share, however the votes travel: by way of the leader there are fewer frames.
+    // Every node is covered, although votes that are relayed by the leader take fewer frames.
     expect(report.tried).toBe(Math.ceil(report.deaths / stride));
     expect(report.tried).toBeGreaterThan(3 * CRASH_NODES);
     expect(report.points.disk).toBeGreaterThan(500);
     expect(report.points.store).toBe(64);
   });
 
-  it("is recovered from across a join and a change of key, where the node is needed", () => {
+  it("is recovered from across a join and a key rotation, when the quorum needs the node", () => {
     const report = crashPoints({ members: true, stride: 301 });
     expect(report.failures).toEqual([]);
     expect(report.recovered).toBeGreaterThan(20);
   });
 
-  it("is detected if a disk lies about what is durable", () => {
+  it("is detected if a disk acknowledges writes that are not durable", () => {
     const { failures } = crashPoints({ stride: 997, lyingDisks: true });
     expect(failures.length).toBeGreaterThan(0);
   });

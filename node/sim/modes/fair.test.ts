@@ -10,7 +10,7 @@ it.each([
   { nodes: 10, tactic: "starve", layout: "near", load: "idle" },
   { nodes: 4, tactic: "stall", layout: "near", load: "busy", announces: true },
 ] as const)(
-  "$tactic costs no honest one of $nodes its pay or its turns: $layout, $load",
+  "$tactic costs no honest validator among $nodes its pay or its turns: $layout, $load",
   ({ nodes, ...choice }) => {
     const report = simulateFair({ seed: 11, nodes, choice: { ...choice, rulesVersion: 2 } });
     expect(report).toMatchObject({ outcome: "ok", reason: "" });

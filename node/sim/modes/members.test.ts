@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { simulateChurn } from "./churn.ts";
 import { simulateMembers } from "./members.ts";
 
-describe("validators that come and go", () => {
+describe("validators that join and leave", () => {
   it("break no rule, and every set decides", () => {
     const reports = Array.from({ length: 8 }, (_, seed) => simulateMembers({ seed }));
     expect(reports.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
@@ -29,8 +29,8 @@ describe("validators that come and go", () => {
     expect(simulateMembers({ seed: 3 })).toEqual(simulateMembers({ seed: 3 }));
   });
 
-  it("change once in every epoch if more is asked for, and those that left are forgotten", () => {
-    // Seven have been members.
+  it("change at most once per epoch, and those that left are removed from the state", () => {
+    // Seven validators have been members in total.
     const changes = [1, 1, 1, 1, 1, 1];
     expect(simulateChurn(6)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });
   });

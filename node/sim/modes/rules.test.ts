@@ -40,7 +40,7 @@ describe("runs across activations", () => {
     expect(simulateRules({ seed: 551 })).toMatchObject({ outcome: "ok" });
   });
 
-  it("keep the first vote out until the last validator is upgraded", () => {
+  it("hold back the first vote until the last validator is upgraded", () => {
     expect(play({ oldProtocol: 4 })).toMatchObject({ votesKeptOut: 1, activations: 1 });
   });
 

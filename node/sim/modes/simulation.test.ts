@@ -33,7 +33,7 @@ describe.each([
     expect(failed(reports)).toEqual([]);
   });
 
-  it("really meet faults: rounds fail, processes die, payments are made, culprits vary", () => {
+  it("do have faults: rounds fail, processes die, payments are made, culprits vary", () => {
     expect(reports.filter(({ maxRound }) => maxRound > 0).length).toBeGreaterThan(count / 3);
     expect(sum(reports, "deaths")).toBeGreaterThan(count / 2);
     expect(sum(reports, "transactions")).toBeGreaterThan(count / 3);
@@ -43,7 +43,7 @@ describe.each([
 });
 
 describe("simulate", () => {
-  it.each(CULPRIT_KINDS)("%s twice among seven is harmless", (kind) => {
+  it.each(CULPRIT_KINDS)("two of seven with the behaviour %s do no harm", (kind) => {
     expect(failed(runs(7_000, 2, { kind, nodes: 7, heights: 4 }))).toEqual([]);
   });
 
@@ -67,7 +67,7 @@ describe("simulate", () => {
   it.each([
     [4, 36],
     [7, 12],
-  ])("f + 1 faulty among %i: forks are seen, and halt the honest who see them", (nodes, count) => {
+  ])("f + 1 faulty among %i: honest nodes detect the fork and halt", (nodes, count) => {
     const reports = runs(1, count, { nodes, faulty: "f+1" });
     expect(reports.filter((report) => isFailure(report, "f+1"))).toEqual([]);
     const forked = reports.filter(({ outcome }) => outcome === "forked");
@@ -94,7 +94,7 @@ describe("simulate", () => {
     expect(tookMs("timed")).toBeGreaterThan(tookMs("fast"));
   });
 
-  it("says that a run is stuck, and at which heights", () => {
+  it("reports a stuck run with the height of each node", () => {
     const everybody = [0, 1, 2, 3];
     const deadLinks = everybody.flatMap((from) => everybody.map((to) => [from, to] as const));
     const [report] = runs(1, 1, { only: [], change: { deadLinks } });

@@ -158,7 +158,7 @@ export class Simulation extends CheckedRun {
     this.links = new Links(plan, this.#rng, {
       nodeIds: chain.nodeIds,
       nowMs: () => time.monotonicMs(),
-      placeOf: (frame) => roundPositionOf(reader.tryRead(frame)),
+      positionOf: (frame) => roundPositionOf(reader.tryRead(frame)),
     });
     const world = { chain, time, reader, links: this.links, ...options.processors };
     this.timed = options.mode === "timed" ? new TimedProcesses(world) : undefined;

@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest";
 import { simulateTwins } from "./twins.ts";
 import { exhaustiveSeeds, showTwins, TWINS_ROUNDS, twinsScenario } from "./twins-scenario.ts";
 
-/** Every 641st seed: half of them beginnings, half beyond them. */
+/** Half of these seeds are in the exhaustive range, and half are random scenarios. */
 const sample = Array.from({ length: 30 }, (_, i) => i * 1_709);
 
 describe("twins", () => {
-  it("go through every beginning of three rounds once, whatever the honest are called", () => {
+  it("cover each scenario of the first three rounds once, up to renaming the honest validators", () => {
     expect(exhaustiveSeeds()).toBe(25_740);
     const begun = Array.from({ length: exhaustiveSeeds() }, (_, seed) => {
       const { leaders, groups } = twinsScenario(seed);
@@ -33,7 +33,7 @@ describe("twins", () => {
     expect(Math.max(...reports.map(({ maxRound }) => maxRound))).toBeGreaterThanOrEqual(2);
   });
 
-  it("let the scenario say who leads, and both twins speak", () => {
+  it("take their leaders from the scenario, and both send votes", () => {
     const lines: string[] = [];
     simulateTwins({ seed: 12_345, trace: (line) => lines.push(line) });
     const [first] = lines.filter((line) => line.includes("SIGNS proposal 1/0"));

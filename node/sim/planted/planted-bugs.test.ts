@@ -1,5 +1,5 @@
-// The table of planted bugs fits the sources, and a bug that is planted is found by random seeds. Which CPU
-// time each takes is not tested but measured (find.ts).
+// Every planted bug still applies to the sources, and random seeds find a sample of them. find.ts measures the CPU time
+// that each one takes.
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -27,18 +27,18 @@ function runTrial(trial: Trial): TrialResult {
 }
 
 describe("the table of planted bugs", () => {
-  it("has fifty and more, each under a name of its own", () => {
+  it("has at least fifty bugs, each with a unique name", () => {
     expect(PLANTED_BUGS.length).toBeGreaterThanOrEqual(50);
     expect(new Set(PLANTED_BUGS.map(({ name }) => name)).size).toBe(PLANTED_BUGS.length);
   });
 
-  it.each(PLANTED_BUGS)("replaces what is there once, by a program: $name", (bug) => {
+  it.each(PLANTED_BUGS)("replaces text that occurs once, and the result parses: $name", (bug) => {
     for (const source of edited(bug).values()) {
       expect(() => stripTypeScriptTypes(source)).not.toThrow();
     }
   });
 
-  it("refuses a text that is not there, or there twice", () => {
+  it("refuses a text that is missing or occurs twice", () => {
     const edit = { file: "a.ts", find: "b", replace: "c" };
     expect(editSource("abd", edit)).toBe("acd");
     expect(() => editSource("ad", edit)).toThrow("a.ts has 0 times");
@@ -55,7 +55,7 @@ describe("a planted bug", () => {
     "a validator that decides before its precommit signs none",
   ];
 
-  it.each(found)("is found, and not without it: %s", (name) => {
+  it.each(found)("is found by a seed that passes without it: %s", (name) => {
     const from = { seed: 1, runs: 0 };
     const result = runTrial({ name, from, budgetCpuSeconds: 600, maxRuns: 500 });
     expect(result.found).toBeDefined();

@@ -12,7 +12,7 @@ const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter(
 );
 
 describe("scenarios", () => {
-  it("are there", () => {
+  it("are found", () => {
     expect(files.length).toBeGreaterThanOrEqual(9);
   });
 

@@ -10,11 +10,11 @@ function machine(cores: number, threads: number) {
   const began: [thread: number, task: string, atMs: number][] = [];
   const nodes = Array.from({ length: threads }, () => new Thread(processor));
   /** A task that takes the core for `us` and then a disk for `waitMs`. */
-  const task = (place: number, name: string, us: number, waitMs = 0) =>
-    nodes[place]?.enqueue(() => {
-      began.push([place, name, time.monotonicMs()]);
-      nodes[place]?.spend("handle", us);
-      nodes[place]?.wait(waitMs);
+  const task = (thread: number, name: string, us: number, waitMs = 0) =>
+    nodes[thread]?.enqueue(() => {
+      began.push([thread, name, time.monotonicMs()]);
+      nodes[thread]?.spend("handle", us);
+      nodes[thread]?.wait(waitMs);
     });
   const finish = (): typeof began => {
     while (time.next());
@@ -36,7 +36,7 @@ describe("a thread", () => {
     ]);
   });
 
-  it("knows how far its task has come", () => {
+  it("reports the time that its current task has taken so far", () => {
     const { nodes, finish } = machine(1, 1);
     const seen: number[] = [];
     nodes[0]?.enqueue(() => {
@@ -50,7 +50,7 @@ describe("a thread", () => {
     expect(nodes[0]?.totalMs).toEqual({ verify: 0.4, sign: 0, link: 0, handle: 0, disk: 0 });
   });
 
-  it("does not begin what is not there yet", () => {
+  it("does not begin a task before it is ready", () => {
     const { time, nodes, finish } = machine(1, 1);
     const atMs: number[] = [];
     nodes[0]?.enqueue(() => atMs.push(time.monotonicMs()), 7);
@@ -62,7 +62,7 @@ describe("a thread", () => {
 describe("a shared core", () => {
   it("serves threads in turn, as many at a time as there are cores", () => {
     const { task, finish } = machine(2, 3);
-    for (const place of [0, 1, 2]) task(place, "a", 1_000);
+    for (const thread of [0, 1, 2]) task(thread, "a", 1_000);
     task(0, "b", 1_000);
     expect(finish()).toEqual([
       [0, "a", 0],

@@ -1,5 +1,5 @@
-// Timed runs: they repeat, the clock measures what it says, and what the model charges is felt by the
-// nodes. Figures as such are benchmarks, not tests, but for two small tables that show every change.
+// Timed runs repeat exactly, the view-change clock measures the right interval, and modelled costs slow the nodes down.
+// Figures belong to the benchmarks, except for two small tables that reveal any change of timing.
 
 import { execFileSync } from "node:child_process";
 import { encodeTransaction } from "@timecoin/protocol/codec/chain";
@@ -15,7 +15,7 @@ import { roundZeroMarkdown, viewChangeMarkdown } from "./tables.ts";
 import { TABLE_RUN, viewChangeCell } from "./view-change.ts";
 import { ViewChangeClock } from "./view-change-clock.ts";
 
-/** Everything takes no time: links and protocol alone. */
+/** All work is free, so only links and the protocol take time. */
 function noCosts(): Costs {
   const free = { baseUs: 0, perByteUs: 0, perPeerUs: 0, perTxUs: 0 };
   const disk = { us: 0, waitMs: 0, perTxUs: 0 };
@@ -74,7 +74,7 @@ describe("a timed run", () => {
     }
   });
 
-  it("loses a round if the silent one leads, for T_propose and a delay", () => {
+  it("loses a round of T_propose plus one delay if the silent validator leads", () => {
     const { viewChanges } = runTimed(options({ adversary: "silent", heights: 20 }));
     const failed = viewChanges.filter(({ ledByCulprit }) => ledByCulprit);
     expect(failed.length).toBeGreaterThan(0);
@@ -84,7 +84,7 @@ describe("a timed run", () => {
     }
   });
 
-  it("ends when those who equivocate are detected, without any timeout of their own", () => {
+  it("ends once the equivocators are convicted, and their rounds fail without a timeout", () => {
     const run = options({ adversary: "equivocating", nodes: 10, heights: 40, delayMs: 2 });
     const { heights, viewChanges } = runTimed(run);
     expect(heights.length).toBeLessThan(40);
@@ -94,13 +94,13 @@ describe("a timed run", () => {
   });
 });
 
-describe("what is charged", () => {
+describe("modelled costs", () => {
   const medianMs = (changed: Partial<RunOptions>): number => {
     const took = runTimed(options({ lateShare: 0, ...changed })).heights.map((h) => h.tookMs);
     return took.sort((a, b) => a - b)[took.length >> 1] ?? 0;
   };
 
-  it("makes a height take longer: signatures, and still longer on one core for all", () => {
+  it("lengthen a height by its signature checks, and more so on one shared core", () => {
     const costs = { ...noCosts(), verifyUs: 5_000 };
     const [free, own, shared] = [
       medianMs({}),
@@ -112,11 +112,11 @@ describe("what is charged", () => {
     expect(shared).toBeGreaterThan(own + 4 * 5);
   });
 
-  it("is the time of the run: what nodes spend is in the report", () => {
+  it("appear in the report, by kind of work", () => {
     const { stretch } = runTimed(options({ costs: ROUND_COSTS }));
     const { verify, sign, link, disk, handle } = stretch.cpuMs;
     expect(handle).toBe(0);
-    // A vote in each step and a proposal every fourth time, of four nodes.
+    // Per height: two votes from each of four nodes, and one proposal.
     const signed = sign / 0.02 / stretch.heights;
     expect(signed).toBeGreaterThan(8);
     expect(signed).toBeLessThan(10);
@@ -124,7 +124,7 @@ describe("what is charged", () => {
     expect([link > 0, disk > 0]).toEqual([true, true]);
   });
 
-  it("makes a large block late: its size over the line's rate, for each receiver of a quorum", () => {
+  it("delay a large block by its size over the bandwidth, for each receiver in a quorum", () => {
     const paysAtMs = Array<number>(500).fill(600);
     const slow = { paysAtMs, heights: 6, consensus: { compactFromBytes: 2 ** 24 } };
     const [fast, narrow] = [
@@ -142,7 +142,7 @@ describe("what is charged", () => {
 });
 
 describe("the table of costs", () => {
-  it("has a row for each message and task, and says where it comes from", () => {
+  it("has a row for each message and task, and names its source", () => {
     const { costs, machine, date, command } = measuredCosts();
     expect(Object.keys(costs.handle).toSorted()).toEqual([...HANDLED].toSorted());
     for (const line of [...Object.values(costs.handle), costs.send, costs.receive]) {
@@ -153,7 +153,7 @@ describe("the table of costs", () => {
 });
 
 describe("the view-change clock", () => {
-  it("runs from the first to enter the failed round to the quorum in the next", () => {
+  it("runs from the first entry into the failed round until a quorum is in the next", () => {
     const clock = new ViewChangeClock(4);
     clock.entered(0, 1, 0, 10);
     clock.entered(1, 1, 0, 20);
@@ -249,7 +249,7 @@ describe("the tables", () => {
     expect(roundZeroMarkdown(cells)).toContain("100.00 %");
   });
 
-  it("show how a network grows", () => {
+  it("show the scaling of a network", () => {
     const row = scalingRow({
       nodes: 4,
       delayMs: "regions",
@@ -291,7 +291,7 @@ describe("the command", () => {
     expect(text).toMatch(/\| n \| δ = 2 ms \| δ = 50 ms \|\n.*\n\| 4 \|[^\n]*$/);
   });
 
-  it("refuses what it does not know, and says what there is", async () => {
+  it("refuses a wrong option, and prints the usage", async () => {
     for (const wrong of [["--table", "all"], ["--votes", "some"], ["--nodes", "x"], ["--what"]]) {
       const { code, text } = await run(...wrong);
       expect(code).toBe(2);
@@ -301,7 +301,7 @@ describe("the command", () => {
 });
 
 describe("the bound on validators", () => {
-  it("is raised for a process that asks before it is read, and for no other", () => {
+  it("is raised only in a process that requests it before the limits are loaded", () => {
     const script = [
       'import { admitValidators } from "./command.ts";',
       "admitValidators(400);",
@@ -309,8 +309,8 @@ describe("the bound on validators", () => {
       "console.log(MAX_VALIDATORS);",
     ].join("\n");
     const args = ["--input-type=module", "--eval", script];
-    const answer = execFileSync(process.execPath, args, { cwd: import.meta.dirname });
-    expect(answer.toString().trim()).toBe("400");
+    const output = execFileSync(process.execPath, args, { cwd: import.meta.dirname });
+    expect(output.toString().trim()).toBe("400");
     expect(MAX_VALIDATORS).toBeLessThan(400);
   });
 });

@@ -1,4 +1,4 @@
-// What the links of a run lose, hold and slow down, until they heal and after.
+// How the links of a run drop, hold and delay frames, before and after healing.
 
 import { PRESETS } from "@timecoin/chaos/plan/regions";
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
@@ -35,14 +35,14 @@ function linksWith(change: Partial<FaultPlan>, nowMs = 0): Links {
   return new Links(plan, newRng(1), {
     nodeIds,
     nowMs: () => nowMs,
-    placeOf: (sent) => roundPositionOf(decodeFrame(sent)),
+    positionOf: (sent) => roundPositionOf(decodeFrame(sent)),
   });
 }
 
 const delay = (links: Links, from: number, to: number, sent = PING) =>
   links.delayMs(`v${from}`, `v${to}`, sent);
 
-/** Which ways are open, as pairs of digits. */
+/** The directed links that are open, as pairs of digits. */
 const open = (links: Links): string =>
   nodeIds
     .flatMap((_, from) => nodeIds.map((_id, to) => [from, to] as const))
@@ -61,7 +61,7 @@ describe("a partition", () => {
     flapMs: 0,
     breaksLinks: false,
   };
-  const heard = (change: Partial<Partition>, nowMs = 0): string => {
+  const openDuring = (change: Partial<Partition>, nowMs = 0): string => {
     const links = linksWith({}, nowMs);
     links.begin({ ...whole, ...change });
     return open(links);
@@ -73,12 +73,12 @@ describe("a partition", () => {
     ["with a bridge", { bridge: 0 }, "01 02 03 04 10 20 23 24 30 32 34 40 42 43"],
     ["into a ring", { isRing: true }, "01 04 10 12 21 23 32 34 40 43"],
   ])("%s lets through what it must", (_name, change, links) => {
-    expect(heard(change)).toBe(links);
+    expect(openDuring(change)).toBe(links);
   });
 
   it("flaps, ends and heals", () => {
-    expect(heard({ flapMs: 200 }, 399).split(" ")).toHaveLength(20);
-    expect(heard({ flapMs: 200 }, 400)).toBe(heard({}));
+    expect(openDuring({ flapMs: 200 }, 399).split(" ")).toHaveLength(20);
+    expect(openDuring({ flapMs: 200 }, 400)).toBe(openDuring({}));
     const links = linksWith({});
     links.begin(whole);
     links.end(whole);
@@ -103,7 +103,7 @@ describe("links", () => {
     expect(delay(links, 0, 1, vote(2))).toBe(10);
   });
 
-  it("hold what a stalled validator says until the stall is over", () => {
+  it("hold the frames of a stalled validator until the stall is over", () => {
     const links = linksWith({ stalls: [{ machine: 0, fromMs: 100, toMs: 300 }] }, 120);
     expect([delay(links, 0, 1), delay(links, 1, 0)]).toEqual([180, 10]);
   });
@@ -139,18 +139,18 @@ describe("links", () => {
   });
 });
 
-describe("a line", () => {
-  /** With what the line adds, a millisecond at eight megabits. */
+describe("a node's shared bandwidth", () => {
+  /** With the overhead of a frame, this takes one millisecond at eight megabits per second. */
   const sent = new Uint8Array(920);
 
-  it("takes a frame's size over its rate, both ways", () => {
+  it("delays a frame by its size over the rate, at the sender and at the receiver", () => {
     const links = linksWith({ lineMegabits: 8 }, 100);
     expect(delay(links, 0, 1, sent)).toBe(1 + 10);
     expect([links.receivedAtMs(0, sent), links.receivedAtMs(0, sent)]).toEqual([101, 102]);
     expect(links.sentBytes).toEqual([1_000, 0, 0, 0, 0]);
   });
 
-  it("lets frames to different nodes wait for each other, from when they are sent", () => {
+  it("queues frames to different nodes behind each other, from the time they are sent", () => {
     const links = linksWith({ lineMegabits: 8 });
     expect(links.delayMs("v0", "v1", sent, 5)).toBe(1 + 10);
     expect([delay(links, 0, 2, sent), delay(links, 1, 2, sent)]).toEqual([5 + 2 + 10, 1 + 10]);
@@ -170,7 +170,7 @@ describe("regions", () => {
     }
   });
 
-  it("take validators in turn, and give the delays of their places", () => {
+  it("are assigned to validators in turn, and determine their delays", () => {
     const between = delayInRegions(26);
     expect([between(0, 3), between(3, 0), between(3, 16)]).toEqual([38, 38, 0.5]);
     expect(delay(linksWith({ inRegions: true }), 0, 3)).toBe(delayInRegions(NODES)(0, 3));
@@ -189,14 +189,14 @@ describe("a cut of a round's step", () => {
     return frame({ type: "certificate", certificate: { ...of, signers, signatures: [] } });
   };
 
-  it("swallows its votes and their certificates, on its ways", () => {
+  it("drops its votes and their certificates on the chosen links", () => {
     for (const sent of [vote(1), certificate(1), certificate(1, 4)]) {
       expect(delay(links, 0, 1, sent)).toBeUndefined();
       expect(delay(links, 1, 0, sent)).toBeDefined();
     }
   });
 
-  it("swallows nothing of other steps, rounds and heights", () => {
+  it("drops nothing of other steps, rounds and heights", () => {
     for (const sent of [vote(2), certificate(2), certificate(1, 2), certificate(1, 1, 1), PING])
       expect(delay(links, 0, 1, sent)).toBeDefined();
   });

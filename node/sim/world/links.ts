@@ -22,7 +22,7 @@ interface World {
   readonly nodeIds: readonly string[];
   readonly nowMs: () => number;
   /** Which step of which round a frame is about; undefined: none. */
-  readonly placeOf: (frame: Uint8Array) => RoundPosition | undefined;
+  readonly positionOf: (frame: Uint8Array) => RoundPosition | undefined;
 }
 
 export class Links {
@@ -33,7 +33,7 @@ export class Links {
   readonly #nodes: number;
   readonly #indexOf: ReadonlyMap<string, number>;
   readonly #nowMs: () => number;
-  readonly #placeOf: World["placeOf"];
+  readonly #positionOf: World["positionOf"];
   readonly #active = new Set<Partition>();
   /** By from × nodes + to. */
   readonly #dead: ReadonlySet<number>;
@@ -44,14 +44,14 @@ export class Links {
   readonly #meanMs: (from: number, to: number) => number;
   #healed = false;
 
-  constructor(plan: FaultPlan, rng: Rng, { nodeIds, nowMs, placeOf }: World) {
+  constructor(plan: FaultPlan, rng: Rng, { nodeIds, nowMs, positionOf }: World) {
     this.#plan = plan;
     this.#rng = rng;
     this.#nodes = nodeIds.length;
     this.sentBytes = nodeIds.map(() => 0);
     this.#meanMs = plan.inRegions ? delayInRegions(this.#nodes) : () => plan.delayMs;
     this.#nowMs = nowMs;
-    this.#placeOf = placeOf;
+    this.#positionOf = positionOf;
     this.#indexOf = new Map(nodeIds.map((id, index) => [id, index]));
     this.#dead = new Set(plan.deadLinks.map(([from, to]) => from * this.#nodes + to));
   }
@@ -138,7 +138,7 @@ export class Links {
     const { storms, roundCuts } = this.#plan;
     if (this.#active.size > 0 && this.#isBlocked(from, to)) return true;
     if (roundCuts.length > 0 && frame !== undefined) {
-      const place = this.#placeOf(frame);
+      const place = this.#positionOf(frame);
       if (place !== undefined && isCutOff(roundCuts, place, from * this.#nodes + to)) return true;
     }
     if (this.#rng.chance(this.#lossOf(frame))) return true;

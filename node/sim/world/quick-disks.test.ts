@@ -1,4 +1,4 @@
-// The log and the sign state of fast runs keep the promises of the production ones.
+// The log and the sign state of fast runs meet the same contracts as the production ones.
 
 import { describe, expect, it } from "vitest";
 import type { SignRequest } from "../../src/ports.ts";
@@ -22,7 +22,7 @@ const request = (round: number, byte: number): SignRequest => ({
 });
 
 describe("the quick sign state", () => {
-  it("signs a place once, permanently, over crashes", () => {
+  it("signs each position only once, also across crashes", () => {
     const disks = newDisks();
     const first = disks.open(new ProcessGate()).signer.sign(request(1, 1));
     expect(first.ok).toBe(true);
@@ -34,7 +34,7 @@ describe("the quick sign state", () => {
     expect(signer.sign(request(0, 3))).toMatchObject({ ok: false, code: "SIGN_REGRESSION" });
   });
 
-  it("may die with the place durable and the signature not let out", () => {
+  it("may crash after the position is durable and before the signature is released", () => {
     const disks = newDisks();
     const gate = new ProcessGate();
     gate.dieAt(1);
@@ -44,7 +44,7 @@ describe("the quick sign state", () => {
     expect(signer.sign(request(1, 2))).toMatchObject({ code: "SIGN_CONFLICT" });
   });
 
-  it("forgets on request, and if the disk lies", () => {
+  it("is lost by a wipe, and if the disk makes nothing durable", () => {
     const disks = newDisks();
     disks.open(new ProcessGate()).signer.sign(request(1, 1));
     disks.wipe();
@@ -57,7 +57,7 @@ describe("the quick sign state", () => {
     expect(disks.open(new ProcessGate()).signer.last).toBeUndefined();
   });
 
-  it("signs nothing while the disk is in trouble", () => {
+  it("signs nothing while the disk is failing", () => {
     const disks = newDisks();
     disks.trouble = "EIO";
     expect(() => disks.open(new ProcessGate()).signer.sign(request(1, 1))).toThrow("EIO");
