@@ -1,6 +1,7 @@
 // Access to one namespace through kubectl: apply, read, and call a node's HTTP ports through the
 // API server's proxy, which needs neither a port-forward nor a pod's address.
 
+import { requestOf, resultOf } from "@timecoin/sdk/rpc-client";
 import type { Cluster } from "../cluster/cluster.ts";
 import { type KubectlTarget, kubectl } from "../cluster/kubectl.ts";
 import { parseNodes } from "../cluster/node-facts.ts";
@@ -93,20 +94,14 @@ export class KubeAccess {
     params: readonly unknown[] = [],
   ): Promise<T> {
     const url = `/api/v1/namespaces/${this.namespace}/services/${network}-rpc:${rpcPort}/proxy/`;
-    const input = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
-    const response = JSON.parse(await this.request(url, input)) as {
-      result?: T;
-      error?: { code: number; message: string };
-    };
-    if (response.error !== undefined) {
-      throw new ToolingError({
-        code: "NETWORK_RPC",
-        thing: method,
-        place: `service ${this.namespace}/${network}-rpc`,
-        reason: response.error.message,
-      });
+    const place = `service ${this.namespace}/${network}-rpc`;
+    const text = await this.request(url, JSON.stringify(requestOf(method, params)));
+    try {
+      return resultOf(text, `http://${network}-rpc`) as T;
+    } catch (error) {
+      const reason = (error as Error).message;
+      throw new ToolingError({ code: "NETWORK_RPC", thing: method, place, reason });
     }
-    return response.result as T;
   }
 }
 

@@ -4,6 +4,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
+import { callBatch, MAX_BATCH, rpcCall } from "@timecoin/sdk/rpc-client";
 import { endWithThisProcess } from "../child-processes.ts";
 import { ToolingError } from "../coded-error.ts";
 import { waitFor } from "../wait-for.ts";
@@ -57,31 +58,25 @@ export class KubeGateway {
 
   /** Up to ten calls at once: each a method and its parameters. */
   async batch<T>(calls: readonly (readonly unknown[])[]): Promise<readonly T[]> {
-    const body = calls.map(([method, ...params], id) => ({ jsonrpc: "2.0", id, method, params }));
-    const responses = (await this.#post(JSON.stringify(body))) as readonly RpcResponse<T>[];
+    const batch = calls.map(([method, ...params]) => rpcCall(String(method), ...params));
+    // A member may be starved or just killed; the next try reaches another one.
+    const responses = await waitFor("a response from a member", RETRY_FOR_MS, async () => ({
+      done: await callBatch(this.rpcUrl, batch, CALL_MS),
+    }));
     return responses.map(({ result, error }, i) => {
       if (error === undefined) return result as T;
-      throw new ToolingError({
-        code: "NETWORK_RPC",
-        thing: String(calls[i]?.[0]),
-        place: this.rpcUrl,
-        reason: error.message,
-      });
+      const [thing, reason] = [String(calls[i]?.[0]), (error as Error).message];
+      throw new ToolingError({ code: "NETWORK_RPC", thing, place: this.rpcUrl, reason });
     });
   }
 
-  /** A member may be starved or just killed; the next try reaches another one. */
-  async #post(body: string): Promise<unknown> {
-    const headers = { "content-type": "application/json" };
-    return await waitFor("a response from a member", RETRY_FOR_MS, async () => {
-      try {
-        const signal = AbortSignal.timeout(CALL_MS);
-        const response = await fetch(this.rpcUrl, { method: "POST", headers, body, signal });
-        return response.ok ? { done: await response.json() } : { waiting: await response.text() };
-      } catch (error) {
-        return { waiting: String(error) };
-      }
-    });
+  /** The blocks from a height to the newest. */
+  async blocksFrom<Block>(height: number): Promise<readonly Block[]> {
+    const length = (await this.rpc<number>("getblockcount")) - height + 1;
+    const calls = Array.from({ length }, (_, i) => ["getblock", height + i]);
+    const blocks: Block[] = [];
+    while (calls.length > 0) blocks.push(...(await this.batch<Block>(calls.splice(0, MAX_BATCH))));
+    return blocks;
   }
 
   /** The /status of the node in a pod, or undefined if it does not respond. */
@@ -98,9 +93,4 @@ export class KubeGateway {
   close(): void {
     this.#child.kill();
   }
-}
-
-interface RpcResponse<T> {
-  readonly result?: T;
-  readonly error?: { readonly message: string };
 }

@@ -4,6 +4,7 @@
  * than the operator.
  */
 import { type Agent } from "node:http";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
 import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
@@ -163,14 +164,10 @@ export async function askFinality(
 ): Promise<FinalityFacts | undefined> {
   const response = await ask(target, "/metrics", options);
   if (response?.status !== 200) return undefined;
-  const valueOf = (part: string) => metricIn(response.text, `timecoin_finality_seconds_${part}`);
+  const valueOf = (part: string) => metricSum(response.text, `timecoin_finality_seconds_${part}`);
   const counters = { transactions: valueOf("count"), waitedMs: Math.round(1_000 * valueOf("sum")) };
   return FinalitySchema.safeParse(counters).data;
 }
-
-/** The first sample of a metric in the text of /metrics; 0 if there is none yet. */
-export const metricIn = (text: string, name: string): number =>
-  Number(new RegExp(`^${name}(?:\\{.*\\})? (\\S+)`, "m").exec(text)?.[1] ?? 0);
 
 const FinalitySchema = z.object({ transactions: z.int().min(0), waitedMs: z.int().min(0) });
 

@@ -1,10 +1,10 @@
 /** `top`: each member's resource usage and activity, from its own metrics. It needs no metrics server. */
 import { setTimeout as delay } from "node:timers/promises";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { boundedText } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import { podName } from "../desired/names.ts";
 import { portsOf } from "../desired/ports.ts";
-import { metricIn } from "../observe/node-probe.ts";
 import { columns, type Output } from "./output.ts";
 import type { View } from "./view.ts";
 
@@ -42,17 +42,17 @@ async function usageOf(get: Get) {
   await delay(SAMPLE_MS);
   const after = await get("/metrics");
   const seconds = (performance.now() - startedMs) / 1_000;
-  const rate = (name: string) => (metricIn(after, name) - metricIn(before, name)) / seconds;
+  const rate = (name: string) => (metricSum(after, name) - metricSum(before, name)) / seconds;
   const { height, peers } = JSON.parse(await get("/status")) as {
     height: number;
     peers: { connected: number };
   };
   return {
     cpuMillicores: Math.round(1_000 * rate("process_cpu_seconds_total")),
-    memoryMiB: Math.round(metricIn(after, "process_resident_memory_bytes") / 2 ** 20),
+    memoryMiB: Math.round(metricSum(after, "process_resident_memory_bytes") / 2 ** 20),
     height,
     peers: peers.connected,
-    waitingTxs: metricIn(after, "timecoin_mempool_txs"),
+    waitingTxs: metricSum(after, "timecoin_mempool_txs"),
     finalTxsPerSec: Math.round(rate("timecoin_finality_seconds_count")),
   };
 }

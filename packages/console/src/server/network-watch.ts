@@ -2,9 +2,10 @@
 
 import type { Duplex } from "node:stream";
 import { CodedError } from "@timecoin/protocol/types/errors";
+import { metricSamples } from "@timecoin/runtime/pure/prometheus-text";
 import { parseJson } from "@timecoin/sdk/http";
 import { pause } from "@timecoin/sdk/pause";
-import { listOf } from "@timecoin/sdk/rpc-client";
+import { listOf, requestOf } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import * as z from "zod";
 import type { FinalityCounters, Link, LinkMatrix, NetworkFacts, NetworkView } from "../api.ts";
@@ -25,7 +26,7 @@ const READ = { timeoutMs: 3_000, maxAnswerBytes: 2 * 1024 * 1024 };
 /** After a longer gap between two views, the time of a new block is not known. */
 const WATCH_GAP_MS = 3_000;
 
-const PEERS_CALL = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "getpeerinfo" });
+const PEERS_CALL = JSON.stringify(requestOf("getpeerinfo", []));
 const Peers = z.object({
   result: listOf(z.object({ id: z.string(), pingMs: z.number().optional() })),
 });
@@ -159,11 +160,7 @@ export class NetworkWatch {
       .ops.send("/metrics", READ)
       .catch(() => undefined);
     const valueOf = (part: string): number =>
-      Number(
-        new RegExp(`^timecoin_finality_seconds_${part}\\S* (\\S+)$`, "m").exec(
-          response?.text ?? "",
-        )?.[1],
-      );
+      metricSamples(response?.text ?? "", `timecoin_finality_seconds_${part}`)[0]?.value ?? NaN;
     const [payments, waitedMs] = [valueOf("count"), 1_000 * valueOf("sum")];
     return Number.isFinite(payments + waitedMs) ? { member, payments, waitedMs } : undefined;
   }
