@@ -20,7 +20,7 @@ export interface ChainFacts {
   }[];
 }
 
-/** The same of a devnet that opens without a migration. */
+/** The same facts for a devnet that opens without a migration. */
 export interface DevnetFacts extends ChainFacts {
   /** One for each node. */
   readonly signers: readonly {

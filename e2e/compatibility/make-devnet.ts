@@ -75,14 +75,14 @@ class Maker {
   }
 
   /** `time-cli`, at the first node. */
-  async #ask(...args: readonly string[]): Promise<Record<string, string>> {
+  async #timeCli(...args: readonly string[]): Promise<Record<string, string>> {
     const url = rpcUrlOf(this.#nodes[0].plan);
     return JSON.parse(await this.#program(this.#cli, ["--json", "-r", url, ...args])) as never;
   }
 
   async #pay(address: string, amount: string, ...more: readonly string[]): Promise<string> {
     const key = ["--key", "accounts/account-1.json"];
-    return (await this.#ask("send", address, amount, ...key, ...more))["txid"] ?? "";
+    return (await this.#timeCli("send", address, amount, ...key, ...more))["txid"] ?? "";
   }
 
   /** `timed devnet` until its second block. Returns the addresses of its accounts. */
@@ -110,7 +110,7 @@ class Maker {
       "node-3/node-key",
       "node-1/wallet-key",
     ])
-      await this.#ask("keys", "generate", `${file}.json`);
+      await this.#timeCli("keys", "generate", `${file}.json`);
     const first = configOf("node-1");
     first.keys["nextValidatorKeyFile"] = "next-key.json";
     first.admin = { ...first.admin, walletKeyFile: "wallet-key.json", allowPayments: true };
@@ -133,7 +133,7 @@ class Maker {
         "--validator-key",
         `${node}/validator-key.json`,
       ];
-      return this.#ask("governance", ...args, ...keys);
+      return this.#timeCli("governance", ...args, ...keys);
     };
     const rules = () =>
       this.#nodes[0].rpc<{ active: { since: number }; proposals: { id: string }[] }>("getrules");
@@ -149,16 +149,16 @@ class Maker {
   async #useClients(address: string): Promise<ClientFacts> {
     const [first] = this.#nodes;
     writeFileSync(join(this.#directory, "passphrase"), "fixture passphrase", { mode: 0o600 });
-    const { address: walletAddress = "" } = await this.#ask("wallet", "create", ...WALLET);
-    await this.#ask("wallet", "new-address", ...WALLET);
+    const { address: walletAddress = "" } = await this.#timeCli("wallet", "create", ...WALLET);
+    await this.#timeCli("wallet", "new-address", ...WALLET);
     await this.#pay(walletAddress, "40");
     const from = ["--from", WALLET[0], "--out", "draft.json"];
-    const { txid: draftTxid = "" } = await this.#ask("draft-payment", address, "2", ...from);
+    const { txid: draftTxid = "" } = await this.#timeCli("draft-payment", address, "2", ...from);
 
-    const { testnetAddress = "" } = await this.#ask("keys", "show", "node-1/wallet-key.json");
+    const { testnetAddress = "" } = await this.#timeCli("keys", "show", "node-1/wallet-key.json");
     await this.#pay(testnetAddress, "30");
     const args = [address, "4", "--request-id", "order-1"];
-    const { txid = "" } = await this.#ask("send-to-address", ...args, ...this.#admin());
+    const { txid = "" } = await this.#timeCli("send-to-address", ...args, ...this.#admin());
     await first.rpc("waitfortransaction", [txid, 20_000]);
 
     const sdk = (await import(this.#sdk.href)) as typeof Sdk;
@@ -170,7 +170,7 @@ class Maker {
     const { payments } = await network.call("listpayments", { address });
     const [, last, ...rest] = payments;
     return {
-      walletBalance: await this.#ask("wallet", "balance", WALLET[0]),
+      walletBalance: await this.#timeCli("wallet", "balance", WALLET[0]),
       draftTxid,
       prepared,
       follower: { address, cursor: last?.cursor ?? "", rest: rest.map((each) => each.txid) },
@@ -184,7 +184,7 @@ class Maker {
 
   async #changeValidators(): Promise<void> {
     const request = (verb: string, node: string, ...more: readonly string[]) =>
-      this.#ask(
+      this.#timeCli(
         "validator",
         verb,
         "--key",
@@ -207,7 +207,7 @@ class Maker {
   }
 
   async #ban(): Promise<void> {
-    await this.#ask(
+    await this.#timeCli(
       "set-ban",
       "192.0.2.0/24",
       `${TEN_YEARS_SECONDS}`,

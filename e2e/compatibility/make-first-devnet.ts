@@ -69,9 +69,15 @@ class Maker {
       const txids = [];
       for (const amount of ["12.5", "0.001", "700000"])
         txids.push(
-          (await this.#ask("send", addresses[1] ?? "", amount, "--key", "accounts/account-1.json"))[
-            "txid"
-          ] ?? "",
+          (
+            await this.#timeCli(
+              "send",
+              addresses[1] ?? "",
+              amount,
+              "--key",
+              "accounts/account-1.json",
+            )
+          )["txid"] ?? "",
         );
       await this.#stopOneBlockApart();
       return await this.#facts(addresses, txids);
@@ -81,7 +87,7 @@ class Maker {
   }
 
   /** `time-cli`, at the first node. */
-  async #ask(...args: readonly string[]): Promise<Record<string, string>> {
+  async #timeCli(...args: readonly string[]): Promise<Record<string, string>> {
     const cli = [
       join(this.#checkout, "node/src/time-cli.ts"),
       "--json",
@@ -112,7 +118,7 @@ class Maker {
     const twin = join(this.#directory, this.#twin.plan.name);
     cpSync(join(this.#directory, fifth.plan.name), twin, { recursive: true });
     rmSync(join(twin, "node-key.json"));
-    await this.#ask("keys", "generate", join(twin, "node-key.json"));
+    await this.#timeCli("keys", "generate", join(twin, "node-key.json"));
     const { host, p2pPort } = this.#twin.plan;
     const hosts = ["p2p", "rpc", "ops"].map((listener) => `--${listener}-host=${host}`);
     this.#twin.start(...hosts, `--p2p-advertise=${host}:${p2pPort}`);
@@ -146,11 +152,11 @@ class Maker {
   }
 
   /** Alone, a node has no quorum, so its chain does not change. */
-  async #alone<T>(node: LocalNode, ask: (height: number) => Promise<T>): Promise<T> {
+  async #alone<T>(node: LocalNode, query: (height: number) => Promise<T>): Promise<T> {
     node.start();
-    const answer = await ask(await reach(node, 1));
+    const result = await query(await reach(node, 1));
     await node.end("SIGTERM");
-    return answer;
+    return result;
   }
 
   async #facts(addresses: readonly string[], txids: readonly string[]): Promise<ChainFacts> {

@@ -40,7 +40,7 @@ try {
   if (!existsSync(join(checkout, "node_modules")))
     throw usageFailure(`${checkout} is no checkout in which \`npm run setup\` has run`, USAGE);
   mkdirSync(paths.folder, { recursive: true });
-  // A fixture is never replaced: it stands for what users have.
+  // A fixture is never replaced, because it represents the data that users have.
   if (!existsSync(paths.facts)) await writeDevnet(release, checkout);
   if (release !== FIRST_RELEASE && !existsSync(paths.resources))
     writeFileSync(paths.resources, gzipSync(JSON.stringify(await makeResources(checkout))));

@@ -1,5 +1,5 @@
 // Records what the operator of a checkout leaves in a real cluster: custom resources of every kind with their status,
-// the objects made for them, and what the members answered. All keys in the result are throwaway keys.
+// the objects made for them, and the members' responses. All keys in the result are throwaway keys.
 
 import { ensureCluster } from "../tools/cluster/cluster.ts";
 import { Faucet } from "../tools/network/faucet.ts";
@@ -65,7 +65,7 @@ export async function makeResources(checkout: string): Promise<object> {
   const kube = new KubeAccess(cluster, NAMESPACE);
   await kube.ensureNamespace();
   const networks = await progress.step("fixture", "running networks", () => run(kube, product));
-  const recording = { objects: await objectsIn(kube), members: await answersOf(networks) };
+  const recording = { objects: await objectsIn(kube), members: await responsesOf(networks) };
   await kube.run(["delete", "namespace", NAMESPACE], { timeoutMs: WAIT_MS });
   return recording;
 }
@@ -129,9 +129,9 @@ async function objectsIn(kube: KubeAccess): Promise<readonly KubeJson[]> {
   return (JSON.parse(stdout) as { items: readonly KubeJson[] }).items.filter(isOurs);
 }
 
-/** By pod: the body of /status, and the answers to the RPC requests that a reconcile makes. */
-async function answersOf(networks: readonly NetworkHandle[]): Promise<object> {
-  const answers: Record<string, object> = {};
+/** By pod: the body of /status, and the responses to the RPC requests that a reconcile makes. */
+async function responsesOf(networks: readonly NetworkHandle[]): Promise<object> {
+  const responses: Record<string, object> = {};
   for (const network of networks) {
     const port = network.name === "plain" ? 24000 : 24100;
     const call = (method: string, ...params: readonly unknown[]) =>
@@ -146,8 +146,8 @@ async function answersOf(networks: readonly NetworkHandle[]): Promise<object> {
     };
     for (const { metadata } of await network.pods()) {
       const body = await network.kube.proxyGet(`pods/${metadata.name}:${port + 3}`, "/status");
-      answers[metadata.name] = { status: JSON.parse(body) as unknown, rpc };
+      responses[metadata.name] = { status: JSON.parse(body) as unknown, rpc };
     }
   }
-  return answers;
+  return responses;
 }

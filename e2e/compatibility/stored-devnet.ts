@@ -100,7 +100,7 @@ export class StoredDevnet {
     return this.#program(TIMED, args);
   }
 
-  /** The same of `time-cli`, at the first node. */
+  /** Like `timed`, for `time-cli` against the first node. */
   cli(...args: readonly string[]): Promise<string> {
     return this.#program(TIME_CLI, ["-r", rpcUrlOf(this.node(1).plan), ...args]);
   }

@@ -33,7 +33,7 @@ describe("compose.yaml", () => {
   let ports: { readonly rpc: number; readonly ops: number };
   let recipient = "";
 
-  /** What the commands print. `docker compose` is whichever Compose this machine has. */
+  /** Returns the output of the commands. `docker compose` is whichever Compose this machine has. */
   async function type(commands: string): Promise<string> {
     const script = commands.replaceAll("docker compose", `'${compose.join("' '")}'`);
     const env = { COMPOSE_PROJECT_NAME: project, IMAGE: image, RECIPIENT: recipient };

@@ -109,10 +109,10 @@ describe("the node's image", () => {
     return container;
   };
 
-  /** Asked inside the container's network through the engine, as a restart maps another port. */
+  /** Fetches the status from inside the container, because a restart changes the mapped port. */
   const statusOf = async (index: number): Promise<NodeStatus | undefined> => {
-    const ask = `fetch("http://127.0.0.1:${PORTS.ops}/status").then((r) => r.text()).then(console.log)`;
-    const args = ["exec", containerOf(index).getId(), "node", "-e", ask];
+    const script = `fetch("http://127.0.0.1:${PORTS.ops}/status").then((r) => r.text()).then(console.log)`;
+    const args = ["exec", containerOf(index).getId(), "node", "-e", script];
     const { exitCode, stdout } = await docker(args, { timeoutMs: 20_000, allowFailure: true });
     return exitCode === 0 ? NodeStatusSchema.parse(JSON.parse(stdout)) : undefined;
   };
@@ -204,7 +204,7 @@ describe("the node's image", () => {
         if (name.includes("run-command")) process.kill(1, "SIGTERM");
         return next(name, context);
       } });`;
-    // It is in another network, so it meets none of the four.
+    // This container is on another Docker network, so it reaches none of the four.
     const early = await daemonOf("node-1")
       .withEnvironment({
         NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(hook)}`,

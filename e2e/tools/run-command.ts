@@ -99,7 +99,7 @@ export async function run(
     throw notStarted(command, result);
   }
   if (exitCode !== 0 && options.allowFailure !== true) {
-    // Compilers complain on standard output, most others on standard error: show the end of both.
+    // Compilers print errors on standard output, and most other programs on standard error. So show the end of both.
     const logTail = [...lastLines(stdout, tailLines / 2), ...lastLines(stderr)];
     const complaint = lastLines(stderr).at(-1)?.slice(0, 300);
     throw failureOf(argv, options, `exit code ${exitCode}`, { logTail, complaint });

@@ -1,5 +1,5 @@
-// Damages the chain database of a stopped node. An altered state has a checksum that fits: what a restored copy, bad
-// memory or another version of the rules would leave.
+// Damages the chain database of a stopped node. An altered state has a matching checksum, as a restored copy, faulty
+// memory or another version of the rules would leave it.
 
 import { ClassicLevel } from "classic-level";
 import { HeadRecord, KEYS, seal, unseal } from "../src/adapters/level-store/records.ts";

@@ -43,7 +43,7 @@ const context = {
 export const signature = new Uint8Array(64);
 export const NIL = new Uint8Array(32);
 
-/** The blocks that are spoken of: each is one leader's of one round. */
+/** The blocks that the inputs refer to: one from the leader of each round. */
 const blocks: readonly Block[] = [0, 1, 2].map((round) => ({
   ...BLOCK,
   header: {
@@ -69,7 +69,7 @@ const certificate: fc.Arbitrary<Certificate> = fc
     const signatures = signers.filter(Boolean).map(() => signature);
     return { ...body, height: HEIGHT, signers, signatures };
   });
-/** Votes of three or four for at most two values, of every kind that they prove. */
+/** A valid round certificate of any kind, from the votes of three or four validators. */
 const roundCertificate: fc.Arbitrary<RoundCertificate> = fc
   .record({
     kind: fc.constantFrom<RoundReason>("precommits", "noQuorum", "higherVotes"),
@@ -79,14 +79,14 @@ const roundCertificate: fc.Arbitrary<RoundCertificate> = fc
     cast: fc.array(value, { minLength: 3, maxLength: 4 }),
   })
   .map(({ kind, round: at, type: given, above, cast }) => {
-    const place = {
+    const position = {
       precommits: { type: PRECOMMIT as VoteType, round: at - 1 },
       noQuorum: { type: PREVOTE as VoteType, round: at - 1 },
       higherVotes: { type: given, round: at + above },
     }[kind];
     const votes = cast.map(
       (blockHash, validatorIndex): Vote => ({
-        ...place,
+        ...position,
         height: HEIGHT,
         blockHash,
         validatorIndex,
@@ -117,7 +117,7 @@ const timeout = fc
     ),
   })
   .map((fired): Input => ({ type: "timeout", height: HEIGHT, ...fired }));
-/** Any input of the height but a block of this node or one from sync; quorums may contradict each other. */
+/** Any input of the height, except a built or synced block. Quorums may contradict each other. */
 export const anyInput: fc.Arbitrary<Input> = fc.oneof(
   { weight: 6, arbitrary: vote.map((given): Input => ({ type: "vote", vote: given })) },
   {

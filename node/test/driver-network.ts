@@ -54,15 +54,15 @@ export interface DriverNetworkOptions {
   readonly consensus?: Partial<NodeOptions["config"]["consensus"]>;
   readonly writeMs?: number;
   /**
-   * One-way delay in ms between two nodes that can reach each other, by node id; undefined: this frame
-   * is lost. Without a frame it is asked for a dial.
+   * The one-way delay in ms between two nodes that can reach each other, by node id. Undefined drops the frame. A dial
+   * has no frame.
    */
   readonly delayMs?: (
     from: string,
     to: string,
     frame: Uint8Array | undefined,
   ) => number | undefined;
-  /** What each link carries, in bytes a millisecond; undefined: any number at once. */
+  /** The bandwidth of each link in bytes per millisecond. Undefined means no limit. */
   readonly bytesPerMs?: number;
   /** Coins of the genesis, for wallets 0 and up; 8 by default. */
   readonly coins?: number;
@@ -149,7 +149,7 @@ export class DriverNetwork {
     return key;
   }
 
-  /** The place of validator `index` in the set of every height. */
+  /** The position of validator `index` in the validator set. */
   setIndexOf(index: number): number {
     const key = toHex(this.keyOf(index).publicKey);
     return this.set.findIndex(({ publicKey }) => toHex(publicKey) === key);
@@ -168,7 +168,7 @@ export class DriverNetwork {
     return this.addWithKey(`twin-of-v${index}`, this.keyOf(index));
   }
 
-  /** `i` of another node: with the node key of that one. */
+  /** Adds a node with this validator key. If `i` is another node's index, it also gets that node's node key. */
   addWithKey(name: string, key: SigningKey, i = this.nodes.length): TestNode {
     return this.#add(name, i, key);
   }
@@ -210,7 +210,7 @@ export class DriverNetwork {
     this.#cut.clear();
   }
 
-  /** A loose peer linked with all running nodes; as validator `asIndex` it holds that node's key. */
+  /** A scripted peer that is linked with all running nodes. With `asIndex`, it has that validator's node key. */
   loosePeer(asIndex?: number): LoosePeer {
     const seed = asIndex ?? 120 + this.#looseCount++;
     const nodeKey = publicKeyOf(nodeSeed(seed));
@@ -340,10 +340,10 @@ export class DriverNetwork {
   }
 
   #note(by: string, { height, round, step, signBytes }: SignRequest): void {
-    const place = `${by}/${height}/${round}/${step}`;
-    const [bytes, before] = [toHex(signBytes), this.#signBytes.get(place)];
-    if (before === undefined) this.signed.push(place);
-    else if (before !== bytes) this.doubleSigned.push(place);
-    this.#signBytes.set(place, bytes);
+    const position = `${by}/${height}/${round}/${step}`;
+    const [bytes, before] = [toHex(signBytes), this.#signBytes.get(position)];
+    if (before === undefined) this.signed.push(position);
+    else if (before !== bytes) this.doubleSigned.push(position);
+    this.#signBytes.set(position, bytes);
   }
 }

@@ -66,7 +66,7 @@ export interface LogLine {
   readonly message: string;
 }
 
-/** What a copy of a node's disks holds, but for the sign state. */
+/** A copy of a node's disks, without the sign state. */
 export interface DiskCopy {
   readonly blocks: readonly BlockCommit[];
   readonly log: { readonly height: Height; readonly records: readonly Uint8Array[] };
@@ -91,13 +91,13 @@ export class TestNode {
   store: MemoryStore;
   wal = new MemoryWal();
   signer: LastingSigner | undefined;
-  /** What is between the node and its ports from its next start on. */
+  /** Wraps the node's ports from its next start on. */
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
   /** The newest peer protocol of its links from its next start on; the current one by default. */
   peerVersion: number | undefined;
   /** How far the node's wall clock is ahead. */
   skewMs = 0;
-  /** Set: the next blocks cannot be written. */
+  /** If set, writing a block fails with this error. */
   writeError: Error | undefined;
   /** Records that a crash leaves whole in the log although they were not synced. */
   tornRecords = 0;
@@ -245,7 +245,7 @@ export class TestNode {
   #newStore(): MemoryStore {
     const { clock, genesis, writeMs } = this.options;
     const store = new MemoryStore((run) => {
-      // Of a node that is down: what a copy of its disk holds is there at once.
+      // While the node is down, writes complete at once. That is how a disk copy is restored.
       if (this.#running === undefined) run();
       else clock.startTimer(writeMs, run);
     });
@@ -278,7 +278,7 @@ export class TestNode {
     };
   }
 
-  /** The port with a point before and after each of the named calls. */
+  /** Wraps a port with a crash point before and after each of the named calls. */
   #traced<T extends object>(port: T, calls: readonly string[]): T {
     return new Proxy(port, {
       get: (target, name) => {

@@ -1,5 +1,5 @@
-// A node's facts over arrays, for tests of the RPC and of the CLI against it: a genesis of one
-// validator, blocks that are well formed though signed by nobody, a mempool that admits everything.
+// An in-memory NodeApi for tests of the RPC and of the CLI. It has a genesis of one validator, well-formed but unsigned
+// blocks, and a mempool that admits everything.
 
 import { ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { transactionSizeBytes } from "@timecoin/protocol/codec/chain";

@@ -64,7 +64,7 @@ function takeState(head: ChainHead, utxos: Utxo[]): void {
   states.set(head.height, { head, manifest: snapshotOf(head, sorted).manifest, chunks });
 }
 
-/** Two outputs a chunk. With `partChunks`, the manifest is in parts of so many chunks. */
+/** Two outputs per chunk. With `partChunks`, the manifest is split into parts of that many chunks. */
 export function snapshotOf(head: ChainHead, sorted: readonly Utxo[], partChunks = 0): Snapshot {
   const manifestChunks = partChunks === 0 ? Infinity : 0;
   const sums = new ManifestSums(head, { chunkOutputs: 2, manifestChunks, partChunks });
@@ -75,21 +75,21 @@ export function snapshotOf(head: ChainHead, sorted: readonly Utxo[], partChunks 
 await makeChain();
 
 /** A peer's response to a request; undefined sends nothing. */
-export type Responder = (asked: Message) => Message | undefined;
+export type Responder = (request: Message) => Message | undefined;
 
-export const honest: Responder = (asked) => {
-  if (asked.type === "getSnapshot") {
-    const height = TAKEN.filter((one) => one <= asked.maxHeight).at(-1);
+export const honest: Responder = (message) => {
+  if (message.type === "getSnapshot") {
+    const height = TAKEN.filter((one) => one <= message.maxHeight).at(-1);
     const manifest = height === undefined ? undefined : states.get(height)?.manifest;
-    return { type: "snapshot", requestId: asked.requestId, manifest };
+    return { type: "snapshot", requestId: message.requestId, manifest };
   }
-  if (asked.type === "getBlocks") {
-    const { requestId, fromHeight, count } = asked.request;
+  if (message.type === "getBlocks") {
+    const { requestId, fromHeight, count } = message.request;
     const range = blocks.slice(fromHeight - 1, fromHeight - 1 + count);
     return { type: "blocks", requestId, blocks: range };
   }
-  if (asked.type !== "getSnapshotChunk") return undefined;
-  const { requestId, height, index } = asked.request;
+  if (message.type !== "getSnapshotChunk") return undefined;
+  const { requestId, height, index } = message.request;
   const utxos = states.get(height)?.chunks[index] ?? [];
   return { type: "snapshotChunk", requestId, records: encodeOutputs(utxos) };
 };
@@ -100,8 +100,8 @@ export const butFor =
     type: T,
     change: (response: Extract<Message, { type: T }>) => Message | undefined,
   ): Responder =>
-  (asked) => {
-    const response = honest(asked);
+  (request) => {
+    const response = honest(request);
     return response?.type === type ? change(response as Extract<Message, { type: T }>) : response;
   };
 
@@ -154,8 +154,8 @@ export class JoiningWorld {
   }
 
   /**
-   * `claim`: what it says of its chain. An id that begins with "validator" is of the genesis and of the trusted block's
-   * set, one with "departed" only of the genesis, one with "joined" only of that set.
+   * `claim` is the height range that the peer reports. An id that begins with "validator" is in the genesis and in the
+   * trusted block's set, one with "departed" only in the genesis, and one with "joined" only in that set.
    */
   join(id: string, response: Responder, claim = { height: TOP, baseHeight: 1 }, version = 2): void {
     this.#responses.set(id, response);
@@ -183,7 +183,7 @@ export class JoiningWorld {
     if (this.#responses.delete(id)) this.#events?.disconnected({ id } as Peer, "gone");
   }
 
-  /** This long, or until it has ended. */
+  /** Advances the clock by `ms`, or until the join has ended. */
   run(ms = 60_000): void {
     for (let passed = 0; passed < ms && this.outcome === undefined; passed += 10)
       this.clock.advance(10);

@@ -1,6 +1,6 @@
-// The child of the store's crash test: `open` only opens the directory and says what happened;
-// `write` commits blocks without end, each spending outputs of the last, and prints each height that
-// the store reported as written, until it is killed.
+// The child process of the store's crash test. `open` only opens the directory and prints any error. `write` commits
+// blocks until it is killed, each spending outputs of the last, and prints each height that the store reported as
+// written.
 
 import { ownerOf, transfer, walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { CodedError } from "@timecoin/protocol/types/errors";

@@ -1,5 +1,5 @@
 // What a running node and time-cli return: --json output, exit codes, HTTP routes and metrics.
-// Each call meets the same state of the chain in every run, so that optional fields do not come and go.
+// Each call sees the same state of the chain in every run, so that the same optional fields are present.
 
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";

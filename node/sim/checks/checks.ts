@@ -43,10 +43,10 @@ const DISK_CODES: ReadonlySet<ErrorCode> = new Set([
   "STORE_IO",
   "STORE_DISK_FULL",
 ]);
-const ACCUSATION = "a validator signed two messages that exclude each other";
+const EVIDENCE_LOG_MESSAGE = "a validator signed two messages that exclude each other";
 const MANY_ROUNDS = 5;
 const KEPT_ROUNDS = 64;
-/** No honest clock is further ahead in any plan, and the delay allowed to a proposal grows slowly. */
+/** An upper bound on how far a block's time can be ahead, given the clock errors of any plan and the allowed delay. */
 const MAX_AHEAD_MS = 30_000;
 const typeByteOf = (message: Message): number | undefined => encodeFrame(message)[0];
 const GET_PROPOSAL = typeByteOf({ type: "getProposal", height: 1, blockHash: ZERO_HASH });
@@ -71,17 +71,20 @@ export class Checks {
   readonly #shown: ShownProofs;
   readonly #ownMessages: OwnMessages;
   readonly #sentMessages: SentMessages;
-  readonly #found: Forgeries;
+  readonly #forgeries: Forgeries;
   readonly #forks: SeenForks;
   readonly #options: ChecksOptions;
   readonly #heights = new Map<Machine, Height>();
   /** By height: the highest round that an honest node entered. */
   readonly #entered: number[] = [];
-  /** The round of the current height. */
+  /** The current height and round of each machine. */
   readonly #rounds = new Map<Machine, { readonly height: number; readonly round: number }>();
   readonly #first: Height;
   /** The last request for a proposal. */
-  readonly #asked = new Map<Machine, { readonly frame: Uint8Array; readonly atMs: number }>();
+  readonly #lastRequests = new Map<
+    Machine,
+    { readonly frame: Uint8Array; readonly atMs: number }
+  >();
 
   constructor(options: ChecksOptions) {
     this.#options = options;
@@ -107,7 +110,7 @@ export class Checks {
     this.#sentMessages = new SentMessages(genuine, report);
     const votes = (peerId: string, height: Height) =>
       this.decisions.votersAt(height).includes(chain.nodeIds.indexOf(peerId));
-    this.#found = new Forgeries({ genuine, votes, report });
+    this.#forgeries = new Forgeries({ genuine, votes, report });
     this.#reasons = new RoundReasons((height) => this.decisions.votersAt(height), report);
   }
 
@@ -180,8 +183,8 @@ export class Checks {
   /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */
   receives(machine: Machine, message: Message, from: string): void {
     if (!this.isHonest(machine)) return;
-    if (this.#options.mayFork === true) return this.#hearsFork(machine, message);
-    this.#found.receives(machine, { message, peerId: from, nowMs: nowMsOf(machine) });
+    if (this.#options.mayFork === true) return this.#receivesWithForks(machine, message);
+    this.#forgeries.receives(machine, { message, peerId: from, nowMs: nowMsOf(machine) });
     const { chain, culprits } = this.#options;
     const sender = chain.nodeIds.indexOf(from);
     if (sender !== -1 && !culprits.has(sender)) this.#sentMessages.sends(sender, message);
@@ -192,14 +195,14 @@ export class Checks {
   }
 
   /** Two heights above a fork, the sets may differ on its two sides. */
-  #hearsFork(machine: Machine, message: Message): void {
+  #receivesWithForks(machine: Machine, message: Message): void {
     const at = this.#rounds.get(machine);
     const { forkedAt = Infinity } = this.decisions;
     if (at === undefined || at.height <= machine.height || at.height > forkedAt + 1) return;
     this.#forks.receives(machine, message, { ...at, nowMs: nowMsOf(machine) });
   }
 
-  /** A culprit has signed a vote that its node did not ask for. */
+  /** Records a vote that a culprit has signed outside its node. */
   forges(vote: Omit<Vote, "signature">): void {
     this.#signatures.byzantine(vote);
     this.#reasons.votes(vote.validatorIndex, vote);
@@ -220,12 +223,12 @@ export class Checks {
     if (!this.isHonest(machine)) return;
     const { height } = certified.block.header;
     this.#forks.decides(machine, height, nowMsOf(machine));
-    const place = `validator ${machine.options.index} at height ${height}`;
+    const subject = `validator ${machine.options.index} at height ${height}`;
     const last = this.#heights.get(machine) ?? this.#first;
-    if (height !== last + 1) this.report(`heights: ${place} after ${last}`);
+    if (height !== last + 1) this.report(`heights: ${subject} after ${last}`);
     this.#heights.set(machine, height);
     this.#ownMessages.writes(machine, height, nowMsOf(machine));
-    const isFirst = this.decisions.decides(place, certified, head);
+    const isFirst = this.decisions.decides(subject, certified, head);
     if (isFirst && this.#options.mayFork !== true)
       this.#ownMessages.decided(certified.block, head.blockHash);
     this.#savings.commits(machine, nowMsOf(machine));
@@ -233,12 +236,12 @@ export class Checks {
     this.payments.commits(machine, certified.block, nowMsOf(machine));
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
     if (aheadMs > MAX_AHEAD_MS)
-      this.report(`time: ${place} decides a block of ${aheadMs} ms ahead`);
+      this.report(`time: ${subject} decides a block of ${aheadMs} ms ahead`);
     const { coins, genesis } = this.#options.chain;
     // Coins are minted only in reward slots. The second ledger checks when.
     const minted = coinsIn(head) - coins;
     if (minted < 0n || minted % genesis.parameters.slotReward !== 0n)
-      this.report(`coins: ${place} has ${coinsIn(head)} with fees and bonds, from ${coins}`);
+      this.report(`coins: ${subject} has ${coinsIn(head)} with fees and bonds, from ${coins}`);
     const inRound = this.#rounds.get(machine);
     if (inRound?.height === height && certified.certificate.round < inRound.round)
       this.coverage.count("olderCommits");
@@ -249,7 +252,7 @@ export class Checks {
   /** A process starts from what the disks kept. Its head may be one write ahead of the last reported one. */
   resumes(machine: Machine): void {
     this.#shown.starts(machine);
-    this.#found.starts(machine);
+    this.#forgeries.starts(machine);
     this.#ownMessages.starts(machine);
     this.#forks.starts(machine);
     const head = machine.store.head();
@@ -274,8 +277,8 @@ export class Checks {
     this.#ownMessages.wiped(machine);
   }
 
-  /** A line of a log. */
-  notes(machine: Machine, message: string, fields: object): void {
+  /** Handles a log line of a node. */
+  logs(machine: Machine, message: string, fields: object): void {
     if (!this.isHonest(machine)) return;
     if (message === "newRound") this.#enters(machine, fields as { height: number; round: number });
     else if (message === "invalidProposal" && this.#options.mayFork !== true)
@@ -283,7 +286,8 @@ export class Checks {
     else if (message === "not signing") this.coverage.count("signHolds");
     else if (message === "signing")
       this.#shown.waited(machine, (fields as { height: Height }).height);
-    else if (message === ACCUSATION) this.#detectsOffense(machine, fields as Accusation);
+    else if (message === EVIDENCE_LOG_MESSAGE)
+      this.#detectsOffense(machine, fields as EvidenceLogFields);
   }
 
   /** A frame leaves a node. Only the few types that are judged here are decoded. */
@@ -291,7 +295,7 @@ export class Checks {
     if (!this.isHonest(machine)) return;
     this.#savings.sends(machine, frame);
     const type = frame[0];
-    if (type === GET_PROPOSAL) this.#asks(machine, frame);
+    if (type === GET_PROPOSAL) this.#requestsProposal(machine, frame);
     if ((type === TX_IDS || type === FORWARDED_TXS) && this.payments.isWatching)
       this.payments.sends(machine, machine.options.reader.read(frame));
     if (!isOfVersion3(frame) && machine.peers.some((to) => to.id === peerId && to.version < 4))
@@ -299,15 +303,15 @@ export class Checks {
   }
 
   /** The node requests a proposal whose block it lacks, possibly not for the first time. */
-  #asks(machine: Machine, frame: Uint8Array): void {
+  #requestsProposal(machine: Machine, frame: Uint8Array): void {
     const nowMs = nowMsOf(machine);
-    const last = this.#asked.get(machine);
+    const last = this.#lastRequests.get(machine);
     const isSame = last !== undefined && equalBytes(last.frame, frame);
     if (isSame && nowMs > last.atMs) this.coverage.count("fetchedAgain");
-    this.#asked.set(machine, { frame, atMs: nowMs });
+    this.#lastRequests.set(machine, { frame, atMs: nowMs });
     const message = decodeFrame(frame);
     if (message.type === "getProposal" && this.#options.mayFork !== true)
-      this.#shown.asks(machine, message.height, toHex(message.blockHash));
+      this.#shown.requestsBlock(machine, message.height, toHex(message.blockHash));
   }
 
   /** A process exited by itself. For an honest one, only a failing disk is a valid cause. */
@@ -330,19 +334,19 @@ export class Checks {
     if (!this.isHonest(machine)) return;
     const { height, conflict } = found;
     const { index } = machine.options;
-    const place = `conflict: validator ${index} at height ${height}`;
-    if (this.#options.mayFork !== true) this.report(`${place} sees a fork`);
+    const subject = `conflict: validator ${index} at height ${height}`;
+    if (this.#options.mayFork !== true) this.report(`${subject} sees a fork`);
     const { chain, culprits } = this.#options;
     const faults = forkFaults(found, { chain, culprits, marker: machine.haltMarker });
-    for (const fault of faults) this.report(`${place} ${fault}`);
+    for (const fault of faults) this.report(`${subject} ${fault}`);
     this.conflict ??= conflict;
   }
 
-  /** A link was closed for a breach of the protocol: never between honest validators. */
+  /** A node has banned a peer for a protocol violation. That must never happen between honest validators. */
   bans(machine: Machine, peerId: string, reason: string): void {
     const { chain, culprits } = this.#options;
     const peer = chain.nodeIds.indexOf(peerId);
-    this.#found.bans(machine, peerId);
+    this.#forgeries.bans(machine, peerId);
     // Each side of a fork considers the other's blocks invalid.
     if (!this.isHonest(machine) || peer === -1 || culprits.has(peer) || this.isForked) return;
     this.report(`banned: validator ${machine.options.index} refuses honest ${peer}: ${reason}`);
@@ -355,7 +359,7 @@ export class Checks {
     // Beyond f faults the culprits' votes alone pull an honest node ahead.
     if (this.#options.mayFork === true) return;
     this.#shown.enters(machine, { height, round });
-    this.#found.enters(machine, { height, round });
+    this.#forgeries.enters(machine, { height, round });
     this.#ownMessages.enters(machine, { height, round });
     const highest = this.#entered[height] ?? 0;
     if (round <= highest) return;
@@ -365,12 +369,12 @@ export class Checks {
     this.report(`rounds: validator ${index} enters ${height}/${round}, honest ones ${highest}`);
   }
 
-  /** Nobody honest is reported. */
-  #detectsOffense(machine: Machine, { validator, kind, height }: Accusation): void {
+  /** A node has logged evidence against a validator, which must not be an honest one. */
+  #detectsOffense(machine: Machine, { validator, kind, height }: EvidenceLogFields): void {
     const { chain, culprits } = this.#options;
-    const accused = indexOfKey(chain, fromHex(validator));
-    if (!culprits.has(accused)) {
-      this.report(`evidence: honest validator ${accused} is accused of ${kind}`);
+    const offender = indexOfKey(chain, fromHex(validator));
+    if (!culprits.has(offender)) {
+      this.report(`evidence: honest validator ${offender} is accused of ${kind}`);
       return;
     }
     if (height <= machine.height) this.coverage.count("lateEvidence");
@@ -382,7 +386,7 @@ export class Checks {
 /** Virtual time, the same for all machines. */
 const nowMsOf = ({ options }: Machine): number => options.time.monotonicMs();
 
-interface Accusation {
+interface EvidenceLogFields {
   readonly kind: string;
   /** The public key in hex. */
   readonly validator: string;

@@ -35,8 +35,8 @@ export function quorumFault(
   const power = powerOf(signed);
   if (3 * power <= 2 * powerOf(validators)) return `power ${power}`;
   const message = voteSignBytes(genesisHash, certificate);
-  const isGenuine = signed.every(({ publicKey }, place) => {
-    const signature = signatures[place];
+  const isGenuine = signed.every(({ publicKey }, i) => {
+    const signature = signatures[i];
     return signature !== undefined && fakeVerify(signature, message, publicKey);
   });
   return isGenuine ? undefined : "a signature that is not its validator's";

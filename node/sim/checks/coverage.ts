@@ -19,9 +19,9 @@ export const COUNTERS = [
   "roundsAbove64",
   /** A node held its signatures back. */
   "signHolds",
-  /** Two votes that exclude each other, the second of which came after the decision. */
+  /** A conflicting second vote arrived after its height was decided. */
   "lateEvidence",
-  /** Runs whose honest validators were not all linked with each other, permanently. */
+  /** Runs in which some honest validators were permanently without a link to each other. */
   "deadLinks",
   /** Disks lost, and members that started late. */
   "wipes",
@@ -52,7 +52,7 @@ export const COUNTERS = [
   "decidedPrecommits",
 ] as const;
 
-/** Of runs across activations only. */
+/** Counters that only runs with rule changes can reach. */
 const RULE_COUNTERS = [
   "activations",
   /** An admitted payment was pending when new rules made it invalid. */
@@ -92,7 +92,7 @@ export class Coverage {
     this.#counts[counter] += by;
   }
 
-  /** Once a run, however often it happens. */
+  /** Counts at most once per run. */
   once(counter: Counter): void {
     this.#counts[counter] = 1;
   }

@@ -15,9 +15,9 @@ import { Sets } from "./sets.ts";
 
 export interface ChecksOptions {
   readonly chain: Chain;
-  /** Validators that are Byzantine. */
+  /** The indices of the Byzantine validators. */
   readonly culprits: ReadonlySet<number>;
-  /** Beyond f faulty: agreement may break, as long as it is seen. */
+  /** More than f are faulty, so agreement may break as long as the fork is detected. */
   readonly mayFork?: boolean;
   readonly history?: readonly BlockCommit[];
   /** Also runs each decided block through the second ledger, which is slow. */
@@ -26,7 +26,7 @@ export interface ChecksOptions {
 
 type Decision = Pick<ChainHead, "blockHash" | "stateRoot" | "validatorState">;
 
-/** Unspent, in fees, and locked by validators. */
+/** All coins of a state: unspent outputs, the fee pot and the validators' bonds. */
 export const coinsIn = ({ supply, feePot, validatorState }: ChainHead): bigint =>
   validatorState.members.reduce((sum, { bond }) => sum + bond, supply + feePot);
 
@@ -66,7 +66,7 @@ export class Decisions {
     const setAt = (height: Height) => this.setAt(height);
     if (parameters.maxSilentBlocks > 0)
       this.#removals = new Removals({ genesisMs, setAt, coverage, report });
-    for (const { certified, head } of history) this.#move(certified.block, head);
+    for (const { certified, head } of history) this.#advance(certified.block, head);
   }
 
   get isForked(): boolean {
@@ -78,44 +78,44 @@ export class Decisions {
     return this.#convictions.size;
   }
 
-  /** What block h changes holds from h + 2 on. */
+  /** The validator set of a height. A change in block h takes effect at h + 2. */
   setAt(height: Height): ValidatorSet {
     return this.#sets.at(height).validators;
   }
 
-  /** The same set, as indices in the chain's. */
+  /** The same set, as indices into `chain.set`. */
   votersAt(height: Height): readonly number[] {
     return this.#sets.at(height).indices;
   }
 
   /** An honest validator has made a block durable. Returns whether it is the first at that height. */
-  decides(place: string, certified: CertifiedBlock, head: ChainHead): boolean {
+  decides(subject: string, certified: CertifiedBlock, head: ChainHead): boolean {
     const { block, certificate } = certified;
     const { height } = block.header;
     // The sets may differ on the two sides of a fork.
     if (!this.isForked && (certificate !== this.#checked || certificate.height !== height)) {
-      this.#verify(place, certificate, head);
+      this.#verify(subject, certificate, head);
     }
     const known = this.#decided[height];
     if (known === undefined) {
       this.#decided[height] = head;
-      // On the other side of a fork it is on another parent.
-      if (!this.isForked) this.#judge(place, certified, head);
+      // After a fork, the block may have a different parent.
+      if (!this.isForked) this.#checkBlock(subject, certified, head);
       this.#convict(block);
       this.#count(block, head);
-      this.#move(block, head);
+      this.#advance(block, head);
     } else if (!equalBytes(known.blockHash, head.blockHash)) {
       this.forkedAt ??= height;
       if (this.#options.mayFork !== true) {
-        this.#report(`agreement: ${place} decides another block than others`);
+        this.#report(`agreement: ${subject} decides another block than others`);
       }
     } else if (!equalBytes(known.stateRoot, head.stateRoot)) {
-      this.#report(`state: ${place} reaches another state than others`);
+      this.#report(`state: ${subject} reaches another state than others`);
     }
     return known === undefined;
   }
 
-  #move(block: Block, { validatorState }: ChainHead): void {
+  #advance(block: Block, { validatorState }: ChainHead): void {
     const { height } = block.header;
     const silent = this.#removals?.decided(block, validatorState.members, this.laws.at(height));
     this.#sets.move(block, silent?.map(({ validator }) => validator.publicKey) ?? []);
@@ -132,30 +132,30 @@ export class Decisions {
   }
 
   /** Checks the block's parent, limits, state root and spends. */
-  #judge(place: string, { block }: CertifiedBlock, head: ChainHead): void {
+  #checkBlock(subject: string, { block }: CertifiedBlock, head: ChainHead): void {
     const { header, transactions } = block;
     const parent = this.#decided[header.height - 1];
     const { maxBlockTxs } = this.#options.chain.genesis.parameters;
     const isOnParent = parent !== undefined && equalBytes(header.parentHash, parent.blockHash);
     const isWithin = transactions.length <= maxBlockTxs;
     if (!isOnParent || !isWithin || !equalBytes(header.stateRoot, head.stateRoot)) {
-      this.#report(`validity: ${place} decides a block that is not valid there`);
+      this.#report(`validity: ${subject} decides a block that is not valid there`);
     }
     const parentFault = parent === undefined ? undefined : this.#parentFault(block, parent);
     if (parentFault !== undefined)
       this.#report(
-        `validity: ${place} decides a block whose parent's certificate has ${parentFault}`,
+        `validity: ${subject} decides a block whose parent's certificate has ${parentFault}`,
       );
     for (const { txid, index } of transactions.flatMap(({ body }) => body.inputs)) {
       const coin = `${toHex(txid)}/${index}`;
-      if (this.#spent.has(coin)) this.#report(`coins: ${place} spends one that is spent`);
+      if (this.#spent.has(coin)) this.#report(`coins: ${subject} spends one that is spent`);
       this.#spent.add(coin);
     }
     const fault = this.#second?.fault(block);
-    if (fault !== undefined) this.#report(`validity: ${place} decides a bad block: ${fault}`);
+    if (fault !== undefined) this.#report(`validity: ${subject} decides a bad block: ${fault}`);
   }
 
-  /** What is wrong with the certificate of its parent that a block carries. */
+  /** The defect of the parent's certificate in a block, if it has one. */
   #parentFault({ header, lastCommit }: CertifiedBlock["block"], parent: Decision) {
     const height = header.height - 1;
     if (height === 0) return lastCommit === undefined ? undefined : "no place here";
@@ -170,7 +170,7 @@ export class Decisions {
     });
   }
 
-  /** Nobody is ever convicted who was not faulty, and nobody twice. */
+  /** Checks that only faulty validators are convicted, and each only once. */
   #convict({ header, evidence }: CertifiedBlock["block"]): void {
     const { chain, culprits } = this.#options;
     const { oldest } = this.laws.at(header.height);
@@ -184,12 +184,12 @@ export class Decisions {
     }
   }
 
-  #verify(place: string, certificate: CertifiedBlock["certificate"], head: ChainHead): void {
+  #verify(subject: string, certificate: CertifiedBlock["certificate"], head: ChainHead): void {
     const { height, blockHash } = head;
     const { genesisHash } = this.#options.chain;
     const claim = { genesisHash, validators: this.setAt(height), height, blockHash };
     const fault = commitFault(certificate, claim);
-    if (fault !== undefined) this.#report(`certificate: ${place}: ${fault}`);
+    if (fault !== undefined) this.#report(`certificate: ${subject}: ${fault}`);
     this.#checked = certificate;
   }
 }

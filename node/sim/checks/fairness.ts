@@ -1,5 +1,5 @@
 // Checks what Byzantine validators must not take from honest ones, on a network whose links all work:
-// - pay: of the judged heights, the chain counts at least MIN_PAY as many for each honest validator as for the best;
+// - pay: over the judged heights, each honest validator gets at least MIN_PAY of the best one's signature count;
 // - membership: no honest validator is removed, or skipped as a leader.
 // Pay is counted from the signatures in decided blocks. Rules version 1 has no late precommits, and is not judged by it.
 
@@ -18,9 +18,9 @@ export const isUnfair = (violation: string): boolean => UNFAIR.test(violation);
 export interface FairnessOptions {
   readonly chain: Chain;
   readonly honest: readonly number[];
-  /** The heights above the first, up to the second, are judged. */
+  /** The judged range of heights: above the first, up to and including the second. */
   readonly heights: readonly [Height, Height];
-  /** The set of a height, as indices in the chain's. */
+  /** The set of a height, as indices into `chain.set`. */
   readonly votersAt: (height: Height) => readonly number[];
   readonly report: (what: string) => void;
 }
@@ -40,7 +40,7 @@ export class Fairness {
     return Math.min(...shares) / Math.max(...shares);
   }
 
-  /** Each block once, in order. */
+  /** Must be called once for each block, in order. */
   decided({ header, lastCommit, latePrecommits = [] }: Block, head: ChainHead): void {
     const { heights, chain } = this.#options;
     for (const [index, hasSigned] of lastCommit?.signers.entries() ?? [])

@@ -12,9 +12,9 @@ import type { Certificate, Height, Round } from "@timecoin/protocol/types/chain"
 import type { Genuine } from "./genuine.ts";
 
 /** The part of a machine that this check reads. */
-interface Judged {
+interface ObservedMachine {
   readonly options: { readonly index: number };
-  /** Of its last durable block. */
+  /** The height of its last durable block. */
   readonly height: Height;
 }
 
@@ -28,7 +28,7 @@ export interface Reading {
   readonly nowMs: number;
 }
 
-interface Heard {
+interface Received {
   readonly height: Height;
   round: Round;
   /** The certified values seen so far, by `keyOf`. */
@@ -46,61 +46,62 @@ export interface ForgeriesOptions {
 
 export class Forgeries {
   readonly #options: ForgeriesOptions;
-  readonly #heard = new Map<Judged, Heard>();
-  /** What is wrong with the last certificate that a machine has read. */
-  readonly #lies = new Map<Judged, string>();
+  readonly #received = new Map<ObservedMachine, Received>();
+  /** The defect of the last certificate that a machine received, until it bans the sender. */
+  readonly #pendingFaults = new Map<ObservedMachine, string>();
   /** Valid certificates of a machine's next height that it has read before it began that height, by `keyOf`. */
-  readonly #early = new Map<Judged, Set<string>>();
+  readonly #early = new Map<ObservedMachine, Set<string>>();
   /** The peers that a machine has banned. Their frames may still be in flight. */
-  readonly #refused = new Map<Judged, Set<string>>();
+  readonly #banned = new Map<ObservedMachine, Set<string>>();
 
   constructor(options: ForgeriesOptions) {
     this.#options = options;
   }
 
-  starts(machine: Judged): void {
-    this.#heard.delete(machine);
-    this.#lies.delete(machine);
+  starts(machine: ObservedMachine): void {
+    this.#received.delete(machine);
+    this.#pendingFaults.delete(machine);
   }
 
-  enters(machine: Judged, { height, round }: { height: Height; round: Round }): void {
-    const heard = this.#heard.get(machine);
-    if (heard?.height === height) {
-      heard.round = round;
+  enters(machine: ObservedMachine, { height, round }: { height: Height; round: Round }): void {
+    const received = this.#received.get(machine);
+    if (received?.height === height) {
+      received.round = round;
       return;
     }
     const values = this.#early.get(machine) ?? new Set();
     this.#early.delete(machine);
-    this.#heard.set(machine, { height, round, values, open: { round, atMs: 0 } });
+    this.#received.set(machine, { height, round, values, open: { round, atMs: 0 } });
   }
 
-  /** It closes a link and refuses the peer. */
-  bans(machine: Judged, peerId: string): void {
-    this.#refused.set(machine, (this.#refused.get(machine) ?? new Set()).add(peerId));
-    this.#lies.delete(machine);
+  /** The machine has banned a peer. */
+  bans(machine: ObservedMachine, peerId: string): void {
+    this.#banned.set(machine, (this.#banned.get(machine) ?? new Set()).add(peerId));
+    this.#pendingFaults.delete(machine);
   }
 
   /** The node reads a message, so it has finished with the previous one. */
-  receives(machine: Judged, reading: Reading): void {
+  receives(machine: ObservedMachine, reading: Reading): void {
     const { votes, report } = this.#options;
     const { index } = machine.options;
-    const lie = this.#lies.get(machine);
-    if (lie !== undefined) report(`taken: validator ${index} takes a certificate with ${lie}`);
-    const heard = this.#heard.get(machine);
-    if (heard === undefined || heard.height <= machine.height) {
-      this.#hearsEarly(machine, reading);
+    const pendingFault = this.#pendingFaults.get(machine);
+    if (pendingFault !== undefined)
+      report(`taken: validator ${index} takes a certificate with ${pendingFault}`);
+    const received = this.#received.get(machine);
+    if (received === undefined || received.height <= machine.height) {
+      this.#receivesEarly(machine, reading);
       return;
     }
-    const { height, round, open } = heard;
+    const { height, round, open } = received;
     if (round < open.round && reading.nowMs > open.atMs + WRITE_MS)
       report(`taken: validator ${index} stays in ${height}/${round}, and ${open.round} is open`);
-    if (this.#refused.get(machine)?.has(reading.peerId) === true) return;
+    if (this.#banned.get(machine)?.has(reading.peerId) === true) return;
     if (!votes(reading.peerId, height)) return;
-    const fault = this.#faultOf(heard, reading);
-    if (fault !== undefined) this.#lies.set(machine, fault);
+    const fault = this.#faultOf(received, reading);
+    if (fault !== undefined) this.#pendingFaults.set(machine, fault);
   }
 
-  #hearsEarly(machine: Judged, { message }: Reading): void {
+  #receivesEarly(machine: ObservedMachine, { message }: Reading): void {
     if (message.type !== "certificate") return;
     const { certificate } = message;
     if (certificate.height !== machine.height + 1) return;
@@ -109,20 +110,20 @@ export class Forgeries {
   }
 
   /** The defect of a certificate that the node must verify, if it has one. */
-  #faultOf(heard: Heard, { message, nowMs }: Reading): string | undefined {
+  #faultOf(received: Received, { message, nowMs }: Reading): string | undefined {
     if (message.type !== "certificate" && message.type !== "roundCertificate") return undefined;
     const { height, round } = message.certificate;
-    if (heard.height !== height) return undefined;
+    if (received.height !== height) return undefined;
     const { genuine } = this.#options;
     if (message.type === "certificate") {
       const key = keyOf(message.certificate);
-      const isNew = !heard.values.has(key) && round >= heard.round;
-      heard.values.add(key);
+      const isNew = !received.values.has(key) && round >= received.round;
+      received.values.add(key);
       return isNew ? genuine.certificateFault(message.certificate) : undefined;
     }
-    if (round <= heard.round) return undefined;
+    if (round <= received.round) return undefined;
     const fault = genuine.roundCertificateFault(message.certificate);
-    if (fault === undefined && round > heard.open.round) heard.open = { round, atMs: nowMs };
+    if (fault === undefined && round > received.open.round) received.open = { round, atMs: nowMs };
     return fault;
   }
 }

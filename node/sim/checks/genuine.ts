@@ -9,31 +9,31 @@ import { fakeVerify } from "../world/keyring.ts";
 import { quorumFault } from "./commit-proof.ts";
 import type { Decisions } from "./decisions.ts";
 
-type Judged = Vote | Certificate | RoundCertificate;
-const HOLDS = "";
+type Verifiable = Vote | Certificate | RoundCertificate;
+const NO_FAULT = "";
 
 export class Genuine {
   readonly #genesisHash: Uint8Array;
   readonly #decisions: Pick<Decisions, "setAt">;
-  readonly #faults = new WeakMap<Judged, string>();
+  readonly #faults = new WeakMap<Verifiable, string>();
 
   constructor({ genesisHash }: Pick<Chain, "genesisHash">, decisions: Pick<Decisions, "setAt">) {
     this.#genesisHash = genesisHash;
     this.#decisions = decisions;
   }
 
-  /** Signed by the validator that it names. */
+  /** Whether the validator that the vote names has signed it. */
   vote(vote: Vote): boolean {
     const fault = this.#once(vote, () => {
       const bytes = voteSignBytes(this.#genesisHash, vote);
       return this.#hasSigned(vote.height, vote.validatorIndex, vote.signature, bytes)
-        ? HOLDS
+        ? NO_FAULT
         : "a wrong signature";
     });
     return fault === undefined;
   }
 
-  /** The same of a proposal, whatever its block is. */
+  /** Whether the proposer that the proposal names has signed it. The block is not checked. */
   proposal(proposal: Proposal): boolean {
     const bytes = proposalSignBytes(this.#genesisHash, proposal);
     return this.#hasSigned(proposal.height, proposal.proposerIndex, proposal.signature, bytes);
@@ -43,13 +43,13 @@ export class Genuine {
   certificateFault(certificate: Certificate): string | undefined {
     return this.#once(certificate, () => {
       const validators = this.#decisions.setAt(certificate.height);
-      return quorumFault(certificate, { genesisHash: this.#genesisHash, validators }) ?? HOLDS;
+      return quorumFault(certificate, { genesisHash: this.#genesisHash, validators }) ?? NO_FAULT;
     });
   }
 
   /** Why the round certificate is invalid, if it is (docs/reference/protocol.md#round-certificates). */
   roundCertificateFault(certificate: RoundCertificate): string | undefined {
-    return this.#once(certificate, () => this.#roundFault(certificate) ?? HOLDS);
+    return this.#once(certificate, () => this.#roundFault(certificate) ?? NO_FAULT);
   }
 
   #roundFault({ kind, height, round, groups }: RoundCertificate): string | undefined {
@@ -65,8 +65,8 @@ export class Genuine {
       if (group.signers.length !== members) return `${group.signers.length} bits`;
       const signers = [...group.signers.keys()].filter((index) => group.signers[index] === true);
       const bytes = voteSignBytes(this.#genesisHash, { ...group, height });
-      const isSigned = signers.every((index, place) => {
-        const signature = group.signatures[place];
+      const isSigned = signers.every((index, i) => {
+        const signature = group.signatures[i];
         return signature !== undefined && this.#hasSigned(height, index, signature, bytes);
       });
       if (!isSigned) return "a wrong signature";
@@ -88,9 +88,9 @@ export class Genuine {
     return publicKey !== undefined && fakeVerify(signature, bytes, publicKey);
   }
 
-  #once(judged: Judged, judge: () => string): string | undefined {
-    const fault = this.#faults.get(judged) ?? judge();
-    this.#faults.set(judged, fault);
-    return fault === HOLDS ? undefined : fault;
+  #once(message: Verifiable, verify: () => string): string | undefined {
+    const fault = this.#faults.get(message) ?? verify();
+    this.#faults.set(message, fault);
+    return fault === NO_FAULT ? undefined : fault;
   }
 }

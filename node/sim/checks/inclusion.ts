@@ -1,7 +1,7 @@
 // Checks the bound on inclusion (docs/operations/busy-network.md#how-long-a-transaction-waits), which holds whatever
 // the other validators and the links do:
 // - Each block that a validator builds takes half a block of what it has admitted, oldest first. So the transactions
-//   that are ahead of a new one at its admission say which of that validator's blocks must hold it at the latest.
+//   ahead of a new one at its admission determine the last of that validator's blocks that may include it.
 // - Nothing passes a closed window for free, and twice the highest fee rate passes it with any number of inputs.
 // The limits are stated here, and not imported: the product's may be the bug.
 
@@ -12,7 +12,7 @@ import type { Chain } from "../world/chain.ts";
 import type { Machine } from "../world/machine.ts";
 import type { Coverage } from "./coverage.ts";
 
-/** The block target is at least the lower of this and a block of the smallest payments. */
+/** A lower bound on the block target, unless a full block of the smallest payments is smaller still. */
 const LEAST_TARGET_BYTES = 8 * 1024;
 const SMALLEST_PAYMENT_BYTES = 182;
 /** Blocks of later rounds are smaller. */
@@ -20,9 +20,9 @@ const LAST_FULL_ROUND = 1;
 
 /** By when an admitted transaction must be final. */
 export interface Deadline {
-  /** Its node has built the blocks from this height on after the admission. */
+  /** The first height whose block the node builds after the admission. */
   readonly fromHeight: Height;
-  /** So many of them may leave it out. */
+  /** How many of those blocks may leave the transaction out. */
   readonly turns: number;
   missedTurns: number;
 }
@@ -44,7 +44,7 @@ export class Inclusion {
 
   /**
    * The node has just admitted this transaction from a client.
-   * @param builtHeight the highest whose block it may have built already.
+   * @param builtHeight the highest height whose block the node may have built already.
    */
   deadlineOf(machine: Machine, txid: string, builtHeight: Height): Deadline {
     const { maxBlockTxs } = this.#options.chain.genesis.parameters;
@@ -74,7 +74,7 @@ export class Inclusion {
     report(`inclusion: validator ${index} leaves ${txid} out of ${blocks}`);
   }
 
-  /** A closed window has admitted this transaction, or holds back one with twice the highest fee rate. */
+  /** A closed window has admitted this transaction (`passes`), or has held back one with twice the highest fee rate. */
   bids(machine: Machine, { body }: Transaction, passes: boolean): void {
     const { report } = this.#options;
     const txid = toHex(txidOf(body));

@@ -1,5 +1,5 @@
 // The checks' own derivation of each height's rules from the decided blocks, by the naive ledger's count of the
-// approvals. Shares no rule with the product.
+// approvals. A `Law` is the naive ledger's type for the rules of one height. Shares no rule with the product.
 
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
 import { hexOf } from "@timecoin/protocol/test/naive/naive-bytes";
@@ -9,7 +9,7 @@ import type { Block, Height, ValidatorSet } from "@timecoin/protocol/types/chain
 import type { Chain } from "../world/chain.ts";
 
 export class Laws {
-  /** As of the last decided block. */
+  /** The state of the vote as of the last decided block. */
   readonly votes: NaiveLaw;
   /** The heights at which changes became active, ascending. */
   readonly activations: Height[] = [];
@@ -23,7 +23,7 @@ export class Laws {
     this.#timeMs = genesis.timeMs;
   }
 
-  /** Above the height in progress, the law of that height. */
+  /** The rules of a height. Later heights get those of the height in progress. */
   at(height: Height): Law {
     return this.#laws[Math.min(height, this.#laws.length - 1)] ?? this.votes.next();
   }

@@ -35,14 +35,14 @@ interface Admitted {
   readonly machine: Machine;
   readonly txid: string;
   readonly witnessId: string;
-  /** What it takes of the node's window; 0 if it did not have to wait for that. */
+  /** The bytes that it takes of the node's admission window; 0 if it bypassed the window. */
   readonly windowBytes: number;
   readonly deadline: Deadline;
   forwards: number;
   isAnnounced: boolean;
   /** The node has had all of its links since the admission. Otherwise it may have had nobody to send to. */
   isLinked: boolean;
-  /** Blocks of its node that left it out: all by their weight, and those since the node last forwarded it. */
+  /** The blocks that left it out: their total weight, and their number since the node last forwarded it. */
   missedBlocks: number;
   unsentBlocks: number;
 }
@@ -65,8 +65,8 @@ export class PendingPayments {
   readonly #inputs = new Map<string, readonly string[]>();
   /** By txid. */
   readonly #submitted = new Map<string, Transaction>();
-  /** The txids of those that a change of the rules has removed from a mempool. */
-  readonly #outlawed = new Set<string>();
+  /** The txids of the payments that a rule change has made invalid. */
+  readonly #invalidated = new Set<string>();
   /** By coin: the txid of the final payment that spent it. */
   readonly #spentBy = new Map<string, string>();
   readonly #signedHeights = new Map<Machine, Height>();
@@ -96,7 +96,7 @@ export class PendingPayments {
     const [txid, witnessId] = [toHex(txidOf(tx.body)), toHex(witnessIdOf(tx))];
     // A node that lags admits what the chain has settled or forbidden already.
     for (const height of this.#options.laws.activations)
-      if (height > machine.height + 1) this.#outlaw(txid, height);
+      if (height > machine.height + 1) this.#checkUnderRules(txid, height);
     if (this.#isSettled(txid)) return;
     const usedBytes = this.#of(machine).reduce((sum, { windowBytes }) => sum + windowBytes, 0);
     if (isInWindow && usedBytes >= this.#windowBytes)
@@ -119,7 +119,7 @@ export class PendingPayments {
     });
   }
 
-  /** Whether `sends` has a use for frames now. */
+  /** Whether `sends` needs to see frames now. */
   get isWatching(): boolean {
     return this.#pending.size + this.#overdue.size > 0;
   }
@@ -153,7 +153,7 @@ export class PendingPayments {
     }
     for (const payment of this.#pending.values()) {
       const { txid, witnessId } = payment;
-      if (isNew && !this.#isSettled(txid)) this.#outlaw(txid, header.height + 1);
+      if (isNew && !this.#isSettled(txid)) this.#checkUnderRules(txid, header.height + 1);
       if (!this.#isSettled(txid)) {
         this.inclusion.leftOut(header, payment);
         continue;
@@ -164,9 +164,9 @@ export class PendingPayments {
   }
 
   /** Notes whether the rules of `height` forbid a payment. */
-  #outlaw(txid: string, height: Height): void {
+  #checkUnderRules(txid: string, height: Height): void {
     const tx = this.#submitted.get(txid);
-    if (tx === undefined || this.#outlawed.has(txid)) return;
+    if (tx === undefined || this.#invalidated.has(txid)) return;
     const { chain, laws, coverage } = this.#options;
     let fee = tx.body.outputs.reduce((sum, { value }) => sum - value, 0n);
     for (const { txid: parent, index } of tx.body.inputs) {
@@ -174,11 +174,11 @@ export class PendingPayments {
       fee += outputs[index]?.value ?? 0n;
     }
     if (priceFault(tx, fee, laws.at(height)) === undefined) return;
-    this.#outlawed.add(txid);
+    this.#invalidated.add(txid);
     coverage.count("outlawedPayments");
   }
 
-  /** Follows `decided`, for each honest node. */
+  /** Called after `decided`, once for each honest node. */
   commits(machine: Machine, { header, transactions }: Block, nowMs: number): void {
     if (!this.isWatching) return;
     const { chain } = this.#options;
@@ -208,14 +208,14 @@ export class PendingPayments {
         this.#report(machine, "gossip", `does not announce overdue ${overdue.payment.txid}`);
   }
 
-  /** One of its links has ended. */
+  /** One of the machine's links has closed. */
   unlinked(machine: Machine): void {
     for (const payment of this.#of(machine)) payment.isLinked = false;
     for (const [id, { payment }] of this.#overdue)
       if (payment.machine === machine) this.#overdue.delete(id);
   }
 
-  /** Its process has ended, and its mempool is lost. */
+  /** The machine's process has ended, so its mempool is lost. */
   ended(machine: Machine): void {
     this.unlinked(machine);
     for (const { witnessId } of this.#of(machine)) this.#pending.delete(witnessId);
@@ -248,9 +248,9 @@ export class PendingPayments {
     return inputs.some((coin) => this.#spentBy.has(coin)) || this.#hasLost(txid);
   }
 
-  /** Whether it or an ancestor is outlawed, or has lost a coin to another payment. */
+  /** Whether the payment or an ancestor is invalid under new rules, or has lost a coin to another payment. */
   #hasLost(txid: string): boolean {
-    if (this.#outlawed.has(txid)) return true;
+    if (this.#invalidated.has(txid)) return true;
     return (this.#inputs.get(txid) ?? []).some((coin) => {
       const spender = this.#spentBy.get(coin);
       const [parent = ""] = coin.split("/");

@@ -30,7 +30,7 @@ export class Removals {
     this.#timesMs = [options.genesisMs];
   }
 
-  /** The next block is decided, and leaves these members. Returns those that it removes for their silence. */
+  /** The next block is decided, with these members in its state. Returns those that it removes for inactivity. */
   decided(block: Block, members: readonly Member[], law: Law): readonly Member[] {
     const { coverage, report, setAt } = this.#options;
     const { height } = block.header;
@@ -42,19 +42,20 @@ export class Removals {
       (one) => one.until === height + 2 && one.convictedAt !== height && !isExit(one),
     );
     for (const { validator } of removed) {
-      const lack = this.#lack(validator.nodeKey, height, law);
-      if (lack === undefined) coverage.count("silentRemovals");
-      else report(`inactivity: block ${height} removes a validator before its ${lack} passed`);
+      const unmetLimit = this.#unmetLimit(validator.nodeKey, height, law);
+      if (unmetLimit === undefined) coverage.count("silentRemovals");
+      else
+        report(`inactivity: block ${height} removes a validator before its ${unmetLimit} passed`);
     }
     const isSpared = ({ nodeKey }: ValidatorSet[number]): boolean =>
-      this.#lack(nodeKey, height, law) === "time";
+      this.#unmetLimit(nodeKey, height, law) === "time";
     if (height % EPOCH_BLOCKS === 1 && setAt(height).some(isSpared)) coverage.count("sparedByTime");
-    this.#note(block);
+    this.#recordSigners(block);
     return removed;
   }
 
   /** The limit that has not passed at `height`. */
-  #lack(nodeKey: Uint8Array, height: Height, law: Law): "blocks" | "time" | undefined {
+  #unmetLimit(nodeKey: Uint8Array, height: Height, law: Law): "blocks" | "time" | undefined {
     const { maxSilentBlocks, emptyBlockIntervalMs, rulesVersion } = law;
     const last = this.#lastSigned.get(hexOf(nodeKey)) ?? 0;
     if (maxSilentBlocks === 0 || height - last <= maxSilentBlocks) return "blocks";
@@ -63,7 +64,7 @@ export class Removals {
     return isEarly ? "time" : undefined;
   }
 
-  #note({ header, lastCommit, latePrecommits = [] }: Block): void {
+  #recordSigners({ header, lastCommit, latePrecommits = [] }: Block): void {
     this.#timesMs[header.height] = header.timestampMs;
     const signed = (height: Height, index: number): void => {
       const key = hexOf(this.#options.setAt(height)[index]?.nodeKey ?? new Uint8Array());

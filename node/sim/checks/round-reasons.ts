@@ -26,7 +26,7 @@ interface RoundVotes {
 }
 
 export class RoundReasons {
-  /** Indices at genesis of those who vote at a height. */
+  /** The validators of a height, by index at genesis. */
   readonly #votersAt: (height: Height) => readonly number[];
   readonly #report: (what: string) => void;
   /** By height and round. */
@@ -39,7 +39,7 @@ export class RoundReasons {
     this.#report = report;
   }
 
-  /** Somebody has signed a vote. */
+  /** Records a vote that any validator has signed. */
   votes(index: number, { type, height, round, blockHash }: SignedVote): void {
     const { prevotes, precommits } = this.#at(height, round);
     valueOf(type === PREVOTE ? prevotes : precommits, blockHash).voters.add(index);
@@ -74,8 +74,8 @@ export class RoundReasons {
     if (isQuorum(count(isIn(prevotes.filter(({ hash }) => hash.every((byte) => byte === 0)))))) {
       return true;
     }
-    // A validator that signed two values may be shown with either, so only a validator that signed one alone counts for
-    // it.
+    // A validator that signed two values can be quoted with either. So a value counts only the validators that signed
+    // nothing else.
     const alone = prevotes.map((value) => {
       const others = isIn(prevotes.filter((other) => other !== value));
       return count((index) => value.voters.has(index) && !others(index));

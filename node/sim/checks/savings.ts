@@ -13,7 +13,7 @@ const PREVOTE_STEP = 2;
 interface Activity {
   enteredAtMs: number;
   committedAtMs: number;
-  /** Of its last signature. */
+  /** The round of the last signature. */
   round: number;
   /** Vote frames since its last signature, and status frames since its last commit. */
   votes: number;

@@ -24,7 +24,7 @@ const WRITE_MS = 3;
 const ROUNDS_AHEAD = 2;
 
 /** The part of a machine that this check reads. */
-interface Judged {
+interface ObservedMachine {
   readonly options: { readonly index: number };
   readonly haltMarker: unknown;
 }
@@ -40,7 +40,7 @@ interface Shown {
   readonly height: Height;
   /** By round and validator: the block of its first precommit. */
   readonly firsts: Map<string, string>;
-  /** By block: when it had its commit. */
+  /** By block: when its commit was received. */
   readonly commits: Map<string, number>;
 }
 
@@ -52,18 +52,18 @@ export interface SeenForksOptions {
 
 export class SeenForks {
   readonly #options: SeenForksOptions;
-  readonly #shown = new Map<Judged, Shown>();
+  readonly #shown = new Map<ObservedMachine, Shown>();
 
   constructor(options: SeenForksOptions) {
     this.#options = options;
   }
 
-  /** A process starts: it may have forgotten what it was shown. */
-  starts(machine: Judged): void {
+  /** A process starts, so it may have forgotten what it received before. */
+  starts(machine: ObservedMachine): void {
     this.#shown.delete(machine);
   }
 
-  receives(machine: Judged, message: Message, at: InProgress): void {
+  receives(machine: ObservedMachine, message: Message, at: InProgress): void {
     const known = this.#shown.get(machine);
     const shown =
       known?.height === at.height
@@ -88,7 +88,7 @@ export class SeenForks {
   }
 
   /** A block of the height is durable. */
-  decides(machine: Judged, height: Height, nowMs: number): void {
+  decides(machine: ObservedMachine, height: Height, nowMs: number): void {
     const shown = this.#shown.get(machine);
     if (shown?.height !== height || machine.haltMarker !== undefined) return;
     const before = [...shown.commits.values()].filter((atMs) => atMs < nowMs - WRITE_MS);

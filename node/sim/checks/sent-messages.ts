@@ -13,17 +13,17 @@ import type { Genuine } from "./genuine.ts";
 import type { SignedVote } from "./round-reasons.ts";
 
 /** The part of a machine that this check reads. */
-interface Judged {
+interface ObservedMachine {
   readonly options: { readonly index: number };
 }
 
 export class SentMessages {
   readonly #genuine: Genuine;
   readonly #report: (what: string) => void;
-  /** What is wrong with a message, if anything is. */
+  /** The defect of each checked message, if it has one. */
   readonly #faults = new WeakMap<Message, string | undefined>();
-  /** By machine: the sound proposals that it was ever shown, or has signed. */
-  readonly #offers = new Map<Judged, Set<string>>();
+  /** By machine: the valid proposals that it has received or signed. */
+  readonly #proposals = new Map<ObservedMachine, Set<string>>();
   /** False in scripts that report no received messages. They skip this check. */
   #seesMessages = false;
 
@@ -40,26 +40,26 @@ export class SentMessages {
   }
 
   /** An honest validator reads a message. */
-  receives(machine: Judged, message: Message): void {
+  receives(machine: ObservedMachine, message: Message): void {
     this.#seesMessages = true;
     if (message.type !== "proposal" && message.type !== "compactProposal") return;
     if (this.#faultOf(message) === undefined) this.proposes(machine, message.proposal.proposal);
   }
 
-  /** It has a sound proposal: its own, or one that it was shown. */
-  proposes(machine: Judged, proposal: Omit<SignedVote, "type">): void {
-    const offers = this.#offers.get(machine) ?? new Set();
-    this.#offers.set(machine, offers.add(keyOf(proposal)));
+  /** The machine has a valid proposal, either its own or a received one. */
+  proposes(machine: ObservedMachine, proposal: Omit<SignedVote, "type">): void {
+    const proposals = this.#proposals.get(machine) ?? new Set();
+    this.#proposals.set(machine, proposals.add(keyOf(proposal)));
   }
 
-  /** It signs a prevote. */
-  prevotes(machine: Judged, vote: SignedVote): void {
+  /** The machine signs a prevote. */
+  prevotes(machine: ObservedMachine, vote: SignedVote): void {
     const isNil = vote.blockHash.every((byte) => byte === 0);
-    if (isNil || !this.#seesMessages || this.#offers.get(machine)?.has(keyOf(vote)) === true)
+    if (isNil || !this.#seesMessages || this.#proposals.get(machine)?.has(keyOf(vote)) === true)
       return;
-    const place = `${vote.height}/${vote.round}`;
+    const position = `${vote.height}/${vote.round}`;
     const { index } = machine.options;
-    this.#report(`taken: validator ${index} prevotes in ${place} what nobody proposed well`);
+    this.#report(`taken: validator ${index} prevotes in ${position} what nobody proposed well`);
   }
 
   #faultOf(message: Message): string | undefined {

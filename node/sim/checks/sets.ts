@@ -5,13 +5,13 @@ import { wishIn } from "@timecoin/protocol/test/naive/naive-wishes";
 import type { Block, Height, ValidatorSet } from "@timecoin/protocol/types/chain";
 import { type Chain, indexOfKey } from "../world/chain.ts";
 
-/** The first height of each: with a vote, with the spare key, without a vote. */
+/** The heights from which a validator votes, signs with its spare key, and no longer votes. */
 type Times = Record<"ready" | "rotate" | "exit", Height>;
 
 interface Voters {
   /** Sorted by key. */
   readonly validators: ValidatorSet;
-  /** The same validators, as indices in the chain's set. */
+  /** The same validators, as indices into `chain.set`. */
   readonly indices: readonly number[];
 }
 

@@ -19,22 +19,22 @@ import type { Genuine } from "./genuine.ts";
 import type { SignedVote } from "./round-reasons.ts";
 
 const NIL = "00".repeat(32);
-/** Votes of rounds further ahead need not be kept, and blocks of rounds longer ago. */
+/** A node need not keep votes of rounds further ahead, nor blocks of rounds further back. */
 const ROUNDS_AHEAD = 2;
 const KEPT_ROUNDS = 60;
 
 /** The part of a machine that this check reads. */
-interface Judged {
+interface ObservedMachine {
   readonly options: { readonly index: number };
 }
 
-/** What one machine was shown of the current height. */
+/** What one machine has received for its current height. */
 interface Shown {
   readonly height: Height;
   round: Round;
   /** The last round that it prevoted in; -1: none. */
   prevoted: Round;
-  /** By type, round and value: the honest who voted for it, by index at genesis. */
+  /** By type, round and value: the honest validators that voted for it, by index at genesis. */
   readonly voters: Map<string, Set<number>>;
   /**
    * Own votes that count from the next frame on. Votes that a hold delayed are signed together, and reach the node's
@@ -43,7 +43,7 @@ interface Shown {
   readonly own: Value[];
   /** By block hash: the round of its commit. */
   readonly commits: Map<string, Round>;
-  /** Blocks that honest leaders proposed in the round that it was in, by hash, and that round. */
+  /** By hash: the round of each block that an honest leader proposed in the node's current round. */
   readonly blocks: Map<string, Round>;
   /** By round: the block of its polka. */
   readonly polkas: Map<Round, string>;
@@ -62,27 +62,30 @@ export interface ShownProofsOptions {
 
 export class ShownProofs {
   readonly #options: ShownProofsOptions;
-  readonly #shown = new Map<Judged, Shown>();
-  /** By machine: the blocks that it has prevoted at a height, and so has, and in which round. */
-  readonly #held = new Map<Judged, { readonly height: Height; readonly at: Map<string, Round> }>();
-  /** The last height at which signatures that had been held back were given. */
-  readonly #waitedAt = new Map<Judged, Height>();
+  readonly #shown = new Map<ObservedMachine, Shown>();
+  /** By machine: the blocks that it has voted for at a height, and therefore holds, with the round of the vote. */
+  readonly #held = new Map<
+    ObservedMachine,
+    { readonly height: Height; readonly at: Map<string, Round> }
+  >();
+  /** The last height at which delayed signatures were released. */
+  readonly #waitedAt = new Map<ObservedMachine, Height>();
 
   constructor(options: ShownProofsOptions) {
     this.#options = options;
   }
 
   /** A process starts, with what its log kept. */
-  starts(machine: Judged): void {
+  starts(machine: ObservedMachine): void {
     this.#shown.delete(machine);
   }
 
-  wiped(machine: Judged): void {
+  wiped(machine: ObservedMachine): void {
     this.#held.delete(machine);
   }
 
-  /** It reads a message. */
-  receives(machine: Judged, message: Message): void {
+  /** The machine receives a message. */
+  receives(machine: ObservedMachine, message: Message): void {
     const shown = this.#shown.get(machine);
     if (shown === undefined) return;
     for (const value of shown.own.splice(0)) this.#count(shown, machine.options.index, value);
@@ -92,12 +95,12 @@ export class ShownProofs {
   }
 
   /** The hold has ended. The next signatures were requested earlier, whatever the node has received since. */
-  waited(machine: Judged, height: Height): void {
+  waited(machine: ObservedMachine, height: Height): void {
     this.#waitedAt.set(machine, height);
   }
 
-  /** It asks for a block. */
-  asks(machine: Judged, height: Height, hex: string): void {
+  /** The machine requests a block. */
+  requestsBlock(machine: ObservedMachine, height: Height, hex: string): void {
     const shown = this.#shown.get(machine);
     const held = this.#held.get(machine);
     const round = held?.height === height ? held.at.get(hex) : undefined;
@@ -108,8 +111,8 @@ export class ShownProofs {
     );
   }
 
-  /** It signs a vote: the block is one that it has. */
-  votes(machine: Judged, { type, height, round, blockHash }: SignedVote): void {
+  /** The machine signs a vote, which proves that it holds the block. */
+  votes(machine: ObservedMachine, { type, height, round, blockHash }: SignedVote): void {
     const known = this.#held.get(machine);
     const held = known?.height === height ? known : { height, at: new Map<string, Round>() };
     this.#held.set(machine, held);
@@ -129,9 +132,9 @@ export class ShownProofs {
     shown.own.push({ type, round, hex });
   }
 
-  /** It signs a proposal of a value whose polka is of `validRound`; -1: of a new block. */
+  /** The machine signs a proposal. `validRound` is the round of its polka, or -1 for a new block. */
   proposes(
-    machine: Judged,
+    machine: ObservedMachine,
     { height, round }: { height: Height; round: Round },
     validRound: Round,
   ) {
@@ -144,8 +147,8 @@ export class ShownProofs {
     );
   }
 
-  /** It enters a round. */
-  enters(machine: Judged, { height, round }: { height: Height; round: Round }): void {
+  /** The machine enters a round. */
+  enters(machine: ObservedMachine, { height, round }: { height: Height; round: Round }): void {
     const known = this.#shown.get(machine);
     const shown = known?.height === height && round > 0 ? known : newShown(height);
     this.#shown.set(machine, shown);
@@ -155,13 +158,13 @@ export class ShownProofs {
       held?.height === height ? held.at.get(hex) : undefined;
     const has = (hex: string): boolean =>
       (heldAt(hex) ?? shown.blocks.get(hex) ?? -Infinity) >= round - KEPT_ROUNDS;
-    const place = `validator ${machine.options.index} enters ${height}/${round}`;
+    const position = `validator ${machine.options.index} enters ${height}/${round}`;
     for (const [hex, at] of shown.commits) {
       if (has(hex) && at >= round - KEPT_ROUNDS)
-        this.#options.report(`shown: ${place} with a commit of ${at}`);
+        this.#options.report(`shown: ${position} with a commit of ${at}`);
     }
     if (shown.ended >= round)
-      this.#options.report(`shown: ${place}, and round ${shown.ended} is over`);
+      this.#options.report(`shown: ${position}, and round ${shown.ended} is over`);
     shown.polkaAtEntry = Math.max(
       -1,
       ...[...shown.polkas].filter(([at, hex]) => at < round && has(hex)).map(([at]) => at),

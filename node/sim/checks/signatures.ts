@@ -87,7 +87,7 @@ export class Signatures {
     this.#isOnce(index, { ...request, hash: hashIn(request.signBytes) });
   }
 
-  /** False if it was signed before. */
+  /** Records a signature, and reports a double sign. Returns false if the position was signed before. */
   #isOnce(index: number, { height, round, step, signBytes }: Signed): boolean {
     const signed = this.#signed[index];
     const key = `${height}/${round}/${step}`;

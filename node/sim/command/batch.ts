@@ -6,7 +6,7 @@ import { isFailure, type RunReport } from "./run-report.ts";
 import { MIXED_SIZES, type RunRequest, runRequest, withSeed } from "./run-request.ts";
 
 export interface Batch {
-  /** Its first run; the others differ in the seed alone. */
+  /** The first run. The others differ only in their seed. */
   readonly first: RunRequest;
   readonly runs: number;
 }
@@ -56,7 +56,7 @@ function resultOf(request: RunRequest, report: RunReport): BatchResult {
   return { runs: 1, outcomes, coverage, virtualMs, heights, failures };
 }
 
-/** Both together; failures by seed and size. */
+/** The sum of two results, with the failures sorted by seed and size. */
 export function addResults(a: BatchResult, b: BatchResult): BatchResult {
   const failures = [...a.failures, ...b.failures].toSorted(
     (x, y) => x.request.seed - y.request.seed || x.request.nodes - y.request.nodes,

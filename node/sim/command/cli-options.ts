@@ -13,7 +13,7 @@ import { DEFAULT_MODE, MIXED_SIZES, MODES, type Mode, type RunRequest } from "./
 import { wholeNumber } from "./tool-options.ts";
 
 export interface CliOptions extends Omit<RunRequest, "nodes"> {
-  /** Runs of each size; undefined if time is the bound. */
+  /** The number of runs of each size, unless `seconds` is set. */
   readonly runs: number;
   readonly seconds: number | undefined;
   readonly sizes: readonly number[];

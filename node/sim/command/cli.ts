@@ -13,7 +13,7 @@ import type { Console } from "./tool-options.ts";
 
 /** The approximate work of one batch. A run counts as n². */
 const BATCH_WEIGHT = 1_000;
-/** The size that a batch of mixed ones counts as. */
+/** The number of nodes by which a run of mixed size is weighted. */
 const MIXED_WEIGHT = 6;
 const PROGRESS_MS = 10_000;
 /** Further failures are not shrunk. */
@@ -52,8 +52,8 @@ export async function simCli(args: readonly string[], out: Console): Promise<0 |
   const isFine =
     unsafe === 0 && (stuck + unfair === 0 || options.faulty === "f+1") && missing.length === 0;
   const runsPerSecond = Number((runs / seconds).toPrecision(3));
-  failures.forEach((failure, place) => {
-    explain(failure, !options.json && place < SHRUNK_FAILURES, out);
+  failures.forEach((failure, i) => {
+    explain(failure, !options.json && i < SHRUNK_FAILURES, out);
   });
   if (!options.json) {
     const beyond = options.faulty === "f" ? "" : `${forked} forked and seen, ${halted} halted, `;
@@ -97,7 +97,7 @@ async function runAll(options: CliOptions, out: Console) {
   return { result, lastSeed };
 }
 
-/** All runs asked for, cut into batches of about equal work; endless if time is the bound. */
+/** The requested runs, in batches of about equal work. With a time limit, batches follow until it has passed. */
 function* batchesOf(
   options: CliOptions,
   endsAtMs: number | undefined,

@@ -24,13 +24,13 @@ export interface RunRequest {
   readonly nodes: number;
   readonly heights: number;
   readonly mode: Mode;
-  /** The scenario of the seed with one twinned validator of four (modes/twins.ts); nothing else counts. */
+  /** Runs the seed's twins scenario (modes/twins.ts), and ignores the other fields. */
   readonly twins: boolean;
-  /** Validators come and go (modes/members.ts); nothing else counts. */
+  /** Lets validators join and leave (modes/members.ts), and ignores the other fields. */
   readonly members: boolean;
   /** The validators change the rules (modes/rules.ts). */
   readonly rules?: boolean | undefined;
-  /** Pay, membership and pace are judged (modes/fair.ts); only size and heights count. */
+  /** Checks pay, membership and pace (modes/fair.ts). Of the other fields, it uses only `nodes` and `heights`. */
   readonly fair?: boolean | undefined;
   readonly faulty: "f" | "f+1";
   /** These faults in every run, and no other. */
@@ -40,7 +40,7 @@ export interface RunRequest {
   readonly change: PlanChange;
 }
 
-/** The request of another seed. */
+/** The same request with another seed. */
 export function withSeed(request: RunRequest, seed: number, mixed: boolean): RunRequest {
   return { ...request, seed, nodes: mixed ? (SIZES[seed % SIZES.length] ?? 4) : request.nodes };
 }
@@ -61,7 +61,7 @@ export function runRequest(request: RunRequest, trace?: (line: string) => void):
   }
 }
 
-/** The line that repeats the run. */
+/** The command that repeats the run. */
 export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): string {
   const { mode, twins, members, faulty, only, without, change } = rest;
   const scene = twins ? "--twins" : "--members";

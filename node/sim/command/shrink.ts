@@ -65,21 +65,29 @@ const isChanged = (a: RunRequest, b: RunRequest): boolean =>
   JSON.stringify(planOf(a)) !== JSON.stringify(planOf(b));
 
 /** Parts that can be removed only as a whole: a missing clock or link is a perfect one. */
-const BY_PLACE: ReadonlySet<FaultName> = new Set<FaultName>(["clocks", "unevenLinks", "slowWays"]);
+const POSITIONAL_PARTS: ReadonlySet<FaultName> = new Set<FaultName>([
+  "clocks",
+  "unevenLinks",
+  "slowWays",
+]);
 
 /** Every reduction of one part of the plan: a number becomes 0, and a list loses one or all of its entries. */
 function lesser(request: RunRequest): readonly PlanChange[] {
   const plan = planOf(request);
   return FAULT_NAMES.flatMap((name) => {
     const held: unknown = plan[name];
-    const values = Array.isArray(held) ? fewer(held, BY_PLACE.has(name)) : held === 0 ? [] : [0];
+    const values = Array.isArray(held)
+      ? fewer(held, POSITIONAL_PARTS.has(name))
+      : held === 0
+        ? []
+        : [0];
     return values.map((value): PlanChange => ({ [name]: value }));
   });
 }
 
-/** None, or all but one. */
+/** The shorter versions of a list: the empty one, and each that lacks one entry. */
 function fewer(list: readonly unknown[], isWhole: boolean): readonly (readonly unknown[])[] {
   if (list.length === 0) return [];
   if (list.length === 1 || isWhole) return [[]];
-  return [[], ...list.map((_, gone) => list.filter((_kept, place) => place !== gone))];
+  return [[], ...list.map((_, gone) => list.filter((_kept, i) => i !== gone))];
 }

@@ -11,11 +11,11 @@ const STEPS = ["", "proposal", "prevote", "precommit"];
 /** Wraps `events` so that each is also printed. */
 export function traced(
   events: MachineEvents,
-  say: (line: string) => void,
+  print: (line: string) => void,
   nowMs: () => number,
 ): MachineEvents {
   const line = ({ options }: Machine, text: string): void =>
-    say(`${nowMs().toFixed(1).padStart(9)} ms  v${options.index}  ${text}`);
+    print(`${nowMs().toFixed(1).padStart(9)} ms  v${options.index}  ${text}`);
   return {
     signed(machine, request) {
       const { height, round, step, signBytes } = request;
@@ -34,10 +34,10 @@ export function traced(
       line(machine, `REFUSES ${peerId.slice(0, 6)}: ${reason}`);
       events.banned(machine, peerId, reason);
     },
-    heard(machine, message, from) {
+    received(machine, message, from) {
       const shown = showMessage(message);
       if (shown !== undefined) line(machine, `  reads ${shown}`);
-      events.heard?.(machine, message, from);
+      events.received?.(machine, message, from);
     },
     logged(machine, message, fields) {
       line(machine, `${message} ${JSON.stringify(fields, (_key, value: unknown) => plain(value))}`);
@@ -57,7 +57,7 @@ export function traced(
 const plain = (value: unknown): unknown =>
   value instanceof Uint8Array ? toHex(value) : typeof value === "bigint" ? `${value}` : value;
 
-/** Undefined for what only keeps links alive. */
+/** Returns undefined for messages that only keep links alive. */
 function showMessage(message: Message): string | undefined {
   switch (message.type) {
     case "ping":

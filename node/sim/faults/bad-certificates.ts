@@ -23,16 +23,16 @@ import {
 } from "./culprit.ts";
 import { certificateOf, type VotesFor } from "./seen.ts";
 
-/** A share of the votes on one link. */
-const SELDOM = 0.1;
+/** The probability of an invalid certificate, per vote and link. */
+const FORGERY_CHANCE = 0.1;
 
-/** A share of the precommits. */
+/** The share of precommits that are withheld. */
 const WITHHELD = 0.2;
 
-/** A share of the certificates that the node itself shows. */
-const OFTEN = 0.3;
+/** The share of the node's own certificates that are replaced. */
+const REPLACE_CHANCE = 0.3;
 
-/** How long it waits for the votes of others. */
+/** The possible waits for the votes of others. */
 const WAITS_MS = [0, 1, 5, 20] as const;
 
 /** Sends insufficient certificates, instead of the node's own and along with its votes. */
@@ -46,15 +46,18 @@ export const certifier: Behaviour = (culprit) => {
   };
   return (message) => {
     const vote = culprit.ownVote(message);
-    if (vote === undefined) return worthless(culprit, message);
+    if (vote === undefined) return invalidCertificate(culprit, message);
     return isWithheld(vote) ? [oneVoterShort(culprit, vote)] : shortCertificates(culprit, vote);
   };
 };
 
-/** In place of a certificate that the node itself shows. */
-function worthless(culprit: CulpritAdapter, message: Message): readonly Outgoing[] | undefined {
+/** Sometimes replaces a certificate that the node sends by an invalid one. */
+function invalidCertificate(
+  culprit: CulpritAdapter,
+  message: Message,
+): readonly Outgoing[] | undefined {
   const { rng } = culprit;
-  if (message.type === "certificate" && rng.chance(OFTEN)) {
+  if (message.type === "certificate" && rng.chance(REPLACE_CHANCE)) {
     const { certificate: whole } = message;
     const certificate = rng.pick([
       () => shortened(whole, culprit.quorum - 1),
@@ -63,11 +66,11 @@ function worthless(culprit: CulpritAdapter, message: Message): readonly Outgoing
     ])();
     return sent({ type: "certificate", certificate });
   }
-  if (message.type !== "roundCertificate" || !rng.chance(OFTEN)) return undefined;
+  if (message.type !== "roundCertificate" || !rng.chance(REPLACE_CHANCE)) return undefined;
   return sent({ type: "roundCertificate", certificate: shortenedRound(culprit, message) });
 }
 
-/** With the first `count` signers only. */
+/** The certificate with only its first `count` signers. */
 function shortened(certificate: Certificate, count: number): Certificate {
   let kept = 0;
   const signers = certificate.signers.map((signed) => signed && ++kept <= count);
@@ -96,19 +99,19 @@ function shortenedRound(
  */
 function shortCertificates(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { rng, seen } = culprit;
-  if (!rng.chance(SELDOM)) return undefined;
-  const lie = rng.pick([
+  if (!rng.chance(FORGERY_CHANCE)) return undefined;
+  const forgery = rng.pick([
     () => ownRound(culprit, vote),
     () => oneVoterShort(culprit, vote),
     () =>
       later(rng.pick(WAITS_MS), () => {
         const tallies = seen.height === vote.height ? almostQuorums(culprit) : [];
         if (tallies.length === 0) return undefined;
-        const certificate = rng.pick(WORTHLESS)(culprit, rng.pick(tallies));
+        const certificate = rng.pick(INVALID_CERTIFICATES)(culprit, rng.pick(tallies));
         return { type: "certificate", certificate };
       }),
   ])();
-  return rng.chance(0.5) ? [lie] : [...sent({ type: "vote", vote }), lie];
+  return rng.chance(0.5) ? [forgery] : [...sent({ type: "vote", vote }), forgery];
 }
 
 /** The latest round's values that are at most one vote short of a quorum. */
@@ -118,7 +121,7 @@ function almostQuorums({ seen, quorum }: CulpritAdapter): readonly VotesFor[] {
   return strong.filter(({ round }) => round === latest);
 }
 
-/** True votes, one less than a quorum at most. */
+/** A certificate of real votes that is at least one short of a quorum. */
 function oneShort({ quorum, seen, count }: CulpritAdapter, tally: VotesFor): Certificate {
   const votes = new Map([...tally.votes].slice(0, quorum - 1));
   return certificateOf({ ...tally, votes }, seen.height, count);
@@ -142,7 +145,7 @@ function lastWrong({ seen, count }: CulpritAdapter, tally: VotesFor): Certificat
   return { ...whole, signatures: [...whole.signatures.slice(0, -1), new Uint8Array(64).fill(3)] };
 }
 
-/** With one more signer, whose signature is not its own. */
+/** Adds a signer with a false signature. */
 function padded(whole: Certificate): Certificate {
   const free = whole.signers.lastIndexOf(false);
   if (free === -1) return whole;
@@ -180,7 +183,7 @@ function otherSet(culprit: CulpritAdapter, tally: VotesFor): Certificate {
   };
 }
 
-const WORTHLESS = [
+const INVALID_CERTIFICATES = [
   oneShort,
   oneShort,
   lastWrong,
@@ -193,7 +196,7 @@ const WORTHLESS = [
     resigned(certificateOf(tally, culprit.seen.height, culprit.count), culprit.rng),
 ] as const;
 
-/** The culprit's own votes alone, which would justify a next round if each were another validator's. */
+/** A round certificate of only the culprit's own votes. It would be valid if each came from a different validator. */
 function ownRound(culprit: CulpritAdapter, own: Vote): Outgoing {
   const { rng, quorum, count } = culprit;
   const { type, round } = own;
@@ -208,7 +211,7 @@ function ownRound(culprit: CulpritAdapter, own: Vote): Outgoing {
   return later(0, () => roundProof(culprit, votes, reasonAfter(own)));
 }
 
-/** One voter less than would justify a next round, as soon as so many have voted; perhaps one of them twice. */
+/** A round certificate that lacks one voter, sent as soon as enough have voted. It may count the culprit twice. */
 function oneVoterShort(culprit: CulpritAdapter, own: Vote): Outgoing {
   const { rng, seen, quorum } = culprit;
   const { type, height, round } = own;
@@ -245,10 +248,10 @@ function roundProof(
   return { type: "roundCertificate", certificate };
 }
 
-/** With its vote, a certificate that nobody but itself has signed. */
+/** Sends the vote with a certificate that no quorum has signed. */
 export function forger(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { rng, seen } = culprit;
-  if (!rng.chance(SELDOM)) return undefined;
+  if (!rng.chance(FORGERY_CHANCE)) return undefined;
   const polka = seen.tallies.find(({ type, votes }) => type === PREVOTE && votes.size > 1);
   if (polka === undefined || rng.chance(0.7)) {
     const certificate = forgedCertificate(culprit, vote);
@@ -260,7 +263,7 @@ export function forger(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[]
   return sent({ type: "vote", vote }, { type: "certificate", certificate });
 }
 
-/** The culprit's own signature for all signers. */
+/** A certificate that uses the culprit's own signature for all signers. */
 export function forgedCertificate(
   culprit: CulpritAdapter,
   { height, round }: Pick<Vote, "height" | "round">,

@@ -14,7 +14,7 @@ import { underWrongRules } from "./wrong-rules.ts";
 
 const MINUTE_MS = 60_000;
 /** The share of prevotes that come with a proposal out of turn. */
-const OFTEN = 0.5;
+const OUT_OF_TURN_CHANCE = 0.5;
 /** The share of bad blocks that break a rule of the version. */
 const WRONG_RULES = 0.4;
 /** Above the chain's limit of 100 transactions. */
@@ -48,7 +48,7 @@ export function badBlock(culprit: CulpritAdapter, message: ProposalMessage): Pro
   return culprit.propose(message, bad());
 }
 
-/** With a precommit of its own certificate among the late ones. */
+/** Repeats a precommit of the parent's certificate among the late precommits. */
 function repeatedPrecommit(block: Block): Block {
   const { header, evidence, lastCommit, latePrecommits: real = [] } = block;
   const { height = 0, round = 0, signers = [true], signatures = [] } = lastCommit ?? {};
@@ -61,7 +61,7 @@ function repeatedPrecommit(block: Block): Block {
   return { ...block, latePrecommits, header: { ...header, evidenceRoot } };
 }
 
-/** With a certificate of the parent that lacks signers, or one whose signature is wrong. */
+/** Replaces the parent's certificate by one that lacks signers or has a false signature. */
 function badCommit(block: Block, rng: Rng): Block {
   const { lastCommit, header } = block;
   if (lastCommit === undefined) return { ...block, header: { ...header, version: 1 } };
@@ -81,7 +81,7 @@ function badCommit(block: Block, rng: Rng): Block {
   return { ...block, lastCommit: other, header: { ...header, lastCommitHash } };
 }
 
-/** The same spend `times` over, behind a root that matches. */
+/** Fills the block with one invalid payment, repeated `times` times, under a matching root. */
 function overfull(block: Block, times: number): Block {
   // A spend of another chain: its coin does not exist here.
   const tx = payment(chainOf(1), { from: 0, to: 1, outputs: 1 });
@@ -104,7 +104,7 @@ export function stale(culprit: CulpritAdapter, own: ProposalMessage): ProposalMe
 export function unjustified(culprit: CulpritAdapter, message: ProposalMessage): ProposalMessage {
   const { rng, seen, quorum, count } = culprit;
   const { round } = message.proposal;
-  // As valid as the first one of the height, and as old: nothing but the PoLC is wrong with it.
+  // Based on the first block of the height, so that only the PoLC is wrong.
   const { block: first } = seen.proposals[0] ?? message;
   const { header } = first;
   const block = { ...first, header: { ...header, timestampMs: header.timestampMs + 1 } };
@@ -114,7 +114,7 @@ export function unjustified(culprit: CulpritAdapter, message: ProposalMessage): 
   return { ...forged, polc };
 }
 
-/** With its prevote, a block for a round that another one leads, in its own or in the leader's name. */
+/** Sends its prevote with a proposal for a round that it does not lead, in its own or in the leader's name. */
 export function usurper(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { proposals, height } = culprit.seen;
   const { round, validatorIndex: proposerIndex } = vote;
@@ -123,7 +123,7 @@ export function usurper(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[
   );
   const model = proposals.at(-1);
   if (isLeader || model === undefined || height !== vote.height) return undefined;
-  if (!culprit.rng.chance(OFTEN)) return undefined;
+  if (!culprit.rng.chance(OUT_OF_TURN_CHANCE)) return undefined;
   const fresh = culprit.freshBlock(model, round);
   const isInLeadersName = model.proposal.round === round && culprit.rng.chance(0.5);
   const proposer = isInLeadersName ? model.block.header.proposer : fresh.header.proposer;

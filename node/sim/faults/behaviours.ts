@@ -40,7 +40,7 @@ const OTHER: ReadonlySet<Message["type"]> = new Set<Message["type"]>([
 ]);
 const isConsensus = ({ type }: Message): boolean => !OTHER.has(type);
 
-const asItIs: Behaviour = () => () => undefined;
+const unchanged: Behaviour = () => () => undefined;
 
 /** Alters only the node's own votes, not those that it forwards. */
 const votes =
@@ -61,7 +61,7 @@ function anyVote(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | und
   return sent({ type: "vote", vote: culprit.vote(vote, { blockHash }) });
 }
 
-/** With its vote, one for a round that nobody has reached, to pull others after it. */
+/** Sends its vote with another for a round that nobody has reached, to pull others into that round. */
 function runaway(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   if (culprit.rng.chance(0.5)) return undefined;
   const round = vote.round + culprit.rng.pick([1, 2, 3, 10, 1_000]);
@@ -70,19 +70,19 @@ function runaway(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | und
   return sent({ type: "vote", vote }, { type: "vote", vote: far });
 }
 
-/** The block goes to as few as a quorum needs beside the culprits; its votes go to all. */
+/** Sends its block only to as many honest validators as a quorum needs, and its votes to all. */
 const hider: Behaviour = (culprit) => (message, to) => {
   const own = culprit.ownProposal(message);
   if (own === undefined) return undefined;
   const { quorum, count } = culprit;
   const { height } = own.proposal;
-  const place = (to.index + height) % count;
-  return place < 2 * quorum - count + 1 ? undefined : NOTHING;
+  const position = (to.index + height) % count;
+  return position < 2 * quorum - count + 1 ? undefined : NOTHING;
 };
 
 /**
- * Stays connected and votes, but never proposes. So nobody can tell in advance that its rounds will fail. In its first
- * turn it announces a large block to about half of the others, who then wait longer.
+ * Stays connected and votes, but never proposes. So nobody can predict that its rounds will fail. In its first turn it
+ * announces a large block to about half of the others, who then wait longer.
  */
 const idler: Behaviour = (culprit) => {
   const reached = new Set<string>();
@@ -114,11 +114,11 @@ const splitter: Behaviour = (culprit) => (message, to) => {
 /** Goes silent permanently at one of its first votes. */
 const quitter: Behaviour = (culprit) => {
   const votesLeft = culprit.rng.int(QUITS_WITHIN);
-  const said = new Set<Vote>();
+  const sentVotes = new Set<Vote>();
   return (message) => {
     const vote = culprit.ownVote(message);
-    if (vote !== undefined) said.add(vote);
-    return said.size > votesLeft && isConsensus(message) ? NOTHING : undefined;
+    if (vote !== undefined) sentVotes.add(vote);
+    return sentVotes.size > votesLeft && isConsensus(message) ? NOTHING : undefined;
   };
 };
 
@@ -172,7 +172,7 @@ const reviver: Behaviour = proposals((culprit, own) => {
  */
 const badProposer: Behaviour = (culprit) => {
   const made = new WeakMap<ProposalMessage, () => ProposalMessage | undefined>();
-  /** By the node's own block: the bad one that all are shown. */
+  /** By the hash of the node's own block: the hash of the bad block that all peers get instead. */
   const shown = new Map<string, Uint8Array>();
   const choose = (own: ProposalMessage): (() => ProposalMessage | undefined) => {
     if (culprit.rng.chance(0.3)) return () => undefined;
@@ -234,6 +234,6 @@ export const BEHAVIOURS: Readonly<Record<CulpritKind, Behaviour>> = {
   lurer,
   spoiler,
   staller,
-  twins: asItIs,
-  amnesia: asItIs,
+  twins: unchanged,
+  amnesia: unchanged,
 };

@@ -16,11 +16,11 @@ import { Plot } from "./plot.ts";
 
 const PLANS = ["like", "lock", "swap"] as const;
 
-/** Culprits and honest are each split in halves. These change places with each height, so both meet both blocks. */
+/** Splits the culprits and the honest into halves. The halves swap at each height, so each half sees both blocks. */
 function plotOfHalves(nodes: number, culprits: readonly number[]): Plot {
   let honest = 0;
-  const places = [...Array(nodes).keys()].map((i) => (culprits.includes(i) ? i : honest++));
-  return new Plot((index, height) => ((places[index] ?? 0) + height) % 2 === 0);
+  const positions = [...Array(nodes).keys()].map((i) => (culprits.includes(i) ? i : honest++));
+  return new Plot((index, height) => ((positions[index] ?? 0) + height) % 2 === 0);
 }
 
 /** One behaviour for all colluders of a run. */

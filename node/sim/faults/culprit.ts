@@ -17,10 +17,10 @@ import type { Rng } from "../world/rng.ts";
 import type { Insight } from "./insight.ts";
 import { Seen } from "./seen.ts";
 
-/** To whom a frame goes. */
+/** The receiver of a frame. */
 export interface Receiver {
   readonly id: string;
-  /** Its validator index; -1 for a peer that is none. */
+  /** Its validator index, or -1 if it is not a validator. */
   readonly index: number;
 }
 
@@ -30,7 +30,7 @@ export type Send = (message: Message, to: Receiver) => readonly Outgoing[] | und
 /** One kind of misbehaviour, for one culprit. */
 export type Behaviour = (culprit: CulpritAdapter) => Send;
 
-/** What a culprit puts on one link in place of a frame. */
+/** What a culprit sends on one link instead of a frame. */
 export interface Outgoing {
   /** A function builds the frame after the delay, from what is known then. Undefined sends nothing. */
   readonly frame: Uint8Array | (() => Uint8Array | undefined);
@@ -45,16 +45,16 @@ export interface CulpritWorld {
   readonly time: VirtualClock;
   readonly reader: FrameReader;
   readonly rng: Rng;
-  /** That of its node. */
+  /** The store of the culprit's node. */
   readonly store: () => Pick<Store, "head" | "utxo">;
-  /** What all plotters of the run share, and all colluders. */
+  /** The behaviours that all plotters of a run share, and all colluders. */
   readonly plot: Behaviour;
   readonly collusion: Behaviour;
   /** In how many ms the last timer that the validator started will fire. */
   readonly dueMs: (index: number) => number;
   /** Receives every vote signed here, because the checks count it towards polkas. */
   readonly voted: (vote: Vote) => void;
-  /** In a fair run. */
+  /** Set only in a fair run. */
   readonly insight?: Insight | undefined;
 }
 
@@ -64,14 +64,14 @@ export class CulpritAdapter {
   readonly seen = new Seen();
   /** Incoming frames of these types do not reach the node. */
   readonly ignored = new Set<Message["type"]>();
-  /** Nor do the messages for which one of these holds. */
+  /** Messages that match one of these filters do not reach the node either. */
   readonly filters: ((message: Message) => boolean)[] = [];
   /** Validators at genesis. */
   readonly count: number;
   readonly quorum: number;
   readonly #send: Send;
   /** Frames that could not be built yet. */
-  #waiting: { readonly say: () => boolean; triesLeft: number }[] = [];
+  #waiting: { readonly trySend: () => boolean; triesLeft: number }[] = [];
   #transport: Transport | undefined;
 
   /** @param behaviours the first one that changes a message wins. */
@@ -105,20 +105,20 @@ export class CulpritAdapter {
       start: (events) => transport.start(this.#listening(events)),
       send: (peerId, frame) => {
         for (const { frame: other, delayMs, tries = 0 } of this.#outgoing(peerId, frame)) {
-          const say = (): boolean => {
+          const trySend = (): boolean => {
             const bytes = typeof other === "function" ? other() : other;
             if (bytes !== undefined) transport.send(peerId, bytes);
             return bytes !== undefined;
           };
-          if (delayMs > 0) this.world.time.startTimer(delayMs, say);
-          else if (!say() && tries > 0) this.#waiting.push({ say, triesLeft: tries });
+          if (delayMs > 0) this.world.time.startTimer(delayMs, trySend);
+          else if (!trySend() && tries > 0) this.#waiting.push({ trySend, triesLeft: tries });
         }
         return true;
       },
     });
   }
 
-  /** Sends a message now, past all behaviours. */
+  /** Sends a message at once, bypassing all behaviours. */
   sendTo(index: number, message: Message): void {
     this.#transport?.send(this.world.chain.nodeIds[index] ?? "", encodeFrame(message));
   }
@@ -149,7 +149,7 @@ export class CulpritAdapter {
     return signed;
   }
 
-  /** The proposal with another block or other contents, signed. Its PoLC stays beside it. */
+  /** The proposal with another block or other contents, signed again. It keeps its PoLC. */
   propose(message: ProposalMessage, block: Block, change: Partial<Proposal> = {}): ProposalMessage {
     const proposal = {
       ...message.proposal,
@@ -160,7 +160,7 @@ export class CulpritAdapter {
     return { ...message, block, proposal: { ...proposal, signature } };
   }
 
-  /** A new block in the culprit's own name for `round`, made of one that was proposed. */
+  /** A copy of a proposed block, as the culprit's own block for `round`. */
   freshBlock({ block }: ProposalMessage, round: number): Block {
     const { header } = block;
     const timestampMs = header.timestampMs + 1;
@@ -176,7 +176,7 @@ export class CulpritAdapter {
       ...events,
       frame: (peer, frame) => {
         const message = this.world.reader.tryRead(frame);
-        if (message !== undefined) this.#hear(message);
+        if (message !== undefined) this.#observe(message);
         if (message === undefined || !this.#ignores(message)) events.frame(peer, frame);
       },
     };
@@ -186,22 +186,22 @@ export class CulpritAdapter {
     return this.ignored.has(message.type) || this.filters.some((isIgnored) => isIgnored(message));
   }
 
-  #hear(message: Message): void {
-    this.seen.hear(message);
+  #observe(message: Message): void {
+    this.seen.observe(message);
     if (this.#waiting.length === 0) return;
-    this.#waiting = this.#waiting.filter((one) => !one.say() && --one.triesLeft > 0);
+    this.#waiting = this.#waiting.filter((one) => !one.trySend() && --one.triesLeft > 0);
   }
 
   #outgoing(peerId: string, frame: Uint8Array): readonly Outgoing[] {
     // The same frame goes to many peers: it is read once.
     const message = this.world.reader.read(frame);
-    this.seen.hear(message);
+    this.seen.observe(message);
     const index = this.world.chain.nodeIds.indexOf(peerId);
     return this.#send(message, { id: peerId, index }) ?? [{ frame, delayMs: 0 }];
   }
 }
 
-/** Frames of `messages`, at once. */
+/** Sends `messages` without a delay. */
 export const sent = (...messages: readonly Message[]): readonly Outgoing[] =>
   messages.map((message) => ({ frame: encodeFrame(message), delayMs: 0 }));
 

@@ -5,7 +5,7 @@
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import { newRng, type Rng, shuffled } from "../world/rng.ts";
 
-/** How often fewer than f are silent: rounds then fail in other ways, as more votes are seen. */
+/** The share of runs with fewer than f silent validators. More votes then arrive, so rounds fail in other ways. */
 const FEWER = 0.4;
 
 /** The validators that are silent in a run with dead links. */
@@ -14,7 +14,7 @@ export function silentOnes(seed: number, nodes: number): readonly number[] {
   const first = rng.int(nodes);
   const most = faultyPower(nodes);
   const length = rng.chance(FEWER) ? rng.int(most + 1) : most;
-  return Array.from({ length }, (_, place) => (first + place) % nodes);
+  return Array.from({ length }, (_, i) => (first + i) % nodes);
 }
 
 type Way = readonly [from: number, to: number];
@@ -41,15 +41,15 @@ export function drawDeadLinks(nodes: number, silent: readonly number[], rng: Rng
 
 /** Links that connect all of `members`. */
 function linksOf(members: readonly number[], rng: Rng): readonly Way[] {
-  const at = (place: number): number => members[place % members.length] ?? 0;
+  const at = (i: number): number => members[i % members.length] ?? 0;
   switch (rng.pick(["ring", "star", "graph", "graph"])) {
     case "ring":
-      return members.map((member, place) => [member, at(place + 1)]);
+      return members.map((member, i) => [member, at(i + 1)]);
     case "star":
       return members.slice(1).map((member) => [at(0), member]);
     default:
-      // A random tree: each joins one that is in already.
-      return members.slice(1).map((member, place) => [at(rng.int(place + 1)), member]);
+      // A random tree: each member links to an earlier one.
+      return members.slice(1).map((member, i) => [at(rng.int(i + 1)), member]);
   }
 }
 

@@ -7,13 +7,13 @@ import { CULPRIT_KINDS, type CulpritKind, SIDELINES } from "./culprit-kinds.ts";
 import { silentOnes } from "./dead-links.ts";
 import type { Culprit, FaultPlan } from "./plan.ts";
 
-/** How often f + 1 culprits plot together, and how often f do. */
+/** The probability that the culprits are plotters: with f + 1 of them, and with f. */
 const PLOTS_BEYOND = 0.7;
 const PLOTS = 0.25;
 /** How often all are only silent, so that every honest validator is needed. */
 const SILENT = 0.15;
-/** How many things a culprit does besides. */
-const BESIDES = [0, 1, 2, 3] as const;
+/** The possible numbers of extra behaviours of a culprit. */
+const EXTRA_BEHAVIOUR_COUNTS = [0, 1, 2, 3] as const;
 
 export interface CulpritSetting extends Pick<FaultPlan, "wipes" | "deadLinks"> {
   readonly seed: number;
@@ -38,13 +38,13 @@ export function drawCulprits(setting: CulpritSetting, rng: Rng): readonly Culpri
     if (isSilent) return "silent";
     return isPlot ? "plotter" : rng.pick(CULPRIT_KINDS);
   };
-  return Array.from({ length: count }, (_, place) => ({
+  return Array.from({ length: count }, (_, i) => ({
     kind: kind ?? drawKind(),
-    index: (first + place) % nodes,
+    index: (first + i) % nodes,
     // More than f culprits are meant to fork the chain, so they must not be detected earlier.
-    also: kind === undefined && !isBeyond && !isSilent ? drawBesides(rng) : [],
+    also: kind === undefined && !isBeyond && !isSilent ? drawExtraBehaviours(rng) : [],
   }));
 }
 
-const drawBesides = (rng: Rng): readonly CulpritKind[] =>
-  Array.from({ length: rng.pick(BESIDES) }, () => rng.pick(SIDELINES));
+const drawExtraBehaviours = (rng: Rng): readonly CulpritKind[] =>
+  Array.from({ length: rng.pick(EXTRA_BEHAVIOUR_COUNTS) }, () => rng.pick(SIDELINES));

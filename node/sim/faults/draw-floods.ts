@@ -4,7 +4,7 @@ import { CLIENT_WALLETS } from "../world/flood-payments.ts";
 import type { Rng } from "../world/rng.ts";
 import type { FaultPlan, Flood } from "./plan.ts";
 
-/** Floods begin within this time, so that even a calm run meets them. */
+/** Floods begin within this time, so that they start before even a calm run ends. */
 const BEGIN_MS = 150;
 /** How often a client also has a payment with a high fee. */
 const OUTBIDS = 0.3;
@@ -12,7 +12,7 @@ const OUTBIDS = 0.3;
 const LARGE = 0.12;
 const LARGE_PAYMENTS = 24;
 const LARGE_OUTPUTS = 128;
-/** How often the load lasts, and for how many blocks: some turns of each leader. */
+/** The share of floods with a steady load, which lasts for some turns of each leader. */
 const STEADY = 0.35;
 const STEADY_TURNS = 3;
 const MOST_STEADY_BLOCKS = 30;

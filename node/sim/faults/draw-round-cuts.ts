@@ -9,41 +9,44 @@ const STEPS = ["proposal", "prevote", "precommit"] as const;
 /** The share of directed links on which a step is blocked. */
 const SHARES = [0, 0.15, 0.3, 0.5] as const;
 const LARGE_SHARE = 0.5;
-/** How often nobody hears one validator prevote nil; and if all culprits are silent, so that each is needed. */
-const UNHEARD = 0.15;
-const NEEDED_UNHEARD = 0.7;
-/** How often one validator alone is to see the first round's polka, if all are heard. */
+/** How often one validator's nil prevotes are dropped: usually, and if silent culprits make every vote necessary. */
+const DROP_NIL = 0.15;
+const DROP_NEEDED_NIL = 0.7;
+/** Otherwise, how often only one validator sees the polka of the first round. */
 const LONE = 0.6;
-/** How often only some see the second round's polka then, and how many. */
+/** In that case, how often only some validators see the second round's polka, and their share. */
 const SPLIT = 0.6;
 const SEES = 0.4;
 
-/** @param silent validators that say nothing, if nobody else is Byzantine. */
+/** @param silent the culprits, if all of them are silent. */
 export function drawRoundCuts(
   nodes: number,
   silent: readonly number[],
   rng: Rng,
 ): readonly RoundCut[] {
-  if (rng.chance(silent.length > 0 ? NEEDED_UNHEARD : UNHEARD)) return unheard(nodes, silent, rng);
+  if (rng.chance(silent.length > 0 ? DROP_NEEDED_NIL : DROP_NIL))
+    return droppedNil(nodes, silent, rng);
   const heights = rng.pick([1, 1, 2, 3]);
   const first = rng.int(3);
-  return Array.from({ length: heights }, (_, place) => (first + place) % 3).flatMap(
+  return Array.from({ length: heights }, (_, position) => (first + position) % 3).flatMap(
     (heightOfThree) =>
-      rng.chance(LONE) ? lonePolka(nodes, heightOfThree, rng) : anyWays(nodes, heightOfThree, rng),
+      rng.chance(LONE)
+        ? lonePolka(nodes, heightOfThree, rng)
+        : randomCuts(nodes, heightOfThree, rng),
   );
 }
 
 /**
- * With a silent leader all prevote nil. One validator is not heard, so if its vote is needed, it alone sees the round
- * end. When the others hear it again it is in the next round, and must justify that.
+ * With a silent leader all prevote nil. One validator's prevote is dropped, so if its vote is needed, it alone sees the
+ * round end. When its messages arrive again it is in the next round, and must justify that.
  */
-function unheard(nodes: number, silent: readonly number[], rng: Rng): readonly RoundCut[] {
+function droppedNil(nodes: number, silent: readonly number[], rng: Rng): readonly RoundCut[] {
   const one = rng.pick([...Array(nodes).keys()].filter((index) => !silent.includes(index)));
   const ways = waysOf(nodes, (from) => from === one);
   return [0, 1, 2].map((heightOfThree) => ({ round: 0, step: "nil", heightOfThree, ways }));
 }
 
-function anyWays(nodes: number, heightOfThree: number, rng: Rng): readonly RoundCut[] {
+function randomCuts(nodes: number, heightOfThree: number, rng: Rng): readonly RoundCut[] {
   const rounds = [0, 1, 2].slice(0, rng.pick([1, 2, 2, 3]));
   return rounds.flatMap((round) =>
     STEPS.flatMap((step) => {
@@ -55,27 +58,27 @@ function anyWays(nodes: number, heightOfThree: number, rng: Rng): readonly Round
 }
 
 /**
- * As many validators as a quorum can spare miss the proposal and prevote nil. One of the others is not heard, so it
- * alone has the polka and locks. The next round has a new block, for which all others can vote.
+ * As many validators as a quorum can spare miss the proposal and prevote nil. The prevote of one other is dropped, so
+ * it alone has the polka and locks. The next round has a new block, for which all others can vote.
  */
 function lonePolka(nodes: number, heightOfThree: number, rng: Rng): readonly RoundCut[] {
   const lone = rng.int(nodes);
   const blind = nodes - quorumPower(nodes);
   const isBlind = (index: number): boolean => {
-    const place = (index - lone + nodes) % nodes;
-    return place > 0 && place <= blind;
+    const position = (index - lone + nodes) % nodes;
+    return position > 0 && position <= blind;
   };
   return [
     { round: 0, step: "proposal", heightOfThree, ways: waysOf(nodes, (_, to) => isBlind(to)) },
     { round: 0, step: "prevote", heightOfThree, ways: waysOf(nodes, (from) => from === lone) },
     ...(rng.chance(SPLIT)
       ? splitPolka({ nodes, lone, heightOfThree }, rng)
-      : [unheardPrecommits(nodes, heightOfThree, rng)]),
+      : [droppedPrecommits(nodes, heightOfThree, rng)]),
   ];
 }
 
 /** All lock on the second block, and seldom decide it at once. */
-const unheardPrecommits = (nodes: number, heightOfThree: number, rng: Rng): RoundCut => ({
+const droppedPrecommits = (nodes: number, heightOfThree: number, rng: Rng): RoundCut => ({
   round: 1,
   step: "precommit",
   heightOfThree,
@@ -83,21 +86,21 @@ const unheardPrecommits = (nodes: number, heightOfThree: number, rng: Rng): Roun
 });
 
 /**
- * Some see the polka of the second block and lock on it. The others hear a quorum vote, and too few of them for the
- * block: they precommit nil, and the round ends undecided. Whoever leads then has the first polka, the second or
+ * Some see the polka of the second block and lock on it. The others receive a quorum of prevotes with too few for the
+ * block, so they precommit nil and the round ends undecided. The next leader then has the first polka, the second or
  * none, and finds others locked.
  */
 function splitPolka(
   { nodes, lone, heightOfThree }: { nodes: number; lone: number; heightOfThree: number },
   rng: Rng,
 ): readonly RoundCut[] {
-  const unheard = nodes - quorumPower(nodes);
+  const dropped = nodes - quorumPower(nodes);
   const sees = Array.from({ length: nodes }, () => rng.chance(SEES));
-  const isUnheard = (from: number, to: number): boolean => {
+  const isDropped = (from: number, to: number): boolean => {
     const voters = [...sees.keys()].filter((index) => index !== lone && index !== to);
-    return voters.slice(0, unheard).includes(from);
+    return voters.slice(0, dropped).includes(from);
   };
-  const prevotes = waysOf(nodes, (from, to) => sees[to] !== true && isUnheard(from, to));
+  const prevotes = waysOf(nodes, (from, to) => sees[to] !== true && isDropped(from, to));
   const polcs = waysOf(nodes, (_, to) => sees[to] !== true);
   return [
     { round: 1, step: "prevote", heightOfThree, ways: prevotes },

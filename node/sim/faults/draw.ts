@@ -31,7 +31,7 @@ export interface FaultOptions {
   readonly change?: PlanChange | undefined;
 }
 
-/** How often an amnesiac forgets before the run heals. */
+/** How many times an amnesia culprit loses its sign state before the run heals. */
 const FORGETS = 4;
 const LATE_MS = 5_000;
 /** Base delays, and how long after the start a run with such a delay may heal. */
@@ -43,20 +43,20 @@ const PACES = [
 ] as const;
 const LEAST_HEAL_MS = 400;
 const STORM_MS = 3_000;
-/** Less than a message may take by genesis, and four times what clocks may be apart. */
+/** Below the message delay that the genesis allows, and four times the allowed clock difference. */
 const SLOW_WAY_MS = 400;
-/** The most outputs of a payment that is made to be large. */
+/** The number of outputs of a large payment. */
 const LARGE_OUTPUTS = 500;
-/** How often a partition is one validator that hears all and is heard by nobody. */
+/** How often a partition isolates one validator, which can receive but not send. */
 const MUTE = 0.2;
 /** How often a disk is lost late in a long chain, when there is most to catch up on. */
 const WIPED_LATE = 0.4;
-/** How often it is an older copy that takes its place, and that of a machine which had started late. */
+/** How often a lost disk is replaced by an older copy, and how often that machine also starts late. */
 const OLD_COPY = 0.5;
 const LATE_COPY = 0.7;
 /** How often a crash hits the run's chosen victim. */
 const VICTIM = 0.6;
-/** How often it dies in the middle of what it does to its disk, and where. */
+/** How often a crash happens during a disk operation, and at which kind of crash point. */
 const AT_DISK = 0.5;
 const DISK_POINTS = ["disk", "sync", "sync"] as const;
 /** How often the next process dies soon, too. */
@@ -111,7 +111,7 @@ const NOTHING: FaultPlan = {
   startHeight: 0,
 };
 
-/** Parts that every plan has: what follows from others, or does no harm by itself. */
+/** Parts that are drawn for every plan, because they follow from other parts. */
 const ALWAYS: ReadonlySet<FaultName> = new Set<FaultName>(["forgets"]);
 
 export const drawRulesVersion = (seed: number): number =>
@@ -163,7 +163,7 @@ const isForced = (
 function settled(plan: FaultPlan): FaultPlan {
   const { culprits, lateStarts, storms, forgets } = plan;
   const lastMs = Math.max(0, ...lateStarts.map(({ atMs }) => atMs), ...storms.map((s) => s.toMs));
-  // Whoever is no culprit any more forgets nothing.
+  // Only validators that are still amnesia culprits lose their sign state.
   const isAmnesiac = (index: number): boolean =>
     culprits.some((culprit) => culprit.kind === "amnesia" && culprit.index === index);
   // Timeouts of a storm would end each round before anything could arrive.
@@ -176,15 +176,15 @@ function settled(plan: FaultPlan): FaultPlan {
   };
 }
 
-/** What is drawn so far, and what was asked for. */
+/** The parts that are drawn so far, and the options of the run. */
 type Setting = FaultPlan & Pick<FaultOptions, "seed" | "nodes" | "faulty" | "kind">;
 type Draw<T> = (setting: Setting, rng: Rng) => T;
 
-/** Early moments more often: most runs are over long before they heal. */
+/** A random time before healing. Early times are more likely, because most runs end long before they heal. */
 const momentIn = ({ healAtMs }: Setting, rng: Rng): number =>
   Math.floor(healAtMs * rng.next() * rng.next());
 
-/** A list of what `draw` gives. */
+/** Draws a list whose length is one of `counts`. */
 const some =
   <T>(counts: readonly number[], draw: Draw<T>): Draw<readonly T[]> =>
   (setting, rng) =>
@@ -231,7 +231,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   farMs: ({ deadLinks }, rng) => rng.pick(deadLinks.length > 0 ? [110, 200] : [110, 200, 300, 800]),
   unevenLinks: ({ nodes }, rng) => {
     const factors = Array.from({ length: nodes * nodes }, () => rng.pick([0.2, 1, 1, 1, 3]));
-    // Both ways alike: a clock is judged by the middle of a round trip.
+    // Symmetric, because nodes estimate a peer's clock from the midpoint of a round trip.
     return factors.map((factor, at) => {
       const [from, to] = [Math.floor(at / nodes), at % nodes];
       return from < to ? factor : (factors[to * nodes + from] ?? 1);
@@ -259,7 +259,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   strangers: some([1, 1, 3], among(...UNTRUSTED_PEER_KINDS)),
   lateStarts: (setting, rng) => {
     const copied = oldCopyIn(setting);
-    // The first blocks that it then learns lack its signature, and later ones have it.
+    // The first blocks that the node then catches up on lack its signature, and later ones have it.
     if (copied !== undefined) return [{ ...copied, atMs: rng.int(copied.atMs) }];
     return Array.from({ length: rng.pick([1, 1, 2]) }, () => ({
       machine: rng.int(setting.nodes),
@@ -299,7 +299,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   },
 };
 
-/** Mostly of one machine, because what its log has lost shows only at the next restart. */
+/** Most crashes hit one machine, because damage to its log shows only at the next restart. */
 function drawDeaths(setting: Setting, rng: Rng): readonly Death[] {
   const victim = rng.int(setting.nodes);
   return Array.from({ length: rng.pick([1, 2, 3, 5]) }, () => {
@@ -331,7 +331,7 @@ function drawPartition(setting: Setting, rng: Rng): Partition {
   };
 }
 
-/** A few spends, and the same coin spent twice in two places: on two sides of a partition, if there is one. */
+/** A few payments, and one coin that is spent at two nodes: on the two sides of a partition, if there is one. */
 function drawPayments(setting: Setting, rng: Rng): readonly Payment[] {
   const { nodes, partitions, bandwidth } = setting;
   const count = bandwidth > 0 ? WALLETS : rng.pick([1, 2, 4]);
@@ -354,7 +354,7 @@ function drawPayments(setting: Setting, rng: Rng): readonly Payment[] {
   const bad = rng.chance(BAD_PAYMENTS)
     ? [{ ...anywhere(LAST_WALLET, rng.int(400)), fault: rng.pick(PAYMENT_FAULTS) }]
     : [];
-  // After the first spend, or its rival, is in a block.
+  // A further spend of the same coin, after one of the first two is in a block.
   const again = rng.chance(BAD_PAYMENTS) ? [anywhere(0, 500 + rng.int(setting.healAtMs))] : [];
   const good = Array.from({ length: count }, (_, from) => from).flatMap((from) => {
     if (from > 0) return [pay(from, rng.int(nodes), rng.int(400))];

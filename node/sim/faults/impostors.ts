@@ -11,21 +11,21 @@ import type { Evidence } from "@timecoin/protocol/types/evidence";
 import { chainOf, keyOf, payment } from "../world/chain.ts";
 import { type Behaviour, type CulpritAdapter, type Outgoing, sent } from "./culprit.ts";
 
-/** A share of the votes on one link. */
-const SELDOM = 0.07;
+/** The probability of a forgery, per vote and link. */
+const FORGERY_CHANCE = 0.07;
 /** A share of the prevotes. A node that has the real proposal ignores this one, so the link is not at risk. */
-const OFTEN = 0.4;
-/** Own double votes that a confessor keeps, and how old they are when a late one shows them. */
+const SWAP_CHANCE = 0.4;
+/** How many pieces of evidence a confessor keeps, and how many heights a late one holds them back. */
 const MAX_KEPT = 8;
 const LATE_HEIGHTS = 4;
 
 /**
- * With its vote, the same one under another's name, a true vote of another's for another block, or a proposal of
- * the leader's that it made itself.
+ * Sends its vote with a forgery: the same vote in another validator's name, another validator's real vote for a
+ * different block, or a proposal in the leader's name.
  */
 export function impostor(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { rng, seen, count, index } = culprit;
-  if (!rng.chance(SELDOM) || seen.height !== vote.height) return undefined;
+  if (!rng.chance(FORGERY_CHANCE) || seen.height !== vote.height) return undefined;
   const validatorIndex = (index + 1 + rng.int(count - 1)) % count;
   const model = seen.proposals.findLast(({ proposal }) => proposal.round === vote.round);
   const stolen = rng.chance(0.4) ? misquoted(culprit) : undefined;
@@ -59,9 +59,9 @@ export const swapper: Behaviour = (culprit) => (message) => {
   }
   if (culprit.ownVote(message)?.type !== PREVOTE) return undefined;
   const known = seen.proposals.at(-1);
-  if (known === undefined || !rng.chance(OFTEN)) return undefined;
+  if (known === undefined || !rng.chance(SWAP_CHANCE)) return undefined;
   const swapped: Message = { type: "proposal", proposal: withOtherBody(culprit, known) };
-  // First on its link, and before its own vote: perhaps the leader's own copy is late.
+  // Sent before the culprit's own vote, so that it may arrive before the leader's real proposal.
   return sent(swapped, message);
 };
 
@@ -79,10 +79,10 @@ function withOtherBody({ rng }: CulpritAdapter, message: ProposalMessage): Propo
 /** A spend of a coin that this chain does not have. */
 const alienPayment = () => payment(chainOf(1), { from: 0, to: 1, outputs: 1 });
 
-/** With its vote, evidence against somebody who has done nothing. */
+/** Sends its vote with forged evidence against another validator. */
 export function accuser(culprit: CulpritAdapter, vote: Vote): readonly Outgoing[] | undefined {
   const { rng, count, index, world } = culprit;
-  if (!rng.chance(SELDOM)) return undefined;
+  if (!rng.chance(FORGERY_CHANCE)) return undefined;
   const victim = keyOf(world.chain, (index + 1 + rng.int(count - 1)) % count);
   const height = Math.max(1, vote.height - rng.int(3));
   const evidence = doubleVote(culprit, { ...vote, height }, victim.publicKey);
@@ -100,10 +100,10 @@ export const confessor: Behaviour = (culprit) => {
     if (isNew) kept.push(doubleVote(culprit, vote, culprit.publicKey));
     if (kept.length > MAX_KEPT) kept.shift();
     const due = kept.filter(({ height }) => height + waits <= vote.height);
-    if (due.length === 0 || !culprit.rng.chance(SELDOM)) return undefined;
+    if (due.length === 0 || !culprit.rng.chance(FORGERY_CHANCE)) return undefined;
     const evidence = culprit.rng.pick(due);
-    return [message, { type: "evidence", evidence } as const].map((said) => ({
-      frame: encodeFrame(said),
+    return [message, { type: "evidence", evidence } as const].map((outgoing) => ({
+      frame: encodeFrame(outgoing),
       delayMs: 0,
     }));
   };

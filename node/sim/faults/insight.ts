@@ -54,7 +54,7 @@ export class Insight {
     return this.#machines.get(index)?.node?.driver.core;
   }
 
-  /** Whom a culprit works against at this height. */
+  /** The validator that a culprit works against at this height. */
   victimAt(culprit: number, height: Height): number | undefined {
     const next = this.leaderAfter(culprit, height);
     return next === undefined ? undefined : (this.options.victim ?? next);

@@ -14,15 +14,15 @@ import type { Rng } from "../world/rng.ts";
 import { forgedCertificate, resigned } from "./bad-certificates.ts";
 import { type Behaviour, type CulpritAdapter, sent } from "./culprit.ts";
 
-const OFTEN = 0.3;
-/** Of what is changed: a bit, or a certificate, which costs the link. */
-const SELDOM = 0.05;
+const CHANGE_CHANCE = 0.3;
+/** The share of changes that flip a bit or alter a certificate. Both get the sender banned. */
+const BANNABLE_CHANCE = 0.05;
 
 /** Each receiver gets the message, or one that differs in a field or a bit. */
 export const fuzzed: Behaviour = (culprit) => (message) => {
   const { rng } = culprit;
-  if (!rng.chance(OFTEN)) return undefined;
-  if (rng.chance(SELDOM)) return [{ frame: flipped(culprit, message), delayMs: 0 }];
+  if (!rng.chance(CHANGE_CHANCE)) return undefined;
+  if (rng.chance(BANNABLE_CHANCE)) return [{ frame: flipped(culprit, message), delayMs: 0 }];
   const vote = culprit.ownVote(message);
   if (vote !== undefined) {
     return sent({ type: "vote", vote: culprit.vote(vote, changeOf(culprit, vote)) });
@@ -31,7 +31,7 @@ export const fuzzed: Behaviour = (culprit) => (message) => {
   if (own !== undefined) {
     return sent({ type: "proposal", proposal: changedProposal(culprit, own) });
   }
-  if (!rng.chance(SELDOM)) return undefined;
+  if (!rng.chance(BANNABLE_CHANCE)) return undefined;
   if (message.type === "certificate") {
     return sent({ type: "certificate", certificate: changed(culprit, message.certificate) });
   }
@@ -57,7 +57,7 @@ function changeOf({ rng, seen }: CulpritAdapter, vote: Vote): Partial<Vote> {
   ]);
 }
 
-/** One field of proposal or header, signed again; or another PoLC beside it. */
+/** Changes one field of the proposal or its header and signs it again, or removes its PoLC. */
 function changedProposal(culprit: CulpritAdapter, message: ProposalMessage): ProposalMessage {
   const { rng, seen } = culprit;
   const { proposal, block } = message;
@@ -80,7 +80,7 @@ function changedProposal(culprit: CulpritAdapter, message: ProposalMessage): Pro
   ])();
 }
 
-/** One field of a certificate, whose signatures then say something else. */
+/** Changes one field of a certificate, so that its signatures no longer match. */
 function changed({ rng, seen }: CulpritAdapter, certificate: Certificate): Certificate {
   const { round, height, type, signers } = certificate;
   const near = rng.pick([-1, 1]);
@@ -108,23 +108,24 @@ export const liar: Behaviour = (culprit) => (message) => {
   if (blocks.length === 0) {
     return sent({ type: "blocks", requestId, blocks: uncommitted(culprit) });
   }
-  // A node that detects a lie stops asking, so the subtlest lie most often comes first.
-  if (rng.chance(0.4)) return sent({ type: "blocks", requestId, blocks: blocks.map(twin) });
+  // A node that detects a forgery stops asking this peer, so the subtlest one is the most frequent.
+  if (rng.chance(0.4))
+    return sent({ type: "blocks", requestId, blocks: blocks.map(withOtherBlock) });
   return rng.pick([
     () => sent({ type: "blocks", requestId: requestId + rng.int(2), blocks: [] }),
-    () => sent({ type: "blocks", requestId, blocks: blocks.map(withAnother) }),
+    () => sent({ type: "blocks", requestId, blocks: blocks.map(withParentCertificate) }),
     () => sent({ type: "blocks", requestId, blocks: blocks.map((b) => withBadSignature(b, rng)) }),
     () => sent({ type: "blocks", requestId, blocks: blocks.map((b) => forgedBlock(culprit, b)) }),
   ])();
 };
 
-/** Another block that is valid there, under a true certificate. */
-const twin = ({ block, certificate }: CertifiedBlock): CertifiedBlock => ({
+/** A different valid block for that height, with the real block's certificate. */
+const withOtherBlock = ({ block, certificate }: CertifiedBlock): CertifiedBlock => ({
   certificate,
   block: { ...block, header: { ...block.header, timestampMs: block.header.timestampMs + 1 } },
 });
 
-/** The block of the current height, with its polka in place of a commit, if both are known. */
+/** The block of the current height with its polka instead of a commit, if both are known. */
 function uncommitted({ seen, quorum, count }: CulpritAdapter): readonly CertifiedBlock[] {
   return seen
     .polkasBefore(Infinity, quorum, count)
@@ -132,13 +133,13 @@ function uncommitted({ seen, quorum, count }: CulpritAdapter): readonly Certifie
     .map(({ message, polc }) => ({ block: message.block, certificate: polc }));
 }
 
-/** A true block with the certificate of the one before it. */
-const withAnother = ({ block, certificate }: CertifiedBlock): CertifiedBlock => ({
+/** A real block with its parent's certificate. */
+const withParentCertificate = ({ block, certificate }: CertifiedBlock): CertifiedBlock => ({
   block,
   certificate: block.lastCommit ?? certificate,
 });
 
-/** A true block, with a certificate that one signer has not signed. */
+/** A real block whose certificate has one false signature. */
 const withBadSignature = ({ block, certificate }: CertifiedBlock, rng: Rng): CertifiedBlock => ({
   block,
   certificate: resigned(certificate, rng),

@@ -13,15 +13,15 @@ import type { UntrustedPeerKind } from "./untrusted-peer.ts";
 export interface Partition {
   readonly fromMs: number;
   readonly toMs: number;
-  /** By validator: 0 or 1. The groups do not hear each other. */
+  /** By validator: its group, 0 or 1. No frame passes between the groups. */
   readonly groups: readonly number[];
-  /** The validator that both groups hear; -1: none. */
+  /** A validator that stays linked to both groups; -1 for none. */
   readonly bridge: number;
-  /** Group 0 still hears group 1. */
+  /** Group 0 still receives from group 1. */
   readonly isOneWay: boolean;
-  /** Each validator hears its two neighbours only, whatever the groups. */
+  /** Each validator reaches only its two neighbours, whatever the groups. */
   readonly isRing: boolean;
-  /** On and off in turns of this length; 0 is on throughout. */
+  /** The partition alternates between on and off at this interval; 0 keeps it on. */
   readonly flapMs: number;
   /** Open links break when it begins. Otherwise their frames are lost. */
   readonly breaksLinks: boolean;
@@ -33,7 +33,7 @@ export interface Partition {
  */
 export interface RoundCut {
   readonly round: number;
-  /** nil: prevotes for nothing. */
+  /** "nil" selects the prevotes for nil, and "polc" the certificates of prevotes. */
   readonly step: "proposal" | "prevote" | "precommit" | "polc" | "nil";
   /** Which of every three heights it applies to. */
   readonly heightOfThree: number;
@@ -41,7 +41,7 @@ export interface RoundCut {
   readonly ways: readonly number[];
 }
 
-/** While it lasts, every frame of `machine` waits; all of them arrive at its end. */
+/** Holds back every frame that `machine` sends. They all arrive when the stall ends. */
 export interface Stall {
   readonly machine: number;
   readonly fromMs: number;
@@ -54,20 +54,20 @@ export interface MachineAt {
 }
 
 export interface Death extends MachineAt {
-  /** The number of crash points that it still passes. */
+  /** The number of crash points that the process passes before it crashes. */
   readonly afterPoints: number;
   /** It then crashes at the next point of this kind. At "sync", a write may survive in part. */
   readonly kind?: "disk" | "sync";
-  /** The same of the next process, if that one dies, too. */
+  /** If set, the next process crashes too, after this many points. */
   readonly againAfterPoints?: number;
 }
 
 export interface Payment extends MachineAt {
   readonly from: number;
   readonly to: number;
-  /** Outputs it is cut into: what makes it large. */
+  /** The number of outputs, which determines its size. */
   readonly outputs: number;
-  /** What is wrong with it. */
+  /** Makes the payment invalid. */
   readonly fault?: PaymentFault;
 }
 
@@ -80,7 +80,7 @@ export interface Flood extends MachineAt {
   readonly outputs: number;
   /** Its first wallet pays a high fee instead, once the window has closed. */
   readonly outbids: boolean;
-  /** If set, the client keeps the window full for so many blocks with payments of its own mix (steady-client.ts). */
+  /** If set, the client keeps the window full for this many blocks with mixed payments (steady-client.ts). */
   readonly blocks?: number;
   /** The chain asks for no fee. */
   readonly isFree?: boolean;
@@ -94,9 +94,9 @@ export interface MachineError {
 export interface Culprit {
   readonly index: number;
   readonly kind: CulpritKind;
-  /** What it does besides, now and then. */
+  /** Extra behaviours that it shows occasionally. */
   readonly also?: readonly CulpritKind[];
-  /** A colluder begins nothing up to this height. */
+  /** A colluder stays honest up to this height. */
   readonly afterHeight?: number;
 }
 
@@ -105,11 +105,11 @@ interface Conditions {
   /** One-way delay of a frame. */
   readonly delayMs: number;
   readonly healAtMs: number;
-  /** Of the genesis. */
+  /** The rules version of the genesis. */
   readonly rulesVersion: number;
   /** How far wall clocks are off at most after healing. */
   readonly clockErrorMs: number;
-  /** The validators are in the 13 regions, and links have their delays in place of `delayMs`. */
+  /** The validators are spread over 13 regions, whose delays replace `delayMs`. */
   readonly inRegions: boolean;
   /** 0.2: each frame takes 0.8 to 1.2 of its link's delay. */
   readonly spread: number;
@@ -117,29 +117,29 @@ interface Conditions {
   readonly lateShare: number;
   /** A frame may overtake a late one of its link, which TCP does not allow. */
   readonly isUnordered: boolean;
-  /** How many of its link's delays a dial takes. */
+  /** The duration of a dial, as a multiple of the link's delay. */
   readonly dialDelays: number;
-  /** Each way of each validator's line, which all its links share; 0 is no bound. */
+  /** The bandwidth of each validator per direction, shared by all its links; 0 for no limit. */
   readonly lineMegabits: number;
 }
 
 export interface FaultPlan extends Conditions {
   readonly jitterMs: number;
   readonly loss: number;
-  /** Of prevotes, on top: only some nodes see a polka and lock. */
+  /** Extra loss of prevotes, so that only some nodes see a polka and lock. */
   readonly prevoteLoss: number;
-  /** Of precommits, on top: nodes lock and do not decide. */
+  /** Extra loss of precommits, so that nodes lock but do not decide. */
   readonly precommitLoss: number;
   readonly straggle: number;
-  /** On top of every delay: more than clocks may be apart. Permanently. */
+  /** Added to every delay, permanently. It exceeds the allowed clock difference. */
   readonly farMs: number;
-  /** By from × nodes + to: how many times the delay; empty if all links are alike. Permanently. */
+  /** By from × nodes + to: a permanent factor on the delay. Empty if all links are alike. */
   readonly unevenLinks: readonly number[];
-  /** As unevenLinks, in milliseconds on top, and of one way only. Permanently. */
+  /** By from × nodes + to: a permanent extra delay in milliseconds, in one direction only. */
   readonly slowWays: readonly number[];
-  /** Bytes a millisecond on each way of each link; 0 is no bound. Permanently. */
+  /** A permanent limit in bytes per millisecond for each direction of each link; 0 for none. */
   readonly bandwidth: number;
-  /** From which validator to which nothing ever arrives; the honest still reach each other. Permanently. */
+  /** Directed links that never deliver. The honest validators stay connected through others. */
   readonly deadLinks: readonly (readonly [from: number, to: number])[];
   readonly partitions: readonly Partition[];
   readonly roundCuts: readonly RoundCut[];
@@ -149,7 +149,7 @@ export interface FaultPlan extends Conditions {
   readonly cuts: readonly { readonly atMs: number; readonly a: number; readonly b: number }[];
   /** Byzantine validators. */
   readonly culprits: readonly Culprit[];
-  /** Peers that are not validators. */
+  /** Untrusted peers, which are not validators. */
   readonly strangers: readonly UntrustedPeerKind[];
   /** The nodes that start later than the others. */
   readonly lateStarts: readonly MachineAt[];
@@ -161,16 +161,16 @@ export interface FaultPlan extends Conditions {
     readonly toMs: number;
     readonly trouble: DiskTrouble;
   }[];
-  /** Honest machines that lose all of their disk, or get an older copy of it: that of the beginning. */
+  /** Honest machines whose disk is emptied or, with `isOld`, reset to its state at the start of the run. */
   readonly wipes: readonly (MachineAt & { readonly isOld?: boolean })[];
-  /** When an amnesiac loses log and sign state, and its process with them. */
+  /** When an amnesia culprit crashes and loses its log and sign state. */
   readonly forgets: readonly MachineAt[];
   /** By machine; twins have their own. */
   readonly clocks: readonly MachineError[];
   readonly jumps: readonly (MachineAt & { readonly byMs: number })[];
   readonly payments: readonly Payment[];
   readonly floods: readonly Flood[];
-  /** Validators whose links all have version 3 of the peer protocol. Permanently. */
+  /** Validators whose links all stay on version 3 of the peer protocol. */
   readonly oldNodes: readonly number[];
   /** The number of blocks that exist when the run begins. */
   readonly startHeight: number;
@@ -202,7 +202,7 @@ export const isBusy = ({ floods, culprits }: FaultPlan): boolean =>
 export const describeCulprit = ({ kind, index, also = [] }: Culprit): string =>
   `${[kind, ...also].join("+")} at ${index}`;
 
-/** Are links slow or dead permanently? */
+/** Whether any link is permanently slow or dead. */
 export const isSlow = (plan: FaultPlan): boolean =>
   plan.deadLinks.length + plan.slowWays.length + plan.farMs + plan.bandwidth + plan.lineMegabits >
   0;

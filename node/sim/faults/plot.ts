@@ -20,23 +20,23 @@ const HELD_BACK = 0.3;
 const HELD_BACK_MS = 40;
 /** Pairs beyond these are forgotten, the oldest first. */
 const MAX_PAIRS = 16;
-/** Precommits of culprits that are kept, the latest. */
+/** How many of the culprits' latest precommits are kept. */
 const MAX_PRECOMMITS = 64;
 
 /** Whether a validator is on the side that sees the first block. */
 type Sides = (index: number, height: number) => boolean;
 
 /**
- * The culprits see the first block. So do half of the honest, or as many as a quorum needs beside the culprits.
- * Which of them changes from height to height.
+ * The culprits see the first block. So do half of the honest validators, or as many as a quorum needs beside the
+ * culprits. That group changes at each height.
  */
 export function drawSides(nodes: number, culprits: readonly number[], rng: Rng): Sides {
   const honest = [...Array(nodes).keys()].filter((index) => !culprits.includes(index));
   const needed = Math.max(1, quorumPower(nodes) - culprits.length);
   const firsts = rng.chance(0.5) ? Math.ceil(honest.length / 2) : needed;
   return (index, height) => {
-    const place = honest.indexOf(index);
-    return place === -1 || (place + height) % honest.length < firsts;
+    const position = honest.indexOf(index);
+    return position === -1 || (position + height) % honest.length < firsts;
   };
 }
 
@@ -57,7 +57,7 @@ export class Plot {
     return this.isFirst(index, height) ? [first, second] : [second, first];
   }
 
-  /** What `index` gets in place of the culprit's own proposal; undefined: the message as it is. */
+  /** What validator `index` gets instead of the culprit's own proposal. Undefined leaves the message unchanged. */
   propose(culprit: CulpritAdapter, message: Message, index: number) {
     const own = culprit.ownProposal(message);
     if (own === undefined || !("proposal" in message)) return undefined;
@@ -78,10 +78,10 @@ export class Plot {
   commitOf(culprit: CulpritAdapter, { height, round }: Vote, hash: Uint8Array) {
     const { seen, quorum, count } = culprit;
     if (seen.height !== height) return undefined;
-    const heard = seen.tallies
+    const received = seen.tallies
       .filter((tally) => tally.type === PRECOMMIT && tally.round === round)
       .flatMap((tally) => [...tally.votes.values()]);
-    const votes = [...heard, ...this.#precommits]
+    const votes = [...received, ...this.#precommits]
       .filter((vote) => vote.height === height && vote.round === round)
       .filter(({ blockHash }) => keyOf(blockHash) === keyOf(hash));
     const byVoter = new Map(votes.map((vote) => [vote.validatorIndex, vote]));
@@ -94,7 +94,7 @@ export class Plot {
   }
 }
 
-/** Splits the honest along `plot`. */
+/** Sends each honest validator the block and the votes of its side in `plot`. */
 export function splitting(culprit: CulpritAdapter, plot: Plot): Send {
   return (message, { index }) => {
     const cast = culprit.ownVote(message);
@@ -116,10 +116,10 @@ function vote(culprit: CulpritAdapter, plot: Plot, own: Vote, index: number) {
   const [here, there] = blocks;
   const cast = culprit.vote(own, { blockHash: here });
   if (own.type === PRECOMMIT) plot.precommits(cast);
-  const said = sent({ type: "vote", vote: cast });
-  // Whoever waits for it learns of the decision by a certificate: perhaps by that of the other side.
-  if (own.type !== PRECOMMIT || !culprit.rng.chance(HELD_BACK)) return said;
-  const late = said.map((outgoing) => ({ ...outgoing, delayMs: HELD_BACK_MS }));
+  const frames = sent({ type: "vote", vote: cast });
+  // A node that still waits for this precommit learns of the decision from a certificate, possibly the other side's.
+  if (own.type !== PRECOMMIT || !culprit.rng.chance(HELD_BACK)) return frames;
+  const late = frames.map((outgoing) => ({ ...outgoing, delayMs: HELD_BACK_MS }));
   return [
     ...bothCommits(() => [there, here].map((hash) => plot.commitOf(culprit, own, hash))),
     ...late,
@@ -128,10 +128,10 @@ function vote(culprit: CulpritAdapter, plot: Plot, own: Vote, index: number) {
 
 /** Two certificates, one after the other, as soon as both are known. */
 const bothCommits = (make: () => readonly (Certificate | undefined)[]): readonly Outgoing[] =>
-  [0, 1].map((place) =>
+  [0, 1].map((position) =>
     onceKnown(() => {
       const proofs = make();
-      const certificate = proofs.includes(undefined) ? undefined : proofs[place];
+      const certificate = proofs.includes(undefined) ? undefined : proofs[position];
       return certificate && { type: "certificate", certificate };
     }),
   );

@@ -19,13 +19,13 @@ export interface VotesFor {
 
 export class Seen {
   height = 0;
-  /** Whole ones, the latest last. */
+  /** Full proposals, oldest first. */
   proposals: ProposalMessage[] = [];
   readonly #tallies = new Map<string, VotesFor>();
-  /** Of prevotes, nil included. */
+  /** Certificates of prevotes, nil included. */
   #quorums: Certificate[] = [];
 
-  hear(message: Message): void {
+  observe(message: Message): void {
     if (message.type === "proposal") {
       this.#reach(message.proposal.proposal.height);
       if (message.proposal.proposal.height !== this.height) return;
@@ -49,12 +49,12 @@ export class Seen {
     return this.proposals.map(({ proposal }) => proposal.blockHash);
   }
 
-  /** A hash that was heard of, or one of no block. */
+  /** The hash of a proposed block, or of a block that does not exist. */
   anyHash(rng: Rng): Uint8Array {
     return rng.pick([new Uint8Array(32).fill(9), ...this.hashes]);
   }
 
-  /** What quorums prevoted before `round`, nil included. */
+  /** The certificates of prevotes from rounds before `round`, nil included. */
   quorumsBefore(round: number, quorum: number, validators: number): readonly Certificate[] {
     const own = this.tallies
       .filter(({ type, votes }) => type === PREVOTE && votes.size >= quorum)
@@ -62,7 +62,7 @@ export class Seen {
     return [...this.#quorums, ...own].filter((certificate) => certificate.round < round);
   }
 
-  /** Those of them whose block is known, each as that block's proposal and the certificate. */
+  /** The polkas from rounds before `round` whose block is known, each with that block's proposal. */
   polkasBefore(round: number, quorum: number, validators: number) {
     return this.quorumsBefore(round, quorum, validators).flatMap((polc) => {
       const message = this.proposals.find(
@@ -84,7 +84,7 @@ export class Seen {
     tally.votes.set(vote.validatorIndex, vote);
   }
 
-  /** What was heard of lower heights is forgotten. A height that nobody is near is not believed. */
+  /** Moves to a higher height and forgets the previous one. An implausibly high one is ignored. */
   #reach(height: number): void {
     if (height <= this.height || height > this.height + 1_000) return;
     this.height = height;

@@ -21,11 +21,11 @@ const CHEAP_KINDS = ["inputs", "inputs", "outputs", "chain", "approval"] as cons
 const MOST_INPUTS = 5;
 const MANY_OUTPUTS = 24;
 const CHAIN_LENGTH = 3;
-/** A coin of less is not spent: its outputs could be dust. */
+/** Smaller coins are not spent, because their outputs could be dust. */
 const LEAST_VALUE = 200_000n;
 /** It splits coins until it has this many final ones to spare. */
 const SPARE_COINS = 8;
-/** After so many blocks, it offers one payment with a high fee to a closed window. */
+/** After this many blocks, the client offers one payment with a high fee to a closed window. */
 const URGENT_AFTER_BLOCKS = 6;
 
 export interface SteadyClientOptions extends FloodClientOptions {
@@ -159,7 +159,7 @@ export class SteadyClient {
     return txs;
   }
 
-  /** Of a change that no other validator approves. */
+  /** An approval of a change that no other validator approves. */
   #approval(coins: readonly Coin[]): Transaction {
     const { chain, machine } = this.#options;
     const { index } = machine.options;

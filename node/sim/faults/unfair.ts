@@ -14,9 +14,9 @@ import type { Insight } from "./insight.ts";
 const SLOW_RESPONSE_MS = 480;
 /** A held message arrives this long before its receiver's timeout. */
 const MARGIN_MS = 3;
-/** How often a staller looks whether a validator has entered its round. */
-const LOOK_MS = 25;
-/** What a staller tries to take for an announced block. */
+/** How often a staller checks whether a validator has entered its round. */
+const POLL_MS = 25;
+/** The delays that a staller tries for an announced block. */
 const LONG_WAITS_MS = [4_500, 4_500, 2_700, 800] as const;
 
 function insightOf({ world }: CulpritAdapter): Insight {
@@ -90,7 +90,7 @@ export const lurer: Behaviour = (culprit) => {
 interface Turn {
   readonly height: Height;
   readonly round: number;
-  /** What it adds to each step for a large block; 0 if it keeps within the ordinary timeouts. */
+  /** The delay that it adds to each step for a large block; 0 if it keeps within the ordinary timeouts. */
   readonly longMs: number;
   /** By receiver: the messages that wait behind its proposal. Null once they have been sent. */
   readonly held: Map<number, Message[] | null>;
@@ -137,18 +137,18 @@ function holdProposal(culprit: CulpritAdapter, turn: Turn, to: number, proposal:
     held.set(to, null);
     for (const message of messages) culprit.sendTo(to, message);
   };
-  const look = (): void => {
+  const poll = (): void => {
     const entered = insight.roundOf(to);
     if (entered === undefined) return release();
     if ((entered.height - height || entered.round - round) < 0)
-      return void time.startTimer(LOOK_MS, look);
+      return void time.startTimer(POLL_MS, poll);
     const timeoutMs = Math.max(longMs, insight.coreOf(to)?.proposeMs ?? 0);
     const dueAtMs =
       entered.atMs + timeoutMs - insight.options.delayMs(culprit.index, to) - MARGIN_MS;
     const isThere = entered.height === height && entered.round === round;
     time.startTimer(isThere ? Math.max(0, dueAtMs - time.monotonicMs()) : 0, release);
   };
-  look();
+  poll();
 }
 
 /** How long a certificate can wait before its receiver gives up on the relay. */

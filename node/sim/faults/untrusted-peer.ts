@@ -32,14 +32,14 @@ export class UntrustedPeer {
   readonly #transport: MemoryTransport;
   #requestId = 0;
 
-  /** @param place distinguishes the untrusted peers of a run. */
-  constructor(kind: UntrustedPeerKind, place: number, world: UntrustedPeerWorld) {
+  /** @param index distinguishes the untrusted peers of a run. */
+  constructor(kind: UntrustedPeerKind, index: number, world: UntrustedPeerWorld) {
     this.#kind = kind;
     this.#world = world;
-    const nodeKey = new Uint8Array(32).fill(0xee, 1).fill(place, 0, 1);
+    const nodeKey = new Uint8Array(32).fill(0xee, 1).fill(index, 0, 1);
     const id = nodeIdOf(nodeKey);
     const { hub, chain } = world;
-    const address = `${id}@stranger${place}:1`;
+    const address = `${id}@stranger${index}:1`;
     this.#transport = new MemoryTransport({
       hub,
       id,
@@ -85,7 +85,7 @@ export class UntrustedPeer {
     }
   }
 
-  /** A spend that somebody else would have to sign. */
+  /** A payment with a false signature. */
   #badPayment(hash: Uint8Array): Transaction {
     const { chain, rng } = this.#world;
     const { body, witnesses } = payment(chain, { from: rng.int(8), to: 0, outputs: 1 });

@@ -7,7 +7,7 @@ import type { FaultName } from "./plan.ts";
 export interface Weight {
   /** Share of the runs that are not calm. */
   readonly share: number;
-  /** The same of the calm ones, if it is not the usual CALM_PART of that. */
+  /** Share of the calm runs. The default is CALM_PART times `share`. */
   readonly calm?: number;
 }
 

@@ -56,8 +56,8 @@ export function underWrongRules(culprit: CulpritAdapter, block: Block): Block {
   if (head?.height !== height - 1) return block;
   const rules = { params: ledgerParamsOf(chain.genesis, chain.genesisHash), verify: () => true };
   const { lastCommit } = block;
-  const place = { view, head, lastCommit, round, proposer, timestampMs };
-  const draft = { ...place, candidates: [], evidence: [] };
+  const context = { view, head, lastCommit, round, proposer, timestampMs };
+  const draft = { ...context, candidates: [], evidence: [] };
   const premises = culprit.rng.pick([forgedPrecommit, borderlinePayment, otherRules]);
   return buildBlock({ ...draft, ...premises(culprit, draft, rules) }, rules).block;
 }

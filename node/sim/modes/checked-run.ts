@@ -26,8 +26,8 @@ export interface SeedOptions {
 
 export interface CheckedRunOptions extends SeedOptions, ChecksOptions {
   /**
-   * "all" by default. A run that measures saves time with less: "blocks" judges only what is decided, "nothing" not even
-   * that. A fork, a refused signature and a process that ends by itself fail a run in any case.
+   * Which checks run; "all" by default. A measuring run saves time with fewer: "blocks" checks only decided blocks, and
+   * "nothing" not even those. A fork, a refused signature and an unplanned exit fail a run in any case.
    */
   readonly judges?: "all" | "blocks" | "nothing" | undefined;
   readonly isUnordered?: boolean;
@@ -42,7 +42,7 @@ export abstract class CheckedRun implements MachineEvents {
   protected readonly reader = new FrameReader();
   protected readonly hub: MemoryHub;
   protected readonly checks: Checks;
-  /** By place: the validators in their order, then the copies of twins. */
+  /** The validators by index, followed by the second processes of twins. */
   protected readonly machines: Machine[] = [];
   protected readonly honest: Machine[] = [];
   protected readonly counts = { events: 0, transactions: 0, deaths: 0 };
@@ -50,8 +50,8 @@ export abstract class CheckedRun implements MachineEvents {
   readonly #events: MachineEvents;
   /** The checks, if all of them are wanted. */
   readonly #all: Checks | undefined;
-  /** Undefined in a run that does not judge what a node is shown. */
-  readonly heard: MachineEvents["heard"];
+  /** Undefined in a run that does not check received messages. */
+  readonly received: MachineEvents["received"];
 
   constructor(options: CheckedRunOptions) {
     const { chain, trace, judges = "all", isUnordered = false } = options;
@@ -59,7 +59,7 @@ export abstract class CheckedRun implements MachineEvents {
     this.chain = chain;
     this.checks = new Checks(options);
     this.#all = judges === "all" ? this.checks : undefined;
-    this.heard = this.#all?.receives.bind(this.#all);
+    this.received = this.#all?.receives.bind(this.#all);
     this.#events = trace === undefined ? this : traced(this, trace, () => this.time.monotonicMs());
     this.hub = new MemoryHub({
       scheduler: this.time,
@@ -71,7 +71,7 @@ export abstract class CheckedRun implements MachineEvents {
   /** The one-way delay of a frame, or of a dial if there is no frame. Undefined means lost. */
   protected abstract delayMs(from: string, to: string, frame?: Uint8Array): number | undefined;
 
-  /** Asked before each event: how the run has ended, or undefined if it goes on. */
+  /** Called before each event. Returns how the run has ended, or undefined if it continues. */
   protected abstract end(isDrained: boolean): End | undefined;
 
   /** Runs the clock until a check fails, the run ends or no event is left. */
@@ -87,7 +87,7 @@ export abstract class CheckedRun implements MachineEvents {
     return { outcome: isUnfair(reason) ? "unfair" : "unsafe", reason };
   }
 
-  /** The machine at the next place. It has fast disks and the usual configuration, unless `own` says otherwise. */
+  /** Adds a machine with fast disks and the usual configuration, unless `own` overrides them. */
   protected addMachine(index: number, own: Partial<MachineOptions> = {}): void {
     const { chain, time, hub, reader } = this;
     const { history = [] } = this.#options;
@@ -129,8 +129,8 @@ export abstract class CheckedRun implements MachineEvents {
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void {
     this.#all?.commits(machine, certified, head);
     if (this.#options.judges !== "blocks" || !this.checks.isHonest(machine)) return;
-    const place = `validator ${machine.options.index} at height ${head.height}`;
-    this.checks.decisions.decides(place, certified, head);
+    const subject = `validator ${machine.options.index} at height ${head.height}`;
+    this.checks.decisions.decides(subject, certified, head);
   }
 
   banned(machine: Machine, peerId: string, reason: string): void {
@@ -146,7 +146,7 @@ export abstract class CheckedRun implements MachineEvents {
   }
 
   logged(machine: Machine, message: string, fields: object): void {
-    this.#all?.notes(machine, message, fields);
+    this.#all?.logs(machine, message, fields);
   }
 
   forked(machine: Machine, found: ForkFound): void {

@@ -54,7 +54,7 @@ class ChurnRun extends MembersRun {
     return BLOCK_MS;
   }
 
-  protected override goOn(head: ChainHead): void {
+  protected override onNewHeight(head: ChainHead): void {
     const { members, validators, nextValidators } = head.validatorState;
     const epoch = Math.floor((head.height - 1) / EPOCH_BLOCKS);
     const changed = Math.abs(nextValidators.length - validators.length);
@@ -65,6 +65,6 @@ class ChurnRun extends MembersRun {
       this.live.delete(machine);
       machine.crash();
     }
-    super.goOn(head);
+    super.onNewHeight(head);
   }
 }

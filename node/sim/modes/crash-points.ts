@@ -12,7 +12,7 @@ import { playMemberCrash } from "./member-crashes.ts";
 export interface CrashPointsOptions {
   /** The script in which a validator joins and another changes its key. */
   readonly members?: boolean;
-  /** Visit each `stride`-th death only; the first is `offset`. Default 1 and 0: all. */
+  /** Tries only every `stride`-th crash, starting at `offset`. The defaults 1 and 0 try all. */
   readonly stride?: number;
   readonly offset?: number;
   /** A planted bug: log and sign state are gone after each death. */
@@ -22,15 +22,15 @@ export interface CrashPointsOptions {
 }
 
 export interface CrashPointsReport {
-  /** Boundaries of all nodes in the script, by what lies behind them. */
+  /** The number of crash points of all nodes in the script, by the kind of operation that follows. */
   readonly points: Readonly<Record<Exclude<PointKind, "sync">, number>>;
-  /** Deaths that exist, and those that were tried. */
+  /** The number of possible crashes, and of those that were tried. */
   readonly deaths: number;
   readonly tried: number;
-  /** Tried: the node came back, signed again, and all went on with one chain. */
+  /** The tried crashes after which the node came back and signed again, and all nodes continued on one chain. */
   readonly recovered: number;
   readonly doubleSigns: number;
-  /** At most MAX_FAILURES, each with the death that shows it. */
+  /** At most MAX_FAILURES, each with the crash that causes it. */
   readonly failures: readonly string[];
 }
 
@@ -40,7 +40,7 @@ const MAX_FAILURES = 20;
 /** At every nth point all nodes lose power at once. At others, the restart crashes too. */
 const ALL_EVERY = 5;
 const AGAIN_EVERY = 3;
-/** The points of a start that a second death visits in turn. */
+/** A second crash cycles through this many crash points of the restart. */
 const START_POINTS = 12;
 const MAX_DOWN_MS = 400;
 

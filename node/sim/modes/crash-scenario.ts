@@ -12,9 +12,9 @@ import { CheckedRun, type End, OK } from "./checked-run.ts";
 import { newDisksFor } from "./node-config.ts";
 
 export const CRASH_NODES = 4;
-/** The death comes before this height. */
+/** The crash happens before this height. */
 export const CRASH_HEIGHTS = 8;
-/** Heights of which no first-round proposal arrives. */
+/** Heights whose proposal of round 0 is dropped. */
 const FAILING_HEIGHTS: ReadonlySet<Height> = new Set([3, 6]);
 const PROPOSAL_BYTE = 0x10;
 const DELAY_MS = 2;
@@ -55,8 +55,8 @@ class CrashScenario extends CheckedRun {
   #deaths = 0;
   /** The victim has signed since its last start after the death. */
   #signedAgain = false;
-  /** What a node is shown, asks for and notes is not judged here. */
-  override heard = undefined;
+  /** This run does not check received messages, sent frames or log lines. */
+  override received = undefined;
   override sent = (): void => undefined;
   override logged = (): void => undefined;
 

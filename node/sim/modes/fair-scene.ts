@@ -1,4 +1,4 @@
-// What a fair run is about, as data drawn from its seed (fair.ts): where the validators are, how busy the chain is, and
+// The scene of a fair run, as data drawn from its seed (fair.ts): where the validators are, how busy the chain is, and
 // what the adversary does.
 
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
@@ -31,7 +31,7 @@ const TACTICS = {
 export type Tactic = keyof typeof TACTICS;
 const DRAWN_TACTICS: readonly Tactic[] = [...(Object.keys(TACTICS) as Tactic[]), "starve", "stall"];
 
-/** The layout in which a tactic does the most harm, and how often it gets that one in place of any. */
+/** The layout in which a tactic does the most harm, and how often that layout replaces the drawn one. */
 const SUITED_LAYOUTS: Partial<Record<Tactic, Layout>> = {
   starve: "remote",
   hurry: "remote",
@@ -51,9 +51,9 @@ export interface FairScene {
   readonly voteRelay: "auto" | "leader";
   readonly tactic: Tactic;
   readonly culprits: readonly Culprit[];
-  /** Undefined: whoever leads next. */
+  /** The targeted validator. Undefined targets whichever leads next. */
   readonly victim: number | undefined;
-  /** Whether stallers announce large blocks, and have some. */
+  /** Whether stallers announce large blocks, and sometimes build one. */
   readonly announces: boolean;
 }
 
@@ -122,7 +122,7 @@ function drawDelays(layout: Layout, { nodes, mostMs, fastest }: Area, rng: Rng):
   return drawnMs.map((_, at) => {
     const [from, to] = [Math.floor(at / nodes), at % nodes];
     if (regions[from] === regions[to]) return 0;
-    // Both ways alike: a clock is judged by the middle of a round trip.
+    // Symmetric, because nodes estimate a peer's clock from the midpoint of a round trip.
     const ms = drawnMs[Math.min(from, to) * nodes + Math.max(from, to)] ?? 0;
     return Math.floor(fastest.includes(from) || fastest.includes(to) ? ms / 2 : ms);
   });

@@ -24,7 +24,7 @@ export const MAX_SLOWDOWN = 3;
 /** The pace is stated for this many heights. A shorter run is allowed what slow leaders can take only once. */
 export const PACE_HEIGHTS = 300;
 const ONCE_MS = 6_000;
-/** Those of a new chain. */
+/** The block times of a new chain. */
 const BLOCK_TIMES = {
   minBlockMs: 50,
   emptyBlockIntervalMs: 1_000,
@@ -37,7 +37,7 @@ const OFFER_MS = { busy: 40, full: 15 } as const;
 /** Wallets of the clients, and for the large payments of stallers. The last one pays for an approval. */
 const CLIENT_WALLETS = 32;
 const WALLETS = 64;
-/** So many payments with so many outputs make a block of four validators large. */
+/** This many payments with this many outputs each make a large block for four validators. */
 const LARGE_PAYMENTS = 3;
 const LARGE_OUTPUTS = 500;
 const HEIGHTS_PER_LARGE_BLOCK = 30;
@@ -54,7 +54,7 @@ export interface FairReport extends RunReport {
   readonly payShare: number;
   /** Virtual time of the judged heights. */
   readonly tookMs: number;
-  /** The same with dead culprits, if they stall. */
+  /** The same time with dead culprits. Set only for the tactic "stall". */
   readonly deadMs?: number;
 }
 
@@ -77,7 +77,7 @@ interface FairRunOptions extends SeedOptions {
   readonly nodes: number;
   readonly heights: number;
   readonly scene: FairScene;
-  /** The culprits die in place of acting. */
+  /** The culprits are stopped instead of acting. */
   readonly areDead: boolean;
 }
 
@@ -184,7 +184,7 @@ class FairRun extends Simulation {
     if (this.#height < WARM_UP || !this.#options.areDead) super.start(machine);
   }
 
-  /** What the adversary does beside its messages, after this block. */
+  /** The adversary's actions after this block, other than its messages. */
   #act(height: Height): void {
     const { scene, areDead } = this.#options;
     if (height < WARM_UP) return;

@@ -19,9 +19,9 @@ import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { type Chain, keyOf, REQUESTS, requesting, WALLETS } from "../world/chain.ts";
 
 export type Step = {
-  /** Whom it is about. */
+  /** The validator that the step concerns. */
   readonly index: number;
-  /** `member`: undefined if the chain does not know it. */
+  /** `member` is undefined if the validator is not in the chain's state. */
   readonly isDone: (member: Member | undefined) => boolean;
 } & (
   | {
@@ -83,7 +83,7 @@ export function joinSteps(chain: Chain, index: number, tier: Tier): Step[] {
   ];
 }
 
-/** The last wallet of joiner `paidBy` pays for it. */
+/** The exit of validator `index`, paid by the last wallet of joiner `paidBy`. */
 export const exitStep = (chain: Chain, index: number, paidBy: number): Step => ({
   kind: "exit",
   index,
@@ -95,7 +95,7 @@ export const exitStep = (chain: Chain, index: number, paidBy: number): Step => (
   },
 });
 
-/** To the spare key. Wallet `index` pays for it. */
+/** A rotation to the spare key, paid by wallet `index`. */
 export function rotateStep(chain: Chain, index: number): Step {
   const { genesisHash, spareKeys } = chain;
   const spare = spareKeys[index];
@@ -110,14 +110,14 @@ export function rotateStep(chain: Chain, index: number): Step {
   };
 }
 
-/** A validator that has left is shown to have signed twice with its first key, at the last height of that key. */
+/** Evidence that a validator which has left signed twice with its first key, at the last height of that key. */
 export const convictStep = (chain: Chain, index: number): Step => ({
   kind: "convict",
   index,
   isDone: (member) => member?.convictedAt !== 0,
   evidence: ({ former, until }) => {
     const height = Math.min(former?.until ?? NEVER, until) - 1;
-    const place = { kind: "doublePrevote", height, round: 0 } as const;
-    return doubleSigned(keyOf(chain, index), place, chain.genesisHash);
+    const position = { kind: "doublePrevote", height, round: 0 } as const;
+    return doubleSigned(keyOf(chain, index), position, chain.genesisHash);
   },
 });

@@ -20,9 +20,9 @@ import { CheckedRun, type CheckedRunOptions, type End, OK } from "./checked-run.
 import { memberAt, type Step, signingKeyAt } from "./member-steps.ts";
 import { type DisksMode, newDisksFor } from "./node-config.ts";
 
-/** Blocks of the last set. */
+/** The blocks that the last set must decide. */
 const LAST_BLOCKS = 3;
-/** A joiner is ready if it is no further behind. */
+/** A joiner is ready if it is at most this many blocks behind. */
 const CAUGHT_UP_BLOCKS = 2;
 
 export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
@@ -32,7 +32,7 @@ export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
   readonly disks: DisksMode;
   /** No node gets a next key. It is started with the new key once the chain has changed it. */
   readonly isWithoutOverlap?: boolean;
-  /** `ready` is sent by way of a peer of the joiner, which sees its links and its height, but not its key. */
+  /** `ready` is sent through a peer of the joiner, which sees its links and its height, but not its key. */
   readonly isKeyUnseen?: boolean;
   /** A frame takes between this and twice as long. */
   readonly delayMs: number;
@@ -45,25 +45,25 @@ export abstract class MembersRun extends CheckedRun {
   /** The machines that are kept running. */
   protected readonly live = new Set<Machine>();
   /** The sizes that the set has had, and "new key" for each rotation. */
-  protected readonly story: (number | string)[];
+  protected readonly setHistory: (number | string)[];
   readonly #options: MembersRunOptions;
   readonly #steps: Step[];
-  /** The highest block that anybody has. */
+  /** The highest block of any machine. */
   #height: Height = 0;
   #target = Infinity;
-  /** The links of the silent one, once it shows evidence. */
-  #traitor: MemoryTransport | undefined;
+  /** The transport of the silent founder, once it is used to send evidence. */
+  #evidenceTransport: MemoryTransport | undefined;
   /** The links of the present joiner to all other running machines, and the chain's height when it first had them. */
   #linked: { readonly links: readonly PeerState[]; readonly height: Height } | undefined;
 
   constructor(options: MembersRunOptions) {
     const { chain, steps, silent, disks } = options;
-    const guilty = steps.filter(({ kind }) => kind === "convict").map(({ index }) => index);
-    super({ ...options, culprits: new Set(guilty) });
+    const offenders = steps.filter(({ kind }) => kind === "convict").map(({ index }) => index);
+    super({ ...options, culprits: new Set(offenders) });
     this.#options = options;
     this.#steps = [...steps];
     this.rng = newRng(options.seed, "members run");
-    this.story = [chain.founders];
+    this.setHistory = [chain.founders];
     for (const index of chain.set.keys()) this.addMachine(index, { newDisks: newDisksFor(disks) });
     for (const [index, machine] of this.machines.entries()) {
       if (index >= chain.founders) machine.disks.wipe();
@@ -74,7 +74,10 @@ export abstract class MembersRun extends CheckedRun {
   run(): RunReport {
     for (const machine of this.live) this.start(machine);
     const end = this.play();
-    return this.report(end, `silent at ${this.#options.silent}; sets of ${this.story.join(", ")}`);
+    return this.report(
+      end,
+      `silent at ${this.#options.silent}; sets of ${this.setHistory.join(", ")}`,
+    );
   }
 
   /** How long a machine stays down. */
@@ -107,9 +110,10 @@ export abstract class MembersRun extends CheckedRun {
     this.#height = head.height;
     this.counts.transactions += certified.block.transactions.length;
     const { validators, lastValidators, members } = head.validatorState;
-    if (validators.length !== lastValidators.length) this.story.push(validators.length);
-    if (members.some(({ former }) => former?.until === head.height + 1)) this.story.push("new key");
-    this.time.startTimer(1, () => this.goOn(head));
+    if (validators.length !== lastValidators.length) this.setHistory.push(validators.length);
+    if (members.some(({ former }) => former?.until === head.height + 1))
+      this.setHistory.push("new key");
+    this.time.startTimer(1, () => this.onNewHeight(head));
   }
 
   override stopped(machine: Machine, error: unknown): void {
@@ -121,7 +125,7 @@ export abstract class MembersRun extends CheckedRun {
   }
 
   /** Called once for each height, after the first machine has its block. */
-  protected goOn(head: ChainHead): void {
+  protected onNewHeight(head: ChainHead): void {
     this.#takeStep(head);
   }
 
@@ -135,7 +139,8 @@ export abstract class MembersRun extends CheckedRun {
       if (this.#steps.length === 0) this.#target = head.height + 1 + LAST_BLOCKS;
       return this.#takeStep(head);
     }
-    if (step.kind === "convict") return member && this.#show(machine, step.evidence(member));
+    if (step.kind === "convict")
+      return member && this.#sendEvidence(machine, step.evidence(member));
     if (step.kind === "register" && !this.live.has(machine)) {
       this.live.add(machine);
       this.start(machine);
@@ -174,7 +179,10 @@ export abstract class MembersRun extends CheckedRun {
     return false;
   }
 
-  /** The key of the height after its last block. A process with another key ends. One with both keys ends later. */
+  /**
+   * Gives the machine the key of its next height, restarting it if needed. A node with both keys switches two blocks
+   * later.
+   */
   #giveKey(machine: Machine): void {
     const { index } = machine.options;
     const head = machine.store.head() ?? this.chain.state.head;
@@ -183,15 +191,15 @@ export abstract class MembersRun extends CheckedRun {
     machine.changeKey(signingKeyAt(this.chain, { index, member }, height));
   }
 
-  /** Sends evidence to everybody, over the links of the silent one. */
-  #show(silent: Machine, evidence: Evidence): void {
-    if (this.#traitor === undefined) {
+  /** Sends evidence to all nodes over the links of the silent founder. */
+  #sendEvidence(silent: Machine, evidence: Evidence): void {
+    if (this.#evidenceTransport === undefined) {
       silent.crash();
-      this.#traitor = newTransport(silent.options);
-      this.#traitor.start({ connected: nothing, disconnected: nothing, frame: nothing });
+      this.#evidenceTransport = newTransport(silent.options);
+      this.#evidenceTransport.start({ connected: nothing, disconnected: nothing, frame: nothing });
     }
     const frame = encodeFrame({ type: "evidence", evidence });
-    for (const { id } of this.#traitor.peers()) this.#traitor.send(id, frame);
+    for (const { id } of this.#evidenceTransport.peers()) this.#evidenceTransport.send(id, frame);
   }
 }
 

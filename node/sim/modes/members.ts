@@ -5,7 +5,7 @@
 // In a busy run a payment is pending for every block, and the joiners (in every second such run also a founder) are
 // further away than a block takes. The silent founder stays active until the first joiner votes, so no failed round
 // lets the joiner catch up. A large run has 31 founders: its set grows past the size at which votes are relayed through
-// the leader and heights are announced in turns, and shrinks again.
+// lets the joiner catch up. A large run has 31 founders: its set grows past the size at which votes are relayed through
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
@@ -40,7 +40,7 @@ const DISTANCES_MS = [30, 60, 100] as const;
 /** A wallet can pay for Gold. */
 const BOND = 50_000n;
 const DEADLINE_MS = 60_000;
-/** Near the end of the first epoch, or at the beginning. A joiner has to fetch all blocks, which costs. */
+/** At the beginning, or near the end of the first epoch. The latter is rarer, because joiners must fetch all blocks. */
 const START_HEIGHTS = [0, 0, 0, 50] as const;
 /** Base delays of a frame, one way. */
 const DELAYS_MS = [1, 5, 20] as const;
@@ -48,10 +48,10 @@ const MOST_DEATHS = 4;
 /** A quick run is over soon, and a slow one takes a few seconds. */
 const DEATHS_WITHIN_MS = [100, 400, 2_000] as const;
 const MOST_DOWN_MS = 500;
-/** One run in so many has the second ledger; one in so many the file formats of log and sign state. */
+/** One run in SECOND_EVERY has the second ledger, and one in WHOLE_EVERY the file formats of log and sign state. */
 const SECOND_EVERY = 4;
 const WHOLE_EVERY = 8;
-/** In one run of so many a key changes without overlap. */
+/** In one run of this many, a key changes without overlap. */
 const GAP_EVERY = 5;
 
 /** By remainder and not drawn, so that a range of seeds is sure to hold each kind. */
@@ -59,12 +59,12 @@ const isBusy = (seed: number): boolean => seed % 4 === 2;
 /** Such a run costs as much as dozens of others. Every second one is busy, too. */
 const isLarge = (seed: number): boolean => seed % 512 === 254 || seed % 512 === 511;
 
-/** Runs a seed until everybody has come and gone. */
+/** Runs a seed until all its validators have joined and left. */
 export const simulateMembers = (options: SeedOptions): RunReport => new SeededRun(options).run();
 
 class SeededRun extends MembersRun {
-  /** Dies as soon as it has the block with its `ready`. A founder never does. */
-  readonly #fickle = this.rng.int(this.machines.length);
+  /** A joiner with this index crashes as soon as it has the block with its `ready`. A founder's index has no effect. */
+  readonly #crashesAtReady = this.rng.int(this.machines.length);
   readonly #silent: number;
   /** By node id. Empty unless the run is busy. */
   readonly #distancesMs = new Map<string, number>();
@@ -119,8 +119,8 @@ class SeededRun extends MembersRun {
     return super.delayMs(from, to) + distanceMs;
   }
 
-  protected override goOn(head: ChainHead): void {
-    super.goOn(head);
+  protected override onNewHeight(head: ChainHead): void {
+    super.onNewHeight(head);
     if (this.#payment === undefined) return;
     this.submit(this.#payment);
     if (head.validatorState.validators.length > this.chain.founders) this.#kill(this.#silent);
@@ -135,7 +135,10 @@ class SeededRun extends MembersRun {
     )
       this.#payment = paymentAfter(this.chain, PAYER, this.#payment);
     const { index } = machine.options;
-    if (index === this.#fickle && memberAt(this.chain, head, index)?.from === head.height + 2)
+    if (
+      index === this.#crashesAtReady &&
+      memberAt(this.chain, head, index)?.from === head.height + 2
+    )
       this.time.startTimer(1, () => this.#kill(index));
   }
 
@@ -154,7 +157,7 @@ class SeededRun extends MembersRun {
   }
 }
 
-/** Two join, one after the other; then two leave, whoever they are. Keys change in between. */
+/** Two validators join one after the other, and then any two leave. Keys change in between. */
 function drawSteps(chain: Chain, silent: number, rng: Rng): Step[] {
   const drawTwo = (among: number): readonly [number, number] => {
     const first = rng.int(among);
@@ -166,10 +169,10 @@ function drawSteps(chain: Chain, silent: number, rng: Rng): Step[] {
     ...leaving.map((index, i) => exitStep(chain, index, chain.founders + i)),
   ];
   for (const index of drawTwo(Math.min(chain.set.length, PAYER)).slice(rng.int(2))) {
-    const placeOf = (kind: Step["kind"]) =>
+    const indexOfStep = (kind: Step["kind"]) =>
       steps.findIndex((step) => step.index === index && step.kind === kind);
-    const first = placeOf("ready") + 1;
-    const last = leaving.includes(index) ? placeOf("exit") : steps.length;
+    const first = indexOfStep("ready") + 1;
+    const last = leaving.includes(index) ? indexOfStep("exit") : steps.length;
     steps.splice(first + rng.int(last - first + 1), 0, rotateStep(chain, index));
   }
   return leaving.includes(silent) ? [...steps, convictStep(chain, silent)] : steps;

@@ -3,7 +3,7 @@
 
 import type { Machine } from "../world/machine.ts";
 
-/** Whether a block that all of `honest` have shows a signature that the machine gave since the beginning. */
+/** Whether a block that all of `honest` have contains a signature that the machine made during the run. */
 export function isWitnessed({ store, options }: Machine, honest: readonly Machine[]): boolean {
   const { index, history, chain } = options;
   const lowest = Math.min(...honest.map(({ height }) => height));

@@ -29,7 +29,7 @@ export class RuleProbes {
     this.#wallets = walletsIn(wallets);
   }
 
-  /** Undefined if both laws allow the same, or no wallet is left. */
+  /** A transaction that only one of the two rule sets allows. Undefined if there is none, or no wallet is left. */
   between(laws: readonly [Law, Law], rng: Rng): Probe | undefined {
     const [from] = this.#wallets;
     if (from === undefined) return undefined;
@@ -69,7 +69,7 @@ export class RuleProbes {
       .map((from) => payment(this.#chain, { ...HEAVY, from, to: from }));
   }
 
-  /** Of a validator that has no admission. */
+  /** The registration of a validator that has no admission. */
   #registration(wallet: number): Probe {
     const { genesisHash, genesis } = this.#chain;
     const owner = new Uint8Array(20);

@@ -1,4 +1,4 @@
-// What a run across activations is about, as data drawn from its seed (rules.ts): the changes that the validators
+// The scene of a run with rule changes, as data drawn from its seed (rules.ts): the changes that the validators
 // approve, how they announce their support, and whether one of them is silent for long enough to be removed.
 
 import type { RuleSettings } from "@timecoin/protocol/types/rules";
@@ -11,7 +11,7 @@ const SETTINGS = {
   dearFee: { parameters: { minFee: 15_000n } },
   cheapFee: { parameters: { minFee: 100n, slotReward: 2_000_000n } },
   dust: { parameters: { dust: 2_000n } },
-  /** Half of the genesis's. */
+  /** Half of the limit in the genesis. */
   smallBlocks: { parameters: { maxBlockBytes: 65_536n } },
   admission: { parameters: {}, admissionKey: ADMISSION_KEY },
 } as const;
@@ -20,7 +20,7 @@ type SettingName = keyof typeof SETTINGS;
 export interface Ballot {
   readonly version: number;
   readonly settings?: SettingName | undefined;
-  /** The activation height that is proposed first lies so many blocks ahead; 0 leaves it open. */
+  /** How many blocks ahead the first proposed activation height is; 0 leaves it open. */
   readonly ahead: number;
 }
 
@@ -39,7 +39,7 @@ export interface Scene {
   readonly oldProtocol: number;
   /** Whether more is pending at an activation than a small block holds. */
   readonly isHeavy: boolean;
-  /** Validator 0 signs nothing after this block of the history, whose blocks are so far apart. */
+  /** Validator 0 signs nothing after block `lastSigned` of the history, whose blocks are `intervalMs` apart. */
   readonly silence?: { readonly lastSigned: number; readonly intervalMs: number } | undefined;
 }
 

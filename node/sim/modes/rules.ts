@@ -36,10 +36,10 @@ const LAST_BLOCKS = 3;
 /** Blocks of the vote after which the old validator is upgraded. */
 const OLD_BLOCKS = 4;
 /** Blocks of the vote after which a missing link makes the owners set consensus.assumeRuleSupport. */
-const PATIENT_BLOCKS = 8;
+const ASSUME_SUPPORT_BLOCKS = 8;
 /** Nodes that exit cannot serve their last block. An upgraded peer does, this long after the block was decided. */
 const UPGRADED_PEER_MS = 2_000;
-/** A node must refuse to go on this often: with its last block, and when it is started again. */
+/** How many times a node must exit before an unknown version: at its last block, and after a restart. */
 const REFUSALS = 2;
 /** How often a node dies around an activation, for each of four blocks. */
 const DIES = 0.08;
@@ -50,7 +50,7 @@ const BAD_PROPOSALS = 0.5;
 const SILENCE = { height: 56, parameters: { maxSilentBlocks: 50, emptyBlockIntervalMs: 200 } };
 
 export interface RulesOptions extends SimulationOptions {
-  /** In place of the drawn one. */
+  /** Replaces the drawn scene. */
   readonly scene?: Scene | undefined;
 }
 
@@ -107,13 +107,13 @@ function settingOf(options: RulesOptions, scene: Scene): SimulationOptions {
 }
 
 function culpritsOf({ culprits }: FaultPlan, hasSilent: boolean, rng: Rng): readonly Culprit[] {
-  const bolder = culprits.map((culprit): Culprit => {
+  const extended = culprits.map((culprit): Culprit => {
     const { kind, also = [] } = culprit;
-    const isBolder = kind !== "silent" && rng.chance(BAD_PROPOSALS);
-    return isBolder ? { ...culprit, also: [...also, "badProposer"] } : culprit;
+    const proposesBadBlocks = kind !== "silent" && rng.chance(BAD_PROPOSALS);
+    return proposesBadBlocks ? { ...culprit, also: [...also, "badProposer"] } : culprit;
   });
-  if (!hasSilent || culprits.length === 0) return bolder;
-  const others = bolder.filter(({ index }) => index !== 0).slice(0, culprits.length - 1);
+  if (!hasSilent || culprits.length === 0) return extended;
+  const others = extended.filter(({ index }) => index !== 0).slice(0, culprits.length - 1);
   return [{ index: 0, kind: "silent" }, ...others];
 }
 
@@ -168,7 +168,7 @@ class RulesRun extends Simulation {
       this.#voters.decided(block);
       if (this.#old !== undefined && wishesIn(block).some(({ kind }) => kind === "approve"))
         this.checks.report(`support: block ${block.header.height} has an approval too early`);
-      if (this.#height + 1 === laws.votes.height) this.#goOn(machine);
+      if (this.#height + 1 === laws.votes.height) this.#onNewHeight(machine);
     }
   }
 
@@ -178,7 +178,7 @@ class RulesRun extends Simulation {
   }
 
   /** The chain has a new height, and this machine has its block. */
-  #goOn({ options, store }: Machine): void {
+  #onNewHeight({ options, store }: Machine): void {
     const { laws } = this.checks.decisions;
     const next = laws.at(Infinity);
     this.extendDeadline();
@@ -205,7 +205,7 @@ class RulesRun extends Simulation {
       for (const machine of [this.#rng.pick(this.honest), ...culprits]) machine.submit(tx);
   }
 
-  /** Removes what keeps the first approval out, as the owners would after so many blocks. */
+  /** Removes the obstacles to the first approval, as the owners would after this many blocks. */
   #prepare(blocks: number): void {
     const old = this.#old;
     if (old !== undefined) {
@@ -216,7 +216,7 @@ class RulesRun extends Simulation {
       old.crash();
       return;
     }
-    if (this.#isAssumed || blocks < PATIENT_BLOCKS) return;
+    if (this.#isAssumed || blocks < ASSUME_SUPPORT_BLOCKS) return;
     const lacksLink = ({ id, peers, isUp }: Machine): boolean =>
       isUp &&
       this.chain.nodeIds.some((other) => other !== id && !peers.some((to) => to.id === other));
@@ -229,7 +229,7 @@ class RulesRun extends Simulation {
     this.honest.forEach(assumeSupport);
   }
 
-  /** The laws on the two sides of an activation, if `height` is one of the two blocks before it or the two after. */
+  /** The rules on the two sides of an activation, if `height` is one of the two blocks before it or the two after. */
   #lawsAround(height: Height): readonly [Law, Law] | undefined {
     const { laws } = this.checks.decisions;
     const { votes, activations } = laws;
@@ -259,7 +259,7 @@ class RulesRun extends Simulation {
     const probe = this.#probes.unadmitted(law, blockHash) ?? this.#probes.between(laws, this.#rng);
     if (probe === undefined || !machine.isUp) return;
     const isAllowed = probe.isAllowed(law);
-    // The check of pending payments knows no requests.
+    // The check of pending payments does not handle validator requests.
     const isPayment = probe.tx.body.payload.length === 0;
     const isAdmitted = isPayment ? this.submit(machine, probe.tx, false) : machine.submit(probe.tx);
     if (isAdmitted === isAllowed || !machine.isUp) return;
@@ -308,7 +308,7 @@ class RulesRun extends Simulation {
   }
 }
 
-/** It takes a restart. */
+/** Sets consensus.assumeRuleSupport, which needs a restart. */
 function assumeSupport(machine: Machine): void {
   const { config } = machine;
   machine.config = { ...config, consensus: { ...config.consensus, assumeRuleSupport: true } };

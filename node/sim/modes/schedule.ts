@@ -16,7 +16,7 @@ interface World {
   readonly time: VirtualClock;
   readonly links: Links;
   readonly machines: readonly Machine[];
-  /** Machines whose disk is in trouble, or was since their process started. */
+  /** Machines whose disk is failing, or has failed since their process started. */
   readonly troubled: Set<Machine>;
   /** A machine loses all of its disk, or gets an old copy of it; false if it is too early for that. */
   readonly wiped: (machine: Machine, isOld: boolean) => boolean;
@@ -27,9 +27,9 @@ interface World {
 export function schedule(plan: FaultPlan, world: World): void {
   const { chain, time, machines, troubled } = world;
   const at = (atMs: number, act: () => void) => time.startTimer(atMs, act);
-  const on = (place: number): Machine => {
-    const machine = machines[place];
-    invariant(machine !== undefined, `there is a machine ${place}`);
+  const on = (index: number): Machine => {
+    const machine = machines[index];
+    invariant(machine !== undefined, `there is a machine ${index}`);
     return machine;
   };
   for (const { machine, atMs, afterPoints, kind, againAfterPoints = Infinity } of plan.deaths) {

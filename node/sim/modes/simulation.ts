@@ -68,13 +68,13 @@ const HEIGHTS_AFTER_WIPE = 13;
 const PAYMENT_BOUND_BLOCKS = 100;
 const MAX_EVENTS = 4_000_000;
 /**
- * A node that was shown a fork before it decides does not decide. The other nodes are watched for this long after the
- * first halt.
+ * A node that has received both sides of a fork must not decide. To check that, the other nodes are watched for this
+ * long after the first halt.
  */
 const FORK_MS = 300;
 /** How long a machine may be down before its next process starts: some come back at once. */
 const DOWN_MS = [5, 100, 1_500, 1_500] as const;
-/** In one run of so many, evidence is soon too old. */
+/** In one run of this many, evidence expires quickly. */
 const RUNS_PER_SHORT_AGE = 3;
 export const SHORT_AGE = { maxEvidenceAgeBlocks: 3, maxEvidenceAgeMs: 400 };
 
@@ -91,7 +91,7 @@ export interface SimulationOptions extends SeedOptions, Omit<FaultOptions, "node
   readonly processors?: Processors;
   readonly judges?: CheckedRunOptions["judges"];
   readonly maxEvents?: number;
-  /** What a node gets in place of its ports, if the mode is not timed. */
+  /** Replaces a node's ports, unless the mode is timed. */
   readonly ports?: MachineOptions["ports"];
   /** What the culprits of a fair run know. */
   readonly insight?: Insight;
@@ -118,7 +118,7 @@ export class Simulation extends CheckedRun {
   readonly #plot: Plot;
   readonly #collusion: Behaviour;
   readonly #twins = new Map<number, TwinLinks>();
-  /** Machines whose disk was in trouble since their process started. */
+  /** Machines whose disk has failed since their process started. */
   readonly #troubled = new Set<Machine>();
   readonly #clients: (FloodClient | SteadyClient)[] = [];
   #target: number;
@@ -129,7 +129,7 @@ export class Simulation extends CheckedRun {
   #lowest = 0;
   /** A node that has not reached the target then is stuck. */
   #deadlineMs: number;
-  /** When an honest node has seen a fork: the run is over soon after. */
+  /** When an honest node first saw a fork. The run ends soon afterwards. */
   #forkedMs: number | undefined;
 
   constructor(options: SimulationOptions) {
@@ -137,12 +137,12 @@ export class Simulation extends CheckedRun {
     const mayFork = options.faulty === "f+1";
     const plan = drawFaults({ ...options, nodes });
     const { chain = chainFor(options, plan) } = options;
-    const places = plan.culprits.map(({ index }) => index);
+    const culpritIndices = plan.culprits.map(({ index }) => index);
     super({
       seed,
       trace,
       chain,
-      culprits: new Set(places),
+      culprits: new Set(culpritIndices),
       mayFork,
       judges,
       isUnordered: plan.isUnordered,
@@ -162,7 +162,7 @@ export class Simulation extends CheckedRun {
     });
     const world = { chain, time, reader, links: this.links, ...options.processors };
     this.timed = options.mode === "timed" ? new TimedProcesses(world) : undefined;
-    this.#plot = new Plot(drawSides(nodes, places, this.#rng));
+    this.#plot = new Plot(drawSides(nodes, culpritIndices, this.#rng));
     this.#collusion = newCollusion(nodes, plan.culprits, this.#rng);
     const twins = plan.culprits.filter(({ kind }) => kind === "twins").map(({ index }) => index);
     for (const index of [...chain.nodeIds.keys(), ...twins]) this.#addMachine(index);
@@ -219,8 +219,8 @@ export class Simulation extends CheckedRun {
 
   #startAll(): void {
     const { lateStarts, strangers, deadLinks, oldNodes, floods } = this.#plan;
-    for (const [place, machine] of this.machines.entries()) {
-      const late = lateStarts.find((moment) => moment.machine === place);
+    for (const [machineIndex, machine] of this.machines.entries()) {
+      const late = lateStarts.find((moment) => moment.machine === machineIndex);
       if (late === undefined) this.start(machine);
       else this.time.startTimer(late.atMs, () => this.start(machine));
     }
@@ -230,8 +230,8 @@ export class Simulation extends CheckedRun {
     if (oldNodes.length > 0) coverage.once("oldLinks");
     for (const flood of floods) this.#startClient(flood);
     const world = { chain: this.chain, time: this.time, hub: this.hub, rng: this.#rng };
-    for (const [place, kind] of strangers.entries()) {
-      new UntrustedPeer(kind, place, world).start();
+    for (const [machineIndex, kind] of strangers.entries()) {
+      new UntrustedPeer(kind, machineIndex, world).start();
     }
     schedule(this.#plan, {
       chain: this.chain,
@@ -278,19 +278,19 @@ export class Simulation extends CheckedRun {
 
   #addMachine(index: number): void {
     const { mode = "fast", seed, config, ports } = this.#options;
-    const place = this.machines.length;
+    const machineIndex = this.machines.length;
     const drawn = this.#plan.culprits.find((culprit) => culprit.index === index);
     const kind = drawn?.kind;
     const hasAdapter = drawn !== undefined && kind !== "twins" && kind !== "amnesia";
-    const culprit = hasAdapter ? this.#newCulprit(drawn, place) : undefined;
+    const culprit = hasAdapter ? this.#newCulprit(drawn, machineIndex) : undefined;
     this.addMachine(index, {
-      clock: new MachineClock(this.time, this.#plan.clocks[place] ?? { rate: 1, skewMs: 0 }),
+      clock: new MachineClock(this.time, this.#plan.clocks[machineIndex] ?? { rate: 1, skewMs: 0 }),
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
       config: config ?? nodeConfigFor(seed, this.#plan),
       corrupt: culprit?.corrupt.bind(culprit),
       version: this.#versionOf(index),
       forgetful: kind === "amnesia",
-      openLinks: kind === "twins" ? () => this.#twinLinks(index, place) : undefined,
+      openLinks: kind === "twins" ? () => this.#twinLinks(index, machineIndex) : undefined,
       ports: this.timed?.started.bind(this.timed) ?? ports,
     });
   }
@@ -299,16 +299,16 @@ export class Simulation extends CheckedRun {
     return this.#plan.oldNodes.includes(index) ? 3 : undefined;
   }
 
-  #twinLinks(index: number, place: number): ProcessLinks {
+  #twinLinks(index: number, machineIndex: number): ProcessLinks {
     const { chain, hub } = this;
     const version = this.#versionOf(index);
     const links =
       this.#twins.get(index) ?? new TwinLinks(() => newTransport({ chain, index, hub, version }));
     this.#twins.set(index, links);
-    return links.open(place === index ? 0 : 1);
+    return links.open(machineIndex === index ? 0 : 1);
   }
 
-  #newCulprit({ kind, index, also = [] }: Culprit, place: number): CulpritAdapter {
+  #newCulprit({ kind, index, also = [] }: Culprit, machineIndex: number): CulpritAdapter {
     const behaviours = [...also, kind].map((name) => BEHAVIOURS[name]);
     return new CulpritAdapter(behaviours, {
       chain: this.chain,
@@ -316,7 +316,7 @@ export class Simulation extends CheckedRun {
       time: this.time,
       reader: this.reader,
       rng: this.#rng,
-      store: () => (this.machines[place] as Machine).store,
+      store: () => (this.machines[machineIndex] as Machine).store,
       plot: (culprit) => splitting(culprit, this.#plot),
       collusion: this.#collusion,
       dueMs: (other) => this.machines[other]?.clock.dueMs ?? 0,
@@ -379,7 +379,7 @@ export class Simulation extends CheckedRun {
     return `${count} admitted payments are not final and ${waiting} wait for a window, at ${this.heightsText}`;
   }
 
-  /** Those that clients still hold, and those that must become final. */
+  /** The payments that clients still hold, plus those that must become final. */
   get #unfinishedPayments(): number {
     if (this.#options.faulty === "f+1") return 0;
     return this.#clients.reduce((sum, { waiting }) => sum + waiting, this.checks.payments.count);
@@ -394,7 +394,7 @@ export class Simulation extends CheckedRun {
     return this.isDone() && this.#unfinishedPayments === 0;
   }
 
-  /** Asked after each block. */
+  /** Called after each block. */
   protected isDone(): boolean {
     return this.#lowest >= this.#target;
   }

@@ -1,5 +1,5 @@
 // The input of a twins run, as in the Twins paper: for each of the rounds 0 to 6, who leads it and which processes
-// hear each other. There are five processes: validators 0 to 3, and process 4 with the key of validator 0. Scenarios
+// reach each other. There are five processes: validators 0 to 3, and process 4 with the key of validator 0. Scenarios
 // that differ only by renaming the three honest validators or the two copies are run once, so the first three rounds
 // are covered exhaustively.
 
@@ -11,7 +11,7 @@ export const TWINS_VALIDATORS = 4;
 /** Holds the key of validator 0. */
 const COPY = 4;
 
-/** One round: its leader and its two groups of processes, as leader × 16 + who is not with process 0. */
+/** One round: its leader × 16, plus a bit for each of the processes 1 to 4 that is not in the group of process 0. */
 type RoundCode = number;
 const CODES = TWINS_VALIDATORS * 16;
 
@@ -33,7 +33,7 @@ function renamed(names: readonly number[]): readonly RoundCode[] {
     const groups = PROCESSES.map((process) => groupIn(code, names.indexOf(process)));
     const leader = leaderIn(code) === 0 ? 0 : (names[leaderIn(code)] ?? 0);
     const apart = PROCESSES.slice(1).map((process) => (groups[process] === groups[0] ? 0 : 1));
-    return leader * 16 + apart.reduce<number>((bits, bit, place) => bits | (bit << place), 0);
+    return leader * 16 + apart.reduce<number>((bits, bit, i) => bits | (bit << i), 0);
   });
 }
 
@@ -77,7 +77,7 @@ function beginnings(): readonly (readonly RoundCode[])[] {
 /** Seeds below this cover the first three rounds exhaustively. Higher seeds are random. */
 export const exhaustiveSeeds = (): number => beginnings().length;
 
-/** The scenario of a seed. What the beginnings leave open is drawn. */
+/** The scenario of a seed. Rounds outside the exhaustive range are drawn at random. */
 export function twinsScenario(seed: number): TwinsScenario {
   const rng = newRng(seed);
   const begun = beginnings()[seed] ?? [];
@@ -91,7 +91,7 @@ export function twinsScenario(seed: number): TwinsScenario {
   };
 }
 
-/** One line: `0 leads {0 1 | 2 3 0'}; …`, a round after the other. */
+/** Formats a scenario as one line, round by round: `0 leads {0 1 | 2 3 0'}; …`. */
 export function showTwins({ leaders, groups }: TwinsScenario): string {
   const names = PROCESSES.map((process) => (process === COPY ? "0'" : String(process)));
   const rounds = groups.map((sides, round) => {

@@ -34,12 +34,12 @@ class TwinsRun extends CheckedRun {
   readonly #rng: Rng;
   readonly #scenario;
   readonly #twins: TwinLinks;
-  /** By process: its round, and until when what it says stays in its group. */
+  /** By process: its round, and until when its messages stay within its group. */
   readonly #rounds = Array.from({ length: COPY + 1 }, () => ({ round: 0, apartUntilMs: 0 }));
-  /** Of each honest validator's frames on their way to the twins: which of the two hears them. */
-  readonly #onTheirWay = new Map<string, (readonly boolean[])[]>();
-  /** What a node is shown is not judged here. */
-  override heard = undefined;
+  /** By sender: for each frame in flight to the twins, which of the two receives it. */
+  readonly #inFlight = new Map<string, (readonly boolean[])[]>();
+  /** This run does not check received messages. */
+  override received = undefined;
 
   constructor(options: SeedOptions) {
     super({ ...options, chain: chainOf(TWINS_VALIDATORS), culprits: new Set([TWIN]) });
@@ -47,7 +47,7 @@ class TwinsRun extends CheckedRun {
     this.#scenario = twinsScenario(options.seed);
     this.#twins = new TwinLinks(
       () => newTransport({ chain: this.chain, index: TWIN, hub: this.hub }),
-      (twin, peer) => this.#hears(twin, peer.id),
+      (twin, peer) => this.#receives(twin, peer.id),
     );
     for (let process = 0; process <= COPY; process++) {
       const isTwin = process === TWIN || process === COPY;
@@ -76,9 +76,11 @@ class TwinsRun extends CheckedRun {
     if (message !== "newRound") return;
     const { round } = fields as { round: number };
     const params = { ...WAITS, precisionMs: 0, messageDelayMs: 0 };
-    const saidAgainMs = rebroadcastMs({ params, context: {} }, round);
+    const untilRebroadcastMs = rebroadcastMs({ params, context: {} }, round);
     const apartUntilMs =
-      round < TWINS_ROUNDS && machine.height === 0 ? this.time.monotonicMs() + saidAgainMs : 0;
+      round < TWINS_ROUNDS && machine.height === 0
+        ? this.time.monotonicMs() + untilRebroadcastMs
+        : 0;
     this.#rounds[this.machines.indexOf(machine)] = { round, apartUntilMs };
   }
 
@@ -88,23 +90,23 @@ class TwinsRun extends CheckedRun {
     const from = this.chain.nodeIds.indexOf(fromId);
     const to = this.chain.nodeIds.indexOf(toId);
     if (to === TWIN) {
-      const heard = [!this.#isApart(from, TWIN), !this.#isApart(from, COPY)];
-      this.#onTheirWay.set(fromId, [...(this.#onTheirWay.get(fromId) ?? []), heard]);
+      const receivers = [!this.#isApart(from, TWIN), !this.#isApart(from, COPY)];
+      this.#inFlight.set(fromId, [...(this.#inFlight.get(fromId) ?? []), receivers]);
       return delayMs;
     }
-    const sender = from === TWIN ? this.#speaking : from;
+    const sender = from === TWIN ? this.#sendingTwin : from;
     return this.#isApart(sender, to) ? undefined : delayMs;
   }
 
   /** Which of the twins sends now. */
-  #speaking = TWIN;
+  #sendingTwin = TWIN;
 
-  /** Links are FIFO and none breaks, so what arrives is the first that is on its way. */
-  #hears(twin: number, peerId: string): boolean {
-    const [heard = [], ...rest] = this.#onTheirWay.get(peerId) ?? [];
-    // Asked for each of the two in turn; the second takes it away.
-    if (twin === 1) this.#onTheirWay.set(peerId, rest);
-    return heard[twin] === true;
+  /** Links are FIFO and none breaks, so the arriving frame is the oldest one in flight. */
+  #receives(twin: number, peerId: string): boolean {
+    const [receivers = [], ...rest] = this.#inFlight.get(peerId) ?? [];
+    // Called for each twin in turn. The second call removes the frame.
+    if (twin === 1) this.#inFlight.set(peerId, rest);
+    return receivers[twin] === true;
   }
 
   #isApart(from: number, to: number): boolean {
@@ -119,17 +121,17 @@ class TwinsRun extends CheckedRun {
     return {
       ...links,
       send: (peerId, frame) => {
-        this.#speaking = process;
+        this.#sendingTwin = process;
         return links.send(peerId, frame);
       },
     };
   }
 
-  /** The leaders of the first height are the scenario's. */
+  /** Makes the node use the scenario's leaders at the first height. */
   #lead({ chain }: ConsensusNode): void {
     const { leaders } = this.#scenario;
     // leaderOrder[(height + round) mod 7] leads, and the height is 1.
-    const leaderOrder = leaders.map((_, place) => leaders.at(place - 1) ?? 0);
+    const leaderOrder = leaders.map((_, i) => leaders.at(i - 1) ?? 0);
     const nextContext = chain.nextContext.bind(chain);
     chain.nextContext = () => {
       const context = nextContext();

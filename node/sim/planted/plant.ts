@@ -7,7 +7,7 @@ import { type Edit, editSource, type PlantedBug, sourceUrl } from "./planted-bug
 import { bugNamed } from "./planted-bugs.ts";
 
 export interface Planted {
-  /** Edits whose file has not been loaded: if the program is running, they change nothing. */
+  /** The edits whose file has not been loaded. They have no effect on the running program. */
   missing(): readonly Edit[];
 }
 

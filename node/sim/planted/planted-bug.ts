@@ -13,11 +13,11 @@ export interface Edit {
 export interface PlantedBug {
   /** What the program does wrong. */
   readonly name: string;
-  /** More than one if another layer would make up for the first. */
+  /** Several edits are needed if another layer would compensate for the first. */
   readonly edits: readonly Edit[];
   /** With f + 1 faulty, for bugs that a network with at most f of them cannot show. */
   readonly faulty?: "f+1";
-  /** Shows only if validators come and go. */
+  /** Shows only if validators join and leave. */
   readonly members?: true;
   /** Shows only if the rules change. */
   readonly rules?: true;

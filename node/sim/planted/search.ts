@@ -22,7 +22,7 @@ export interface Trial {
   readonly name: string;
   readonly from: SearchPosition;
   readonly budgetCpuSeconds: number;
-  /** No bound but the CPU time if it is undefined. */
+  /** If undefined, only the CPU time limits the search. */
   readonly maxRuns?: number;
 }
 
@@ -41,11 +41,11 @@ export interface TrialResult {
 
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
-  place: SearchPosition,
+  position: SearchPosition,
   bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair">,
 ): Generator<RunRequest, never> {
-  const { seed } = place;
-  for (let { runs } = place; ; runs++) {
+  const { seed } = position;
+  for (let { runs } = position; ; runs++) {
     const rng = newRng(seed + runs, "search");
     const { members = false, fair } = bug;
     yield {

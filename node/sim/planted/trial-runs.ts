@@ -12,25 +12,25 @@ const { name, from } = workerData as Trial;
 const bug = bugNamed(name);
 if (bug === undefined) throw new Error(`no planted bug "${name}"`);
 const planted = plant(bug);
-// Most searches take less time than compiling. Node compiles a file again if its text differs, so a planted one, too.
+// Most searches take less time than compiling. Node recompiles a file whose text differs, so planted files are safe.
 enableCompileCache();
-// The product's modules come with the simulator, and must not be here before the bug is.
+// The simulator imports the product's modules, which must not be loaded before the bug is planted.
 const { runRequest } = await import("../command/run-request.ts");
 const { isFailure } = await import("../command/run-report.ts");
 flushCompileCache();
 const missing = planted.missing()[0];
 if (missing !== undefined) throw new Error(`${name}: ${missing.file} is never loaded`);
 for (const request of runsFrom(from, bug)) {
-  say({ type: "runs", request });
+  post({ type: "runs", request });
   const report = runRequest(request);
   if (!isFailure(report, request.faulty)) continue;
   // The rest is a stack trace into a temporary copy of the tree.
   const [reason = ""] = report.reason.split("\n");
-  say({ type: "found", found: { request, outcome: report.outcome, reason } });
+  post({ type: "found", found: { request, outcome: report.outcome, reason } });
   break;
 }
 
-function say(message: TrialMessage): void {
+function post(message: TrialMessage): void {
   // oxlint-disable-next-line unicorn/require-post-message-target-origin -- a thread has no origin
   parentPort?.postMessage(message);
 }

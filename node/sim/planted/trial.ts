@@ -7,7 +7,7 @@ import type { Finding, Trial, TrialResult } from "./search.ts";
 
 /** A run that takes this long is endless: the longest ones reach MAX_EVENTS in a few seconds. */
 const ENDLESS_CPU_SECONDS = 20;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 
 /** A message from the worker: its next run, or its finding. */
 export type TrialMessage =
@@ -35,7 +35,7 @@ setInterval(() => {
   const spent = cpuSecondsNow() - beganAt;
   if (current === undefined || spent < ENDLESS_CPU_SECONDS) return;
   end({ request: current, outcome: "endless", reason: `no end after ${Math.round(spent)} s` });
-}, LOOK_MS);
+}, POLL_MS);
 
 function end(found: Finding | undefined): void {
   const result: TrialResult = { runs, cpuSeconds: cpuSecondsNow(), found };
@@ -43,7 +43,7 @@ function end(found: Finding | undefined): void {
   process.exit();
 }
 
-/** Of all threads of this process, start-up included. */
+/** The CPU time of all threads of this process, start-up included. */
 function cpuSecondsNow(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000_000;

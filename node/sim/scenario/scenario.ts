@@ -25,7 +25,7 @@ const PARAMS: ConsensusParams = {
 
 const START_MS = 1_000_000;
 
-/** Words of a line: the plain ones in order, and the key=value ones. */
+/** A parsed line: its positional words in order, and its key=value options. */
 interface Line {
   readonly words: readonly string[];
   readonly options: ReadonlyMap<string, string>;
@@ -70,14 +70,14 @@ function play(scene: Scene, line: Line): readonly string[] {
     return [];
   }
   const shown: string[] = [];
-  let isNews = false;
+  let hasChanged = false;
   for (const input of inputsOf(scene, line)) {
     const result = step(scene.state, { nowMs: scene.nowMs, input });
     scene.state = result.state;
-    isNews ||= result.changed;
+    hasChanged ||= result.changed;
     for (const effect of result.effects) shown.push(showEffect(effect));
   }
-  return isNews ? shown : [...shown, "nothing changed"];
+  return hasChanged ? shown : [...shown, "nothing changed"];
 }
 
 function inputsOf(scene: Scene, line: Line): readonly Input[] {
@@ -158,14 +158,14 @@ function proposal(scene: Scene, line: Line): Input {
 }
 
 function votes(scene: Scene, line: Line): readonly Input[] {
-  const place = `${wordAt(line, 0)}:${wordAt(line, 1)}:${wordAt(line, 2)}`;
-  const cast = votesBy(scene, place, line.options.get("from"));
+  const position = `${wordAt(line, 0)}:${wordAt(line, 1)}:${wordAt(line, 2)}`;
+  const cast = votesBy(scene, position, line.options.get("from"));
   return cast.map((vote) => ({ type: "vote", vote }));
 }
 
 /** Votes written as type:round:value, of the listed validators. */
-function votesBy(scene: Scene, place: string, from: string | undefined): readonly Vote[] {
-  const [type = "", round, value = ""] = place.split(":");
+function votesBy(scene: Scene, position: string, from: string | undefined): readonly Vote[] {
+  const [type = "", round, value = ""] = position.split(":");
   return listOf(from).map((validatorIndex) => ({
     type: typeOf(type),
     height: scene.state.context.height,
@@ -179,7 +179,7 @@ function votesBy(scene: Scene, place: string, from: string | undefined): readonl
 /** `roundCertificate ROUND KIND type:round:value=validators …` */
 function roundCertificate(scene: Scene, line: Line): RoundCertificate {
   const { height, validators } = scene.state.context;
-  const cast = [...line.options].flatMap(([place, from]) => votesBy(scene, place, from));
+  const cast = [...line.options].flatMap(([position, from]) => votesBy(scene, position, from));
   const groups = groupVotes(cast, validators.length);
   return { kind: wordAt(line, 2) as RoundReason, height, round: numberAt(line, 1), groups };
 }
@@ -206,7 +206,9 @@ function certificateBy(
   };
 }
 
-/** @param options of a proposal: `stamp`, its time from now; `author`, whose key the header names. */
+/**
+ * @param options those of a proposal: `stamp` is its time relative to now, and `author` the validator in its header.
+ */
 function blockOf(
   scene: Scene,
   name: string,

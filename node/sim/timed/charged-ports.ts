@@ -79,7 +79,7 @@ const PROPOSALS: ReadonlySet<number> = new Set([0x10, 0x14]);
 function threadTransport(transport: Transport, node: ChargedNode): Transport {
   const { thread, costs, peers, reader, receivedMs } = node;
   let last: Uint8Array | undefined;
-  /** The block of an own proposal was built for this: it goes to many, and is charged once. */
+  /** Charges the building of the node's own block once, although its proposal goes to many peers. */
   const chargeBlock = (frame: Uint8Array): void => {
     if (frame === last || !PROPOSALS.has(frame[0] ?? 0)) return;
     last = frame;
@@ -111,7 +111,7 @@ function threadTransport(transport: Transport, node: ChargedNode): Transport {
   });
 }
 
-/** What the simulated store takes itself for a write. */
+/** The time that the simulated store itself takes for a write. */
 const STORE_MS = 1;
 
 function threadStore(store: Store, node: ChargedNode): Store {
@@ -132,22 +132,22 @@ function threadStore(store: Store, node: ChargedNode): Store {
 
 /** A sync without anything new touches no disk. */
 function chargedWal(wal: Wal, { thread, costs }: ChargedNode): Wal {
-  let isNews = true;
+  let isDirty = true;
   return around(wal, {
     append(record) {
-      isNews = true;
+      isDirty = true;
       wal.append(record);
     },
     sync() {
-      if (isNews) {
+      if (isDirty) {
         thread.spend("disk", costs.log.us);
         thread.wait(costs.log.waitMs);
       }
-      isNews = false;
+      isDirty = false;
       wal.sync();
     },
     reset(height) {
-      isNews = true;
+      isDirty = true;
       wal.reset(height);
     },
   });

@@ -35,7 +35,7 @@ const OPTIONS = {
   json: { type: "boolean", default: false },
 } as const;
 
-/** What the protocol admits (types/limits.ts). */
+/** The protocol's limit on validators (types/limits.ts). */
 const ADMITTED = 256;
 
 /** Raises that bound for this process. It must come before any module of the product is loaded. */
@@ -113,7 +113,7 @@ async function scaling(
   out.log(isJson ? JSON.stringify({ rows }) : scalingMarkdown(rows));
 }
 
-/** One for each size, kind of votes and delay. */
+/** One set of options for each combination of size, vote relay and delay. */
 function scalingOptions(values: Values): readonly ScalingOptions[] {
   const sizes = (values.nodes ?? "4").split(",").map((size) => wholeNumber("nodes", size, 1));
   const delays = (values.delays ?? "50")

@@ -18,13 +18,13 @@ export interface DiskCost {
   readonly waitMs: number;
 }
 
-/** Tasks that are no frames: a timer fires, a block is durable, a link is up or ends. */
+/** Tasks other than frames: a timer fires, a block becomes durable, a link opens or closes. */
 export type TaskType = "timer" | "written" | "linked";
 
 export interface Costs {
-  /** By message type or task: what handling takes, without all that has a row of its own. */
+  /** By message type or task: the cost of handling it, excluding the work that has its own row. */
   readonly handle: Readonly<Record<MessageType | TaskType, CostLine>>;
-  /** A link's part: TLS, WebSocket, the system's calls; counting what goes out. */
+  /** The transport's cost per frame: TLS, WebSocket and system calls, and for `send` also the metrics. */
   readonly send: CostLine;
   readonly receive: CostLine;
   /** A new link, at each end: mostly TLS's handshake. */
@@ -32,7 +32,7 @@ export interface Costs {
   /** Ed25519, by libsodium. */
   readonly verifyUs: number;
   readonly signUs: number;
-  /** Making an own vote, or a block and its proposal, and handing it to the core. */
+  /** Creating the node's own vote, or its block and proposal, and handing it to the core. */
   readonly ownVote: CostLine;
   readonly ownProposal: CostLine;
   /** Deciding a block: all that happens before it is handed to the store. */
@@ -41,14 +41,14 @@ export interface Costs {
   readonly guard: DiskCost;
   readonly log: DiskCost;
   readonly store: DiskCost & { readonly perTxUs: number };
-  /** An idle daemon, a second: its timers, metrics and garbage. */
+  /** The cost of an idle daemon per second: its timers, metrics and garbage collection. */
   readonly upkeepUsPerSecond: number;
 }
 
 /** No simulated node joins by snapshot. */
 type Unsimulated = "getSnapshot" | "snapshot" | "getSnapshotChunk" | "snapshotChunk";
 
-/** A new message type is missing here until it has a row. */
+/** Does not compile until every new message type has a row. */
 const ROWS: Readonly<Record<Exclude<MessageType, Unsimulated> | TaskType, true>> = {
   proposal: true,
   compactProposal: true,
@@ -89,7 +89,7 @@ export interface MeasuredCosts {
   readonly costs: Costs;
 }
 
-/** What was measured last. */
+/** The costs of the last measurement. */
 export const measuredCosts = (): MeasuredCosts =>
   JSON.parse(readFileSync(new URL("costs.json", import.meta.url), "utf8")) as MeasuredCosts;
 

@@ -1,5 +1,5 @@
-// The chain, configuration and plan of a run that measures: a network as a devnet has it. Clocks agree, nothing dies,
-// and each node has a line of its own.
+// The chain, configuration and plan of a measuring run, modelled on a devnet. Clocks agree, nothing crashes, and each
+// node has its own bandwidth.
 
 import type { PlanChange } from "../faults/plan.ts";
 import { NODE_CONFIG } from "../modes/node-config.ts";
@@ -11,7 +11,7 @@ export interface DevnetOptions {
   /** Mean one-way delay of all links, or the regions' own. */
   readonly delayMs: number | "regions";
   readonly lateShare?: number;
-  /** What follows a late frame on its link waits behind it, as TCP has it. True by default. */
+  /** Later frames of a link wait behind a late one, as in TCP. True by default. */
   readonly inOrder?: boolean;
   readonly megabitsPerSecond?: number;
   readonly minBlockMs?: number;
@@ -21,7 +21,7 @@ export interface DevnetOptions {
   readonly paysAtMs?: readonly number[];
 }
 
-/** As production has them; other runs have smaller blocks and pools, and closer clocks. */
+/** Production values. Other runs have smaller blocks and pools, and tighter clock bounds. */
 const LIMITS = { maxBlockBytes: 1024 * 1024, maxBlockTxs: 5_000 };
 const TIMES = { precisionMs: 500, messageDelayMs: 2_000 };
 /** The costs were measured under this version, and include no late precommits. */
@@ -36,7 +36,7 @@ export function devnetChain(options: Omit<DevnetOptions, "delayMs">): Chain {
   return chainOf(nodes, { parameters, wallets: Math.max(WALLETS, paysAtMs.length) });
 }
 
-/** @param faults the only ones of the run. */
+/** @param faults the only faults of the run. */
 export function devnetRun(options: DevnetOptions, faults: PlanChange = {}): SimulationOptions {
   const { nodes, delayMs, paysAtMs = [] } = options;
   const { lateShare = 0, inOrder = true, megabitsPerSecond = 1_000 } = options;

@@ -10,11 +10,11 @@ import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 
 interface Task {
   readonly work: () => void;
-  /** Not begun before. */
+  /** The task does not begin before this time. */
   readonly readyMs: number;
 }
 
-/** What the time of a node went into. */
+/** The categories of a node's CPU time. */
 export const SPENT_ON = ["verify", "sign", "link", "handle", "disk"] as const;
 export type SpentOn = (typeof SPENT_ON)[number];
 
@@ -30,7 +30,7 @@ export class Processor {
   }
 
   /** A thread that has work asks for a core. */
-  ask(thread: Thread): void {
+  requestCore(thread: Thread): void {
     this.#waiting.push(thread);
     this.#serve();
   }
@@ -57,7 +57,7 @@ export class Thread {
   /** First in, first out; those before #next are done. */
   #tasks: Task[] = [];
   #next = 0;
-  /** It neither runs a task nor has asked for one to be run. */
+  /** The thread neither runs a task nor waits for a core. */
   #isIdle = true;
   #isStopped = false;
   /** When the last task ends. */
@@ -71,7 +71,7 @@ export class Thread {
     this.#processor = processor;
   }
 
-  /** How far the task that runs has come: what it does now happens this long after its beginning. */
+  /** The time that the running task has taken so far. Its current output happens this long after its start. */
   get aheadMs(): number {
     return this.#spentMs + this.#waitedMs;
   }
@@ -85,11 +85,11 @@ export class Thread {
     this.#waitedMs += ms;
   }
 
-  /** @param readyMs the work is there at this time, in the future or now. */
+  /** @param readyMs the earliest time at which the work may begin. */
   enqueue(work: () => void, readyMs = 0): void {
     if (this.#isStopped) return;
     this.#tasks.push({ work, readyMs });
-    if (this.#isIdle) this.#seek();
+    if (this.#isIdle) this.#scheduleNext();
   }
 
   /** Its process has ended: it begins no more tasks. */
@@ -98,7 +98,7 @@ export class Thread {
     this.#tasks = [];
   }
 
-  /** Runs the next task; the time that it spent on its core. */
+  /** Runs the next task, and returns the time that it spent on its core. */
   run(): number {
     const task = this.#tasks[this.#next++];
     if (this.#next === this.#tasks.length) {
@@ -110,17 +110,17 @@ export class Thread {
     this.#freeAtMs = this.#processor.time.monotonicMs() + this.aheadMs;
     this.#spentMs = 0;
     this.#waitedMs = 0;
-    this.#seek();
+    this.#scheduleNext();
     return spentMs;
   }
 
-  #seek(): void {
+  #scheduleNext(): void {
     const task = this.#tasks[this.#next];
     this.#isIdle = task === undefined;
     if (task === undefined) return;
     const { time } = this.#processor;
     const inMs = Math.max(task.readyMs, this.#freeAtMs) - time.monotonicMs();
-    if (inMs > 0) time.startTimer(inMs, () => this.#processor.ask(this));
-    else this.#processor.ask(this);
+    if (inMs > 0) time.startTimer(inMs, () => this.#processor.requestCore(this));
+    else this.#processor.requestCore(this);
   }
 }

@@ -14,7 +14,7 @@ export interface RoundZeroCell {
   /** Heights that decided in round 0. */
   readonly inRoundZero: number;
   readonly share: number;
-  /** First node begins the height to last node has its block. */
+  /** The time from the first node's start of a height until the last node has its block. */
   readonly p50Ms: number;
   readonly maxMs: number;
 }

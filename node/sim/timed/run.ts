@@ -1,6 +1,6 @@
-// One run of a table: a run of the simulator in timed mode, with no fault but its adversary, until every honest node
-// has decided the heights asked for. This module writes its plan and takes its times: view changes, how each height
-// went, and what each node spent and sent after the first few heights. Same options, same report.
+// One run of a table: a timed run of the simulator, with no fault but its adversary, until every honest node has
+// decided the requested heights. This module writes its plan and measures view changes, the duration of each height,
+// and each node's CPU time and traffic after the warm-up. The same options give the same report.
 
 import { faultyPower } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
@@ -18,11 +18,11 @@ import { SPENT_ON, type SpentOn } from "./processor.ts";
 import type { Processors } from "./timed-processes.ts";
 import { type ViewChange, ViewChangeClock } from "./view-change-clock.ts";
 
-/** The kind of culprit behind each adversary. It holds f validators, the most that the protocol bears. */
+/** The kind of culprit behind each adversary. It controls f validators, the most that the protocol tolerates. */
 const KINDS = { silent: "silent", equivocating: "colluder" } as const;
 export type Adversary = keyof typeof KINDS;
 
-/** Where the f are in the order of leaders: drawn by the seed, or in a row. */
+/** The positions of the f culprits in the leader order: drawn by the seed, or consecutive. */
 export type AdversaryPlace = "drawn" | "row";
 
 export interface RunOptions extends DevnetOptions, Processors {
@@ -41,7 +41,7 @@ export interface HeightTiming {
   readonly decidedRound: number;
   /** Highest round that an honest node entered. */
   readonly lastRound: number;
-  /** First honest node begins the height to last honest node has it on its disk. */
+  /** The time from the first honest start of the height to the last honest write of its block. */
   readonly tookMs: number;
   readonly transactions: number;
 }
@@ -51,11 +51,11 @@ export interface LedViewChange extends ViewChange {
   readonly ledByCulprit: boolean;
 }
 
-/** What happened between the warm-up's last height and the last one. */
+/** The totals between the end of the warm-up and the last height. */
 export interface Stretch {
   readonly heights: number;
   readonly elapsedMs: number;
-  /** Of all nodes together. */
+  /** The sum over all nodes. */
   readonly cpuMs: Readonly<Record<SpentOn, number>>;
   readonly busiestCpuMs: number;
   readonly sentBytes: number;
@@ -68,7 +68,7 @@ export interface TimedReport {
   readonly stretch: Stretch;
 }
 
-/** @throws Error if a check fails or the nodes stop deciding: that is a finding, not a figure. */
+/** @throws Error if a check fails or the nodes stop deciding, because such a run gives no valid figure. */
 export const runTimed = (options: RunOptions): TimedReport => new TimedRun(options).measure();
 
 function culpritsOf(options: RunOptions): readonly Culprit[] {
@@ -83,9 +83,9 @@ function culpritsOf(options: RunOptions): readonly Culprit[] {
 class TimedRun extends Simulation {
   readonly #warmUpHeights: number;
   readonly #clock: ViewChangeClock;
-  /** By height: what fixed it. */
+  /** The context of each height. */
   readonly #contexts: (HeightContext | undefined)[] = [];
-  /** By height, in their order. */
+  /** The timing of each height, in ascending order. */
   readonly #timings = new Map<number, Omit<HeightTiming, "lastRound">>();
   #lastHeight: number;
   /** Honest nodes that have the last height. */
@@ -129,7 +129,7 @@ class TimedRun extends Simulation {
     return this.#done === this.honest.length;
   }
 
-  /** The core notes when it enters a round. */
+  /** Records each round that an honest node enters. */
   override logged(machine: Machine, message: string, fields: object): void {
     super.logged(machine, message, fields);
     if (message !== "newRound" || !this.checks.isHonest(machine)) return;
@@ -149,7 +149,7 @@ class TimedRun extends Simulation {
       transactions: transactions.length,
     });
     if (height === this.#warmUpHeights) this.#begin ??= this.#snapshot();
-    // The adversary is detected: it is gone in two heights.
+    // The adversary is convicted, and leaves the set two heights later.
     if (evidence.length > 0) this.#lastHeight = Math.min(this.#lastHeight, height + 1);
     if (height === this.#lastHeight) this.#done++;
   }

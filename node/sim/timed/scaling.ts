@@ -23,7 +23,7 @@ export interface ScalingOptions {
 
 export interface ScalingRow extends ScalingOptions {
   readonly intervalMs: number;
-  /** Median time from the first node's beginning a height to the last node's having its block. */
+  /** The median time from the first node's start of a height until the last node has its block. */
   readonly heightMs: number;
   /** Heights that decided above round 0. */
   readonly laterRounds: number;

@@ -19,18 +19,18 @@ export interface TableOptions {
   /** 1 gives the number of runs that the benchmark targets assume. */
   readonly scale: number;
   readonly say: (line: string) => void;
-  /** These sizes, delays or placements in place of the table's own. */
+  /** Sizes, delays or a placement that replace the table's own. */
   readonly sizes?: readonly number[] | undefined;
   readonly delaysMs?: readonly number[] | undefined;
   readonly placement?: AdversaryPlace | undefined;
-  /** This many runs of this many heights in each cell, in place of the scaled ones. */
+  /** The runs per cell and the heights per run, replacing the scaled numbers. */
   readonly length?: { readonly runs: number; readonly heights: number };
 }
 
 interface Row {
   readonly adversary: Adversary;
   readonly placement: AdversaryPlace;
-  /** Runs of so many heights each, with the seeds from 1 on. */
+  /** The number of runs, with the seeds from 1 on, and the heights of each. */
   readonly runs: number;
   readonly heights: number;
 }
@@ -62,7 +62,7 @@ export function viewChangeTable(options: TableOptions): readonly Cell[] {
     const seeds = Array.from({ length: runs }, (_, i) => i + 1);
     return sizes.flatMap((nodes) =>
       delaysMs.map((delayMs) =>
-        said(options, viewChangeCell({ ...row, nodes, costs, seeds, delayMs })),
+        reported(options, viewChangeCell({ ...row, nodes, costs, seeds, delayMs })),
       ),
     );
   });
@@ -79,12 +79,12 @@ export function roundZeroTable(options: TableOptions): readonly RoundZeroCell[] 
         ? Math.ceil(roundZeroHeights(nodes) * scale)
         : length.runs * length.heights;
     return delaysMs.map((delayMs) =>
-      said(options, roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 })),
+      reported(options, roundZeroCell({ nodes, delayMs, costs, heights, seed: 1 })),
     );
   });
 }
 
-function said<T>({ say }: TableOptions, cell: T): T {
+function reported<T>({ say }: TableOptions, cell: T): T {
   say(JSON.stringify(cell));
   return cell;
 }

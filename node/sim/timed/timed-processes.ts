@@ -1,5 +1,5 @@
-// The processes of a timed run: their work takes the time that a table of costs says. So frames and timers queue
-// before a busy node, under all faults and checks of that run.
+// The processes of a timed run, whose work takes the time given by a table of costs. So frames and timers queue at a
+// busy node, under all faults and checks of that run.
 
 import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
@@ -14,9 +14,9 @@ import { Processor, Thread } from "./processor.ts";
 const UPKEEP_MS = 100;
 
 export interface Processors {
-  /** By default those that were measured, without an idle daemon's upkeep. */
+  /** By default the measured costs, without an idle daemon's upkeep. */
   readonly costs: Costs;
-  /** "own", the default: each node has a core of its own; otherwise so many cores for all of them. */
+  /** The number of cores that all nodes share, or "own" (the default) for one core per node. */
   readonly cores: "own" | number;
 }
 
@@ -41,7 +41,7 @@ export class TimedProcesses {
     this.#processor = new Processor(time, cores === "own" ? Infinity : cores);
   }
 
-  /** A process starts: the ports that it gets in place of its machine's. */
+  /** A process starts. Returns the ports that it gets instead of its machine's. */
   started(ports: NodePorts, machine: Machine): NodePorts {
     const { chain, time, reader, links } = this.#options;
     const thread = new Thread(this.#processor);
@@ -53,7 +53,7 @@ export class TimedProcesses {
     return chargedPorts(ports, { peers, thread, costs: this.#costs, time, reader, receivedMs });
   }
 
-  /** What the process had not begun is never done. */
+  /** Drops the tasks that the process had not begun. */
   ended(machine: Machine): void {
     this.threadOf(machine)?.stop();
     this.#running.get(machine.id)?.delete(machine);

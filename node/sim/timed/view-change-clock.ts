@@ -21,17 +21,17 @@ export class ViewChangeClock {
   /** By height and round, of power 1 per node. */
   private readonly entries = new Map<number, RoundEntries[]>();
   /** By node: the height and round that it is in. */
-  private readonly places = new Map<number, { height: number; round: number }>();
+  private readonly positions = new Map<number, { height: number; round: number }>();
 
   constructor(nodes: number) {
     this.quorum = quorumPower(nodes);
   }
 
-  /** An honest node enters round `to`, and with it those that it skips. */
+  /** An honest node enters round `to`. The rounds that it skips count as entered too. */
   entered(node: number, height: number, to: number, nowMs: number): void {
-    const last = this.places.get(node);
+    const last = this.positions.get(node);
     const from = last?.height === height ? last.round : -1;
-    this.places.set(node, { height, round: to });
+    this.positions.set(node, { height, round: to });
     const rounds = this.entries.get(height) ?? [];
     this.entries.set(height, rounds);
     for (let round = from + 1; round <= to; round++) {

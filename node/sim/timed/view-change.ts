@@ -44,7 +44,7 @@ export interface Cell {
   readonly placement: AdversaryPlace;
   readonly delayMs: number;
   readonly heights: number;
-  /** Rounds led by the adversary that failed; p50, p99 and max are theirs. */
+  /** The failed rounds that the adversary led. The three durations below cover these rounds. */
   readonly viewChanges: number;
   readonly p50Ms: number;
   readonly p99Ms: number;

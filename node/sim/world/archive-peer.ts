@@ -1,4 +1,4 @@
-// A full node that only serves the blocks of a store. It stands for an upgraded node, once those that have the last
+// A full node that only serves the blocks of a store. It represents an upgraded node after all nodes that have the last
 // block have exited.
 
 import { decodeFrame, encodeFrame } from "@timecoin/protocol/codec/frames";
@@ -16,8 +16,8 @@ export function startArchivePeer(
   const status = encodeFrame({ type: "status", status: { height, baseHeight: 1, blockHash } });
   const nodeKey = new Uint8Array(32).fill(0xac);
   const id = nodeIdOf(nodeKey);
-  const place = { address: `${id}@archive:1`, peers: addressesOf(chain) };
-  const links = new MemoryTransport({ hub, id, nodeKey, role: "full", ...place });
+  const addresses = { address: `${id}@archive:1`, peers: addressesOf(chain) };
+  const links = new MemoryTransport({ hub, id, nodeKey, role: "full", ...addresses });
   links.start({
     connected: (peer) => void links.send(peer.id, status),
     disconnected: () => undefined,

@@ -23,9 +23,9 @@ import { fakeSign } from "./keyring.ts";
 export const WALLETS = 8;
 const ALLOCATION = 10_000_000n;
 const FEE = 20_000n;
-/** Wallets besides for each validator that may join: one for each of its requests. */
+/** Extra wallets for each validator that may join: one for each of its requests. */
 export const REQUESTS = 3;
-/** An output of a payment that is cut into many. */
+/** The value of each extra output of a payment with many outputs. */
 const SMALL = 1_000n;
 /** What each such output adds to the usual fee. */
 const OUTPUT_FEE = 1_100n;
@@ -46,9 +46,9 @@ export interface Spend {
   readonly from: number;
   readonly to: number;
   readonly outputs: number;
-  /** In place of the usual fee. */
+  /** Replaces the usual fee. */
   readonly fee?: bigint;
-  /** What is wrong with it: no ledger may take it. */
+  /** Makes the payment invalid. */
   readonly fault?: PaymentFault | undefined;
 }
 
@@ -60,15 +60,15 @@ export interface Chain {
   readonly genesis: Genesis;
   readonly genesisHash: Uint8Array;
   readonly state: GenesisState;
-  /** Everybody who votes at some height, by index: those of the genesis, then those that may join. */
+  /** Every validator that votes at some height, by index: those of the genesis, then those that may join. */
   readonly set: ValidatorSet;
-  /** How many of them are of the genesis. */
+  /** The number of validators in the genesis. */
   readonly founders: number;
   /** By validator index. */
   readonly keys: readonly SigningKey[];
   /** By validator index: the key that it may change to. Empty in a chain that nobody may join. */
   readonly spareKeys: readonly SigningKey[];
-  /** By validator index, of those that may join. */
+  /** The keys of the validators that may join, by index. */
   readonly joiners: ReadonlyMap<number, Joiner>;
   /** Node ids, by validator index. */
   readonly nodeIds: readonly string[];
@@ -96,7 +96,7 @@ export function identityOf({ set }: Chain, index: number): NodeSigner {
   return { nodeKey: key, sign: (message) => fakeSign(message, key) };
 }
 
-/** Where the validators listen, by index. */
+/** The validators' listen addresses, by index. */
 export const addressesOf = ({ nodeIds }: Chain): string[] =>
   nodeIds.map((id, index) => `${id}@v${index}:1`);
 
@@ -107,7 +107,7 @@ export interface ChainOptions {
   readonly joiners?: number;
   /** WALLETS by default. */
   readonly wallets?: number | undefined;
-  /** In place of the simulator's own. */
+  /** Parameters that replace the simulator's defaults. */
   readonly parameters?: Partial<Genesis["parameters"]>;
 }
 
@@ -149,7 +149,7 @@ export function payment({ genesisHash, state }: Chain, spend: Spend): Transactio
 interface Funding {
   /** What the request locks. */
   readonly locked?: bigint;
-  /** In place of the wallet's genesis allocation. */
+  /** Spent instead of the wallet's genesis allocation. */
   readonly coin?: { readonly outPoint: OutPoint; readonly value: bigint } | undefined;
 }
 
@@ -217,7 +217,7 @@ const newJoiner = (index: number): Joiner => ({
   node: soundKey(5, index),
 });
 
-/** Those that may join the chain of so many: sorted by key. */
+/** The keys of `count` joiners, sorted by public key. */
 const joinersOf = (count: number): readonly Joiner[] =>
   Array.from({ length: count }, (_, index) => newJoiner(index)).sort((a, b) =>
     compareBytes(a.vote.publicKey, b.vote.publicKey),
@@ -235,10 +235,10 @@ const PARAMETERS: Genesis["parameters"] = {
   maxEvidenceAgeBlocks: 120_960,
   validatorBond: 1_000_000n,
   minValidators: 4,
-  // Enough for a run in which the set changes; the limit itself is the ledger tests'.
+  // Enough for a run in which the set changes. The ledger's tests cover the limit itself.
   setChangesPerEpoch: 8,
   maxSilentBlocks: 0,
-  // Short enough for several of them in a run.
+  // Short enough for several reward slots in a run.
   slotReward: 1_000_000n,
   rewardSlotMs: 500,
   precisionMs: 100,

@@ -29,16 +29,16 @@ export type NewDisks = (
 ) => Disks;
 
 export interface Disks {
-  /** How changes fail now; undefined: they do not. */
+  /** The error with which changes fail now, or undefined if the disk works. */
   trouble: DiskTrouble;
   /** A planted bug: syncs make nothing durable. */
   lies: boolean;
   /**
-   * Opens both for a process; each change from then on is a point of its gate.
-   * @param seen the highest height at which the chain data beside them shows a signature of a key.
+   * Opens the log and the sign state for a process. Each later change is a crash point of its gate.
+   * @param seen returns the highest height at which the chain data shows a signature of a key.
    */
   open(gate: ProcessGate, seen: Seen): OpenDisks;
-  /** From the next process on the validator has this key beside its own. */
+  /** From the next process on, the validator has this key beside its own. */
   addNextKey(key: SigningKey): void;
   /** From the next process on the validator has this key alone. The disks hold the sign state of the key before it. */
   changeKey(key: SigningKey): void;

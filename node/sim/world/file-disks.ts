@@ -51,7 +51,7 @@ export class FileDisks implements Disks {
     const genesisHash = this.#genesisHash;
     const file = openFileWal({ path: WAL_PATH, genesisHash, disk });
     const wal = this.lies ? file : this.#log.opened(file);
-    // The daemon's own check would refuse a key that was wrongly vouched for; here it starts all the same.
+    // The daemon would refuse a sign state that was wrongly initialized as new. Here the node must start anyway.
     const seenHeight = (key: Uint8Array): Height => (this.#forgot ? 0 : seen(wal, key));
     const formerKey = () => this.#formerKey;
     const state = { statePath: STATE_PATH, genesisHash, seenHeight, formerKey, disk };
@@ -86,7 +86,7 @@ export class FileDisks implements Disks {
     this.#begin(this.#first);
   }
 
-  /** Another disk, which is in no trouble. */
+  /** Replaces the disk by a new one that works. */
   renew(): void {
     this.trouble = undefined;
     this.wipe();
@@ -94,7 +94,7 @@ export class FileDisks implements Disks {
     this.#begin(undefined);
   }
 
-  /** The sign state of a key that is vouched for: durable before anything runs. */
+  /** Writes an initialized sign state, which is durable before any process runs. */
   #begin(last: LastSignature | undefined): void {
     const owner = { genesisHash: this.#genesisHash, publicKey: this.#key.publicKey };
     const state = { ...owner, minHeight: 0, last: last ?? ("none" as const) };
@@ -103,7 +103,7 @@ export class FileDisks implements Disks {
     this.#memory.fill(this.#trouble === "ENOSPC");
   }
 
-  /** The disk as one process sees it: each change is a point of its gate. */
+  /** The disk as one process sees it: each change is a crash point of its gate. */
   #gated(gate: ProcessGate): Disk {
     const memory = this.#memory;
     const change = (kind: "disk" | "sync" = "disk"): void => {

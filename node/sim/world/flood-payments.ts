@@ -48,7 +48,7 @@ export interface Coin extends Pick<Utxo, "outPoint" | "value"> {
 export interface CoinSpend {
   readonly coins: readonly Coin[];
   readonly to: number;
-  /** Two are equal parts. Of more, all but the first are small. */
+  /** With two outputs, the value is split equally. With more, all but the first are small. */
   readonly outputs: number;
   readonly fee: bigint;
   readonly payload?: Uint8Array;

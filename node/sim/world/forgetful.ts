@@ -1,4 +1,4 @@
-// The signer and the hold of a machine that remembers nothing of what its key has signed.
+// The signer and the sign hold of an amnesia culprit, which remembers nothing of what its key has signed.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import { SignHold } from "../../src/driver/safety/sign-hold.ts";

@@ -9,8 +9,8 @@ export class FrameReader {
   readonly #messages = new WeakMap<Uint8Array, Message>();
   readonly #senders = new WeakMap<Uint8Array, string>();
 
-  /** A frame may wait before it is read. Each array has one sender. */
-  came(frame: Uint8Array, peerId: string): void {
+  /** Records the sender of a frame, which may be queued before it is read. Each array has one sender. */
+  arrived(frame: Uint8Array, peerId: string): void {
     if (!this.#senders.has(frame)) this.#senders.set(frame, peerId);
   }
 
@@ -28,7 +28,7 @@ export class FrameReader {
     }
   }
 
-  /** As decodeFrame. */
+  /** Like decodeFrame, but cached. */
   read(frame: Uint8Array): Message {
     const known = this.#messages.get(frame);
     if (known !== undefined) return known;

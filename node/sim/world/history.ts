@@ -1,5 +1,6 @@
 // The blocks that exist when a run begins, so that a short run can cross the end of an epoch. They are empty, one
-// second apart and decided in round 0 by all validators, unless one is to be silent. The production ledger builds them, once per size and height.
+// second apart and decided in round 0 by all validators, unless one is to be silent. The production ledger builds them,
+// once per size and height.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
@@ -93,7 +94,7 @@ function newHistory(
   return commits;
 }
 
-/** Of round 0. */
+/** The commit certificate of round 0. */
 function certificateOf(chain: Chain, header: BlockHeader, lacksFirst: boolean): Certificate {
   const { height } = header;
   const vote = { type: PRECOMMIT, height, round: 0, blockHash: blockHashOf(header) } as const;

@@ -5,7 +5,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import type { Wal } from "../../src/ports.ts";
 
 export class KeptLog {
-  /** What a sync() has promised last. */
+  /** The height and the number of records that the last sync() made durable. */
   #height: Height = 0;
   #records = 0;
 
@@ -16,8 +16,8 @@ export class KeptLog {
   }
 
   /**
-   * The log as it was opened, watched from here on.
-   * @throws Error if it lacks what it had promised to keep.
+   * Wraps a log that was just opened, to track its syncs.
+   * @throws Error if it lacks records that were synced.
    */
   opened(wal: Wal): Wal {
     const kept = this.#records === 0 ? 0 : wal.replay(this.#height).length;
@@ -34,7 +34,7 @@ export class KeptLog {
         records++;
       },
       sync: () => {
-        // The name may lead to the old log or to the new one until this returns.
+        // Until this returns, a crash may leave either the old log or the new one.
         if (wal.height !== this.#height) this.forget();
         wal.sync();
         this.#height = wal.height;

@@ -6,8 +6,8 @@ import type { Validator, ValidatorSet } from "@timecoin/protocol/types/chain";
 const sets = new Map<number, ValidatorSet>();
 
 /**
- * n validators of power 1; the key starts with the index, so the set is sorted by key. One set for each
- * size, made once: nobody changes a set.
+ * `count` validators of power 1. Each key starts with its index, so the set is sorted by key. Sets are immutable, and
+ * cached by size.
  */
 export function newValidators(count: number): ValidatorSet {
   const set = sets.get(count) ?? makeValidators(count);

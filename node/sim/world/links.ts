@@ -8,9 +8,9 @@ import { delayInRegions } from "./regions.ts";
 import type { Rng } from "./rng.ts";
 import { isCutOff, type RoundPosition } from "./round-cuts.ts";
 
-/** Delay of a late frame in link delays, which is what makes TCP wait: a segment sent again. */
+/** A straggling frame takes this many link delays, like a TCP segment that is retransmitted. */
 const STRAGGLER_FACTOR = 6;
-/** The same of the plan's `lateShare`. */
+/** The same factor for the late frames of the plan's `lateShare`. */
 const LATE_FACTOR = 4;
 /** What TLS 1.3 (22), WebSocket (6), TCP and IP (52) add to a frame on a line. */
 const OVERHEAD_BYTES = 80;
@@ -21,7 +21,7 @@ const COMPACT_BYTE = 0x14;
 interface World {
   readonly nodeIds: readonly string[];
   readonly nowMs: () => number;
-  /** Which step of which round a frame is about; undefined: none. */
+  /** The height, round and step that a frame belongs to, if any. */
   readonly positionOf: (frame: Uint8Array) => RoundPosition | undefined;
 }
 
@@ -37,9 +37,9 @@ export class Links {
   readonly #active = new Set<Partition>();
   /** By from × nodes + to. */
   readonly #dead: ReadonlySet<number>;
-  /** By from × nodes + to: when the last byte of what was sent has left; if bandwidth is bounded. */
+  /** By from × nodes + to: when the last queued byte leaves. Used only if bandwidth is limited. */
   readonly #freeAtMs: number[] = [];
-  /** By validator: the same of its line, each way. */
+  /** By validator and direction: when its line is free again. */
   readonly #lines = { out: [] as number[], in: [] as number[] };
   readonly #meanMs: (from: number, to: number) => number;
   #healed = false;
@@ -71,8 +71,8 @@ export class Links {
   }
 
   /**
-   * One-way delay in ms of a frame; undefined: it is lost. Without a frame, of a dial.
-   * @param aheadMs it is sent so much later than now, by a node in the middle of a task. The delay begins then.
+   * The one-way delay of a frame, or of a dial if there is no frame. Undefined means lost.
+   * @param aheadMs how much later than now the frame is sent, by a node in the middle of a task.
    */
   delayMs(fromId: string, toId: string, frame?: Uint8Array, aheadMs = 0): number | undefined {
     const from = this.#indexOf.get(fromId);
@@ -96,13 +96,13 @@ export class Links {
     return Math.max(heldMs, isLate ? usualMs * STRAGGLER_FACTOR : usualMs);
   }
 
-  /** When a frame that reaches the line of validator `to` now is there as a whole. */
+  /** When a frame that reaches the line of validator `to` now has arrived completely. */
   receivedAtMs(to: number, frame: Uint8Array): number {
     const nowMs = this.#nowMs();
     return this.#plan.lineMegabits === 0 ? nowMs : this.#pass(this.#lines.in, to, frame, nowMs);
   }
 
-  /** How many of its link's delays it takes. */
+  /** The multiple of its link's delay that a frame takes. */
   #factorOf(frame: Uint8Array | undefined): number {
     const { dialDelays, lateShare, spread } = this.#plan;
     if (frame === undefined) return dialDelays;
@@ -110,7 +110,7 @@ export class Links {
     return spread === 0 ? 1 : 1 + spread * (2 * this.#rng.next() - 1);
   }
 
-  /** How long it takes to leave through its sender's line. */
+  /** How long a frame takes to leave through its sender's line. */
   #leavesMs(from: number, frame: Uint8Array | undefined, sentMs: number): number {
     if (this.#plan.lineMegabits === 0 || frame === undefined) return 0;
     this.sentBytes[from] = (this.sentBytes[from] ?? 0) + frame.length + OVERHEAD_BYTES;
@@ -124,7 +124,7 @@ export class Links {
     return freeAtMs[index];
   }
 
-  /** What waits before it on its link, and its own bytes. */
+  /** The time to send the bytes queued on the link, and then this frame. */
   #queuedMs(way: number, frame: Uint8Array | undefined): number {
     const { bandwidth } = this.#plan;
     if (bandwidth === 0 || frame === undefined) return 0;
@@ -138,8 +138,9 @@ export class Links {
     const { storms, roundCuts } = this.#plan;
     if (this.#active.size > 0 && this.#isBlocked(from, to)) return true;
     if (roundCuts.length > 0 && frame !== undefined) {
-      const place = this.#positionOf(frame);
-      if (place !== undefined && isCutOff(roundCuts, place, from * this.#nodes + to)) return true;
+      const position = this.#positionOf(frame);
+      if (position !== undefined && isCutOff(roundCuts, position, from * this.#nodes + to))
+        return true;
     }
     if (this.#rng.chance(this.#lossOf(frame))) return true;
     if (storms.length === 0) return false;
@@ -154,7 +155,7 @@ export class Links {
     return loss + (frame[1] === PRECOMMIT ? precommitLoss : prevoteLoss);
   }
 
-  /** Until the end of a stall of its sender. */
+  /** How long a stall of the sender still holds its frames. */
   #heldMs(from: number): number {
     const { stalls } = this.#plan;
     if (stalls.length === 0) return 0;

@@ -5,7 +5,7 @@
 import type { Clock } from "../../src/ports.ts";
 import type { VirtualClock } from "../../test/memory/virtual-clock.ts";
 
-/** Of one process: false from the moment it dies. */
+/** Whether one process is running. False from the moment it dies. */
 export interface Power {
   on: boolean;
 }
@@ -29,7 +29,7 @@ export class MachineClock {
     this.#wallErrorMs = skewMs;
   }
 
-  /** In how many ms the last timer of at least LONG_MS that was started fires; mostly a timeout. */
+  /** The time until the last started timer of at least LONG_MS fires. That is usually a consensus timeout. */
   get dueMs(): number {
     return this.#dueAtMs - this.#time.monotonicMs();
   }

@@ -34,10 +34,10 @@ import { gatedStore, gatedTransport } from "./process-ports.ts";
 import type { Rng } from "./rng.ts";
 import type { ProcessLinks } from "./twin-links.ts";
 
-/** From handing a block to the store to its being durable. */
+/** The time that the store takes to make a block durable. */
 const WRITE_MS = 1;
 
-/** What a dying process leaves of what was not durable. */
+/** How much of the data that was not durable survives a crash. */
 export interface Losses {
   readonly disk: CrashKeeps;
   readonly batch: BatchKeeps;
@@ -51,24 +51,24 @@ export const drawLosses = (rng: Rng): Losses => ({
 /** The events that machines report to the run. */
 export interface MachineEvents {
   signed(machine: Machine, request: SignRequest): void;
-  /** The guard of the key refused a signature, to a process that had one before. */
+  /** The double-sign guard refused a signature to a process that had signed before. */
   refused(machine: Machine, reason: string): void;
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void;
-  /** It closed a link and refuses the peer from now on. */
+  /** The node closed a link and banned the peer. */
   banned(machine: Machine, peerId: string, reason: string): void;
   /** Its node sends a frame. The link may still lose it, and a Byzantine validator may alter it. */
   sent(machine: Machine, peerId: string, frame: Uint8Array): void;
   /** One of its links has ended. */
   unlinked(machine: Machine): void;
-  /** A frame was read that came from this peer. */
-  readonly heard: ((machine: Machine, message: Message, from: string) => void) | undefined;
+  /** The node has read a message from this peer. */
+  readonly received: ((machine: Machine, message: Message, from: string) => void) | undefined;
   /** It saw two certified blocks at one height, and has written its halt marker. */
   forked(machine: Machine, found: ForkFound): void;
-  /** A line of its log, debug lines included: what the core notes comes this way. */
+  /** The node wrote a log line. Debug lines are included, because they carry the core's notes. */
   logged(machine: Machine, message: string, fields: object): void;
   /** The process has ended. `error` is set unless the crash was planned. */
   stopped(machine: Machine, error: unknown): void;
-  /** Asked at each death. */
+  /** Called at each crash. */
   losses(): Losses;
 }
 
@@ -77,7 +77,7 @@ export interface MachineOptions {
   /** Validator index; twins share it. */
   readonly index: number;
   readonly time: VirtualClock;
-  /** A true one by default. */
+  /** An accurate clock by default. */
   readonly clock?: MachineClock;
   readonly hub: MemoryHub;
   /** Shared by the machines of a run. */
@@ -89,15 +89,15 @@ export interface MachineOptions {
   readonly events: MachineEvents;
   /** Wraps the transport of a Byzantine node. */
   readonly corrupt?: ((transport: Transport) => Transport) | undefined;
-  /** Its links, if it does not have those of its own id for itself. */
+  /** Opens its links, if it shares its node id with a twin. */
   readonly openLinks?: (() => ProcessLinks) | undefined;
   /** The newest peer protocol of its links; the current one by default. */
   readonly version?: number | undefined;
   /** Adjusts the built node before it starts. */
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
-  /** True: nothing remembers what this key has signed. */
+  /** If true, the node remembers nothing of what its key has signed. */
   readonly forgetful?: boolean;
-  /** What the node gets in place of its ports. */
+  /** Replaces the node's ports. */
   readonly ports?: ((ports: NodePorts, machine: Machine) => NodePorts) | undefined;
 }
 
@@ -116,13 +116,13 @@ export class Machine {
   gate = new ProcessGate();
   /** Once it is set, no process starts. */
   haltMarker: HaltMarker | undefined;
-  /** The point of its gate that the next process dies at. */
+  /** The crash point at which the next process dies. */
   nextDiesAt = Infinity;
-  /** If set, later processes write their points down. */
+  /** If set, later processes record their crash points here. */
   trace: PointKind[] | undefined;
   /** It has a next key beside its own. */
   hasNextKey = false;
-  /** What the next process gets in place of the options of these names. */
+  /** These replace the options of the same names for the next process. */
   config: MachineOptions["config"];
   version: number | undefined;
   #key: SigningKey;
@@ -208,8 +208,8 @@ export class Machine {
   }
 
   /**
-   * Its disk is replaced: by an empty one, so that nobody knows what its key has signed, or by an old copy, which was
-   * made at the beginning.
+   * Replaces the disk by an empty one, so that the key's earlier signatures are unknown, or by a copy from the start of
+   * the run.
    */
   loseDisk(isOld: boolean): void {
     this.crash();
@@ -238,10 +238,12 @@ export class Machine {
         banned: (peerId, reason) => events.banned(this, peerId, reason),
         sent: (peerId, frame) => events.sent(this, peerId, frame),
         unlinked: () => events.unlinked(this),
-        came: (peerId, frame) => events.heard && reader.came(frame, peerId),
+        arrived: (peerId, frame) => events.received && reader.arrived(frame, peerId),
       }),
-      signer: this.#heard(this.options.forgetful === true ? forgetful(this.#key) : signer),
-      nextSigner: nextSigner && this.#heard(nextSigner),
+      signer: this.#reportingSigner(
+        this.options.forgetful === true ? forgetful(this.#key) : signer,
+      ),
+      nextSigner: nextSigner && this.#reportingSigner(nextSigner),
       identity: identityOf(chain, this.options.index),
       startNonce: (BigInt(this.options.index) << 32n) + ++this.#starts,
       metrics,
@@ -249,7 +251,7 @@ export class Machine {
       verify: fakeVerify,
       decode: (frame) => {
         const message = reader.read(frame);
-        events.heard?.(this, message, reader.senderOf(frame));
+        events.received?.(this, message, reader.senderOf(frame));
         return message;
       },
       ...(this.options.forgetful === true ? { hold: new HeedlessHold() } : {}),
@@ -270,7 +272,7 @@ export class Machine {
   }
 
   /** Wraps `signer` to report every signature to the run. */
-  #heard(signer: LastingSigner): LastingSigner {
+  #reportingSigner(signer: LastingSigner): LastingSigner {
     const { events } = this.options;
     let hasSigned = false;
     return around(signer, {
@@ -286,11 +288,11 @@ export class Machine {
 
   #log(): Log {
     const { events } = this.options;
-    const say = (fields: object, message: string): void => events.logged(this, message, fields);
-    return { debug: say, info: say, warn: say, error: say };
+    const record = (fields: object, message: string): void => events.logged(this, message, fields);
+    return { debug: record, info: record, warn: record, error: record };
   }
 
-  /** The process ends here, whatever ended it; the disks keep what they keep. */
+  /** Ends the process for any cause, and applies the crash to its store and disks. */
   #stop(error: unknown): void {
     const { events } = this.options;
     const running = this.#running;
@@ -307,7 +309,7 @@ export class Machine {
   }
 }
 
-/** The links of a machine that has its node id for itself. */
+/** The transport of a machine that does not share its node id. */
 export function newTransport(
   options: Pick<MachineOptions, "chain" | "index" | "hub" | "version">,
 ): MemoryTransport {

@@ -10,7 +10,7 @@ export class ProcessDeath extends Error {
   }
 }
 
-/** disk: any change of it; sync: of those, the moment when what was written is not durable yet. */
+/** "disk" is any change of the disk. "sync" is the kind of change before which written data is not yet durable. */
 export type PointKind = "disk" | "sync" | "send" | "store";
 
 export class ProcessGate {
@@ -18,7 +18,7 @@ export class ProcessGate {
   #dieAt = Infinity;
   #kind: PointKind | undefined;
   #died = false;
-  /** What was passed, in order, if it is recorded. */
+  /** The points passed so far, in order, if they are recorded. */
   readonly trace: PointKind[] | undefined;
 
   constructor(trace?: PointKind[]) {
@@ -40,7 +40,7 @@ export class ProcessGate {
     this.#kind = kind;
   }
 
-  /** @throws ProcessDeath where the process dies, or has died. */
+  /** @throws ProcessDeath if the process dies at this point, or has died. */
   pass(kind: PointKind): void {
     const isOfKind = (this.#kind ?? kind) === kind || (this.#kind === "disk" && kind === "sync");
     const isDue = this.#passed >= this.#dieAt && isOfKind;

@@ -8,7 +8,7 @@ import type { Clock, Store, Transport } from "../../src/ports.ts";
 import type { Disks } from "./disks.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
-/** `store` with a point before a batch is handed over and one after. */
+/** Wraps `store` with a crash point before and after each batch is handed over. */
 export function gatedStore(
   store: Store,
   gate: ProcessGate,
@@ -28,33 +28,33 @@ export function gatedStore(
 }
 
 interface LinkEvents {
-  /** It refuses a peer from now on. */
+  /** The node bans a peer. */
   banned(peerId: string, reason: string): void;
-  /** It sends a frame, which the link may still lose. */
+  /** The node sends a frame, which the link may still lose. */
   sent(peerId: string, frame: Uint8Array): void;
   /** A link has ended. */
   unlinked(): void;
   /** A peer's frame has arrived. */
-  came(peerId: string, frame: Uint8Array): void;
+  arrived(peerId: string, frame: Uint8Array): void;
 }
 
-/** `transport` with a point before each frame; `events` hear of every ban and frame. */
+/** Wraps `transport` with a crash point before each frame, and reports every ban and frame to `events`. */
 export function gatedTransport(
   transport: Transport,
   gate: ProcessGate,
   events: LinkEvents,
 ): Transport {
   return around(transport, {
-    start: (heard) =>
+    start: (inner) =>
       transport.start({
-        ...heard,
+        ...inner,
         disconnected(peer, reason) {
           events.unlinked();
-          heard.disconnected(peer, reason);
+          inner.disconnected(peer, reason);
         },
         frame(peer, frame) {
-          events.came(peer.id, frame);
-          heard.frame(peer, frame);
+          events.arrived(peer.id, frame);
+          inner.frame(peer, frame);
         },
       }),
     send(peerId, frame) {

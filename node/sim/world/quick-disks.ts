@@ -11,7 +11,7 @@ import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks } from "./disks.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
-/** The records of one height. Only ever longer, so that what is durable of it is a count. */
+/** The records of one height. The list only grows, so a count identifies its durable part. */
 interface HeightLog {
   readonly height: Height;
   readonly records: Uint8Array[];

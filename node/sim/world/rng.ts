@@ -41,16 +41,16 @@ export function newRng(seed: number, stream = ""): Rng {
 
 export function shuffled(list: readonly number[], rng: Rng): readonly number[] {
   const mixed = [...list];
-  for (let place = mixed.length - 1; place > 0; place--) {
-    const other = rng.int(place + 1);
-    const [a = 0, b = 0] = [mixed[place], mixed[other]];
-    mixed[place] = b;
+  for (let i = mixed.length - 1; i > 0; i--) {
+    const other = rng.int(i + 1);
+    const [a = 0, b = 0] = [mixed[i], mixed[other]];
+    mixed[i] = b;
     mixed[other] = a;
   }
   return mixed;
 }
 
-/** Of a name; 0 for none. */
+/** The hash of a stream's name; 0 for the empty name. */
 function hashOf(name: string): number {
   let hash = 0;
   for (let at = 0; at < name.length; at++) {

@@ -11,11 +11,11 @@ import type { RoundCut } from "../faults/plan.ts";
 export interface RoundPosition {
   readonly height: number;
   readonly round: number;
-  /** A polka is a thing of its own among prevotes, and so is what is said for nil. */
+  /** The steps that a cut may name to drop it. A polka also counts as "polc", and a prevote for nil as "nil". */
   readonly steps: readonly RoundCut["step"][];
 }
 
-/** Of proposals, votes, and certificates of a round's votes; undefined for everything else. */
+/** The position of a proposal, a vote or a certificate of a round's votes. Undefined for other messages. */
 export function roundPositionOf(message: Message | undefined): RoundPosition | undefined {
   switch (message?.type) {
     case "proposal":
@@ -24,9 +24,9 @@ export function roundPositionOf(message: Message | undefined): RoundPosition | u
       return { height, round, steps: ["proposal"] };
     }
     case "vote":
-      return placeOfVotes(message.vote, []);
+      return positionOfVotes(message.vote, []);
     case "certificate":
-      return placeOfVotes(message.certificate, ["polc"]);
+      return positionOfVotes(message.certificate, ["polc"]);
     case "roundCertificate": {
       const { kind, height, round } = message.certificate;
       if (kind === "higherVotes") return undefined;
@@ -39,7 +39,7 @@ export function roundPositionOf(message: Message | undefined): RoundPosition | u
   }
 }
 
-function placeOfVotes(
+function positionOfVotes(
   { type, height, round, blockHash }: Pick<Vote, "type" | "height" | "round" | "blockHash">,
   as: readonly "polc"[],
 ): RoundPosition {

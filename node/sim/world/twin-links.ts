@@ -1,6 +1,6 @@
 // Two processes behind one node id: a twinned validator. Transports keep one link per pair of node ids, so both twins
-// send over the same links, and incoming frames reach both. They do not hear each other. A filter may withhold a frame
-// from one of them (modes/twins.ts).
+// send over the same links, and incoming frames reach both. They have no link to each other. A filter may withhold a
+// frame from one of them (modes/twins.ts).
 
 import type { Peer, Transport, TransportEvents } from "../../src/ports.ts";
 import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
@@ -19,20 +19,20 @@ interface End {
 
 export class TwinLinks {
   readonly #newTransport: () => MemoryTransport;
-  readonly #hears: (twin: number, peer: Peer) => boolean;
+  readonly #receives: (twin: number, peer: Peer) => boolean;
   readonly #ends = new Set<End>();
   #transport: MemoryTransport | undefined;
 
-  /** @param hears asked for each frame that arrives, once for each twin. */
+  /** @param receives called once per twin for each arriving frame; false withholds it. */
   constructor(
     newTransport: () => MemoryTransport,
-    hears: (twin: number, peer: Peer) => boolean = () => true,
+    receives: (twin: number, peer: Peer) => boolean = () => true,
   ) {
     this.#newTransport = newTransport;
-    this.#hears = hears;
+    this.#receives = receives;
   }
 
-  /** The links as a process of one of the twins has them. */
+  /** The links for a process of one of the twins. */
   open(twin: number): ProcessLinks {
     let end: End | undefined;
     const leave = (): void => {
@@ -75,15 +75,15 @@ export class TwinLinks {
       return;
     }
     this.#transport = this.#newTransport();
-    const toAll = (tell: (events: TransportEvents) => void): void => {
-      for (const { events } of this.#ends) tell(events);
+    const toAll = (notify: (events: TransportEvents) => void): void => {
+      for (const { events } of this.#ends) notify(events);
     };
     this.#transport.start({
       connected: (peer) => toAll((events) => events.connected(peer)),
       disconnected: (peer, reason) => toAll((events) => events.disconnected(peer, reason)),
       frame: (peer, frame) => {
         for (const { twin, events } of this.#ends) {
-          if (this.#hears(twin, peer)) events.frame(peer, frame);
+          if (this.#receives(twin, peer)) events.frame(peer, frame);
         }
       },
     });

@@ -28,12 +28,12 @@ function emptiness(store: () => Store): void {
   });
 
   it("holds genesis once it is initialised, and only then", async () => {
-    let heard = false;
+    let isReported = false;
     store().initialise(GENESIS_HASH, world.utxos, world.head, () => {
-      heard = true;
+      isReported = true;
     });
-    expect(heard).toBe(false);
-    await expect.poll(() => heard).toBe(true);
+    expect(isReported).toBe(false);
+    await expect.poll(() => isReported).toBe(true);
     expect(store().head()).toEqual(world.head);
     expect(store().genesisHash()).toEqual(GENESIS_HASH);
     expect(store().utxo(coin(3).outPoint)).toEqual(coin(3));
@@ -134,7 +134,7 @@ function succession(store: () => Store): void {
   });
 }
 
-/** More reads than fit into the time of a write, so that some come while the disk has it already. */
+/** Enough reads to outlast a write, so that some happen after the disk has the data. */
 const READS_WHILE_WRITING = 100_000;
 
 function views(store: () => Store): void {

@@ -175,7 +175,7 @@ function ending(world: Worlds): void {
     expect(a.events.frames).toHaveLength(1);
   });
 
-  it("refuses a banned peer and says so, then takes it back when the ban ends", async () => {
+  it("refuses a banned peer and reports it, then accepts it again when the ban ends", async () => {
     const [a, b] = await pairIn(world());
     a.transport.disconnect(b.id, "bad", 700);
     await world().until(() => b.events.reasons.includes("PEER_BANNED"), "the ban is reported");
@@ -196,7 +196,7 @@ function ending(world: Worlds): void {
     await world().until(() => restarted.events.frames.length === 1, "frames flow again");
   });
 
-  it("lets work for an untrusted peer wait once it has used its share, and nobody who is gone", async () => {
+  it("delays work for an untrusted peer that has used its share, but not for an unknown peer", async () => {
     const [a, b] = await pairIn(world());
     expect(a.transport.workWaitMs(b.id)).toBe(0);
     a.transport.worked(b.id, 10_000);

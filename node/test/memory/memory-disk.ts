@@ -23,7 +23,7 @@ interface Inode {
   /** The contents, followed by spare capacity. */
   bytes: Uint8Array;
   sizeBytes: number;
-  /** Behind what is durable: the same array while what lies before durableBytes is not written over. */
+  /** The durable contents. This is the same array as `bytes` until a write changes its first durableBytes. */
   durable: Uint8Array;
   durableBytes: number;
 }
@@ -198,7 +198,7 @@ function survivorOf(inode: Inode, keeps: CrashKeeps): Uint8Array {
   const current = inode.bytes.subarray(0, inode.sizeBytes);
   if (keeps === "nothing" || keeps === "names") return durable;
   if (keeps === "everything") return current;
-  // The first half of what changed got to the disk.
+  // Only the first half of the changed bytes reached the disk.
   let same = 0;
   while (same < Math.min(current.length, durable.length) && current[same] === durable[same]) same++;
   const kept = same + Math.floor((current.length - same) / 2);

@@ -4,12 +4,12 @@
 
 import { invariant } from "@timecoin/protocol/types/errors";
 
-/** A transport, as far as the hub knows it. */
+/** The part of a transport that the hub needs. */
 interface Listener {
   readonly address: string;
 }
 
-/** Where things happen later: the virtual clock's timers. */
+/** The timers that deliver frames, usually those of a virtual clock. */
 export interface Scheduler {
   monotonicMs(): number;
   nowMs(): number;
@@ -30,13 +30,13 @@ export interface MemoryHubOptions {
   readonly reorder?: boolean;
 }
 
-/** One way between two nodes, whichever link is there. */
+/** One direction between two nodes. It outlives their links. */
 export interface Route {
   readonly from: string;
   readonly to: string;
   /** When the last frame arrives, to keep the order. */
   lastArrivalMs: number;
-  /** When the last frame has left, if the link carries only so much. */
+  /** When the last frame has left, if bandwidth is limited. */
   freeAtMs: number;
 }
 
@@ -72,7 +72,7 @@ export class MemoryHub {
     return this.#listening.get(address);
   }
 
-  /** The one route of each pair: to be kept by whoever sends much. */
+  /** The route from one node to another. A sender of many frames should keep it. */
   route(from: string, to: string): Route {
     const routes = this.#routes.get(from) ?? new Map<string, Route>();
     const known = routes.get(to);

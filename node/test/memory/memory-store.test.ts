@@ -14,13 +14,13 @@ describe("MemoryStore", () => {
     await commit(store, nextCommit(store));
     const change = nextCommit(store);
     held = true;
-    let heard = false;
+    let isReported = false;
     store.commit([change], () => {
-      heard = true;
+      isReported = true;
     });
     store.crash();
     for (const run of later) run();
-    expect([heard, store.head()?.height]).toEqual([false, 1]);
+    expect([isReported, store.head()?.height]).toEqual([false, 1]);
     held = false;
     await commit(store, change);
     expect(store.head()?.height).toBe(2);

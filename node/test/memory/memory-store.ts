@@ -154,7 +154,7 @@ export class MemoryStore implements Store {
     this.#defer(() => done());
   }
 
-  /** Power loss: the batch on its way was written whole or never will be; its caller hears nothing. */
+  /** Power loss. A pending batch is written completely or not at all, and its callback is never called. */
   crash(keeps: BatchKeeps = "lost"): void {
     const change = this.#pending;
     this.#pending = undefined;

@@ -38,7 +38,7 @@ describe("memory transport", () => {
     expect(numbers(a)).toEqual([0, 2, 4, 6, 8]);
   });
 
-  it("carries so many bytes in a time, one frame after the other, each way by itself", () => {
+  it("limits bandwidth, frame by frame and separately for each direction", () => {
     const { a, b, clock } = pair({ delayMs: () => 5, bytesPerMs: () => 10 });
     const frame = (i: number) => new Uint8Array(100).fill(i);
     for (const i of [1, 2, 3]) b.transport.send(a.id, frame(i));

@@ -49,7 +49,7 @@ export class MemoryTransport implements Transport {
   readonly #entries = new Map<string, Entry>();
   readonly #points = new Map<string, number>();
   readonly #work: UntrustedWork;
-  /** What each linked peer may use of the untrusted peers' time. */
+  /** Each linked peer's share of the time for untrusted peers. */
   readonly #shares = new Map<string, WorkShare>();
   readonly #bannedUntilMs = new Map<string, number>();
   /** Addresses to stay connected to: configured and learned, in the order they came. */
@@ -104,7 +104,7 @@ export class MemoryTransport implements Transport {
     this.#shares.delete(peerId);
     entry.link.open = false;
     this.#hub.scheduler.startTimer(0, () => this.#ended(entry.peer, reason));
-    this.#tellEnd(entry, banMs > 0 ? "PEER_BANNED" : "PEER_DISCONNECTED");
+    this.#notifyRemote(entry, banMs > 0 ? "PEER_BANNED" : "PEER_DISCONNECTED");
   }
 
   queuedBytes(peerId: string): number {
@@ -147,7 +147,7 @@ export class MemoryTransport implements Transport {
     this.#hub.detach(this);
     for (const entry of this.#entries.values()) {
       entry.link.open = false;
-      this.#tellEnd(entry, "PEER_STOPPING");
+      this.#notifyRemote(entry, "PEER_STOPPING");
     }
     this.#entries.clear();
     this.#hub.scheduler.startTimer(0, done);
@@ -159,7 +159,7 @@ export class MemoryTransport implements Transport {
     this.#hub.detach(this);
     for (const entry of this.#entries.values()) {
       entry.link.open = false;
-      this.#tellEnd(entry, "PEER_CLOSED");
+      this.#notifyRemote(entry, "PEER_CLOSED");
     }
     this.#entries.clear();
   }
@@ -226,7 +226,7 @@ export class MemoryTransport implements Transport {
     if (entry?.link === link && link.open) this.#events?.frame(entry.peer, frame);
   }
 
-  #tellEnd(entry: Entry, reason: string): void {
+  #notifyRemote(entry: Entry, reason: string): void {
     this.#hub.scheduler.startTimer(1, () => entry.remote.#lose(this.id, entry.link, reason));
   }
 

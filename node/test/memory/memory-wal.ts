@@ -50,7 +50,7 @@ export class MemoryWal implements Wal {
     this.crash(0);
   }
 
-  /** Power off and on. `tornRecords` of those not synced got to the disk whole all the same. */
+  /** Power off and on. The first `tornRecords` of the unsynced records survive anyway. */
   crash(tornRecords: number): void {
     const { height, records } = this.#durable;
     const kept = this.#sameLog ? this.#records.slice(0, records.length + tornRecords) : records;

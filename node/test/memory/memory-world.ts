@@ -1,4 +1,4 @@
-// Nodes that meet in a MemoryHub on virtual time: by number, with what their transports have reported.
+// Numbered nodes on one MemoryHub and a virtual clock. Each records the events of its transport.
 
 import { nodeIdOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { expect } from "vitest";
@@ -43,8 +43,8 @@ export function memoryWorld(options: Omit<MemoryHubOptions, "scheduler"> = {}) {
 }
 
 /**
- * The same for the conformance suite.
- * @param around what is between each node and its transport.
+ * The same nodes, for the conformance suite.
+ * @param around wraps each node's transport.
  */
 export function conformanceWorld(
   around: (transport: Transport, clock: VirtualClock) => Transport = (transport) => transport,

@@ -3,7 +3,7 @@
 
 import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 
-/** The power that a certificate of this kind needs, one short. */
+/** A bug that accepts certificates of this kind with one vote less than a quorum. */
 const oneShort = (name: string, kind: string): PlantedBug =>
   bug(
     name,

@@ -3,9 +3,9 @@
 
 import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 
-/** Of both copies. */
-const UNSYNCED_SIGN_STATE = ["0", "COPY_BYTES"].map((place) => {
-  const write = `      disk.write(file, copy, ${place});\n`;
+/** Removes the sync after the write of each of the two copies. */
+const UNSYNCED_SIGN_STATE = ["0", "COPY_BYTES"].map((offset) => {
+  const write = `      disk.write(file, copy, ${offset});\n`;
   return edit("adapters/signer/sign-state-file.ts", `${write}      disk.sync(file);\n`, write);
 });
 

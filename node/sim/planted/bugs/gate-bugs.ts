@@ -1,4 +1,4 @@
-// Planted bugs in front of the core: in verifying peers' messages, and in responding to peers.
+// Planted bugs outside the core: in verifying peers' messages, and in responding to peers.
 
 import { beyondF, bug, edit, type PlantedBug } from "../planted-bug.ts";
 

@@ -20,7 +20,7 @@ export const MEMBER_BUGS: readonly PlantedBug[] = [
       "this.#replace(member, { until: this.#height + 3 });",
     ),
   ),
-  // Of the simulator's keys the third byte is the index.
+  // The third byte of a simulated key is the validator's index.
   bug(
     "one node takes the next set for the present one",
     edit(

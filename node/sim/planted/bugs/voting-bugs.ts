@@ -1,4 +1,4 @@
-// Planted bugs of the core's rules: when it prevotes, locks, precommits, decides and goes on.
+// Planted bugs in the core's rules: when it prevotes, locks, precommits, decides and enters the next round.
 
 import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 
