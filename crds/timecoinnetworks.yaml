@@ -4459,7 +4459,7 @@ spec:
                       type: string
                       maxLength: 2048
                     reached:
-                      description: Id of spec.rules, once the chain had them. The operator does not vote on them again
+                      description: Id of the last spec.rules that took effect. The operator does not vote on them again
                       type: string
                       maxLength: 64
                     images:

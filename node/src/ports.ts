@@ -165,7 +165,7 @@ export interface Signer {
 }
 
 /** A signer whose sign state survives a restart. */
-export interface LastingSigner extends Signer {
+export interface DurableSigner extends Signer {
   /** The last position signed under this genesis, as far as this disk knows. */
   readonly last: SignPosition | undefined;
   /** The key's earlier signatures are unknown, because an earlier sign state may have been lost. */
@@ -180,6 +180,9 @@ export interface LastingSigner extends Signer {
   /** Turns a lost sign state into a new one, for a key that is known to have signed nothing. Durable on return. */
   beginAsNew(): void;
 }
+
+/** @deprecated Use DurableSigner. */
+export type LastingSigner = DurableSigner;
 
 /** The node key. It signs no vote, so it has no guard. */
 export interface NodeSigner {

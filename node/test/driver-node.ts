@@ -18,7 +18,7 @@ import {
 } from "../src/daemon/consensus-node.ts";
 import type {
   Clock,
-  LastingSigner,
+  DurableSigner,
   Log,
   NodeSigner,
   SignRequest,
@@ -90,7 +90,7 @@ export class TestNode {
   verifications = 0;
   store: MemoryStore;
   wal = new MemoryWal();
-  signer: LastingSigner | undefined;
+  signer: DurableSigner | undefined;
   /** Wraps the node's ports from its next start on. */
   around: (ports: NodePorts) => NodePorts = (ports) => ports;
   /** The newest peer protocol of its links from its next start on; the current one by default. */
@@ -326,7 +326,7 @@ export class TestNode {
     });
   }
 
-  #tracedSigner(): LastingSigner | undefined {
+  #tracedSigner(): DurableSigner | undefined {
     const { signer } = this;
     return (
       signer &&

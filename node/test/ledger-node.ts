@@ -13,15 +13,15 @@ import {
 import type { OutPoint, Transaction } from "@timecoin/protocol/types/chain";
 import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
-import { currentParams } from "../src/rpc/node-facts.ts";
-import { FakeNode, outPointKey } from "./fake-node-facts.ts";
+import { currentParams } from "../src/rpc/node-api.ts";
+import { FakeNode, outPointKey } from "./fake-node.ts";
 
 export class LedgerNode extends FakeNode {
   override submit = (transaction: Transaction): Result<Uint8Array> => {
     const unspent = this.#unspent();
     const utxo = (wanted: OutPoint): Utxo | undefined =>
       unspent.find(({ outPoint }) => outPointKey(outPoint) === outPointKey(wanted));
-    const params = currentParams(this.facts);
+    const params = currentParams(this.api);
     const priced = checkSpend(identify(transaction), { utxo }, params);
     const checked = priced.ok
       ? checkWitnesses(priced.value, { params, verify: verifySignature })
@@ -48,6 +48,6 @@ export class LedgerNode extends FakeNode {
   #unspent(): readonly Utxo[] {
     const height = this.blocks.length + 1;
     const made = [...this.pending.values()].flatMap((tx) => outputsOf(tx, txidOf(tx.body), height));
-    return [...this.utxos, ...made].filter(({ outPoint }) => !this.facts.mempool.isSpent(outPoint));
+    return [...this.utxos, ...made].filter(({ outPoint }) => !this.api.mempool.isSpent(outPoint));
   }
 }

@@ -7,7 +7,7 @@ import type { CliIo } from "../src/cli/cli-io.ts";
 import { runCli } from "../src/cli/program.ts";
 import { errorObject } from "../src/rpc/error-numbers.ts";
 import { methodNamed } from "../src/rpc/method-table.ts";
-import type { FakeNode } from "./fake-node-facts.ts";
+import type { FakeNode } from "./fake-node.ts";
 
 interface Request {
   readonly id: number;
@@ -37,7 +37,7 @@ export async function runInMemory(args: readonly string[], setup: MemoryCli) {
     const atOnce = isWait ? { ...params, timeoutMs: 0 } : params;
     const called =
       setup.intercept?.(method, params) ??
-      methodNamed(method)?.call(setup.node.facts, atOnce, context);
+      methodNamed(method)?.call(setup.node.api, atOnce, context);
     const outcome = await Promise.resolve(called).then(
       (result) =>
         result === undefined ? { error: errorObject("RPC_METHOD_UNKNOWN", method) } : { result },

@@ -1,13 +1,13 @@
 // Wraps a test node's signer: adds crash points before and after each write, and reports every signature.
 
-import type { LastingSigner, SignRequest } from "../src/ports.ts";
+import type { DurableSigner, SignRequest } from "../src/ports.ts";
 
 export interface SignerTrace {
   readonly point: () => void;
   readonly signed: (request: SignRequest) => void;
 }
 
-export const tracedSigner = (signer: LastingSigner, trace: SignerTrace): LastingSigner => ({
+export const tracedSigner = (signer: DurableSigner, trace: SignerTrace): DurableSigner => ({
   publicKey: signer.publicKey,
   get minHeight() {
     return signer.minHeight;

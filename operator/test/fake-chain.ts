@@ -8,8 +8,8 @@ import { AdmittedMembers } from "@timecoin/node/internal/driver/transactions/adm
 import { WaitingRequests } from "@timecoin/node/internal/driver/transactions/waiting-requests";
 import { Mempool } from "@timecoin/node/internal/mempool/mempool";
 import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
-import type { NodeFacts } from "@timecoin/node/internal/rpc/node-facts";
-import { FakeNode } from "@timecoin/node/test/fake-node-facts";
+import type { NodeApi } from "@timecoin/node/internal/rpc/node-api";
+import { FakeNode } from "@timecoin/node/test/fake-node";
 import { MemoryStore } from "@timecoin/node/test/memory/memory-store";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
@@ -39,7 +39,7 @@ export class FakeChain {
   readonly #store = new MemoryStore((run) => run());
   readonly #mempool: Mempool;
   readonly #waiting: WaitingRequests;
-  readonly #facts: NodeFacts;
+  readonly #api: NodeApi;
   #membersHash: { readonly state: string; readonly hash: Promise<string> } | undefined;
   /** The validator requests admitted so far. */
   readonly requests: Transaction[] = [];
@@ -59,8 +59,8 @@ export class FakeChain {
     this.#waiting = new WaitingRequests({ ...parts, members: new AdmittedMembers(parts) });
     const { utxos, head } = genesisState(genesis, hash);
     this.#store.initialise(hash, [...utxos, ...coins], head, atOnce);
-    this.#facts = {
-      ...new FakeNode().facts,
+    this.#api = {
+      ...new FakeNode().api,
       genesis,
       genesisHash: hash,
       store: this.#store,
@@ -152,7 +152,7 @@ export class FakeChain {
     const method = methodNamed(name);
     if (method === undefined) throw new Error(`there is no ${name}`);
     try {
-      return method.result.parse(await method.call(this.#facts, params, CALL));
+      return method.result.parse(await method.call(this.#api, params, CALL));
     } catch (error) {
       if (!(error instanceof CodedError)) throw error;
       throw new RemoteError(error.code, error.message, error.action);

@@ -15,14 +15,15 @@ export const LIB = "lib";
 export const LIBRARIES = ["protocol", "runtime", "sdk", "chaos"].map((name) => `packages/${name}`);
 
 /** Only the tests of this repository use these exports. */
-const UNPUBLISHED_EXPORTS = new Set(["./internal/*", "./sim/*", "./test/*"]);
+const UNPUBLISHED_EXPORT = /^\.\/(internal|sim|test)\//;
 
 interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly description: string;
   readonly engines: { readonly node: string };
-  readonly exports: Readonly<Record<string, string>>;
+  /** null hides the modules that a wildcard would export. */
+  readonly exports: Readonly<Record<string, string | null>>;
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
@@ -58,7 +59,11 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
   const lib = join(folder, LIB);
   const programs = PROGRAMS[workspace];
   const included = programs === undefined ? [] : LIBRARIES;
-  const published = Object.entries(exports).filter(([path]) => !UNPUBLISHED_EXPORTS.has(path));
+  const entries = Object.entries(exports);
+  const hidden = Object.fromEntries(entries.filter(([, source]) => source === null));
+  const published = entries.flatMap(([path, source]) =>
+    source === null || UNPUBLISHED_EXPORT.test(path) ? [] : [[path, source] as const],
+  );
   const manifest = {
     name,
     version,
@@ -66,7 +71,10 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
     type: "module",
     engines,
     files: [LIB],
-    exports: compileModules({ workspace, included, exports: published, outDir: lib }),
+    exports: {
+      ...compileModules({ workspace, included, exports: published, outDir: lib }),
+      ...hidden,
+    },
     dependencies,
   };
   if (workspace === SDK) return await makeSdkStandalone(lib, manifest);

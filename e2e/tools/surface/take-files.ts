@@ -85,6 +85,7 @@ function* packageEntries(): Generator<NamedEntry> {
     const { name, bin = {}, exports = {} } = manifestOf(folder);
     for (const program of Object.keys(bin)) yield [`packages ${name} bin ${program}`, {}];
     for (const [subpath, target] of Object.entries(exports)) {
+      if (target === null) continue;
       if (existsSync(join(ROOT, folder, target.includes("*") ? dirname(target) : target)))
         yield [`packages ${name}${subpath.slice(1)}`, {}];
     }

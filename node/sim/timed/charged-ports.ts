@@ -7,7 +7,7 @@ import type { NodePorts } from "../../src/daemon/consensus-node.ts";
 import { around } from "../../src/faults/around.ts";
 import type {
   Clock,
-  LastingSigner,
+  DurableSigner,
   SignRequest,
   Store,
   Timer,
@@ -153,7 +153,7 @@ function chargedWal(wal: Wal, { thread, costs }: ChargedNode): Wal {
   });
 }
 
-function chargedSigner(signer: LastingSigner, node: ChargedNode): LastingSigner {
+function chargedSigner(signer: DurableSigner, node: ChargedNode): DurableSigner {
   const { thread, costs, peers } = node;
   return around(signer, {
     sign(request: SignRequest) {

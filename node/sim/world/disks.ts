@@ -5,7 +5,7 @@
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { LastSignature } from "../../src/adapters/signer/sign-guard.ts";
-import type { LastingSigner, Wal } from "../../src/ports.ts";
+import type { DurableSigner, Wal } from "../../src/ports.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { ProcessGate } from "./process-gate.ts";
 
@@ -17,8 +17,8 @@ export type Seen = (wal: Wal, publicKey: Uint8Array) => Height;
 /** What one process works with. */
 export interface OpenDisks {
   readonly wal: Wal;
-  readonly signer: LastingSigner;
-  readonly nextSigner: LastingSigner | undefined;
+  readonly signer: DurableSigner;
+  readonly nextSigner: DurableSigner | undefined;
 }
 
 /** `last`: what the key signed in the initial blocks. */

@@ -2,10 +2,10 @@
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import { SignHold } from "../../src/driver/safety/sign-hold.ts";
-import type { LastingSigner } from "../../src/ports.ts";
+import type { DurableSigner } from "../../src/ports.ts";
 
 /** Signs whatever it is asked to, as if nothing had been signed before. */
-export const forgetful = (key: SigningKey): LastingSigner => ({
+export const forgetful = (key: SigningKey): DurableSigner => ({
   publicKey: key.publicKey,
   minHeight: 0,
   last: undefined,

@@ -16,7 +16,7 @@ import {
 } from "../../src/daemon/consensus-node.ts";
 import { seenSigning } from "../../src/daemon/keys/seen-signing.ts";
 import { around } from "../../src/faults/around.ts";
-import type { LastingSigner, Log, Metrics, Peer, SignRequest, Transport } from "../../src/ports.ts";
+import type { DurableSigner, Log, Metrics, Peer, SignRequest, Transport } from "../../src/ports.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
@@ -272,7 +272,7 @@ export class Machine {
   }
 
   /** Wraps `signer` to report every signature to the run. */
-  #reportingSigner(signer: LastingSigner): LastingSigner {
+  #reportingSigner(signer: DurableSigner): DurableSigner {
     const { events } = this.options;
     let hasSigned = false;
     return around(signer, {

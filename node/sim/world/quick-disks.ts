@@ -6,7 +6,7 @@ import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
-import type { LastingSigner, SignRequest, SignResult, Wal } from "../../src/ports.ts";
+import type { DurableSigner, SignRequest, SignResult, Wal } from "../../src/ports.ts";
 import type { CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { Disks, DiskTrouble, OpenDisks } from "./disks.ts";
 import type { ProcessGate } from "./process-gate.ts";
@@ -124,7 +124,7 @@ export class QuickDisks implements Disks {
     };
   }
 
-  #openSigner(gate: ProcessGate): LastingSigner {
+  #openSigner(gate: ProcessGate): DurableSigner {
     const last = (): LastSignature | undefined => this.#last;
     const isLost = (): boolean => this.#isLost && this.#last === undefined;
     const minHeight = (): Height => this.#minHeight;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { NODE } from "../../test/fake-node-facts.ts";
+import { NODE } from "../../test/fake-node.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { openNodeIdentity } from "../adapters/ws-transport/handshake/node-identity.ts";
 import { writeDevnet } from "../devnet/devnet-files.ts";

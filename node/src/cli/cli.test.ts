@@ -28,7 +28,7 @@ import { PRECOMMIT, type Transaction } from "@timecoin/protocol/types/chain";
 import { fail } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
+import { FakeNode, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { CallScheduler } from "../rpc/call-scheduler.ts";
 import { dispatch } from "../rpc/dispatch.ts";
 import { RESPONSE_LIMITS, ResponseBuffer } from "../rpc/response-buffer.ts";
@@ -75,7 +75,7 @@ async function respond(call: { method: string }, signal: AbortSignal): Promise<s
       buffer: new ResponseBuffer(RESPONSE_LIMITS).open(),
     },
     {
-      facts: node.facts,
+      api: node.api,
       log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
       metrics: { count: ignore, gauge: ignore, observe: ignore },
       maxBatch: 1,
@@ -458,7 +458,7 @@ describe("send", () => {
   });
 
   it("asks no node that is behind for coins", async () => {
-    node.facts.isCaughtUp = () => false;
+    node.api.isCaughtUp = () => false;
     const send = `send ${OTHER_ADDRESS} 1 --key ${path("rich.json")}`;
     expect(await failure(send)).toEqual([5, "NODE_BEHIND"]);
     expect(node.pending.size).toBe(0);
@@ -583,7 +583,7 @@ describe("status", () => {
     expect(chain).toMatch(/ at block 1; round 0 of height 2: propose$/);
     expect(power).toBe("validators 1, power 1: quorum 1, tolerates 0");
     expect(rest).toEqual([""]);
-    const { validators } = node.facts.consensus();
+    const { validators } = node.api.consensus();
     const [validator] = validators;
     if (validator === undefined) throw new Error("there is one");
     node.ejected.push({ validator, height: 57 });
@@ -616,7 +616,7 @@ describe("trusted-block", () => {
   it("names the newest block as --trust takes it", async () => {
     expect(await failure("trusted-block")).toEqual([6, "RPC_NOT_FOUND"]);
     node.commit([]);
-    const hash = toHex(node.facts.head().blockHash);
+    const hash = toHex(node.api.head().blockHash);
     expect((await run("trusted-block")).out).toBe(`1:${hash}\n`);
     expect(await json("trusted-block")).toEqual({ height: 1, hash, trust: `1:${hash}` });
   });
@@ -624,7 +624,7 @@ describe("trusted-block", () => {
 
 describe("queries", () => {
   it("warn of a stale balance if the node is behind, and show no password of a URL", async () => {
-    node.facts.isCaughtUp = () => false;
+    node.api.isCaughtUp = () => false;
     const { code, err } = await run(`get-balance ${RICH_ADDRESS}`);
     expect([code, err]).toEqual([
       0,
@@ -832,7 +832,7 @@ describe("validator", () => {
   ])("looks for the validator's node before ready: it is %s", async (_, id, height, said) => {
     node.signer = { publicKey: readKeyFile(path("v.json")).publicKey, isLost: false, signsFrom: 1 };
     const list = await json("validator status");
-    const members = [{ ...(list["members"] as object[])[0], nodeId: id ?? node.facts.nodeId }];
+    const members = [{ ...(list["members"] as object[])[0], nodeId: id ?? node.api.nodeId }];
     const response = JSON.stringify({
       jsonrpc: "2.0",
       id: 1,
@@ -923,7 +923,7 @@ it("verify proves an old payment from a later trusted block, by parent hashes", 
   const header = { ...second.block.header, txRoot: merkleRoot([witnessIdOf(TRANSACTION)]) };
   node.blocks.push({ ...second, block: { ...second.block, header, transactions: [TRANSACTION] } });
   for (let height = 3; height <= 12; height++) node.commit([]);
-  const trust = `12:${toHex(node.facts.head().blockHash)}`;
+  const trust = `12:${toHex(node.api.head().blockHash)}`;
   const verify = `verify ${txid} --genesis ${path("genesis.json")} --trust ${trust}`;
   // A year later.
   monotonicMs = -365 * 86_400_000;

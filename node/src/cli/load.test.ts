@@ -17,7 +17,7 @@ import {
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { fail, ok, orThrow } from "@timecoin/protocol/types/errors";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { FakeNode, outPointKey, RICH } from "../../test/fake-node-facts.ts";
+import { FakeNode, outPointKey, RICH } from "../../test/fake-node.ts";
 import { listenHttp } from "../adapters/http/http-server.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 
@@ -32,7 +32,7 @@ let said: string[];
 /** The real rules of a transaction; each valid one gets a block at once. */
 function commit(tx: Transaction) {
   const params = ledgerParamsOf(node.genesis, node.genesisHash);
-  const priced = checkSpend(identify(tx), node.facts.store, params);
+  const priced = checkSpend(identify(tx), node.api.store, params);
   if (!priced.ok) return priced;
   const checked = checkWitnesses(priced.value, { params, verify: verifySignature });
   if (!checked.ok) return checked;
@@ -56,7 +56,7 @@ beforeEach(async () => {
   node.fund(2, FUND);
   const ignore = (): void => {};
   const app = createRpcApp({
-    facts: node.facts,
+    api: node.api,
     log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     metrics: { count: ignore, gauge: ignore, observe: ignore },
     isReady: () => true,
@@ -92,7 +92,7 @@ beforeEach(async () => {
 });
 
 const satoshi = (time = ""): bigint => orThrow(parseTime(time));
-const lost = (): bigint => LARGE_FUND + FUND - node.facts.store.balanceOf(PAYER);
+const lost = (): bigint => LARGE_FUND + FUND - node.api.store.balanceOf(PAYER);
 const elsewhere = () => node.utxos.filter(({ address }) => toHex(address) !== toHex(PAYER));
 
 /** Aborts `controller` when the payments begin. */

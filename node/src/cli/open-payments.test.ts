@@ -23,7 +23,7 @@ import type { Transaction } from "@timecoin/protocol/types/chain";
 import { type ErrorCode, fail } from "@timecoin/protocol/types/errors";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
+import { fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
 import { type MemoryCli, runInMemory } from "../../test/memory-cli.ts";
 
@@ -198,7 +198,7 @@ it("resumes nothing that is not signed for the node's network, and keeps it open
 it("knows a final payment at a node that has pruned its block", async () => {
   const { hex, txid } = await openPayment();
   commit(decode(hex));
-  Object.assign(node.facts.store, {
+  Object.assign(node.api.store, {
     base: () => 2,
     transaction: () => undefined,
     block: () => undefined,
@@ -241,7 +241,7 @@ describe("an idempotency key", () => {
     const refused = { code: 2, errorCode: "IDEMPOTENCY_MISMATCH" };
     const error = { message: expect.stringContaining("is final in block 1") };
     expect(await run(KEYED.replace(" 1 ", " 2 "))).toMatchObject({ ...refused, error });
-    Object.assign(node.facts, { genesisHash: fakeHash(1) });
+    Object.assign(node.api, { genesisHash: fakeHash(1) });
     expect(await run(KEYED)).toMatchObject(refused);
     expect(node.pending.size).toBe(0);
   });

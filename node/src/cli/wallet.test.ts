@@ -22,7 +22,7 @@ import { formatGenesis } from "@timecoin/protocol/genesis";
 import { keysOfPhrase } from "@timecoin/sdk/phrase";
 import { formatWallet, newSeal } from "@timecoin/sdk/wallet-file";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
+import { NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
 import { runInMemory } from "../../test/memory-cli.ts";
 import type { CliIo } from "./cli-io.ts";

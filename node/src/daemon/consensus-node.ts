@@ -14,7 +14,7 @@ import { SignHold } from "../driver/safety/sign-hold.ts";
 import { waitingTransactions } from "../driver/transactions/waiting-transactions.ts";
 import { EvidencePool } from "../mempool/evidence-pool.ts";
 import { DEFAULT_MEMPOOL_LIMITS, Mempool } from "../mempool/mempool.ts";
-import type { LastingSigner, Verifier } from "../ports.ts";
+import type { DurableSigner, Verifier } from "../ports.ts";
 import { TwoKeys } from "./keys/two-keys.ts";
 import { guardTrust } from "./sync/trust-guard.ts";
 
@@ -31,7 +31,7 @@ type DriverPorts =
 
 export interface NodePorts extends Pick<DriverOptions, DriverPorts | "decode" | "snapshots"> {
   /** The signer of the key that will replace `signer`'s in a rotation. */
-  readonly nextSigner?: LastingSigner | undefined;
+  readonly nextSigner?: DurableSigner | undefined;
   /** Verifies every incoming signature; by default libsodium. */
   readonly verify?: VerifyFunction;
   /** Verifies transaction signatures; without it, the main thread does. */
@@ -57,7 +57,7 @@ export interface ConsensusNode {
   readonly driver: Driver;
   readonly mempool: Mempool;
   /** The driver's signer; during a rotation it combines both keys. */
-  readonly signer: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
   readonly nextKey: Uint8Array | undefined;
 }
 
@@ -119,7 +119,7 @@ export function buildNode(ports: NodePorts, options: NodeOptions): ConsensusNode
 
 function signHoldOf(
   chain: ChainState,
-  signer: LastingSigner | undefined,
+  signer: DurableSigner | undefined,
   { doubleSignCheckHeight: holdHeights, stopHeight }: NodeConfig["consensus"],
 ): SignHold {
   const total = () => totalPowerOf(chain.validators);

@@ -33,7 +33,7 @@ import {
 } from "../adapters/ws-transport/handshake/node-identity.ts";
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import type { Reloaded } from "../ops/admin-facts.ts";
+import type { Reloaded } from "../ops/admin-controls.ts";
 import type { Transport, Verifier } from "../ports.ts";
 import { CommitListeners } from "../rpc/commit-listeners.ts";
 import { buildVersion } from "./build-version.ts";
@@ -50,7 +50,7 @@ import { openMigrated } from "./migration/migrate.ts";
 import { finished, logDamage, type OpenChain } from "./open-chain.ts";
 import { openHistory } from "./open-history.ts";
 import { followValidators, openTransport } from "./open-transport.ts";
-import { rpcFacts } from "./rpc-facts.ts";
+import { rpcApi } from "./rpc-api.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { CatchUpMeter } from "./status/catch-up-meter.ts";
 import { measureAtScrape, measureAtStart } from "./status/node-metrics.ts";
@@ -150,9 +150,9 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   const joined = await join(opened, lifecycle, options);
   if (joined !== undefined) assembled = assemble(joined, lifecycle, options);
   const { node, status } = assembled;
-  const facts = { ...assembled.facts, history: openHistory(joined ?? opened, steps) };
-  const isReady = (): boolean => !lifecycle.draining && facts.isCaughtUp();
-  const rpcOptions = { ...opened, facts, isReady, crash: options.onFatal };
+  const api = { ...assembled.api, history: openHistory(joined ?? opened, steps) };
+  const isReady = (): boolean => !lifecycle.draining && api.isCaughtUp();
+  const rpcOptions = { ...opened, api, isReady, crash: options.onFatal };
   const { admin, reload } = await openControl({
     ...options,
     ...opened,
@@ -171,7 +171,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
   steps.add("consensus", () => finished((done) => node.driver.stop(done)));
   if (joinsBySnapshot(opened))
     steps.add("wait for blocks", waitForBlocks(opened.held.store, systemClock, options.onNoBlocks));
-  const waiting = { ...node, config, facts, clock: systemClock, log };
+  const waiting = { ...node, config, api, clock: systemClock, log };
   takeOver(waiting);
   steps.add("waiting transactions", () => handOver(waiting));
   const rpc = config.rpc.enabled ? await openRpc(rpcOptions) : undefined;
@@ -333,7 +333,7 @@ function assemble(
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
   const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
-  return { node, status, facts: rpcFacts({ ...about, ...node, ...rpc }) };
+  return { node, status, api: rpcApi({ ...about, ...node, ...rpc }) };
 }
 
 /** Persists a halt, so that a restart does not resume. */

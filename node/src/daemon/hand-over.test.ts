@@ -36,7 +36,7 @@ function stopping(...ids: string[]) {
         return ok(new Uint8Array());
       },
     },
-    facts: {
+    api: {
       onCommit(listener) {
         listeners.add(listener);
         return () => listeners.delete(listener);

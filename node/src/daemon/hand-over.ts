@@ -13,7 +13,7 @@ import { replaceDurably, systemDisk } from "../adapters/disk.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Mempool } from "../mempool/mempool.ts";
 import type { Clock, Log } from "../ports.ts";
-import type { NodeFacts } from "../rpc/node-facts.ts";
+import type { NodeApi } from "../rpc/node-api.ts";
 
 /** Longer than gossip takes to spread a transaction. */
 const HAND_OVER_MS = 3_000;
@@ -22,7 +22,7 @@ export interface HandOverOptions {
   readonly config: { readonly dataDir: string; readonly shutdownTimeoutMs: number };
   readonly mempool: Pick<Mempool, "entries" | "has" | "get">;
   readonly driver: Pick<Driver, "submit">;
-  readonly facts: Pick<NodeFacts, "onCommit">;
+  readonly api: Pick<NodeApi, "onCommit">;
   readonly clock: Pick<Clock, "startTimer">;
   readonly log: Pick<Log, "info" | "warn">;
 }
@@ -57,11 +57,11 @@ export async function handOver(options: HandOverOptions): Promise<void> {
 }
 
 function untilFinal(ids: readonly HashHex[], options: HandOverOptions): Promise<void> {
-  const { config, mempool, facts, clock, log } = options;
+  const { config, mempool, api, clock, log } = options;
   const timeoutMs = Math.min(HAND_OVER_MS, config.shutdownTimeoutMs / 2);
   log.info({ transactions: ids.length, timeoutMs }, "waiting until transactions are final");
   return new Promise((resolve) => {
-    const stopListening = facts.onCommit(() => {
+    const stopListening = api.onCommit(() => {
       if (!ids.some((id) => mempool.has(id))) end();
     });
     const timer = clock.startTimer(timeoutMs, end);

@@ -17,10 +17,10 @@ import type { NodeIdentity } from "../adapters/ws-transport/handshake/node-ident
 import type { WsTransport } from "../adapters/ws-transport/ws-transport.ts";
 import type { Driver } from "../driver/driver.ts";
 import type { Faults } from "../faults/open-faults.ts";
-import type { AdminFacts, Reloaded } from "../ops/admin-facts.ts";
+import type { AdminControls, Reloaded } from "../ops/admin-controls.ts";
 import type { BearerToken } from "../ops/bearer-token.ts";
 import { createOpsApp, type OpsAppOptions } from "../ops/ops-app.ts";
-import type { NodeFacts } from "../rpc/node-facts.ts";
+import type { NodeApi } from "../rpc/node-api.ts";
 import { createRpcApp } from "../rpc/rpc-app.ts";
 import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
 import { ConfigReload } from "./reload.ts";
@@ -80,7 +80,7 @@ export async function openLevels(
 }
 
 export interface RpcOptions extends Tools {
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   readonly isReady: () => boolean;
   readonly crash: (error: InvariantError) => void;
 }
@@ -119,7 +119,7 @@ export async function openRpc(options: RpcOptions): Promise<HttpListener> {
  */
 async function openAdmin(
   options: ControlOptions,
-  facts: AdminFacts,
+  controls: AdminControls,
   token: () => BearerToken,
 ): Promise<HttpListener> {
   const { config, log, identity, faults, rpc, requestStop } = options;
@@ -127,8 +127,8 @@ async function openAdmin(
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
   const app = createAdminApp({
-    rpc: rpcAppOf({ ...rpc, facts: { ...rpc.facts, wallet: nodeWallet(rpc), requestStop } }),
-    facts,
+    rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
+    controls,
     token,
     log: log.child({ part: "admin" }),
     addMore: faults && ((routes) => faults.addRoutes(routes)),
@@ -167,17 +167,17 @@ export async function openControl(options: ControlOptions): Promise<Control> {
   const reload = (): Result<Reloaded> => configuration.reload();
   const { token } = configuration;
   if (token === undefined) return { admin: undefined, reload };
-  const facts = adminFacts(options, reload);
+  const controls = adminControls(options, reload);
   // A reload can change the token, but never remove it.
   const current = () => configuration.token ?? token;
-  const admin = await openAdmin(options, facts, current);
+  const admin = await openAdmin(options, controls, current);
   return { admin, reload };
 }
 
 /** The source of an address in the address book, when that source is not a peer. */
 const OPERATOR = "operator";
 
-function adminFacts(options: ControlOptions, reload: () => Result<Reloaded>): AdminFacts {
+function adminControls(options: ControlOptions, reload: () => Result<Reloaded>): AdminControls {
   const { levels, transport, driver, lifecycle } = options;
   return {
     bans: transport.bans,

@@ -7,12 +7,13 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { fail } from "@timecoin/protocol/types/errors";
+import { prepareTransfer } from "@timecoin/sdk/send-transfer";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { NODE, RICH } from "../../test/fake-node-facts.ts";
+import { NODE, RICH } from "../../test/fake-node.ts";
 import { LedgerNode } from "../../test/ledger-node.ts";
 import { methodNamed } from "../rpc/method-table.ts";
-import type { NodeWallet } from "../rpc/node-facts.ts";
+import type { NodeWallet } from "../rpc/node-api.ts";
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";
 import { readSentPayments, SENT_PAYMENTS_FILE, writeSentPayments } from "./sent-payments.ts";
 
@@ -26,14 +27,14 @@ let wallet: NodeWallet | undefined;
 function start(allowPayments = true): void {
   const admin = { walletKeyFile: join(dataDir, "key.json"), allowPayments };
   const config = { admin, dataDir } as NodeWalletOptions["config"];
-  wallet = nodeWallet({ config, facts: node.facts, log: { info: () => undefined } });
+  wallet = nodeWallet({ config, api: node.api, log: { info: () => undefined } });
 }
 
 async function call(name: string, params: unknown): Promise<unknown> {
   const context = { signal: node.stopping.signal, takeWaitingSlot: () => undefined };
-  const facts = { ...node.facts, ...(wallet && { wallet }) };
+  const api = { ...node.api, ...(wallet && { wallet }) };
   return await methodNamed(name)
-    ?.call(facts, params, context)
+    ?.call(api, params, context)
     .catch(({ code }: { code: string }) => code);
 }
 
@@ -138,4 +139,21 @@ it("spends a coin whose transaction the node has pruned", async () => {
   node.fund(7, 50n * TIME);
   await send(20);
   expect(paid()).toEqual([20n * TIME]);
+});
+
+it("drafts the same validator request under the deprecated option `asking`", async () => {
+  const client = { url: "this node", call };
+  const terms = { client, key: RICH, to: TO, amount: TIME, leastFee: 0n, salt: 0n };
+  const prepare = (more: object) =>
+    prepareTransfer({
+      ...terms,
+      maxFee: undefined,
+      genesis: undefined,
+      isNodeTrusted: true,
+      ...more,
+    });
+  const request = { locked: TIME, payloadFor: () => Uint8Array.of(1) };
+  const prepared = await prepare({ validatorRequest: request });
+  expect(prepared.bond).toBe("1");
+  expect(await prepare({ asking: request })).toEqual(prepared);
 });

@@ -15,7 +15,7 @@ import { pause } from "@timecoin/sdk/pause";
 import { errorOfPayment } from "@timecoin/sdk/payment-errors";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import type { Log } from "../ports.ts";
-import type { NodeFacts, WalletOrder } from "../rpc/node-facts.ts";
+import type { NodeApi, WalletOrder } from "../rpc/node-api.ts";
 import { readSentPayments, type SentPayment, writeSentPayments } from "./sent-payments.ts";
 
 /** For so long, an equal payment without a request id counts as a repeat. */
@@ -24,7 +24,7 @@ const REPEAT_MS = 10 * 60_000;
 export interface PaymentTools {
   readonly key: KeyPair;
   readonly dataDir: string;
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   /** In-process, so each of its errors is a rejection. */
   readonly client: RpcClient;
   readonly log: Pick<Log, "info">;
@@ -36,10 +36,10 @@ const textOf = (order: WalletOrder): string =>
     ? `send ${order.amount} satoshi to ${order.to}`
     : `merge ${order.minCoins} to ${order.maxCoins} coins`;
 
-function spendingOf(order: WalletOrder, { key, facts }: PaymentTools): Spending {
+function spendingOf(order: WalletOrder, { key, api }: PaymentTools): Spending {
   if (order.kind === "send") return { kind: "pay", receivers: [order] };
   const { address, minCoins, maxCoins } = order;
-  const network = addressNetworkOf(facts.genesis.profile);
+  const network = addressNetworkOf(api.genesis.profile);
   const own = addressOf(key.publicKey, network);
   orThrow(decodeAddress(address ?? own, network), "address ");
   if (address !== undefined && address !== own)
@@ -47,7 +47,7 @@ function spendingOf(order: WalletOrder, { key, facts }: PaymentTools): Spending 
   return { kind: "merge", minCoins, maxCoins };
 }
 
-const isPending = ({ txid }: SentPayment, { mempool }: NodeFacts): boolean =>
+const isPending = ({ txid }: SentPayment, { mempool }: NodeApi): boolean =>
   mempool.getByTxid(txid) !== undefined;
 
 function isRepeatOf(sent: SentPayment, order: WalletOrder, tools: PaymentTools): boolean {
@@ -55,10 +55,10 @@ function isRepeatOf(sent: SentPayment, order: WalletOrder, tools: PaymentTools):
   if (sent.order !== textOf(order)) return false;
   // Merging in several steps takes equal calls, and one too many costs only a fee.
   const isRecent = order.kind === "send" && tools.nowMs - sent.atMs < REPEAT_MS;
-  return isRecent || isPending(sent, tools.facts);
+  return isRecent || isPending(sent, tools.api);
 }
 
-function withoutFinalBytes(sent: SentPayment, { store }: NodeFacts): SentPayment {
+function withoutFinalBytes(sent: SentPayment, { store }: NodeApi): SentPayment {
   const { hex, ...rest } = sent;
   return hex === undefined || store.transaction(fromHex(sent.txid)) !== undefined ? rest : sent;
 }
@@ -71,14 +71,14 @@ async function sign(
   spending: Spending,
   tools: PaymentTools,
 ): Promise<Attempt<Unfinished>> {
-  const { client, key, facts, nowMs } = tools;
+  const { client, key, api, nowMs } = tools;
   const terms = {
     client,
     keys: [key],
     leastFee: 0n,
     maxFee: order.maxFee,
     randomBytes,
-    ...networkOf(facts),
+    ...networkOf(api),
     isNodeTrusted: true,
   };
   const { transfer } = await signAttempt(await draftAttempt(terms, spending), [key]);
@@ -96,7 +96,7 @@ async function sign(
   return { transfer: sent, isDistinct: true };
 }
 
-const networkOf = ({ genesis }: NodeFacts) => ({
+const networkOf = ({ genesis }: NodeApi) => ({
   genesis,
   genesisHash: toHex(genesisHashOf(genesis)),
 });
@@ -124,12 +124,12 @@ async function deliver(
   earlier: Unfinished | undefined,
   tools: PaymentTools,
 ): Promise<SentPayment> {
-  const { client, dataDir, facts, nowMs } = tools;
+  const { client, dataDir, api, nowMs } = tools;
   const others = before.filter((sent) => sent !== earlier);
   // The call responds at once, so it submits once. Its caller repeats it.
   const route = {
     client,
-    ...networkOf(facts),
+    ...networkOf(api),
     isNodeTrusted: true,
     pause,
     leftMs: () => 0,
@@ -156,9 +156,7 @@ async function deliver(
 const isUnfinished = (sent: SentPayment): sent is Unfinished => sent.hex !== undefined;
 
 export async function payOnce(order: WalletOrder, tools: PaymentTools): Promise<SentPayment> {
-  const before = readSentPayments(tools.dataDir).map((sent) =>
-    withoutFinalBytes(sent, tools.facts),
-  );
+  const before = readSentPayments(tools.dataDir).map((sent) => withoutFinalBytes(sent, tools.api));
   const spending = spendingOf(order, tools);
   const earlier = before.findLast((sent) => isRepeatOf(sent, order, tools));
   if (earlier !== undefined && earlier.order !== textOf(order)) {

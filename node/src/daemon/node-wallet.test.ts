@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import { expect, it, onTestFinished } from "vitest";
-import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node-facts.ts";
+import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";
 
 /** A wallet without coins, on a chain whose members are made from the node's own. */
@@ -24,13 +24,13 @@ function walletWith(node: FakeNode, membersOf: (own: Member) => Member[]) {
     admin: { walletKeyFile },
     keys: { validatorKeyFile, nodeKeyFile },
   } as NodeWalletOptions["config"];
-  const head = node.facts.head();
+  const head = node.api.head();
   const members = head.validatorState.members.flatMap(membersOf);
-  const facts = {
-    ...node.facts,
+  const api = {
+    ...node.api,
     head: () => ({ ...head, validatorState: { ...head.validatorState, members } }),
   };
-  return nodeWallet({ config, facts, log: { info: () => undefined } });
+  return nodeWallet({ config, api, log: { info: () => undefined } });
 }
 
 /** The checks are passed. */

@@ -17,7 +17,7 @@ import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
-import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import {
   askToExit,
@@ -31,19 +31,19 @@ import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
 import {
   currentParams,
-  type NodeFacts,
+  type NodeApi,
   type NodeWallet,
   type WalletOrder,
   type WalletPayment,
   type WalletRequest,
   type WalletResult,
-} from "../rpc/node-facts.ts";
+} from "../rpc/node-api.ts";
 import { joinedWith } from "./keys/own-keys.ts";
 import { payOnce } from "./node-payments.ts";
 
 export interface NodeWalletOptions {
   readonly config: Pick<NodeConfig, "admin" | "keys" | "dataDir">;
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   readonly log: Pick<Log, "info">;
 }
 
@@ -70,13 +70,13 @@ export function nodeWallet(options: NodeWalletOptions): NodeWallet {
 
 async function pay(
   order: WalletOrder,
-  { config, facts, log }: NodeWalletOptions,
+  { config, api, log }: NodeWalletOptions,
 ): Promise<WalletPayment> {
   if (order.kind === "send" && !config.admin.allowPayments)
     throw new CodedError("WALLET_PAYMENTS_OFF", "admin.allowPayments is not set on this node");
   const key = keyIn(config.admin.walletKeyFile, "admin.walletKeyFile");
   try {
-    const tools = { key, facts, log, dataDir: config.dataDir, client: ownClient(facts) };
+    const tools = { key, api, log, dataDir: config.dataDir, client: ownClient(api) };
     const { txid, inputs, satoshi, feeSatoshi } = await payOnce(order, {
       ...tools,
       nowMs: Date.now(),
@@ -89,18 +89,18 @@ async function pay(
 
 async function requestOnce(
   request: WalletRequest,
-  { config, facts, log }: NodeWalletOptions,
+  { config, api, log }: NodeWalletOptions,
 ): Promise<WalletResult> {
   const keys: Keys = {
     payer: keyIn(config.admin.walletKeyFile, "admin.walletKeyFile"),
-    validator: validatorKeyOf(config.keys, facts),
+    validator: validatorKeyOf(config.keys, api),
     node: keyIn(config.keys.nodeKeyFile, "keys.nodeKeyFile"),
   };
   try {
     const publicKey = toHex(keys.validator.publicKey);
-    const before = earlierRequest(request, keys, facts);
+    const before = earlierRequest(request, keys, api);
     if (before !== undefined) return { publicKey, ...before };
-    const txid = await send(request, keys, facts);
+    const txid = await send(request, keys, api);
     log.info({ kind: request.kind, txid }, "admin: validator request sent");
     return { publicKey, status: "sent", txid };
   } finally {
@@ -109,10 +109,10 @@ async function requestOnce(
 }
 
 /** Once a key rotation is on chain, only the next key's requests are accepted. */
-function validatorKeyOf(files: NodeConfig["keys"], facts: NodeFacts): KeyPair {
+function validatorKeyOf(files: NodeConfig["keys"], api: NodeApi): KeyPair {
   if (files.nextValidatorKeyFile !== undefined) {
     const next = keyIn(files.nextValidatorKeyFile, "keys.nextValidatorKeyFile");
-    if (joinedWith(facts, next.publicKey) !== undefined) return next;
+    if (joinedWith(api, next.publicKey) !== undefined) return next;
     next.seed.fill(0);
   }
   return keyIn(files.validatorKeyFile, "keys.validatorKeyFile");
@@ -131,26 +131,26 @@ function keyIn(file: string | undefined, setting: string): KeyPair {
 function earlierRequest(
   request: WalletRequest,
   keys: Keys,
-  facts: NodeFacts,
+  api: NodeApi,
 ): Omit<WalletResult, "publicKey"> | undefined {
   const { kind } = request;
   const isOwn = (key: Uint8Array): boolean => equalBytes(key, keys.validator.publicKey);
-  const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
+  const member = api.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
   const { from = NEVER, until = NEVER } = member ?? {};
   // A validator that has left can neither register nor become ready: let the chain report that
   // error.
   const stays = member !== undefined && until === NEVER;
   const isDone = { register: stays, ready: stays && from !== NEVER, exit: until !== NEVER };
-  if (stays) refuseOtherTerms(request, member, keys, facts);
+  if (stays) refuseOtherTerms(request, member, keys, api);
   if (isDone[kind]) return { status: "done" };
-  for (const { txidHex } of facts.mempool.entries()) {
-    const payload = facts.mempool.getByTxid(txidHex)?.tx.body.payload;
+  for (const { txidHex } of api.mempool.entries()) {
+    const payload = api.mempool.getByTxid(txidHex)?.tx.body.payload;
     if (payload === undefined || payload.length === 0) continue;
     const pending = orThrow(requestIn(payload));
     if (pending.kind !== kind || !isOwn(pending.publicKey)) continue;
     if (pending.kind === "register") {
-      const bond = bondOfTier(pending.tier, facts.genesis.parameters.validatorBond);
-      refuseOtherTerms(request, { owner: pending.owner, bond }, keys, facts);
+      const bond = bondOfTier(pending.tier, api.genesis.parameters.validatorBond);
+      refuseOtherTerms(request, { owner: pending.owner, bond }, keys, api);
     }
     return { status: "pending", txid: txidHex };
   }
@@ -162,7 +162,7 @@ function refuseOtherTerms(
   request: WalletRequest,
   made: Pick<Member, "bond" | "owner">,
   keys: Keys,
-  { genesis }: NodeFacts,
+  { genesis }: NodeApi,
 ): void {
   if (request.kind !== "register") return;
   const isSameBond = made.bond === bondOfTier(request.tier, genesis.parameters.validatorBond);
@@ -181,37 +181,37 @@ function ownerOf(address: string | undefined, keys: Keys, { profile }: Genesis):
 }
 
 /** Returns the transaction id. */
-async function send(request: WalletRequest, keys: Keys, facts: NodeFacts): Promise<string> {
-  const client = ownClient(facts);
-  const asking = askingFor(request, keys, facts);
+async function send(request: WalletRequest, keys: Keys, api: NodeApi): Promise<string> {
+  const client = ownClient(api);
+  const validatorRequest = validatorRequestFor(request, keys, api);
   const publicKey = toHex(keys.validator.publicKey);
   if (request.kind === "ready") await requireKeyMaySign(client, publicKey);
   if (request.kind === "exit" && !request.force) await requireQuorumWithout(client, publicKey);
   const { hex, txid } = await prepareTransfer({
     client,
     key: keys.payer,
-    to: addressOf(keys.payer.publicKey, addressNetworkOf(facts.genesis.profile)),
-    amount: backOf(asking),
-    asking,
+    to: addressOf(keys.payer.publicKey, addressNetworkOf(api.genesis.profile)),
+    amount: refundAmount(validatorRequest),
+    validatorRequest,
     leastFee: 0n,
     maxFee:
       request.maxFee === undefined ? undefined : orThrow(parseTime(request.maxFee), "maxFee: "),
     salt: 0n,
-    genesis: facts.genesis,
+    genesis: api.genesis,
     isNodeTrusted: true,
   });
   await client.call("sendrawtransaction", { hex });
   return txid;
 }
 
-function askingFor(request: WalletRequest, keys: Keys, facts: NodeFacts): Asking {
-  const { genesis } = facts;
+function validatorRequestFor(request: WalletRequest, keys: Keys, api: NodeApi): ValidatorRequest {
+  const { genesis } = api;
   const [validator, node] = [signerOf(keys.validator), signerOf(keys.node)];
   if (request.kind !== "register")
     return (request.kind === "ready" ? askToVote : askToExit)(validator);
   if (isKeyOf(keys.payer.publicKey, validator, node))
     throw new CodedError("WALLET_UNUSABLE", "admin.walletKeyFile is the validator key or node key");
-  const { validatorBond, admissionKey } = currentParams(facts);
+  const { validatorBond, admissionKey } = currentParams(api);
   if (isAdmissionClosed(admissionKey && toHex(admissionKey)))
     throw new CodedError("RPC_INVALID_PARAMS", CLOSED_ADMISSION);
   if (admissionKey !== undefined && request.admission === undefined)
@@ -228,12 +228,12 @@ function askingFor(request: WalletRequest, keys: Keys, facts: NodeFacts): Asking
 }
 
 /** An in-process RPC client of this node. Its errors are CodedErrors. */
-const ownClient = (facts: NodeFacts): RpcClient => ({
+const ownClient = (api: NodeApi): RpcClient => ({
   url: "this node",
   async call(name, params) {
     const method = methodNamed(name);
     invariant(method !== undefined, `the node has the method ${name}`);
-    const context = { signal: facts.stopping, takeWaitingSlot: () => undefined };
-    return await method.call(facts, params, context);
+    const context = { signal: api.stopping, takeWaitingSlot: () => undefined };
+    return await method.call(api, params, context);
   },
 });

@@ -10,7 +10,7 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { NodeLog } from "../adapters/log.ts";
 import { valueAt } from "../config/layer.ts";
 import { CONFIG_LEAVES } from "../config/leaves.ts";
-import type { Reloaded } from "../ops/admin-facts.ts";
+import type { Reloaded } from "../ops/admin-controls.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
 import { warnOfOpenFile } from "./keys/own-keys.ts";
 

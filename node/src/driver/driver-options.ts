@@ -9,7 +9,7 @@ import type { ConsensusParams } from "../consensus/api.ts";
 import type { EvidencePool } from "../mempool/evidence-pool.ts";
 import type {
   Clock,
-  LastingSigner,
+  DurableSigner,
   Log,
   Metrics,
   NodeSigner,
@@ -33,7 +33,7 @@ export interface DriverOptions {
   /** The snapshots offered to joining nodes; undefined if there are none. */
   readonly snapshots?: Snapshots | undefined;
   /** Undefined for a node without a vote. */
-  readonly signer: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
   readonly identity: NodeSigner;
   /** 64 random bits, new at each start and never 0. They distinguish a fresh height report from a replayed one. */
   readonly startNonce: bigint;

@@ -5,7 +5,7 @@ import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createAdminApp } from "../ops/admin-app.ts";
-import type { AdminFacts } from "../ops/admin-facts.ts";
+import type { AdminControls } from "../ops/admin-controls.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
 import type { Log } from "../ports.ts";
 import { Faults } from "./open-faults.ts";
@@ -19,7 +19,7 @@ let listener: HttpListener;
 
 async function open(faults: Faults | undefined): Promise<void> {
   const app = createAdminApp({
-    facts: {} as AdminFacts,
+    controls: {} as AdminControls,
     token: () => token,
     log,
     addMore: faults && ((routes) => faults.addRoutes(routes)),

@@ -4,7 +4,7 @@
 import type { LookupFunction } from "node:net";
 import type { SpecOf } from "@timecoin/chaos/plan/fault-spec";
 import { CodedError } from "@timecoin/protocol/types/errors";
-import type { Clock, LastingSigner, Store, Timer, Wal } from "../ports.ts";
+import type { Clock, DurableSigner, Store, Timer, Wal } from "../ports.ts";
 import { around } from "./around.ts";
 import type { Hits } from "./hits.ts";
 
@@ -13,8 +13,8 @@ export interface MachinePorts {
   readonly clock: Clock;
   readonly store: Store;
   readonly wal: Wal;
-  readonly signer: LastingSigner | undefined;
-  readonly nextSigner?: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
+  readonly nextSigner?: DurableSigner | undefined;
 }
 
 /** Lets the admin response go out before the process pauses. */
@@ -66,7 +66,7 @@ export class NodeFaults {
   /** The node's ports, wrapped with these faults. */
   around<P extends MachinePorts>(ports: P): P {
     const { clock, store, wal } = ports;
-    const onDisk = (signer: LastingSigner | undefined) =>
+    const onDisk = (signer: DurableSigner | undefined) =>
       signer &&
       around(signer, {
         sign: (request) => {

@@ -6,7 +6,7 @@ import { LevelControl } from "@timecoin/runtime/level-control";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { createAdminApp } from "./admin-app.ts";
-import type { AdminFacts } from "./admin-facts.ts";
+import type { AdminControls } from "./admin-controls.ts";
 import { BearerToken } from "./bearer-token.ts";
 
 const TOKEN = "a".repeat(31) + "Z";
@@ -30,7 +30,7 @@ const fakeBans: Bans = {
   clear: () => bans.splice(0).length,
 };
 
-const facts: Omit<AdminFacts, "levels"> = {
+const controls: Omit<AdminControls, "levels"> = {
   bans: fakeBans,
   peers: () => [],
   addPeer: (address) => (address === PEER ? ok(address) : fail("PEER_ADDRESS_INVALID", "no")),
@@ -54,7 +54,11 @@ beforeEach(async () => {
   const log = { debug: note, info: note, warn: note, error: note };
   const setLevel = (next: LogLevel): void => void (level = next);
   const levels = new LevelControl({ configured: level, log: { ...log, setLevel } });
-  const app = createAdminApp({ facts: { ...facts, levels }, token: () => tokenOf(TOKEN), log });
+  const app = createAdminApp({
+    controls: { ...controls, levels },
+    token: () => tokenOf(TOKEN),
+    log,
+  });
   listener = await listenHttp(app, { what: "admin", host: "127.0.0.1", port: 0 });
 });
 afterEach(() => listener.close(0));

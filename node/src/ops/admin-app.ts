@@ -11,11 +11,11 @@ import express, { type Express, type Response } from "express";
 import * as z from "zod";
 import type { Log } from "../ports.ts";
 import { bodyOf } from "./admin-body.ts";
-import type { AdminFacts } from "./admin-facts.ts";
+import type { AdminControls } from "./admin-controls.ts";
 import type { BearerToken } from "./bearer-token.ts";
 
 export interface AdminAppOptions {
-  readonly facts: AdminFacts;
+  readonly controls: AdminControls;
   /** Read for each request, because a reload may change it. */
   readonly token: () => BearerToken;
   readonly log: Log;
@@ -54,58 +54,58 @@ function refuse(response: Response, code: ErrorCode, reason: string, status = ST
   response.status(status ?? 400).json({ error: { code, message: reason, action } });
 }
 
-function addReads(app: Express, { facts }: AdminAppOptions): void {
+function addReads(app: Express, { controls }: AdminAppOptions): void {
   app.get("/log-level", (_request, response) => {
-    response.json(facts.levels.state());
+    response.json(controls.levels.state());
   });
   app.get("/peers", (_request, response) => {
-    response.json(facts.peers());
+    response.json(controls.peers());
   });
   app.get("/bans", (_request, response) => {
-    response.json(facts.bans.list());
+    response.json(controls.bans.list());
   });
   app.get("/drain", (_request, response) => {
-    response.json({ draining: facts.isDraining() });
+    response.json({ draining: controls.isDraining() });
   });
 }
 
-function addChanges(app: Express, { facts, log }: AdminAppOptions): void {
+function addChanges(app: Express, { controls, log }: AdminAppOptions): void {
   app.put("/log-level", (request, response) => {
-    response.json(facts.levels.set(bodyOf(request, LevelBody), "admin: log level"));
+    response.json(controls.levels.set(bodyOf(request, LevelBody), "admin: log level"));
   });
   app.post("/peers", (request, response) => {
-    const address = orThrow(facts.addPeer(bodyOf(request, PeerBody).address));
+    const address = orThrow(controls.addPeer(bodyOf(request, PeerBody).address));
     log.info({ address }, "admin: peer added");
     response.status(202).json({ address });
   });
   app.delete("/peers/:id", (request, response) => {
     const { id } = request.params;
-    if (!facts.dropPeer(id))
+    if (!controls.dropPeer(id))
       throw new CodedError("ADMIN_NOT_FOUND", `there is no link with ${JSON.stringify(id)}`);
     log.info({ peer: id }, "admin: peer dropped");
     response.json({ dropped: id });
   });
   app.put("/drain", (request, response) => {
     const { draining } = bodyOf(request, DrainBody);
-    facts.setDraining(draining);
+    controls.setDraining(draining);
     log.info({ draining }, "admin: drain");
     response.json({ draining });
   });
   app.post("/reload", (_request, response) => {
-    response.json(orThrow(facts.reload()));
+    response.json(orThrow(controls.reload()));
   });
 }
 
-function addBans(app: Express, { facts, log }: AdminAppOptions): void {
+function addBans(app: Express, { controls, log }: AdminAppOptions): void {
   app.put("/bans", (request, response) => {
     const { target, durationMs, reason } = bodyOf(request, BanBody);
-    const ban = orThrow(facts.bans.set(target, durationMs, reason));
+    const ban = orThrow(controls.bans.set(target, durationMs, reason));
     log.info({ ...ban }, "admin: ban set");
     response.json(ban);
   });
   app.post("/bans/lift", (request, response) => {
     const { target } = bodyOf(request, LiftBody);
-    if (!orThrow(facts.bans.lift(target)))
+    if (!orThrow(controls.bans.lift(target)))
       throw new CodedError(
         "ADMIN_NOT_FOUND",
         `there is no ban of exactly ${JSON.stringify(target)}`,
@@ -114,7 +114,7 @@ function addBans(app: Express, { facts, log }: AdminAppOptions): void {
     response.json({ lifted: target });
   });
   app.delete("/bans", (_request, response) => {
-    const ended = facts.bans.clear();
+    const ended = controls.bans.clear();
     log.info({ ended }, "admin: bans cleared");
     response.json({ ended });
   });

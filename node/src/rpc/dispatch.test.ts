@@ -8,7 +8,7 @@ import type { Transaction } from "@timecoin/protocol/types/chain";
 import { fail, InvariantError } from "@timecoin/protocol/types/errors";
 import * as fc from "fast-check";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
+import { FakeNode, fakeHash, RICH } from "../../test/fake-node.ts";
 import { CallScheduler } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
@@ -64,7 +64,7 @@ function sendText(body: string): Promise<string | undefined> {
       takeWaitingSlot: () => (places-- > 0 ? () => places++ : undefined),
     },
     {
-      facts: node.facts,
+      api: node.api,
       log: {
         debug: ignore,
         info: ignore,
@@ -132,9 +132,9 @@ describe("JSON-RPC 2.0", () => {
       if (isRunning) setImmediate(count);
     };
     const seen: number[] = [];
-    const facts = node.facts as { head: () => ReturnType<typeof node.facts.head> };
-    const { head } = facts;
-    facts.head = () => {
+    const api = node.api as { head: () => ReturnType<typeof node.api.head> };
+    const { head } = api;
+    api.head = () => {
       seen.push(turn);
       nowMs += 4;
       return head();
@@ -175,9 +175,9 @@ describe("JSON-RPC 2.0", () => {
 
   it("runs nothing for a client that disconnected before its turn", async () => {
     let calls = 0;
-    const facts = node.facts as { head: () => ReturnType<typeof node.facts.head> };
-    const { head } = facts;
-    facts.head = () => {
+    const api = node.api as { head: () => ReturnType<typeof node.api.head> };
+    const { head } = api;
+    api.head = () => {
       calls++;
       return head();
     };
@@ -273,8 +273,8 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("hides the message of an unexpected error, and logs it", async () => {
-    const facts = node.facts as { head: unknown };
-    facts.head = () => {
+    const api = node.api as { head: unknown };
+    api.head = () => {
       throw new Error("the disk is on fire");
     };
     const reply = await call("getblockcount");
@@ -284,8 +284,8 @@ describe("JSON-RPC 2.0", () => {
   });
 
   it("lets a broken invariant through: it ends the process", async () => {
-    const facts = node.facts as { head: unknown };
-    facts.head = () => {
+    const api = node.api as { head: unknown };
+    api.head = () => {
       throw new InvariantError("x");
     };
     await expect(call("getblockcount")).rejects.toThrow(InvariantError);
@@ -368,7 +368,7 @@ describe("methods", () => {
 
   it("show no output as free that a block spent while the list was read", async () => {
     node.fund(1, 500_000n);
-    const store = node.facts.store as { utxosOf: typeof node.facts.store.utxosOf };
+    const store = node.api.store as { utxosOf: typeof node.api.store.utxosOf };
     store.utxosOf = (_address, _limit, done) => {
       const listed = node.utxos.splice(0);
       node.commit([transfer(1)]);
@@ -426,7 +426,7 @@ describe("methods", () => {
   it("know a final transaction of a dropped block by its output, or admit their doubt", async () => {
     const hex = toHex(encodeTransaction(transfer(1)));
     const id = txidOf(transfer(1).body);
-    node.facts.store.base = () => 50;
+    node.api.store.base = () => 50;
     node.submit = () => fail("TX_INPUT_MISSING", "spent");
     expect((await call("sendrawtransaction", [hex])).error).toMatchObject({
       message: expect.stringMatching(/from height 50 on, so it may be final/) as string,
@@ -521,7 +521,7 @@ describe("waitfortransaction", () => {
   it("reads nothing from the store while it waits, nor for its response", async () => {
     const reply = result("waitfortransaction", [txid]);
     await expect.poll(() => node.listeners.size).toBe(1);
-    const reads = [vi.spyOn(node.facts.store, "transaction"), vi.spyOn(node.facts.store, "block")];
+    const reads = [vi.spyOn(node.api.store, "transaction"), vi.spyOn(node.api.store, "block")];
     node.commit([transfer(2)]);
     node.commit([transfer(3), transfer(1)]);
     const answered = await reply;

@@ -11,7 +11,7 @@ import type { CallScheduler } from "./call-scheduler.ts";
 import { busyError, errorObject, type RpcErrorObject } from "./error-numbers.ts";
 import type { CallContext, RpcMethod } from "./method.ts";
 import { methodNamed, RPC_METHODS } from "./method-table.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 import type { BusyReason, Ticket } from "./payment-queue.ts";
 import { isFields, MAX_BODY_VALUES } from "./raw-ids.ts";
 import {
@@ -25,7 +25,7 @@ import {
 import type { ResponseShare } from "./response-buffer.ts";
 
 export interface DispatchOptions {
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly maxBatch: number;
@@ -104,10 +104,10 @@ async function outcomeOf(
   method: RpcMethod,
   params: unknown,
   context: RequestContext,
-  { facts, log }: DispatchOptions,
+  { api, log }: DispatchOptions,
 ): Promise<Outcome> {
   try {
-    return { result: await method.call(facts, params, context) };
+    return { result: await method.call(api, params, context) };
   } catch (cause) {
     return failureOf(cause, method.name, log);
   }
@@ -133,18 +133,18 @@ interface Call {
 /** The work of a call's turn, which includes serializing its response. */
 async function replyTo(call: Call, options: DispatchOptions): Promise<Reply> {
   const { method, request, context } = call;
-  const { facts, turns } = options;
+  const { api, turns } = options;
   const obstacle = obstacleTo(context);
   if (obstacle !== undefined && method.skipsQueue !== undefined) {
-    facts.paymentQueue.refuse(context.ticket, obstacle);
-    return busyReply(call, obstacle, facts);
+    api.paymentQueue.refuse(context.ticket, obstacle);
+    return busyReply(call, obstacle, api);
   }
-  const { pendingBytes } = facts.admission;
+  const { pendingBytes } = api.admission;
   const outcome =
     obstacle === undefined
       ? await outcomeOf(method, request.params, context, options)
       : refusal("RPC_BUSY", BUSY_MESSAGES[obstacle]);
-  if (facts.admission.pendingBytes > pendingBytes) turns.lengthenSlice();
+  if (api.admission.pendingBytes > pendingBytes) turns.lengthenSlice();
   return { outcome, text: bounded(request, outcome, context) };
 }
 
@@ -161,16 +161,16 @@ function refusePayments(
   calls: number,
   reason: BusyReason,
   context: BodyContext,
-  facts: NodeFacts,
+  api: NodeApi,
 ): RpcErrorObject {
-  const retryAfterMs = Math.ceil(facts.admission.retryAfterMs());
-  facts.paymentQueue.countRefusals(reason, calls);
+  const retryAfterMs = Math.ceil(api.admission.retryAfterMs());
+  api.paymentQueue.countRefusals(reason, calls);
   context.onBusy?.(retryAfterMs, calls);
   return busyError(BUSY_MESSAGES[reason], retryAfterMs);
 }
 
-function busyReply({ request, context }: Call, reason: BusyReason, facts: NodeFacts): Reply {
-  const outcome = { error: refusePayments(1, reason, context, facts) };
+function busyReply({ request, context }: Call, reason: BusyReason, api: NodeApi): Reply {
+  const outcome = { error: refusePayments(1, reason, context, api) };
   return { outcome, text: bounded(request, outcome, context) };
 }
 
@@ -181,7 +181,7 @@ function busyReply({ request, context }: Call, reason: BusyReason, facts: NodeFa
 function refuseRest(
   values: readonly unknown[],
   context: BodyContext,
-  { facts, metrics }: DispatchOptions,
+  { api, metrics }: DispatchOptions,
 ): readonly string[] | undefined {
   const reason = context.ticket.refusal;
   const name = isFields(values[0]) ? values[0].method : undefined;
@@ -195,7 +195,7 @@ function refuseRest(
     if (!isAlike || request.method !== name) return undefined;
     ids.push(JSON.stringify(request.id));
   }
-  const error = JSON.stringify(refusePayments(ids.length, reason, context, facts));
+  const error = JSON.stringify(refusePayments(ids.length, reason, context, api));
   metrics.count("rpc_requests_total", { method: method.name, result: "RPC_BUSY" }, ids.length);
   const texts = ids.map((id) => `{"jsonrpc":"2.0","id":${id},"error":${error}}`);
   context.buffer.add(texts.reduce((sum, text) => sum + text.length, 0));
@@ -203,9 +203,9 @@ function refuseRest(
 }
 
 /** A call that cannot be judged runs at once, and reports its own error. */
-function skipsQueue({ method, request }: Call, facts: NodeFacts): boolean {
+function skipsQueue({ method, request }: Call, api: NodeApi): boolean {
   try {
-    return method.skipsQueue?.(facts, request.params) ?? true;
+    return method.skipsQueue?.(api, request.params) ?? true;
   } catch (cause) {
     if (cause instanceof InvariantError) throw cause;
     return true;
@@ -214,15 +214,15 @@ function skipsQueue({ method, request }: Call, facts: NodeFacts): boolean {
 
 /** Once a payment of a batch has to wait, the later ones wait behind it, or are refused with it. */
 async function replyToPayment(call: Call, options: DispatchOptions): Promise<Reply> {
-  const { facts, turns } = options;
+  const { api, turns } = options;
   const { client, ticket } = call.context;
   const { waits } = call.method;
   if (ticket.refusal === undefined && ticket.isQueued !== true) {
     // The window is checked in the call's own turn, so that no other payment comes in between.
     const payOrQueue = (): Promise<Reply> | { readonly queued: Promise<void> } =>
-      facts.paymentQueue.mayPay(ticket, () => skipsQueue(call, facts))
+      api.paymentQueue.mayPay(ticket, () => skipsQueue(call, api))
         ? replyTo(call, options)
-        : { queued: facts.paymentQueue.wait(ticket) };
+        : { queued: api.paymentQueue.wait(ticket) };
     const first = await turns.run<Reply | { readonly queued: Promise<void> }>(
       client,
       payOrQueue,
@@ -230,19 +230,19 @@ async function replyToPayment(call: Call, options: DispatchOptions): Promise<Rep
     );
     if (!("queued" in first)) return first;
     await first.queued;
-  } else if (ticket.refusal === undefined) await facts.paymentQueue.wait(ticket);
-  if (ticket.refusal !== undefined) return busyReply(call, ticket.refusal, facts);
+  } else if (ticket.refusal === undefined) await api.paymentQueue.wait(ticket);
+  if (ticket.refusal !== undefined) return busyReply(call, ticket.refusal, api);
   // A wallet method takes a while to build its payment, and must not hold up the queue.
-  if (waits) facts.paymentQueue.leave(ticket);
+  if (waits) api.paymentQueue.leave(ticket);
   return await turns.run(client, () => replyTo(call, options), waits);
 }
 
 async function run(call: Call, options: DispatchOptions): Promise<string> {
   const { method, context } = call;
-  const { facts, metrics, monotonicMs, turns } = options;
+  const { api, metrics, monotonicMs, turns } = options;
   const startMs = monotonicMs();
   const pays = method.skipsQueue !== undefined;
-  if (!pays) facts.paymentQueue.leave(context.ticket);
+  if (!pays) api.paymentQueue.leave(context.ticket);
   const { outcome, text } = await (pays
     ? replyToPayment(call, options)
     : turns.run(context.client, () => replyTo(call, options), method.waits));
@@ -326,7 +326,7 @@ export async function dispatch(
   context: RequestContext,
   options: DispatchOptions,
 ): Promise<string | undefined> {
-  const { facts, turns } = options;
+  const { api, turns } = options;
   const isSmall = body.length <= SMALL_BODY_CHARACTERS;
   const read = isSmall
     ? readBody(body)
@@ -343,6 +343,6 @@ export async function dispatch(
   try {
     return await respondToBody(read.value, { ...context, ticket }, options);
   } finally {
-    facts.paymentQueue.leave(ticket);
+    api.paymentQueue.leave(ticket);
   }
 }

@@ -7,7 +7,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { requestIn } from "@timecoin/protocol/ledger/member-proofs";
 import type { Height, Satoshi, Transaction } from "@timecoin/protocol/types/chain";
 import { bondOfTier } from "@timecoin/protocol/types/tiers";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 
 const MAX_BLOCKS = 8;
 const MAX_TRANSACTIONS = 5_000;
@@ -17,7 +17,7 @@ export type InputValues = readonly (Satoshi | undefined)[];
 
 /** The inputs of a pending transaction are unspent, or are outputs of other pending ones. So this reads no block. */
 export const pendingInputValues = (
-  { store, mempool }: NodeFacts,
+  { store, mempool }: NodeApi,
   { body }: Transaction,
 ): InputValues =>
   body.inputs.map(
@@ -26,8 +26,8 @@ export const pendingInputValues = (
         ?.value,
   );
 
-export function finalInputValues(facts: NodeFacts, { body }: Transaction): InputValues {
-  const { store, genesis, genesisHash } = facts;
+export function finalInputValues(api: NodeApi, { body }: Transaction): InputValues {
+  const { store, genesis, genesisHash } = api;
   const blocks = new Map<Height, readonly Transaction[]>();
   let decoded = 0;
   return body.inputs.map(({ txid, index }) => {
@@ -46,7 +46,7 @@ export function finalInputValues(facts: NodeFacts, { body }: Transaction): Input
 
 /** Undefined if the value of an input is unknown. */
 export function feeOf(
-  facts: NodeFacts,
+  api: NodeApi,
   { body }: Transaction,
   values: InputValues,
 ): Satoshi | undefined {
@@ -58,5 +58,5 @@ export function feeOf(
   for (const { value } of body.outputs) fee -= value;
   const request = body.payload.length === 0 ? undefined : requestIn(body.payload);
   if (request?.ok !== true || request.value.kind !== "register") return fee;
-  return fee - bondOfTier(request.value.tier, facts.genesis.parameters.validatorBond);
+  return fee - bondOfTier(request.value.tier, api.genesis.parameters.validatorBond);
 }

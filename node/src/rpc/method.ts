@@ -6,7 +6,7 @@
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import * as z from "zod";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 
 /** What belongs to one call rather than to the node. */
 export interface CallContext {
@@ -35,11 +35,11 @@ export interface RpcMethod extends Signature {
    * whether this call runs at once nevertheless.
    * @throws CodedError if the parameters are not valid.
    */
-  readonly skipsQueue: ((facts: NodeFacts, params: unknown) => boolean) | undefined;
+  readonly skipsQueue: ((api: NodeApi, params: unknown) => boolean) | undefined;
   /**
    * @throws CodedError with any code that error-numbers.ts maps.
    */
-  call(facts: NodeFacts, params: unknown, context: CallContext): Promise<unknown>;
+  call(api: NodeApi, params: unknown, context: CallContext): Promise<unknown>;
 }
 
 interface Definition<P extends z.ZodObject, R extends z.ZodType> {
@@ -48,9 +48,9 @@ interface Definition<P extends z.ZodObject, R extends z.ZodType> {
   readonly params: P;
   readonly result: R;
   readonly waits?: boolean;
-  readonly skipsQueue?: (facts: NodeFacts, params: z.output<P>) => boolean;
+  readonly skipsQueue?: (api: NodeApi, params: z.output<P>) => boolean;
   readonly handle: (
-    facts: NodeFacts,
+    api: NodeApi,
     params: z.output<P>,
     context: CallContext,
   ) => z.input<R> | Promise<z.input<R>>;
@@ -88,8 +88,8 @@ export function defineMethod<P extends z.ZodObject, R extends z.ZodType>(
     params: schema,
     result,
     waits: definition.waits ?? false,
-    skipsQueue: skipsQueue && ((facts, params) => skipsQueue(facts, parse(params))),
-    call: async (facts, params, context) => await handle(facts, parse(params), context),
+    skipsQueue: skipsQueue && ((api, params) => skipsQueue(api, parse(params))),
+    call: async (api, params, context) => await handle(api, parse(params), context),
   };
 }
 
@@ -115,8 +115,7 @@ export function withOriginalForm(
   return {
     ...method,
     originalForm: original,
-    call: (facts, params, context) =>
-      (takes(params) ? original : method).call(facts, params, context),
+    call: (api, params, context) => (takes(params) ? original : method).call(api, params, context),
   };
 }
 

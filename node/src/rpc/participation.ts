@@ -6,7 +6,7 @@ import { setImmediate } from "node:timers/promises";
 import { oldestEvidenceHeight } from "@timecoin/protocol/ledger/horizons";
 import { validatorsAt } from "@timecoin/protocol/ledger/validator-state";
 import type { Height, UnixMs, ValidatorSet } from "@timecoin/protocol/types/chain";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 
 export const MAX_HEIGHTS = 100;
 const MAX_TRANSACTIONS = 20_000;
@@ -26,21 +26,17 @@ export interface Participation {
   readonly truncated: boolean;
 }
 
-export async function participation(facts: NodeFacts, wanted: number): Promise<Participation> {
-  const head = facts.head();
-  const known = oldestEvidenceHeight(
-    head.validatorState,
-    head.height + 1,
-    facts.genesis.parameters,
-  );
+export async function participation(api: NodeApi, wanted: number): Promise<Participation> {
+  const head = api.head();
+  const known = oldestEvidenceHeight(head.validatorState, head.height + 1, api.genesis.parameters);
   const lowest = Math.max(1, known, head.height - Math.min(wanted, MAX_HEIGHTS));
   const heights: SignedHeight[] = [];
-  let next = facts.store.block(head.height)?.block;
+  let next = api.store.block(head.height)?.block;
   let decoded = 0;
   for (let height = head.height - 1; height >= lowest && decoded < MAX_TRANSACTIONS; height--) {
     await setImmediate();
     const signers = next?.lastCommit?.signers;
-    next = facts.store.block(height)?.block;
+    next = api.store.block(height)?.block;
     if (signers === undefined || next === undefined) break;
     decoded += next.transactions.length;
     const { timestampMs } = next.header;

@@ -5,15 +5,15 @@ import { encodeTransaction } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { FakeNode, fakeHash, RICH } from "../../test/fake-node-facts.ts";
+import { FakeNode, fakeHash, RICH } from "../../test/fake-node.ts";
 import { CallScheduler } from "./call-scheduler.ts";
 import { dispatch } from "./dispatch.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 import { SLOT_CHARACTERS } from "./payment-queue.ts";
 import { RESPONSE_LIMITS, ResponseBuffer } from "./response-buffer.ts";
 
 let node: FakeNode;
-let facts: NodeFacts;
+let api: NodeApi;
 let turns: CallScheduler;
 /** The numbers of the submitted payments, in order. */
 let admitted: number[];
@@ -23,7 +23,7 @@ const numberOf = ({ body }: Transaction): number => body.inputs[0]?.index ?? -1;
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   node = new FakeNode();
-  facts = node.facts;
+  api = node.api;
   node.windowTxs = 0;
   turns = new CallScheduler(() => 0);
   admitted = [];
@@ -64,7 +64,7 @@ function connect(client: string, hasSpace = (): boolean => true) {
       body + " ".repeat(padding),
       { client, signal: closed.signal, buffer, takeWaitingSlot: () => ignore },
       {
-        facts,
+        api,
         log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
         metrics: { count: ignore, gauge: ignore, observe: ignore },
         maxBatch: 100,
@@ -145,7 +145,7 @@ it("refuses the rest of a batch together, each with its own id, and counts every
   expect(admittedOne).toHaveProperty("result");
   expect(refused).toMatchObject({ id: 1, error: { data: { code: "RPC_BUSY" } } });
   expect(rest).toEqual([2, 3].map((id) => ({ ...refused, id })));
-  expect(facts.paymentQueue.refused).toBe(3);
+  expect(api.paymentQueue.refused).toBe(3);
 });
 
 it("serves addresses in turn, and the connections of an address in turn", async () => {
@@ -186,7 +186,7 @@ it("reports a malformed call, and a missing wallet, without waiting", async () =
 
 it("starts a wallet's work only when the window is open", async () => {
   const request = vi.fn(() => Promise.resolve({ publicKey: "", status: "done" as const }));
-  facts = { ...node.facts, wallet: { request, pay: vi.fn(), keyHash: vi.fn() } };
+  api = { ...node.api, wallet: { request, pay: vi.fn(), keyHash: vi.fn() } };
   const refused = connect("a").codes([{ method: "readyvalidator" }]);
   await pass(2_000);
   expect([await refused, request.mock.calls.length]).toEqual(["RPC_BUSY", 0]);
@@ -200,7 +200,7 @@ it("refuses at once beyond its bound, but makes space for another address", asyn
   expect(await connect("a").send(5)).toBe("RPC_BUSY");
   const others = [connect("b").send(6), connect("b").send(7), connect("c").send(8)];
   await settle();
-  expect([facts.paymentQueue.size, vi.getTimerCount()]).toEqual([6, 1]);
+  expect([api.paymentQueue.size, vi.getTimerCount()]).toEqual([6, 1]);
   await block(100);
   expect((await Promise.all(first)).toSorted()).toEqual(["RPC_BUSY", "ok", "ok", "ok"]);
   expect(await Promise.all(others)).toEqual(["ok", "ok", "ok"]);
@@ -261,6 +261,6 @@ it.each([0, 10])(
     const busy = { error: { data: { code: "RPC_BUSY", retryAfterMs: 1_500 } } };
     expect(await sent).toMatchObject([busy, busy]);
     expect([await other, admitted]).toEqual(["ok", [3]]);
-    expect([facts.paymentQueue.refused, facts.paymentQueue.size]).toEqual([2, 0]);
+    expect([api.paymentQueue.refused, api.paymentQueue.size]).toEqual([2, 0]);
   },
 );

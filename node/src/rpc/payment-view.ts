@@ -10,24 +10,24 @@ import {
   partsOf,
 } from "@timecoin/sdk/node/payment-schema";
 import type { AddressPayment, ChainPosition, PaymentHistory } from "../history/api.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 import { addressText, amounts, keyHashIn } from "./views.ts";
 
-export const networkOf = (facts: NodeFacts): string => toHex(facts.genesisHash);
+export const networkOf = (api: NodeApi): string => toHex(api.genesisHash);
 
-export function paymentView(facts: NodeFacts, payment: AddressPayment): Payment {
+export function paymentView(api: NodeApi, payment: AddressPayment): Payment {
   const { kind, height, position, timeMs } = payment;
   const cursor = `${height}:${position}`;
   return {
     cursor,
-    networkCursor: networkCursorOf(cursor, networkOf(facts)),
+    networkCursor: networkCursorOf(cursor, networkOf(api)),
     kind,
     txid: toHex(payment.txid),
     height,
     timeMs,
     ...amounts(payment.change),
-    from: payment.from.map((address) => addressText(facts, address)),
-    to: payment.to.map((address) => addressText(facts, address)),
+    from: payment.from.map((address) => addressText(api, address)),
+    to: payment.to.map((address) => addressText(api, address)),
     fee: amounts(payment.fee),
   };
 }
@@ -50,25 +50,25 @@ export interface HistoryQuery {
 }
 
 /** @throws CodedError HISTORY_OFF. */
-export function historyOf({ history }: NodeFacts): PaymentHistory {
+export function historyOf({ history }: NodeApi): PaymentHistory {
   if (history === undefined) throw new CodedError("HISTORY_OFF", "history.enabled is false");
   return history;
 }
 
 /** @throws CodedError ADDRESS_*, and as startOf() and historyOf(). */
 export function historyQueryOf(
-  facts: NodeFacts,
+  api: NodeApi,
   params: StartParams & { readonly address: string },
   isDescending = false,
 ): HistoryQuery {
-  const address = keyHashIn(facts, params.address);
-  const start = startOf(facts, params, isDescending);
-  return { history: historyOf(facts), address, start };
+  const address = keyHashIn(api, params.address);
+  const start = startOf(api, params, isDescending);
+  return { history: historyOf(api), address, start };
 }
 
 /** The first position that is wanted. @throws CodedError RPC_INVALID_PARAMS or CURSOR_NETWORK. */
 export function startOf(
-  facts: NodeFacts,
+  api: NodeApi,
   { after, fromHeight }: StartParams,
   isDescending = false,
 ): StreamPosition | undefined {
@@ -78,7 +78,7 @@ export function startOf(
     return { height: fromHeight, position: isDescending ? Infinity : 0, party: 0 };
   }
   if (typeof after !== "string") return undefined;
-  const { height, position, party } = partsOf(cursorOn(after, networkOf(facts)));
+  const { height, position, party } = partsOf(cursorOn(after, networkOf(api)));
   if (party !== undefined) return { height, position, party: party + 1 };
   return { height, position: position + (isDescending ? -1 : 1), party: 0 };
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { FakeNode } from "../../test/fake-node-facts.ts";
+import { FakeNode } from "../../test/fake-node.ts";
 import { RecentBlocks } from "./recent-blocks.ts";
 
 it("decodes a block once, and keeps few blocks for few commits", () => {

@@ -6,7 +6,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { TRANSACTION } from "@timecoin/protocol/test/sample-messages";
 import { InvariantError } from "@timecoin/protocol/types/errors";
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { FakeNode, fakeHash } from "../../test/fake-node-facts.ts";
+import { FakeNode, fakeHash } from "../../test/fake-node.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
 import { PausedConnections } from "../adapters/http/paused-connections.ts";
 import { createRpcApp } from "./rpc-app.ts";
@@ -25,7 +25,7 @@ beforeEach(async () => {
   nowMs = 0;
   const paused = new PausedConnections(() => nowMs);
   const app = createRpcApp({
-    facts: node.facts,
+    api: node.api,
     log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     metrics: { count: ignore, gauge: ignore, observe: ignore },
     isReady: () => isReady,
@@ -193,7 +193,7 @@ const requestOf = (body: string): string =>
 it("sends Retry-After with RPC_BUSY, and reads that connection again only in its turn", async () => {
   node.windowTxs = 0;
   node.stopping.abort();
-  const head = vi.spyOn(node.facts, "head");
+  const head = vi.spyOn(node.api, "head");
   const socket = connect(listener.port, "127.0.0.1");
   onTestFinished(() => void socket.destroy());
   socket.write(requestOf(PAYMENT));
@@ -210,14 +210,14 @@ it("drops the waiting payments of a connection that closes, also pipelined ones"
   node.windowTxs = 0;
   const socket = connect(listener.port, "127.0.0.1");
   socket.write(requestOf(PAYMENT).repeat(2));
-  await expect.poll(() => node.facts.paymentQueue.size).toBe(2);
+  await expect.poll(() => node.api.paymentQueue.size).toBe(2);
   socket.destroy();
-  await expect.poll(() => node.facts.paymentQueue.refused).toBe(2);
+  await expect.poll(() => node.api.paymentQueue.refused).toBe(2);
   expect(node.pending.size).toBe(0);
 });
 
 it("hands a broken invariant to the daemon", async () => {
-  (node.facts as { head: unknown }).head = () => {
+  (node.api as { head: unknown }).head = () => {
     throw new InvariantError("x");
   };
   const gone = new AbortController();

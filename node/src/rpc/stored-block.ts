@@ -3,18 +3,18 @@
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import { notFound } from "./error-numbers.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 
 /** Undefined above the head. @throws CodedError RPC_NOT_FOUND if the block is lost or pruned. */
-export function storedBlock(facts: NodeFacts, height: Height): CertifiedBlock | undefined {
-  const base = facts.store.base();
+export function storedBlock(api: NodeApi, height: Height): CertifiedBlock | undefined {
+  const base = api.store.base();
   if (height >= 1 && height < base) {
     throw notFound(
       `this node keeps blocks from height ${base} on; ask a node that keeps all for block ${height}`,
     );
   }
-  const certified = facts.store.block(height);
-  if (certified === undefined && height >= 1 && height <= facts.head().height) {
+  const certified = api.store.block(height);
+  if (certified === undefined && height >= 1 && height <= api.head().height) {
     throw notFound(
       `this node's disk has lost block ${height}, which it is requesting from its peers; retry later, or use another node`,
     );
@@ -23,7 +23,7 @@ export function storedBlock(facts: NodeFacts, height: Height): CertifiedBlock | 
 }
 
 /** The suffix for a "not found" message on a node that does not keep all blocks. */
-export function keptFrom({ store }: Pick<NodeFacts, "store">): string {
+export function keptFrom({ store }: Pick<NodeApi, "store">): string {
   const base = store.base();
   return base > 1 ? `; this node keeps blocks from height ${base} on` : "";
 }

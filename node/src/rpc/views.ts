@@ -26,7 +26,7 @@ import { changeView, RulesSchema } from "@timecoin/sdk/rules";
 import * as z from "zod";
 import { mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
-import type { NodeFacts } from "./node-facts.ts";
+import type { NodeApi } from "./node-api.ts";
 import { storedBlock } from "./stored-block.ts";
 
 export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } => ({
@@ -34,12 +34,12 @@ export const amounts = (satoshi: Satoshi): { amount: string; satoshi: string } =
   satoshi: satoshi.toString(),
 });
 
-export const addressText = (facts: NodeFacts, keyHash: Uint8Array): string =>
-  encodeAddress(keyHash, addressNetworkOf(facts.genesis.profile));
+export const addressText = (api: NodeApi, keyHash: Uint8Array): string =>
+  encodeAddress(keyHash, addressNetworkOf(api.genesis.profile));
 
 /** @throws CodedError ADDRESS_*. */
-export const keyHashIn = (facts: NodeFacts, address: string, name = "address"): Uint8Array =>
-  orThrow(decodeAddress(address, addressNetworkOf(facts.genesis.profile)), `${name} `);
+export const keyHashIn = (api: NodeApi, address: string, name = "address"): Uint8Array =>
+  orThrow(decodeAddress(address, addressNetworkOf(api.genesis.profile)), `${name} `);
 
 export const FREE_AFTER =
   "From rules version 2 on, the block time that must have passed too. Until a checkpoint follows the validator's last height, it is an estimate";
@@ -76,7 +76,7 @@ const RequestView = z.strictObject({
   height: height("report: the height of the false header").optional(),
 });
 
-function requestView(facts: NodeFacts, request: MemberRequest): z.input<typeof RequestView> {
+function requestView(api: NodeApi, request: MemberRequest): z.input<typeof RequestView> {
   const common = { kind: request.kind, publicKey: toHex(request.publicKey) };
   switch (request.kind) {
     case "register":
@@ -84,8 +84,8 @@ function requestView(facts: NodeFacts, request: MemberRequest): z.input<typeof R
         ...common,
         nodeId: nodeIdOf(request.nodeKey),
         tier: request.tier,
-        bond: amounts(bondOfTier(request.tier, facts.genesis.parameters.validatorBond)),
-        owner: addressText(facts, request.owner),
+        bond: amounts(bondOfTier(request.tier, api.genesis.parameters.validatorBond)),
+        owner: addressText(api, request.owner),
       };
     case "rotate":
       return { ...common, newKey: toHex(request.newKey) };
@@ -109,18 +109,18 @@ export const TransactionView = z.strictObject({
 });
 
 export function transactionView(
-  facts: NodeFacts,
+  api: NodeApi,
   transaction: Transaction,
 ): z.input<typeof TransactionView> {
   const { body, witnesses } = transaction;
   const input = ({ txid, index }: OutPoint, n: number) => {
     const key = witnesses[n]?.publicKey;
-    const sender = key && { address: addressText(facts, keyHashOf(key)) };
+    const sender = key && { address: addressText(api, keyHashOf(key)) };
     return { txid: toHex(txid), vout: index, ...sender };
   };
   const output = ({ value, address }: TxOutput, n: number) => ({
     n,
-    address: addressText(facts, address),
+    address: addressText(api, address),
     ...amounts(value),
   });
   const request = body.payload.length === 0 ? undefined : requestIn(body.payload);
@@ -130,7 +130,7 @@ export function transactionView(
     size: transactionSizeBytes(transaction),
     vin: body.inputs.map(input),
     vout: body.outputs.map(output),
-    ...(request?.ok === true && { request: requestView(facts, request.value) }),
+    ...(request?.ok === true && { request: requestView(api, request.value) }),
   };
 }
 
@@ -172,16 +172,16 @@ export const BlockView = z.strictObject({
 export const HeaderView = BlockView.omit({ size: true, tx: true });
 
 export function headerView(
-  facts: NodeFacts,
+  api: NodeApi,
   { block, certificate }: CertifiedBlock,
 ): z.input<typeof HeaderView> {
   const { header, evidence, transactions } = block;
-  const next = storedBlock(facts, header.height + 1);
+  const next = storedBlock(api, header.height + 1);
   const later = next?.block.lastCommit?.signers ?? [];
   return {
     hash: toHex(blockHashOf(header)),
     height: header.height,
-    confirmations: facts.head().height - header.height + 1,
+    confirmations: api.head().height - header.height + 1,
     round: header.round,
     timeMs: header.timestampMs,
     previousblockhash: toHex(header.parentHash),
@@ -207,17 +207,17 @@ export function headerView(
 }
 
 export async function blockView(
-  facts: NodeFacts,
+  api: NodeApi,
   certified: CertifiedBlock,
   isWhole: boolean,
 ): Promise<z.input<typeof BlockView>> {
   const { transactions } = certified.block;
   return {
-    ...headerView(facts, certified),
+    ...headerView(api, certified),
     size: blockSizeBytes(certified.block),
     tx: [
       ...(await mapInSlices(transactions, (transaction) =>
-        isWhole ? transactionView(facts, transaction) : toHex(txidOf(transaction.body)),
+        isWhole ? transactionView(api, transaction) : toHex(txidOf(transaction.body)),
       )),
     ],
   };

@@ -3,7 +3,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { guardSigning, type LastSignature } from "../../src/adapters/signer/sign-guard.ts";
-import type { LastingSigner, SignRequest, SignResult } from "../../src/ports.ts";
+import type { DurableSigner, SignRequest, SignResult } from "../../src/ports.ts";
 
 export interface MemorySignerOptions {
   readonly publicKey: Uint8Array;
@@ -16,7 +16,7 @@ export interface MemorySignerOptions {
 /** When the simulated machine crashes while signing: before or after the position is durable. */
 export type SignCrash = "beforeDurable" | "afterDurable";
 
-export class MemorySigner implements LastingSigner {
+export class MemorySigner implements DurableSigner {
   readonly publicKey: Uint8Array;
   readonly #sign: (message: Uint8Array) => Uint8Array;
   #minHeight: number;

@@ -97,7 +97,7 @@ export const RulesStatusSchema = z.object({
   reached: changeId
     .optional()
     .describe(
-      "Id of spec.rules, once the chain had them. The operator does not vote on them again",
+      "Id of the last spec.rules that took effect. The operator does not vote on them again",
     ),
   images: z
     .array(

@@ -44,7 +44,7 @@ const MempoolInfo = z.object({
 });
 
 /** A validator request that a payment carries, and the bond that it locks. */
-export interface Asking {
+export interface ValidatorRequest {
   readonly locked: Satoshi;
   readonly payloadFor: (context: {
     readonly genesisHash: Uint8Array;
@@ -53,6 +53,9 @@ export interface Asking {
     readonly firstInput: OutPoint;
   }) => Uint8Array;
 }
+
+/** @deprecated Use ValidatorRequest. */
+export type Asking = ValidatorRequest;
 
 export interface Receiver {
   readonly to: string;
@@ -87,7 +90,9 @@ export interface DraftTerms {
   readonly reserved?: ReadonlySet<string>;
   /** Pins the network, and the values of genesis outputs. */
   readonly genesis: Genesis | undefined;
-  readonly asking?: Asking;
+  readonly validatorRequest?: ValidatorRequest;
+  /** @deprecated Use validatorRequest. */
+  readonly asking?: ValidatorRequest;
   /** Only this many of the largest coins are considered. Default: 10,000. */
   readonly mostCoins?: number;
   /** Trust the node's values for coins whose transactions it has pruned. */
@@ -153,7 +158,7 @@ type Builder = (
 
 /** @throws CodedError ADDRESS_… */
 function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
-  const { spending, asking, leastFee, maxFee, salt, splitAt } = request;
+  const { spending, validatorRequest = request.asking, leastFee, maxFee, salt, splitAt } = request;
   if (spending.kind === "all") {
     const to = keyHashIn(spending.to, network);
     return (coins, rules) => buildSweep({ coins, to, leastFee, maxFee, rules });
@@ -176,10 +181,18 @@ function builderOf(request: DraftRequest, network: AddressNetwork): Builder {
   });
   const { address: to, value } = outputOf(spending.receivers[0]);
   const others = spending.receivers.slice(1).map(outputOf);
-  const terms = { to, others, locked: asking?.locked ?? 0n, leastFee, maxFee, salt, splitAt };
+  const terms = {
+    to,
+    others,
+    locked: validatorRequest?.locked ?? 0n,
+    leastFee,
+    maxFee,
+    salt,
+    splitAt,
+  };
   return (coins, rules, changeTo) => {
     // A request pays its sender, so any amount will do that the rules allow.
-    const amount = asking !== undefined && value < rules.dust ? rules.dust : value;
+    const amount = validatorRequest !== undefined && value < rules.dust ? rules.dust : value;
     return buildTransfer({ ...terms, coins, amount, rules, changeTo });
   };
 }
@@ -272,16 +285,16 @@ export async function proven(
 
 /** Nothing is signed or submitted. */
 export async function draftTransfer(request: DraftRequest): Promise<Draft> {
-  const { asking } = request;
+  const { validatorRequest = request.asking } = request;
   const payers = await payersOf(request);
   const { genesisHash, headHash, network } = payers;
   const { coins, ...made } = await choose(request, payers);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
-  const payload = asking?.payloadFor({ genesisHash, headHash, firstInput });
+  const payload = validatorRequest?.payloadFor({ genesisHash, headHash, firstInput });
   const body = payload === undefined ? made.body : { ...made.body, payload };
   const inputs = await proven(coins, request, payers);
-  return { ...made, genesisHash, network, body, inputs, locked: asking?.locked ?? 0n };
+  return { ...made, genesisHash, network, body, inputs, locked: validatorRequest?.locked ?? 0n };
 }
 
 /** What a signer needs of a draft. It works out the fee and the change itself. */

@@ -10,20 +10,25 @@ import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys"
 import type { Satoshi, Witness } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import {
-  type Asking,
   type Draft,
   type DraftTerms,
   draftTransfer,
   type Spending,
+  type ValidatorRequest,
 } from "./draft-transfer.ts";
 
-export type { Asking } from "./draft-transfer.ts";
+export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
 
 /**
  * The amount that a validator request pays back to its sender, because a transaction needs an output. A registration
- * creates a small coin for later requests: under rules version 1, the fee for spending a large coin is a share of all its change.
+ * creates a small coin for later requests: under rules version 1, the fee for spending a large coin is a share of all
+ * its change.
  */
-export const backOf = ({ locked }: Asking): Satoshi => (locked > 0n ? 1_000_000n : 10_000n);
+export const refundAmount = ({ locked }: ValidatorRequest): Satoshi =>
+  locked > 0n ? 1_000_000n : 10_000n;
+
+/** @deprecated Use refundAmount. */
+export { refundAmount as backOf };
 
 export interface SendRequest extends DraftTerms {
   readonly key: KeyPair;

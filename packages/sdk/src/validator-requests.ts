@@ -12,7 +12,7 @@ import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys"
 import type { Satoshi } from "@timecoin/protocol/types/chain";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
 import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
-import type { Asking } from "./send-transfer.ts";
+import type { ValidatorRequest } from "./send-transfer.ts";
 
 /** A key, as far as requests need it. */
 export const signerOf = ({ seed, publicKey }: KeyPair) => ({
@@ -36,23 +36,23 @@ export const askToRegister = (
   validator: Signer,
   node: Signer,
   { validatorBond, ...terms }: Terms,
-): Asking => ({
+): ValidatorRequest => ({
   locked: bondOfTier(terms.tier, validatorBond),
   payloadFor: (context) => registerPayload(validator, node, { ...context, ...terms }),
 });
 
-export const askToVote = (validator: Signer): Asking => ({
+export const askToVote = (validator: Signer): ValidatorRequest => ({
   locked: 0n,
   payloadFor: ({ headHash, ...context }) =>
     readyPayload(validator, { ...context, blockHash: headHash }),
 });
 
-export const askToExit = (validator: Signer): Asking => ({
+export const askToExit = (validator: Signer): ValidatorRequest => ({
   locked: 0n,
   payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
 });
 
-export const askToApprove = (validator: Signer, change: RuleChange): Asking => ({
+export const askToApprove = (validator: Signer, change: RuleChange): ValidatorRequest => ({
   locked: 0n,
   payloadFor: (context) => approvePayload(validator, change, context),
 });

@@ -4,7 +4,7 @@
 
 import type { NodePorts } from "@timecoin/node/internal/daemon/consensus-node";
 import { around } from "@timecoin/node/internal/faults/around";
-import type { LastingSigner, Log, Metrics, Transport } from "@timecoin/node/internal/ports";
+import type { DurableSigner, Log, Metrics, Transport } from "@timecoin/node/internal/ports";
 import { type TaskType, transactionsOf } from "@timecoin/node/sim/timed/costs";
 import type { Message } from "@timecoin/protocol/codec/frames";
 
@@ -72,7 +72,7 @@ export class Meter {
     };
   }
 
-  #signer(signer: LastingSigner): LastingSigner {
+  #signer(signer: DurableSigner): DurableSigner {
     return around(signer, {
       sign: (request) => {
         this.#did(request.step === 1 ? "proposal" : "vote");

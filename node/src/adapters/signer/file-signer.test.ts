@@ -11,7 +11,7 @@ import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { ALL_CRASHES, DiskCrash, MemoryDisk } from "../../../test/memory/memory-disk.ts";
 import { MemorySigner } from "../../../test/memory/memory-signer.ts";
-import type { LastingSigner, SignRequest, SignStep } from "../../ports.ts";
+import type { DurableSigner, SignRequest, SignStep } from "../../ports.ts";
 import { type FileSignerOptions, guardKey, openFileSigner } from "./file-signer.ts";
 
 const seed = (): Uint8Array => new Uint8Array(32).fill(7);
@@ -43,7 +43,7 @@ const codeOf = (act: () => unknown): string => {
   throw new Error("nothing was thrown");
 };
 
-const signers: readonly [string, () => LastingSigner][] = [
+const signers: readonly [string, () => DurableSigner][] = [
   ["file", () => open(diskWithKey())],
   [
     "memory",

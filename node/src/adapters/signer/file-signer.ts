@@ -13,7 +13,7 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
-import type { LastingSigner, SignPosition, SignRequest, SignResult } from "../../ports.ts";
+import type { DurableSigner, SignPosition, SignRequest, SignResult } from "../../ports.ts";
 import { type Disk, systemDisk } from "../disk.ts";
 import { readSeedFile } from "./seed-file.ts";
 import { guardSigning, type LastSignature } from "./sign-guard.ts";
@@ -45,7 +45,7 @@ export interface FileSignerOptions extends SignStateOptions {
   readonly keyPath: string;
 }
 
-export interface FileSigner extends LastingSigner {
+export interface FileSigner extends DurableSigner {
   /** Wipes the key. */
   close(): void;
 }

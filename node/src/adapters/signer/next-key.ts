@@ -2,7 +2,7 @@
 // path, so startup adopts it once the next key becomes the only one.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
-import type { LastingSigner } from "../../ports.ts";
+import type { DurableSigner } from "../../ports.ts";
 import { systemDisk } from "../disk.ts";
 import { type FileSigner, guardKey, type SignStateOptions } from "./file-signer.ts";
 import { asidePath, readSignState, writeSignState } from "./sign-state-file.ts";
@@ -15,7 +15,7 @@ import { asidePath, readSignState, writeSignState } from "./sign-state-file.ts";
  */
 export function guardNextKey(
   key: SigningKey,
-  first: Pick<LastingSigner, "isLost">,
+  first: Pick<DurableSigner, "isLost">,
   options: SignStateOptions,
 ): FileSigner {
   const { genesisHash, disk = systemDisk } = options;

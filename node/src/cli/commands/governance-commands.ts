@@ -33,7 +33,7 @@ import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import {
   hexOption,
   type RequestOptions,
-  request,
+  sendValidatorRequest,
   signerIn,
   VALIDATOR_KEY,
 } from "./request-tools.ts";
@@ -151,7 +151,7 @@ async function vote(
   const validator = signerIn(options.validatorKey);
   const proposal = changeView(change);
   try {
-    await request(io, askToApprove(validator, change), options, command);
+    await sendValidatorRequest(io, askToApprove(validator, change), options, command);
   } catch (error) {
     if (!(error instanceof RemoteError) || error.code !== "TX_MEMBERSHIP") throw error;
     const [reason] = error.message.split("; this node does not know");

@@ -7,7 +7,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { type Asking, backOf } from "@timecoin/sdk/send-transfer";
+import { refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { signerOf } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import * as z from "zod";
@@ -24,7 +24,7 @@ export interface RequestOptions extends SendOptions {
 
 const Chain = z.object({ profile: z.enum(["Mainnet", "Testnet", "Devnet"]) });
 
-/** `text` as so many bytes. */
+/** Parses hex of exactly this length. @throws CodedError CLI_USAGE, which names the option. */
 export function hexOption(typed: string, sizeBytes: number, name: string): Uint8Array {
   const text = plainHex(typed);
   if (new RegExp(`^[0-9a-f]{${2 * sizeBytes}}$`).test(text)) return fromHex(text, sizeBytes);
@@ -36,14 +36,17 @@ export const signerIn = (file: string): ReturnType<typeof signerOf> => signerOf(
 export const networkOf = async (client: RpcClient): Promise<AddressNetwork> =>
   addressNetworkOf((await ask(client, "getblockchaininfo", {}, Chain)).profile);
 
-export async function request(
+export async function sendValidatorRequest(
   io: CliIo,
-  asking: Asking,
+  validatorRequest: ValidatorRequest,
   options: SendOptions,
   command: Command,
 ): Promise<void> {
   const [publicKey] = readKeyring(options.key).publicKeys;
   const to = addressOf(publicKey, await networkOf(clientOf(io, command)));
-  const receivers = [{ to, amount: backOf(asking) }] as const;
-  await pay(io, { spending: { kind: "pay", receivers }, asking }, options, command);
+  const receivers = [{ to, amount: refundAmount(validatorRequest) }] as const;
+  await pay(io, { spending: { kind: "pay", receivers }, validatorRequest }, options, command);
 }
+
+/** @deprecated Use sendValidatorRequest. */
+export { sendValidatorRequest as request };

@@ -13,7 +13,7 @@ import {
   draftCancellation,
   signAttempt,
 } from "@timecoin/sdk/draft-attempt";
-import type { Asking, Spending } from "@timecoin/sdk/draft-transfer";
+import type { Spending, ValidatorRequest } from "@timecoin/sdk/draft-transfer";
 import { fileStore } from "@timecoin/sdk/file-store";
 import { memoryJournal } from "@timecoin/sdk/make-payment";
 import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
@@ -129,14 +129,14 @@ export function paymentsDirOf({
 interface Order {
   readonly spending: Spending;
   /** A validator request that the payment carries. */
-  readonly asking?: Asking;
+  readonly validatorRequest?: ValidatorRequest;
   /** Only the key with this index pays. */
   readonly onlyKey?: number | undefined;
 }
 
 export async function pay(
   io: CliIo,
-  { spending, asking, onlyKey }: Order,
+  { spending, validatorRequest, onlyKey }: Order,
   options: SendOptions,
   command: Command,
 ): Promise<void> {
@@ -147,7 +147,7 @@ export async function pay(
     const terms = await payer.termsOf(session);
     const keys = terms.keys.filter((_, index) => index === (onlyKey ?? index));
     const claim = options.dryRun ? undefined : stored?.claim.bind(stored);
-    const all = { ...terms, keys, ...(asking && { asking }) };
+    const all = { ...terms, keys, ...(validatorRequest && { validatorRequest }) };
     return await signAttempt(await draftAttempt(all, spending, claim), keys);
   };
   const journal =
@@ -156,7 +156,12 @@ export async function pay(
     const earlier = (await journal.load())?.transfer.txid;
     if (earlier !== undefined)
       warn(io, command, `this key has payment ${earlier} already. Do not send the hex below`);
-    return showDryRun(io, command, (await sign()).transfer, asking ? undefined : spending);
+    return showDryRun(
+      io,
+      command,
+      (await sign()).transfer,
+      validatorRequest ? undefined : spending,
+    );
   }
   const result = await session.run({
     journal,
@@ -165,7 +170,7 @@ export async function pay(
     until: options.wait ? "final" : "accepted",
   });
   // A request pays no receiver, and the chain applies it once, so its rejection can be reported as one.
-  const isRejected = asking !== undefined && result.status === "open" && !result.wasSeen;
+  const isRejected = validatorRequest !== undefined && result.status === "open" && !result.wasSeen;
   if (isRejected && result.problem instanceof RemoteError && result.problem.code.startsWith("TX_"))
     throw result.problem;
   session.finish(result, options.wait);

@@ -13,7 +13,7 @@ import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
-import type { Asking } from "@timecoin/sdk/send-transfer";
+import type { ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
@@ -27,7 +27,7 @@ import {
   hexOption,
   networkOf,
   type RequestOptions,
-  request,
+  sendValidatorRequest,
   signerIn,
   VALIDATOR_KEY,
 } from "./request-tools.ts";
@@ -111,7 +111,7 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
     tier: options.tier,
     validatorBond: BigInt(validatorBond.satoshi),
   };
-  await request(io, askToRegister(validator, node, terms), options, command);
+  await sendValidatorRequest(io, askToRegister(validator, node, terms), options, command);
 }
 
 /** Needs no node: the holder's machine may be offline. */
@@ -176,14 +176,14 @@ async function ready(io: CliIo, options: RequestOptions, command: Command): Prom
       command,
       `${client.url} cannot show whether the key may sign. If self.signState in /status of the validator's node is "lost", it will not vote at first, and the chain may halt`,
     );
-  await request(io, askToVote(validator), options, command);
+  await sendValidatorRequest(io, askToVote(validator), options, command);
 }
 
 async function exit(io: CliIo, options: ExitOptions, command: Command): Promise<void> {
   const validator = signerIn(options.validatorKey);
   if (options.force !== true)
     await requireQuorumWithout(clientOf(io, command), toHex(validator.publicKey));
-  await request(io, askToExit(validator), options, command);
+  await sendValidatorRequest(io, askToExit(validator), options, command);
 }
 
 const RulesVersion = z.object({ rulesVersion: z.int().default(1) });
@@ -232,8 +232,8 @@ async function rotate(io: CliIo, options: RotateOptions, command: Command): Prom
       command,
       `this validator's rewards, and its bond if it has one, keep going to ${address}, the address of the old key. Keep ${options.validatorKey} secret and do not delete it. If others know that key, they can spend these coins: leave, and join again with new keys and --owner`,
     );
-  const payloadFor: Asking["payloadFor"] = (place) => rotatePayload(old, next, place);
-  await request(io, { locked: 0n, payloadFor }, options, command);
+  const payloadFor: ValidatorRequest["payloadFor"] = (place) => rotatePayload(old, next, place);
+  await sendValidatorRequest(io, { locked: 0n, payloadFor }, options, command);
 }
 
 function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Member>): string {

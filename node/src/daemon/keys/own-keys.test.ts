@@ -6,7 +6,7 @@ import { generateKeyPair, type KeyPair, nodeIdOf } from "@timecoin/protocol/cryp
 import { genesisState } from "@timecoin/protocol/genesis/ledger-start";
 import { NodeConfigSchema } from "@timecoin/sdk/node/config";
 import { afterAll, beforeEach, expect, it } from "vitest";
-import { fakeGenesis, NODE, RICH, VALIDATOR } from "../../../test/fake-node-facts.ts";
+import { fakeGenesis, NODE, RICH, VALIDATOR } from "../../../test/fake-node.ts";
 import { checkOwnKeys } from "./own-keys.ts";
 
 const OTHER = generateKeyPair(new Uint8Array(32).fill(9));

@@ -6,16 +6,16 @@ import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
-import type { LastingSigner, Log, SignPosition, SignRequest, SignResult } from "../../ports.ts";
+import type { DurableSigner, Log, SignPosition, SignRequest, SignResult } from "../../ports.ts";
 
 export interface TwoKeysOptions {
-  readonly first: LastingSigner;
-  readonly next: LastingSigner;
+  readonly first: DurableSigner;
+  readonly next: DurableSigner;
   readonly chain: Pick<ChainState, "head" | "selfKeyAt">;
   readonly log: Pick<Log, "info">;
 }
 
-export class TwoKeys implements LastingSigner {
+export class TwoKeys implements DurableSigner {
   readonly #options: TwoKeysOptions;
 
   constructor(options: TwoKeysOptions) {
@@ -66,7 +66,7 @@ export class TwoKeys implements LastingSigner {
     this.#options.first.beginAsNew();
   }
 
-  #signerAt(height: Height): LastingSigner {
+  #signerAt(height: Height): DurableSigner {
     const { first, next, chain } = this.#options;
     const key = chain.selfKeyAt(height);
     return key !== undefined && equalBytes(key, next.publicKey) ? next : first;

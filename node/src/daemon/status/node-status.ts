@@ -12,7 +12,7 @@ import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
-import type { LastingSigner } from "../../ports.ts";
+import type { DurableSigner } from "../../ports.ts";
 import { ejectedView } from "../../rpc/views.ts";
 import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
@@ -48,7 +48,7 @@ export interface StatusOptions {
   readonly genesisHash: Uint8Array;
   readonly nodeId: string;
   /** The signer of this node's validator key, whether or not it is in the set. */
-  readonly signer: Pick<LastingSigner, "publicKey" | "last" | "isLost"> | undefined;
+  readonly signer: Pick<DurableSigner, "publicKey" | "last" | "isLost"> | undefined;
   /** The next validator key, if the node has one. */
   readonly nextKey?: Uint8Array | undefined;
   readonly chain: ChainState;

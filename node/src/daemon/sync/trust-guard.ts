@@ -10,7 +10,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { blockVersionOf, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
-import type { LastingSigner, Log } from "../../ports.ts";
+import type { DurableSigner, Log } from "../../ports.ts";
 import { parseTrust, requireTrusted } from "./trusted-block.ts";
 
 type Anchor = Pick<BlockHeader, "version" | "timestampMs">;
@@ -19,7 +19,7 @@ export interface TrustGuardOptions {
   readonly genesis: Genesis;
   readonly config: Pick<NodeConfig, "sync">;
   readonly chain: Pick<ChainState, "head" | "selfIndex">;
-  readonly signer: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
   /** The time at startup, so that a long replay does not make the trusted block too old. */
   readonly nowMs: UnixMs;
   readonly log: Pick<Log, "warn">;

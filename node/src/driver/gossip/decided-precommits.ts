@@ -17,7 +17,7 @@ import {
 } from "@timecoin/protocol/types/chain";
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import { RECENT_BLOCKS } from "@timecoin/protocol/types/limits";
-import type { LastingSigner, SignStep } from "../../ports.ts";
+import type { DurableSigner, SignStep } from "../../ports.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
@@ -27,7 +27,7 @@ import type { UncountedPrecommits } from "./uncounted-precommits.ts";
 const PRECOMMIT_STEP: SignStep = 3;
 
 export interface DecidedPrecommitsOptions extends SigningOptions {
-  readonly signer: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
   readonly hold: Pick<SignHold, "maySign">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly outbound: Pick<Outbound, "toEach">;

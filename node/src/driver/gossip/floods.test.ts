@@ -249,8 +249,8 @@ describe("a leader that floods proposals", () => {
     expect(cost).toEqual({ verified: 0, executed: 0 });
     expect(node.log.slice(lines).filter(({ level }) => level === "warn")).toHaveLength(3);
     world.network.run(61_000);
-    const said = node.log.filter(({ fields }) => "unsaid" in fields);
-    expect(said.map(({ fields }) => fields)).toMatchObject([{ unsaid: 297 }]);
+    const summaries = node.log.filter(({ fields }) => "omitted" in fields);
+    expect(summaries.map(({ fields }) => fields)).toMatchObject([{ omitted: 297 }]);
     expectUnharmed(world);
   });
 

@@ -39,7 +39,9 @@ export class Warnings {
     for (const { source, level, text, omitted } of this.#throttle.expire(
       this.#clock.monotonicMs(),
     )) {
-      this.#log[level]({ who: source, unsaid: omitted }, `${text} (and more of these in a minute)`);
+      // `unsaid` is the deprecated name of `omitted`.
+      const fields = { who: source, omitted, unsaid: omitted };
+      this.#log[level](fields, `${text} (and more of these in a minute)`);
     }
   }
 

@@ -12,8 +12,14 @@ function waiting() {
   const node = network.at(0);
   const reportOf = (index: number, fields: Partial<HeightReport> = {}): HeightReport => {
     const { identity } = network.at(index).options;
-    const answers = questions().slice(0, 1);
-    const body = { height: 0, timeMs: network.clock.nowMs(), question: 0n, answers, ...fields };
+    const responseNonces = requestNonces().slice(0, 1);
+    const body = {
+      height: 0,
+      timeMs: network.clock.nowMs(),
+      requestNonce: 0n,
+      responseNonces,
+      ...fields,
+    };
     const signature = identity.sign(heightReportSignBytes(network.genesisHash, body));
     return { ...body, nodeKey: identity.nodeKey, signature };
   };
@@ -29,13 +35,13 @@ function waiting() {
     culprit.heard.flatMap((message) => (message.type === "heightReports" ? message.reports : []));
   const own = () =>
     sent().filter(({ nodeKey }) => equalBytes(nodeKey, node.options.identity.nodeKey));
-  const questions = () => sent().map(({ question }) => question);
+  const requestNonces = () => sent().map(({ requestNonce }) => requestNonce);
   const signsAfter = (reports: readonly HeightReport[], from = culprit): boolean => {
     from.send(node, { type: "heightReports", reports });
     network.run(20);
     return node.node.driver.signing.refusal === undefined;
   };
-  return { network, culprit, sent, own, questions, reportOf, signsAfter };
+  return { network, culprit, sent, own, requestNonces, reportOf, signsAfter };
 }
 
 describe("a height report", () => {
@@ -45,19 +51,21 @@ describe("a height report", () => {
   });
 
   it("does not count if it responds to an earlier start, however new its time is", () => {
-    const { network, questions, reportOf, signsAfter } = waiting();
+    const { network, requestNonces, reportOf, signsAfter } = waiting();
     network.at(0).crash();
     network.start(network.at(0));
     network.run(20_000);
     expect(signsAfter([reportOf(1), reportOf(2)])).toBe(false);
-    const answers = questions()
-      .filter((question) => question !== 0n)
+    const responseNonces = requestNonces()
+      .filter((requestNonce) => requestNonce !== 0n)
       .slice(-1);
-    expect(signsAfter([reportOf(1, { answers }), reportOf(2, { answers })])).toBe(true);
+    expect(signsAfter([reportOf(1, { responseNonces }), reportOf(2, { responseNonces })])).toBe(
+      true,
+    );
   });
 
   it("is asked for in the end, though enough linked validators say that they are further", () => {
-    const { network, questions } = waiting();
+    const { network, requestNonces } = waiting();
     const other = network.loosePeer(2);
     network.until("linked", () => other.links.length === 1);
     other.send(network.at(0), {
@@ -65,11 +73,11 @@ describe("a height report", () => {
       status: { height: 1, baseHeight: 0, blockHash: ZERO_HASH },
     });
     network.run(1_000);
-    const before = questions().length;
+    const before = requestNonces().length;
     network.run(3_000);
-    expect(questions()).toHaveLength(before);
+    expect(requestNonces()).toHaveLength(before);
     network.run(3_000);
-    expect(questions().length).toBeGreaterThan(before);
+    expect(requestNonces().length).toBeGreaterThan(before);
   });
 
   it("does not count if its signer is further, and an older one does not take its place", () => {
@@ -93,14 +101,14 @@ describe("a height report", () => {
 
   it("repeats each response until its request is taken back", () => {
     const { network, own, reportOf, signsAfter } = waiting();
-    const answersAfter = (index: number, question: bigint) => {
-      signsAfter([reportOf(index, { question, answers: [] })]);
+    const responsesAfter = (index: number, requestNonce: bigint) => {
+      signsAfter([reportOf(index, { requestNonce, responseNonces: [] })]);
       network.run(2_000);
-      return new Set(own().at(-1)?.answers);
+      return new Set(own().at(-1)?.responseNonces);
     };
-    expect(answersAfter(1, 11n)).toEqual(new Set([11n]));
-    expect(answersAfter(3, 33n)).toEqual(new Set([11n, 33n]));
-    expect(answersAfter(1, 0n)).toEqual(new Set([33n]));
+    expect(responsesAfter(1, 11n)).toEqual(new Set([11n]));
+    expect(responsesAfter(3, 33n)).toEqual(new Set([11n, 33n]));
+    expect(responsesAfter(1, 0n)).toEqual(new Set([33n]));
   });
 
   it("takes the own request back once, and then none follows", () => {
@@ -108,12 +116,12 @@ describe("a height report", () => {
     signsAfter([reportOf(1)]);
     const before = own().length;
     network.run(10_000);
-    expect(own().slice(before)).toMatchObject([{ question: 0n }]);
+    expect(own().slice(before)).toMatchObject([{ requestNonce: 0n }]);
   });
 
-  it("with more answers than there are validators is not passed on", () => {
+  it("with more response nonces than there are validators is not passed on", () => {
     const { network, sent, own, reportOf, signsAfter } = waiting();
-    signsAfter([reportOf(3, { answers: [1n, 2n, 3n, 4n, 5n] })]);
+    signsAfter([reportOf(3, { responseNonces: [1n, 2n, 3n, 4n, 5n] })]);
     network.run(1_000);
     expect(sent()).toEqual(own());
   });
@@ -135,7 +143,7 @@ describe("a height report", () => {
     const { network, culprit, reportOf, signsAfter } = waiting();
     const before = culprit.heard.length;
     const verified = network.at(0).verifications;
-    for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { question: 1n })]);
+    for (let i = 0; i < 45; i++) signsAfter([reportOf(3, { requestNonce: 1n })]);
     network.run(100);
     expect(network.at(0).verifications - verified).toBeLessThan(7);
     expect(culprit.heard.slice(before).filter(({ type }) => type === "heightReports")).toHaveLength(

@@ -2,8 +2,8 @@
 // are enough, but in a ring or a star it has too few links. Then it asks all validators for signed height reports,
 // which every validator forwards (docs/adr/0046).
 //
-// Its challenge (the field `question`) is the random nonce of its start. Only a report that repeats the nonce (in
-// `answers`) counts, so a replayed one never does.
+// Its challenge (`requestNonce`) is the random nonce of its start. Only a report that repeats the nonce (in
+// `responseNonces`) counts, so a replayed one never does.
 //
 // Bounds: one report is kept per validator. Each link gets at most one frame per call of check().
 
@@ -25,9 +25,9 @@ import type { SignHold } from "./sign-hold.ts";
 const REPORTS_VERSION = 3;
 /** The least time between two reports of one validator. Large sets take longer. */
 const PERIOD_MS = 1_000;
-/** A validator with too few links asks after so many periods without a further link. */
+/** A validator with too few links asks after this many periods without a further link. */
 const PERIODS_FOR_LINKS = 2;
-/** After so many periods it asks, whatever its links do: they may lie, or come late on purpose. */
+/** After this many periods it asks in any case, because peers may report false heights, or connect late on purpose. */
 const PERIODS_AT_MOST = 10;
 /** A report from further in the future is dropped. It would hide the next reports of its signer. */
 const MAX_AHEAD_MS = 60_000;
@@ -54,7 +54,7 @@ export class HeightReports {
   readonly #reports = new Map<HashHex, HeightReport>();
   readonly #unsent = new Map<HashHex, HeightReport>();
   /** The heights in the responses to this node's challenge, by node key. */
-  readonly #answers = new Map<HashHex, Height>();
+  readonly #responseHeights = new Map<HashHex, Height>();
   readonly #budgets = new WeakMap<Peer, TokenBucket>();
   /** A challenge has arrived since this node's last report. */
   #isAsked = false;
@@ -72,16 +72,17 @@ export class HeightReports {
     this.#options = options;
   }
 
-  /** Power of the other validators that say they are at `height` or below: on their own link, or in a response. */
+  /** Power of the other validators that report `height` or less: on their own link, or in a response. */
   powerUpTo(height: Height): number {
     const { chain, peers } = this.#options;
     const claims = peers.claimedHeights();
     let sum = 0;
     for (const [index, { nodeKey, power }] of chain.validators.entries()) {
       const claim = claims.get(index);
-      const answer = this.#answers.size === 0 ? undefined : this.#answers.get(toHex(nodeKey));
-      if (claim === undefined && answer === undefined) continue;
-      if (Math.max(claim ?? 0, answer ?? 0) <= height) sum += power;
+      const responded =
+        this.#responseHeights.size === 0 ? undefined : this.#responseHeights.get(toHex(nodeKey));
+      if (claim === undefined && responded === undefined) continue;
+      if (Math.max(claim ?? 0, responded ?? 0) <= height) sum += power;
     }
     return sum;
   }
@@ -96,15 +97,15 @@ export class HeightReports {
       const key = toHex(nodeKey);
       const report = byKey.get(key);
       if (report === undefined || index === chain.selfIndex || !this.#isNew(key, report)) continue;
-      if (report.answers.length > chain.validators.length) continue;
+      if (report.responseNonces.length > chain.validators.length) continue;
       if (!verify(report.signature, heightReportSignBytes(genesisHash, report), nodeKey)) {
         penalize(peer, violation("height report with a wrong signature"));
         return;
       }
       this.#reports.set(key, report);
       this.#unsent.set(key, report);
-      if (report.question !== NO_CHALLENGE) this.#isAsked = true;
-      if (report.answers.includes(startNonce)) this.#answers.set(key, report.height);
+      if (report.requestNonce !== NO_CHALLENGE) this.#isAsked = true;
+      if (report.responseNonces.includes(startNonce)) this.#responseHeights.set(key, report.height);
     }
   }
 
@@ -112,7 +113,7 @@ export class HeightReports {
   check(): void {
     const { chain, clock, hold } = this.#options;
     if (chain.selfIndex === undefined) return;
-    if (hold.awaitedPower === 0) this.#answers.clear();
+    if (hold.awaitedPower === 0) this.#responseHeights.clear();
     const nowMs = clock.monotonicMs();
     const periodMs = Math.max(PERIOD_MS, quietMs(chain.validators));
     const isAsking = this.#mustAsk(nowMs, periodMs);
@@ -157,8 +158,8 @@ export class HeightReports {
     const body = {
       height,
       timeMs: Math.floor(clock.nowMs()),
-      question: isAsking ? startNonce : NO_CHALLENGE,
-      answers: this.#openChallenges(),
+      requestNonce: isAsking ? startNonce : NO_CHALLENGE,
+      responseNonces: this.#openChallenges(),
     };
     const signature = identity.sign(heightReportSignBytes(chain.verifyContext.genesisHash, body));
     const { nodeKey } = identity;
@@ -176,8 +177,8 @@ export class HeightReports {
   /** Every report responds to all challenges. Otherwise a relay could hide a response by rushing a later report. */
   #openChallenges(): bigint[] {
     return this.#keys()
-      .map((key) => this.#reports.get(key)?.question ?? NO_CHALLENGE)
-      .filter((question) => question !== NO_CHALLENGE);
+      .map((key) => this.#reports.get(key)?.requestNonce ?? NO_CHALLENGE)
+      .filter((requestNonce) => requestNonce !== NO_CHALLENGE);
   }
 
   #keys(): readonly HashHex[] {

@@ -10,7 +10,7 @@ import { MemoryDisk } from "../../../test/memory/memory-disk.ts";
 import { guardKey } from "../../adapters/signer/file-signer.ts";
 import { initSignState } from "../../adapters/signer/init-sign-state.ts";
 import { seenSigning } from "../../daemon/keys/seen-signing.ts";
-import type { LastingSigner } from "../../ports.ts";
+import type { DurableSigner } from "../../ports.ts";
 
 const HOLD = 10;
 const STATE = "/d/sign-state";
@@ -39,7 +39,7 @@ interface World {
 }
 
 /** The start that the daemon would make: refused, or with what the sign state remembers. */
-function openSigner({ network, node, disk }: World): LastingSigner {
+function openSigner({ network, node, disk }: World): DurableSigner {
   const { store, wal } = node;
   return guardKey(network.keyOf(3), {
     statePath: STATE,

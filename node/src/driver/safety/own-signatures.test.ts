@@ -3,7 +3,7 @@
 import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
 import { expect, it } from "vitest";
-import type { LastingSigner } from "../../ports.ts";
+import type { DurableSigner } from "../../ports.ts";
 import { OwnSignatures, type OwnSignaturesOptions } from "./own-signatures.ts";
 
 /**
@@ -17,7 +17,7 @@ function elsewhere(last: number | undefined, minHeight: number, isNew = true) {
     minHeight,
     last: last === undefined ? undefined : { height: last, round: 0, step: 3 },
     forget: (height: number) => forgotten.push(height),
-  } as unknown as LastingSigner;
+  } as unknown as DurableSigner;
   const hold = {
     signedElsewhere: (height: number) => {
       found.push(height);

@@ -4,7 +4,7 @@
 
 import { signerOf } from "@timecoin/protocol/ledger/late-precommits";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { LastingSigner, Log } from "../../ports.ts";
+import type { DurableSigner, Log } from "../../ports.ts";
 import type { DecidedBlock } from "../chain/block-run.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Outstanding } from "../core/replay.ts";
@@ -12,7 +12,7 @@ import type { SignHold } from "./sign-hold.ts";
 
 export interface OwnSignaturesOptions {
   readonly chain: ChainState;
-  readonly signer: LastingSigner | undefined;
+  readonly signer: DurableSigner | undefined;
   readonly hold: SignHold;
   readonly log: Log;
 }

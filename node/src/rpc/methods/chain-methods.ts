@@ -17,7 +17,7 @@ import {
   height,
   noParams,
 } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
 import { amounts, BlockView, blockView, HeaderView, headerView } from "../views.ts";
 
@@ -45,22 +45,22 @@ const getBlockchainInfo = defineMethod({
     supply: z.strictObject(amountFields).describe("Sum of all unspent outputs"),
     feePot: z.strictObject(amountFields).describe("Fees collected and not yet paid out"),
   }),
-  handle(facts) {
-    const head = facts.head();
-    const { chainId, profile } = facts.genesis;
+  handle(api) {
+    const head = api.head();
+    const { chainId, profile } = api.genesis;
     return {
       chain: profile === "Mainnet" ? ("main" as const) : ("test" as const),
       chainId,
       profile,
-      genesisHash: toHex(facts.genesisHash),
+      genesisHash: toHex(api.genesisHash),
       blocks: head.height,
-      baseHeight: facts.store.base(),
+      baseHeight: api.store.base(),
       bestblockhash: toHex(head.blockHash),
       readyblockhash: toHex(readyHashOf(head)),
       rulesVersion: rulesVersionOf(head.validatorState),
       stateroot: toHex(head.stateRoot),
       timeMs: head.timestampMs,
-      caughtUp: facts.isCaughtUp(),
+      caughtUp: api.isCaughtUp(),
       consensus: "BFT" as const,
       instant_finality: true as const,
       supply: amounts(head.supply),
@@ -74,7 +74,7 @@ const getBlockCount = defineMethod({
   summary: "Height of the newest block.",
   params: noParams,
   result: height("Height"),
-  handle: (facts) => facts.head().height,
+  handle: (api) => api.head().height,
 });
 
 const getBestBlockHash = defineMethod({
@@ -82,7 +82,7 @@ const getBestBlockHash = defineMethod({
   summary: "Hash of the newest block; the genesis hash at height 0.",
   params: noParams,
   result: hash("Block hash"),
-  handle: (facts) => toHex(facts.head().blockHash),
+  handle: (api) => toHex(api.head().blockHash),
 });
 
 const getBlockHash = defineMethod({
@@ -90,26 +90,26 @@ const getBlockHash = defineMethod({
   summary: "Hash of the block at a height; the genesis hash at height 0.",
   params: z.strictObject({ height: height("Height") }),
   result: hash("Block hash"),
-  handle(facts, params) {
-    if (params.height === 0) return toHex(facts.genesisHash);
-    return toHex(blockHashOf(blockAt(facts, params.height).block.header));
+  handle(api, params) {
+    if (params.height === 0) return toHex(api.genesisHash);
+    return toHex(blockHashOf(blockAt(api, params.height).block.header));
   },
 });
 
-function blockAt(facts: NodeFacts, wanted: number): CertifiedBlock {
+function blockAt(api: NodeApi, wanted: number): CertifiedBlock {
   if (wanted === 0) throw notFound("height 0 is the genesis, which is a file and not a block");
-  const certified = storedBlock(facts, wanted);
+  const certified = storedBlock(api, wanted);
   if (certified === undefined) {
-    throw notFound(`no block at height ${wanted}; the newest is ${facts.head().height}`);
+    throw notFound(`no block at height ${wanted}; the newest is ${api.head().height}`);
   }
   return certified;
 }
 
-function findBlock(facts: NodeFacts, wanted: string | number): CertifiedBlock {
-  if (typeof wanted === "number") return blockAt(facts, wanted);
-  const found = wanted === toHex(facts.genesisHash) ? 0 : facts.store.heightOf(fromHex(wanted, 32));
-  if (found === undefined) throw notFound(`no block has the hash ${wanted}${keptFrom(facts)}`);
-  return blockAt(facts, found);
+function findBlock(api: NodeApi, wanted: string | number): CertifiedBlock {
+  if (typeof wanted === "number") return blockAt(api, wanted);
+  const found = wanted === toHex(api.genesisHash) ? 0 : api.store.heightOf(fromHex(wanted, 32));
+  if (found === undefined) throw notFound(`no block has the hash ${wanted}${keptFrom(api)}`);
+  return blockAt(api, found);
 }
 
 const blockParam = z
@@ -132,10 +132,10 @@ const getBlock = defineMethod({
       .describe("0: SSZ as hex; 1: with txids; 2: with whole transactions"),
   }),
   result: z.union([z.string().describe("SSZ as hex"), BlockView]),
-  async handle(facts, { block, verbosity }) {
-    const certified = findBlock(facts, block);
+  async handle(api, { block, verbosity }) {
+    const certified = findBlock(api, block);
     if (verbosity === 0) return toHex(encodeBlock(certified.block));
-    return await blockView(facts, certified, verbosity === 2);
+    return await blockView(api, certified, verbosity === 2);
   },
 });
 
@@ -147,9 +147,9 @@ const getBlockHeader = defineMethod({
     verbose: flagParam(true, "If false, the header's SSZ as hex"),
   }),
   result: z.union([z.string().describe("SSZ as hex"), HeaderView]),
-  handle(facts, { block, verbose }) {
-    const certified = findBlock(facts, block);
-    return verbose ? headerView(facts, certified) : toHex(encodeHeader(certified.block.header));
+  handle(api, { block, verbose }) {
+    const certified = findBlock(api, block);
+    return verbose ? headerView(api, certified) : toHex(encodeHeader(certified.block.header));
   },
 });
 

@@ -32,16 +32,16 @@ const listPayments = defineMethod({
     completeTo: height("Nor above this one. It is below `height` while the history is built"),
     height: height("Height of the newest block"),
   }),
-  async handle(facts, params) {
+  async handle(api, params) {
     const isDescending = params.order === "desc";
-    const { history, address, start } = historyQueryOf(facts, params, isDescending);
-    const newest = facts.head().height;
+    const { history, address, start } = historyQueryOf(api, params, isDescending);
+    const newest = api.head().height;
     await history.settled();
     const page = await history.read({ address, start, isDescending, limit: params.limit });
     // The cursor is from a node that is further, so this page would skip payments.
     if (isDescending && typeof params.after === "string" && (start?.height ?? 0) > page.to)
       throw new CodedError("NODE_BEHIND", `this node's history ends at height ${page.to}`);
-    const payments = [...(await mapInSlices(page.payments, (one) => paymentView(facts, one)))];
+    const payments = [...(await mapInSlices(page.payments, (one) => paymentView(api, one)))];
     return {
       payments,
       next: page.hasMore ? (payments.at(-1)?.cursor ?? null) : null,

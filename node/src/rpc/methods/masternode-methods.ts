@@ -13,7 +13,7 @@ import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { notFound } from "../error-numbers.ts";
 import { defineMethod, hash, height, noParams } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { MAX_HEIGHTS, participation } from "../participation.ts";
 import { keyHashIn } from "../views.ts";
 import { memberView, STATES } from "./validator-methods.ts";
@@ -38,8 +38,8 @@ const Masternode = z.strictObject({
 });
 
 /** The keys in the last certificates. The state's own record misses a replaced key, and is empty under rules version 0. */
-async function recentSigners(facts: NodeFacts): Promise<ReadonlySet<string>> {
-  const { heights } = await participation(facts, ACTIVE_BLOCKS);
+async function recentSigners(api: NodeApi): Promise<ReadonlySet<string>> {
+  const { heights } = await participation(api, ACTIVE_BLOCKS);
   const signed = heights.flatMap(({ validators, signers }) =>
     validators.filter((_, index) => signers[index]),
   );
@@ -47,13 +47,13 @@ async function recentSigners(facts: NodeFacts): Promise<ReadonlySet<string>> {
 }
 
 function masternodeOf(
-  facts: NodeFacts,
+  api: NodeApi,
   member: Member,
   recent: ReadonlySet<string>,
 ): z.input<typeof Masternode> {
-  const { nodeId, publicKey, rewardsTo, bond, tier, state, lastSigned } = memberView(facts, member);
+  const { nodeId, publicKey, rewardsTo, bond, tier, state, lastSigned } = memberView(api, member);
   const signs =
-    (lastSigned !== undefined && lastSigned >= facts.head().height - ACTIVE_BLOCKS) ||
+    (lastSigned !== undefined && lastSigned >= api.head().height - ACTIVE_BLOCKS) ||
     keysOf(member).some((key) => recent.has(toHex(key)));
   return {
     address: nodeId,
@@ -72,10 +72,10 @@ const masternodeList = defineMethod({
   summary: "The members of `getvalidators`, with the original node's field names.",
   params: noParams,
   result: z.strictObject({ total: z.int(), masternodes: z.array(Masternode) }),
-  async handle(facts) {
-    const recent = await recentSigners(facts);
-    const { members } = facts.head().validatorState;
-    const masternodes = await mapInSlices(members, (member) => masternodeOf(facts, member, recent));
+  async handle(api) {
+    const recent = await recentSigners(api);
+    const { members } = api.head().validatorState;
+    const masternodes = await mapInSlices(members, (member) => masternodeOf(api, member, recent));
     return { total: members.length, masternodes: [...masternodes] };
   },
 });
@@ -91,10 +91,10 @@ const masternodeStatus = defineMethod({
     }),
     z.strictObject({ status: z.literal(NO_MASTERNODE), message: z.string() }),
   ]),
-  async handle(facts) {
-    const own = [facts.signer()?.publicKey, facts.nextKey].filter((key) => key !== undefined);
+  async handle(api) {
+    const own = [api.signer()?.publicKey, api.nextKey].filter((key) => key !== undefined);
     const isOwn = (key: Uint8Array): boolean => own.some((one) => equalBytes(one, key));
-    const member = facts.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
+    const member = api.head().validatorState.members.find((one) => keysOf(one).some(isOwn));
     if (member === undefined) {
       const message =
         own.length === 0
@@ -102,7 +102,7 @@ const masternodeStatus = defineMethod({
           : "this node's validator key is not registered";
       return { status: NO_MASTERNODE, message } as const;
     }
-    const entry = masternodeOf(facts, member, await recentSigners(facts));
+    const entry = masternodeOf(api, member, await recentSigners(api));
     return { status: entry.state, ...entry, reward_address: entry.wallet_address };
   },
 });
@@ -136,8 +136,8 @@ const getAttestationStats = defineMethod({
       .describe("Verified heartbeats in percent; 0 if there is no height"),
     truncated,
   }),
-  async handle(facts, { blocks }) {
-    const read = await participation(facts, blocks);
+  async handle(api, { blocks }) {
+    const read = await participation(api, blocks);
     const signed = await mapInSlices(read.heights, ({ validators, signers }) =>
       validators.filter((_, index) => signers[index]).map(({ nodeKey }) => toHex(nodeKey)),
     );
@@ -157,9 +157,9 @@ const getAttestationStats = defineMethod({
 });
 
 /** @throws CodedError RPC_INVALID_PARAMS or ADDRESS_*. */
-function matcherOf(facts: NodeFacts, address: string): (member: Member) => boolean {
+function matcherOf(api: NodeApi, address: string): (member: Member) => boolean {
   if (address.startsWith("TIME")) {
-    const keyHash = keyHashIn(facts, address);
+    const keyHash = keyHashIn(api, address);
     return ({ owner }) => equalBytes(owner, keyHash);
   }
   const hex = plainHex(address);
@@ -171,8 +171,8 @@ function matcherOf(facts: NodeFacts, address: string): (member: Member) => boole
   throw new CodedError("RPC_INVALID_PARAMS", reason);
 }
 
-function memberAt(facts: NodeFacts, address: string): Member {
-  const [member, ...others] = facts.head().validatorState.members.filter(matcherOf(facts, address));
+function memberAt(api: NodeApi, address: string): Member {
+  const [member, ...others] = api.head().validatorState.members.filter(matcherOf(api, address));
   if (member === undefined) throw notFound(`no validator has ${address}; masternodelist shows all`);
   if (others.length === 0) return member;
   const reason = `getheartbeathistory: ${others.length + 1} validators have ${address}; give the validator key of one`;
@@ -202,11 +202,11 @@ const getHeartbeatHistory = defineMethod({
       .describe("The heights at which it had a vote, the newest first"),
     truncated,
   }),
-  async handle(facts, { address, limit }) {
-    const member = memberAt(facts, address);
-    const { nodeId, lastSigned = 0 } = memberView(facts, member);
+  async handle(api, { address, limit }) {
+    const member = memberAt(api, address);
+    const { nodeId, lastSigned = 0 } = memberView(api, member);
     const isOwn = (key: Uint8Array): boolean => keysOf(member).some((own) => equalBytes(own, key));
-    const read = await participation(facts, limit);
+    const read = await participation(api, limit);
     const heartbeats = read.heights.flatMap(
       ({ height: sequence, timestampMs, validators, signers }) => {
         const index = validators.findIndex(({ publicKey }) => isOwn(publicKey));

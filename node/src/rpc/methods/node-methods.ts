@@ -6,7 +6,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { amountFields, defineMethod, hash, height, noParams, withOriginalForm } from "../method.ts";
-import { currentParams } from "../node-facts.ts";
+import { currentParams } from "../node-api.ts";
 import { amounts, ejectedView } from "../views.ts";
 
 const MAX_TXIDS = 10_000;
@@ -28,8 +28,8 @@ const firstPending = defineMethod({
       ),
   }),
   result: z.array(hash("txid")),
-  handle: (facts, { limit }) =>
-    [...facts.mempool.entries()].slice(0, limit).map(({ txidHex }) => txidHex),
+  handle: (api, { limit }) =>
+    [...api.mempool.entries()].slice(0, limit).map(({ txidHex }) => txidHex),
 });
 
 const PendingView = z.strictObject({
@@ -89,9 +89,9 @@ const getMempoolInfo = defineMethod({
     waitingCalls: z.int().describe("Calls that wait for the window; a batch counts once"),
     refusedCalls: z.int().describe("Payments refused with RPC_BUSY since the node started"),
   }),
-  handle(facts) {
-    const { size, sizeBytes, limits } = facts.mempool;
-    const { minFee, feePermille, dust, rulesVersion = 1 } = currentParams(facts);
+  handle(api) {
+    const { size, sizeBytes, limits } = api.mempool;
+    const { minFee, feePermille, dust, rulesVersion = 1 } = currentParams(api);
     return {
       size,
       bytes: sizeBytes,
@@ -101,10 +101,10 @@ const getMempoolInfo = defineMethod({
       feePermille,
       rulesVersion,
       dustSatoshi: dust.toString(),
-      windowBytes: Math.round(facts.admission.windowBytes),
-      pendingBytes: facts.admission.pendingBytes,
-      waitingCalls: facts.paymentQueue.size,
-      refusedCalls: facts.paymentQueue.refused,
+      windowBytes: Math.round(api.admission.windowBytes),
+      pendingBytes: api.admission.pendingBytes,
+      waitingCalls: api.paymentQueue.size,
+      refusedCalls: api.paymentQueue.refused,
     };
   },
 });
@@ -128,8 +128,8 @@ const getPeerInfo = defineMethod({
       pingMs: z.number().optional(),
     }),
   ),
-  handle: (facts) =>
-    facts.peers().map(({ peer, height: claimed, rttMs }) => ({
+  handle: (api) =>
+    api.peers().map(({ peer, height: claimed, rttMs }) => ({
       id: peer.id,
       addr: peer.address,
       ...(peer.linkIp === undefined ? {} : { linkIp: peer.linkIp }),
@@ -154,7 +154,7 @@ const listBanned = defineMethod({
       reason: z.string(),
     }),
   ),
-  handle: (facts) => [...facts.bans()],
+  handle: (api) => [...api.bans()],
 });
 
 const getNetworkInfo = defineMethod({
@@ -169,13 +169,13 @@ const getNetworkInfo = defineMethod({
     connections_in: z.int(),
     connections_out: z.int(),
   }),
-  handle(facts) {
-    const peers = facts.peers();
+  handle(api) {
+    const peers = api.peers();
     const outbound = peers.filter(({ peer }) => peer.outbound).length;
     return {
-      version: facts.version,
-      nodeId: facts.nodeId,
-      chainId: facts.genesis.chainId,
+      version: api.version,
+      nodeId: api.nodeId,
+      chainId: api.genesis.chainId,
       connections: peers.length,
       connections_in: peers.length - outbound,
       connections_out: outbound,
@@ -229,12 +229,12 @@ const getConsensusInfo = defineMethod({
       )
       .describe("Validators that signed two conflicting messages"),
   }),
-  handle(facts) {
-    const { validators, leaderOrder, ejected, leader, self, ...state } = facts.consensus();
+  handle(api) {
+    const { validators, leaderOrder, ejected, leader, self, ...state } = api.consensus();
     const leaders = new Set(leaderOrder);
     const keys = validators.map(({ publicKey }) => toHex(publicKey));
     const totalPower = validators.reduce((sum, { power }) => sum + power, 0);
-    const signer = facts.signer();
+    const signer = api.signer();
     const selfKey = self === undefined ? undefined : keys[self];
     return {
       type: "BFT" as const,
@@ -246,7 +246,7 @@ const getConsensusInfo = defineMethod({
       toleratedPower: Math.floor((totalPower - 1) / 3),
       leader: keys[leader] ?? "",
       ...(selfKey === undefined ? {} : { self: selfKey }),
-      ...(facts.nextKey === undefined ? {} : { nextKey: toHex(facts.nextKey) }),
+      ...(api.nextKey === undefined ? {} : { nextKey: toHex(api.nextKey) }),
       signer:
         signer === undefined
           ? null
@@ -271,7 +271,7 @@ const uptime = defineMethod({
   summary: "Seconds since the node started.",
   params: noParams,
   result: z.int(),
-  handle: (facts) => Math.floor(facts.uptimeMs() / 1000),
+  handle: (api) => Math.floor(api.uptimeMs() / 1000),
 });
 
 const stop = defineMethod({

@@ -40,8 +40,8 @@ const sendToAddress = defineMethod({
   result: hash("Transaction id"),
   waits: true,
   skipsQueue,
-  async handle(facts, { address, amount, maxFee, requestId }) {
-    const wallet = walletOf(facts);
+  async handle(api, { address, amount, maxFee, requestId }) {
+    const wallet = walletOf(api);
     const order = { to: address, amount: satoshiIn(amount, "amount") };
     return (await wallet.pay({ kind: "send", ...order, maxFee: feeLimit(maxFee), requestId })).txid;
   },
@@ -72,8 +72,8 @@ const mergeUtxos = defineMethod({
   }),
   waits: true,
   skipsQueue,
-  async handle(facts, { min_count: minCoins, max_count: maxCoins, address, maxFee, requestId }) {
-    const { txid, inputs, amount, fee } = await walletOf(facts).pay({
+  async handle(api, { min_count: minCoins, max_count: maxCoins, address, maxFee, requestId }) {
+    const { txid, inputs, amount, fee } = await walletOf(api).pay({
       kind: "merge",
       minCoins,
       maxCoins,

@@ -12,7 +12,7 @@ import { MAX_TX_BYTES, MAX_TX_INPUTS, MAX_TX_OUTPUTS } from "@timecoin/protocol/
 import * as z from "zod";
 import { amountParam, satoshiIn } from "../amount-param.ts";
 import { addressParam, amountFields, defineMethod, hash, hashParam } from "../method.ts";
-import { currentParams, type NodeFacts } from "../node-facts.ts";
+import { currentParams, type NodeApi } from "../node-api.ts";
 import { amounts, keyHashIn, TransactionView, transactionView } from "../views.ts";
 import { finalHeightOf, hexParam, transactionIn } from "./transaction-methods.ts";
 import { outputIndexParam } from "./unspent-methods.ts";
@@ -32,13 +32,13 @@ function signedSizeBytes(inputs: number, outputs: number): number {
 const Receivers = z.record(addressParam, amountParam);
 
 /** @throws CodedError ADDRESS_*, AMOUNT_INVALID, TX_STRUCTURE, TX_DUST or TX_AMOUNT_OVERFLOW. */
-function outputsOf(facts: NodeFacts, receivers: readonly z.output<typeof Receivers>[]): TxOutput[] {
+function outputsOf(api: NodeApi, receivers: readonly z.output<typeof Receivers>[]): TxOutput[] {
   const entries = receivers.flatMap((some) => Object.entries(some));
   if (entries.length === 0 || entries.length > MAX_TX_OUTPUTS)
     throw new CodedError("TX_STRUCTURE", `${entries.length} outputs, not 1 to ${MAX_TX_OUTPUTS}`);
-  const { dust } = currentParams(facts);
+  const { dust } = currentParams(api);
   const outputs = entries.map(([to, amount], n) => {
-    const address = keyHashIn(facts, to, `the address of output ${n}`);
+    const address = keyHashIn(api, to, `the address of output ${n}`);
     const value = satoshiIn(amount, `output ${n}`);
     if (value < dust) throw new CodedError("TX_DUST", `output ${n} is below ${dust} satoshi`);
     return { address, value };
@@ -64,14 +64,14 @@ const createRawTransaction = defineMethod({
       ),
   }),
   result: z.string().describe("SSZ as hex"),
-  handle(facts, params) {
+  handle(api, params) {
     const inputs = params.inputs.map(({ txid, vout }) => ({
       txid: fromHex(txid, 32),
       index: vout,
     }));
     if (new Set(params.inputs.map(({ txid, vout }) => `${txid}:${vout}`)).size < inputs.length)
       throw new CodedError("TX_DUPLICATE_INPUT", "inputs: an output is spent twice");
-    const outputs = outputsOf(facts, [params.outputs].flat());
+    const outputs = outputsOf(api, [params.outputs].flat());
     signedSizeBytes(inputs.length, outputs.length);
     const body = { version: TX_VERSION, inputs, outputs, payload: new Uint8Array() };
     return toHex(encodeTransaction({ body, witnesses: [] }));
@@ -86,9 +86,9 @@ const decodeRawTransaction = defineMethod({
   result: TransactionView.extend({
     payload: z.string().describe("A validator's request as hex; empty for a payment"),
   }),
-  handle(facts, { hex }) {
+  handle(api, { hex }) {
     const transaction = transactionIn(hex);
-    return { ...transactionView(facts, transaction), payload: toHex(transaction.body.payload) };
+    return { ...transactionView(api, transaction), payload: toHex(transaction.body.payload) };
   },
 });
 
@@ -101,13 +101,13 @@ const Verdict = z.strictObject({
   "reject-details": z.string().optional().describe("The error's message"),
 });
 
-function verdictOn(facts: NodeFacts, transaction: Transaction): z.input<typeof Verdict> {
+function verdictOn(api: NodeApi, transaction: Transaction): z.input<typeof Verdict> {
   const id = txidOf(transaction.body);
   const about = { txid: toHex(id), size: transactionSizeBytes(transaction) };
-  const height = finalHeightOf(facts, id, transaction.body.outputs.length);
+  const height = finalHeightOf(api, id, transaction.body.outputs.length);
   const checked =
     height === undefined
-      ? facts.check(transaction)
+      ? api.check(transaction)
       : fail("TX_KNOWN", `it is final in block ${height}`);
   return checked.ok
     ? { ...about, allowed: true, fee: amounts(checked.value) }
@@ -126,12 +126,12 @@ const testMempoolAccept = defineMethod({
       .describe(`Up to ${MAX_TESTED} transactions as hex`),
   }),
   result: z.array(Verdict),
-  async handle(facts, { rawtxs }) {
+  async handle(api, { rawtxs }) {
     const verdicts: z.input<typeof Verdict>[] = [];
     for (const transaction of rawtxs.map((hex, n) => transactionIn(hex, `rawtxs.${n}`))) {
       // One transaction may have hundreds of signatures.
       if (verdicts.length > 0) await setImmediate();
-      verdicts.push(verdictOn(facts, transaction));
+      verdicts.push(verdictOn(api, transaction));
     }
     return verdicts;
   },
@@ -158,8 +158,8 @@ const estimateFee = defineMethod({
     size: z.int().describe("Bytes of the signed transaction"),
     rulesVersion: z.int(),
   }),
-  handle(facts, { total, inputs, outputs }) {
-    const rules = currentParams(facts);
+  handle(api, { total, inputs, outputs }) {
+    const rules = currentParams(api);
     const { rulesVersion = 1, feePermille } = rules;
     const size = signedSizeBytes(inputs, outputs);
     if (total === undefined && rulesVersion < 2 && feePermille > 0) {
@@ -169,8 +169,8 @@ const estimateFee = defineMethod({
     const outputsSum = satoshiIn(total ?? 0, "total");
     const fee = requiredFee({ inputs, outputs, outputsSum }, rules);
     const estimate = { fee: amounts(fee), size, rulesVersion };
-    const rate = facts.admission.outbidRate();
-    if (facts.admission.isOpen() || !Number.isFinite(rate)) return estimate;
+    const rate = api.admission.outbidRate();
+    if (api.admission.isOpen() || !Number.isFinite(rate)) return estimate;
     const outbidding = BigInt(Math.ceil(Math.ceil(rate) * feeUnitsOf({ inputs, outputs })));
     return { ...estimate, priorityFee: amounts(outbidding > fee ? outbidding : fee) };
   },

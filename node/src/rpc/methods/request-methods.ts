@@ -5,15 +5,15 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import * as z from "zod";
 import { addressParam, defineMethod, hash } from "../method.ts";
-import type { NodeFacts, NodeWallet } from "../node-facts.ts";
+import type { NodeApi, NodeWallet } from "../node-api.ts";
 
-export function walletOf({ wallet }: NodeFacts): NodeWallet {
+export function walletOf({ wallet }: NodeApi): NodeWallet {
   if (wallet !== undefined) return wallet;
   throw new CodedError("WALLET_NEEDS_TOKEN", "this port serves no method that spends coins");
 }
 
 /** Without a wallet the call fails, and need not wait for that. */
-export const skipsQueue = ({ wallet }: NodeFacts): boolean => wallet === undefined;
+export const skipsQueue = ({ wallet }: NodeApi): boolean => wallet === undefined;
 
 const maxFee = z
   .string()
@@ -49,7 +49,7 @@ const registerValidator = defineMethod({
   result,
   waits: true,
   skipsQueue,
-  handle: (facts, params) => walletOf(facts).request({ kind: "register", ...params }),
+  handle: (api, params) => walletOf(api).request({ kind: "register", ...params }),
 });
 
 const readyValidator = defineMethod({
@@ -59,7 +59,7 @@ const readyValidator = defineMethod({
   result,
   waits: true,
   skipsQueue,
-  handle: (facts, params) => walletOf(facts).request({ kind: "ready", ...params }),
+  handle: (api, params) => walletOf(api).request({ kind: "ready", ...params }),
 });
 
 const exitValidator = defineMethod({
@@ -75,7 +75,7 @@ const exitValidator = defineMethod({
   result,
   waits: true,
   skipsQueue,
-  handle: (facts, params) => walletOf(facts).request({ kind: "exit", ...params }),
+  handle: (api, params) => walletOf(api).request({ kind: "exit", ...params }),
 });
 
 export const REQUEST_METHODS = [registerValidator, readyValidator, exitValidator];

@@ -7,18 +7,18 @@ import { proposalsOf } from "@timecoin/protocol/ledger/rule-changes";
 import { NEWEST_RULES, PARAMETER_NAMES, rulesVersionOf } from "@timecoin/protocol/types/rules";
 import { changeView, type Rules, RulesSchema } from "@timecoin/sdk/rules";
 import { defineMethod, noParams } from "../method.ts";
-import { currentParams } from "../node-facts.ts";
+import { currentParams } from "../node-api.ts";
 
 const getRules = defineMethod({
   name: "getrules",
   summary: "The active rules, a scheduled change, and the proposals with their approvals.",
   params: noParams,
   result: RulesSchema,
-  handle(facts) {
-    const { height, validatorState } = facts.head();
+  handle(api) {
+    const { height, validatorState } = api.head();
     const { rules, nextValidators } = validatorState;
-    const params = currentParams(facts);
-    const missing = facts.missingRuleSupport();
+    const params = currentParams(api);
+    const missing = api.missingRuleSupport();
     const values = PARAMETER_NAMES.map((name) => [name, String(params[name])]);
     return {
       height,
@@ -42,7 +42,7 @@ const getRules = defineMethod({
       missingSupport: missing.length,
       missingValidators: missing.map(({ publicKey, nodeKey }) => ({
         publicKey: toHex(publicKey),
-        connected: facts.peers().some(({ peer }) => equalBytes(peer.nodeKey, nodeKey)),
+        connected: api.peers().some(({ peer }) => equalBytes(peer.nodeKey, nodeKey)),
       })),
     };
   },

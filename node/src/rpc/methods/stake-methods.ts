@@ -14,7 +14,7 @@ import { TIERS, tierOfBond } from "@timecoin/protocol/types/tiers";
 import { NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
 import { addressParam, amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { addressText, amounts, FREE_AFTER } from "../views.ts";
 
 const getBonds = defineMethod({
@@ -38,12 +38,12 @@ const getBonds = defineMethod({
       }),
     ),
   }),
-  handle(facts, { address }) {
-    const network = addressNetworkOf(facts.genesis.profile);
+  handle(api, { address }) {
+    const network = addressNetworkOf(api.genesis.profile);
     const owner =
       address === undefined ? undefined : toHex(orThrow(decodeAddress(address, network)));
-    const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
-    const bonded = facts
+    const { maxEvidenceAgeBlocks, validatorBond } = api.genesis.parameters;
+    const bonded = api
       .head()
       .validatorState.members.filter(
         (member) => member.bond > 0n && (owner === undefined || toHex(member.owner) === owner),
@@ -52,11 +52,11 @@ const getBonds = defineMethod({
       total: amounts(bondsOf(bonded)),
       bonds: bonded.map((member) => ({
         publicKey: toHex(member.validator.publicKey),
-        owner: addressText(facts, member.owner),
+        owner: addressText(api, member.owner),
         tier: tierOfBond(member.bond, validatorBond),
         ...amounts(member.bond),
         ...(member.until === NEVER ? {} : { freeAt: member.until + maxEvidenceAgeBlocks }),
-        freeAfterMs: releaseTimeOf(facts.head(), member.until, facts.genesis.parameters),
+        freeAfterMs: releaseTimeOf(api.head(), member.until, api.genesis.parameters),
       })),
     };
   },
@@ -75,17 +75,13 @@ const statementView = ({ blockHash, validRound, signature }: SignedStatement) =>
 });
 
 /** `keys`: the validator's current and previous key. Either may have double-signed. */
-function proofIn(
-  facts: NodeFacts,
-  keys: readonly string[],
-  convictedAt: number,
-): Evidence | undefined {
-  const evidence = facts.store.block(convictedAt)?.block.evidence ?? [];
+function proofIn(api: NodeApi, keys: readonly string[], convictedAt: number): Evidence | undefined {
+  const evidence = api.store.block(convictedAt)?.block.evidence ?? [];
   return evidence.find(({ publicKey }) => keys.includes(toHex(publicKey)));
 }
 
-function reportIn(facts: NodeFacts, keys: readonly string[], convictedAt: number) {
-  const found = facts.store.block(convictedAt)?.block.transactions.find(({ body: { payload } }) => {
+function reportIn(api: NodeApi, keys: readonly string[], convictedAt: number) {
+  const found = api.store.block(convictedAt)?.block.transactions.find(({ body: { payload } }) => {
     const request = payload.length === 0 ? undefined : orThrow(requestIn(payload));
     return request?.kind === "report" && keys.includes(toHex(request.publicKey));
   });
@@ -116,18 +112,18 @@ const getEvidence = defineMethod({
     publicKey: hashParam("Validator key").optional().describe("Only this validator"),
   }),
   result: z.array(Conviction),
-  handle(facts, { publicKey: wanted }) {
-    const convicted = facts
+  handle(api, { publicKey: wanted }) {
+    const convicted = api
       .head()
       .validatorState.members.filter(({ convictedAt }) => convictedAt > 0);
     return convicted.flatMap((member): z.input<typeof Conviction>[] => {
       const { validator, convictedAt } = member;
       const keys = keysOf(member).map(toHex);
       if (wanted !== undefined && !keys.includes(wanted)) return [];
-      const found = proofIn(facts, keys, convictedAt);
+      const found = proofIn(api, keys, convictedAt);
       const publicKey = toHex(found?.publicKey ?? validator.publicKey);
       if (found === undefined)
-        return [{ publicKey, convictedAt, ...reportIn(facts, keys, convictedAt) }];
+        return [{ publicKey, convictedAt, ...reportIn(api, keys, convictedAt) }];
       const { kind, height: at, round } = found;
       const [first, second] = [found.first, found.second].map(statementView) as [
         z.input<typeof Statement>,

@@ -20,7 +20,7 @@ import {
   hash,
   hashParam,
 } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
 import { amounts, InputView, TransactionView, transactionView } from "../views.ts";
 
@@ -49,25 +49,25 @@ const FoundTransaction = TransactionView.extend({
 });
 
 function found(
-  facts: NodeFacts,
+  api: NodeApi,
   transaction: Transaction,
   rest: Pick<z.input<typeof FoundTransaction>, "status" | "confirmations" | "finality" | "timeMs">,
 ): z.input<typeof FoundTransaction> {
   const hex = toHex(encodeTransaction(transaction));
-  return { ...transactionView(facts, transaction), ...rest, hex };
+  return { ...transactionView(api, transaction), ...rest, hex };
 }
 
 /** Undefined if the block has no transaction at that index. */
 function finalView(
-  facts: NodeFacts,
+  api: NodeApi,
   { certified: { block, certificate }, index }: Inclusion,
 ): z.input<typeof FoundTransaction> | undefined {
   const { header, transactions } = block;
   const transaction = transactions[index];
   if (transaction === undefined) return undefined;
-  return found(facts, transaction, {
+  return found(api, transaction, {
     status: "final",
-    confirmations: facts.head().height - header.height + 1,
+    confirmations: api.head().height - header.height + 1,
     timeMs: header.timestampMs,
     finality: {
       final: true,
@@ -79,23 +79,23 @@ function finalView(
   });
 }
 
-function storedInclusion(facts: NodeFacts, txid: Uint8Array): Inclusion | undefined {
-  const location = facts.store.transaction(txid);
+function storedInclusion(api: NodeApi, txid: Uint8Array): Inclusion | undefined {
+  const location = api.store.transaction(txid);
   if (location === undefined) return undefined;
-  const certified = storedBlock(facts, location.height);
+  const certified = storedBlock(api, location.height);
   return certified && { certified, index: location.index };
 }
 
 /** The pending or final transaction, or undefined if this node does not know it. */
 function findTransaction(
-  facts: NodeFacts,
+  api: NodeApi,
   txid: Uint8Array,
 ): z.input<typeof FoundTransaction> | undefined {
-  const inclusion = storedInclusion(facts, txid);
-  if (inclusion !== undefined) return finalView(facts, inclusion);
-  const pending = facts.mempool.getByTxid(toHex(txid));
+  const inclusion = storedInclusion(api, txid);
+  if (inclusion !== undefined) return finalView(api, inclusion);
+  const pending = api.mempool.getByTxid(toHex(txid));
   if (pending === undefined) return undefined;
-  return found(facts, pending.tx, {
+  return found(api, pending.tx, {
     status: "pending",
     confirmations: 0,
     finality: { final: false },
@@ -107,7 +107,7 @@ function findTransaction(
  * output.
  */
 export function finalHeightOf(
-  { store }: NodeFacts,
+  { store }: NodeApi,
   txid: Uint8Array,
   outputs: number,
 ): Height | undefined {
@@ -121,19 +121,19 @@ export function finalHeightOf(
 }
 
 /** Why a transaction unknown to this node may still be final; "" if that can be ruled out. */
-function uncertainty(facts: NodeFacts): string {
-  if (!facts.isCaughtUp())
+function uncertainty(api: NodeApi): string {
+  if (!api.isCaughtUp())
     return "; this node has not caught up, so it may be final in a later block";
-  const kept = keptFrom(facts);
+  const kept = keptFrom(api);
   return kept === "" ? "" : `${kept}, so it may be final in an earlier one`;
 }
 
 /** Explains why the lookup found nothing. */
-function whyNotShown(facts: NodeFacts, txid: string): string {
-  const height = finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS);
+function whyNotShown(api: NodeApi, txid: string): string {
+  const height = finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS);
   return height === undefined
-    ? `no transaction ${txid} is known here${uncertainty(facts)}`
-    : `transaction ${txid} is final in block ${height}, but cannot be shown${keptFrom(facts)}`;
+    ? `no transaction ${txid} is known here${uncertainty(api)}`
+    : `transaction ${txid} is final in block ${height}, but cannot be shown${keptFrom(api)}`;
 }
 
 const PricedTransaction = FoundTransaction.extend({
@@ -151,22 +151,22 @@ const PricedTransaction = FoundTransaction.extend({
 });
 
 /** @throws CodedError RPC_NOT_FOUND. */
-function knownTransaction(facts: NodeFacts, txid: string): z.input<typeof FoundTransaction> {
-  const transaction = findTransaction(facts, fromHex(txid, 32));
-  if (transaction === undefined) throw notFound(whyNotShown(facts, txid));
+function knownTransaction(api: NodeApi, txid: string): z.input<typeof FoundTransaction> {
+  const transaction = findTransaction(api, fromHex(txid, 32));
+  if (transaction === undefined) throw notFound(whyNotShown(api, txid));
   return transaction;
 }
 
-function pricedTransaction(facts: NodeFacts, txid: string): z.input<typeof PricedTransaction> {
-  const view = knownTransaction(facts, txid);
+function pricedTransaction(api: NodeApi, txid: string): z.input<typeof PricedTransaction> {
+  const view = knownTransaction(api, txid);
   const transaction = transactionIn(view.hex);
   const read = view.status === "pending" ? pendingInputValues : finalInputValues;
-  const values = read(facts, transaction);
+  const values = read(api, transaction);
   const vin = view.vin.map((input, n) => {
     const value = values[n];
     return value === undefined ? input : { ...input, ...amounts(value) };
   });
-  const fee = facts.mempool.getByTxid(txid)?.fee ?? feeOf(facts, transaction, values);
+  const fee = api.mempool.getByTxid(txid)?.fee ?? feeOf(api, transaction, values);
   return { ...view, vin, ...(fee !== undefined && { fee: amounts(fee) }) };
 }
 
@@ -175,7 +175,7 @@ const getTransaction = defineMethod({
   summary: "A transaction, pending or final, with its senders, amounts, fee and finality.",
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: PricedTransaction,
-  handle: (facts, { txid }) => pricedTransaction(facts, txid),
+  handle: (api, { txid }) => pricedTransaction(api, txid),
 });
 
 const getRawTransaction = defineMethod({
@@ -186,8 +186,8 @@ const getRawTransaction = defineMethod({
     verbose: flagParam(false, "If true, the result of gettransaction"),
   }),
   result: z.union([z.string().describe("SSZ as hex"), PricedTransaction]),
-  handle: (facts, { txid, verbose }) =>
-    verbose ? pricedTransaction(facts, txid) : knownTransaction(facts, txid).hex,
+  handle: (api, { txid, verbose }) =>
+    verbose ? pricedTransaction(api, txid) : knownTransaction(api, txid).hex,
 });
 
 export const hexParam = z
@@ -210,25 +210,25 @@ const sendRawTransaction = defineMethod({
       ),
   }),
   result: hash("Transaction id"),
-  skipsQueue: (facts, { hex }) => facts.admission.skipsQueue(transactionIn(hex)),
-  handle(facts, { hex, onlyNew }) {
+  skipsQueue: (api, { hex }) => api.admission.skipsQueue(transactionIn(hex)),
+  handle(api, { hex, onlyNew }) {
     const transaction = transactionIn(hex);
-    const submitted = facts.submit(transaction);
+    const submitted = api.submit(transaction);
     if (submitted.ok) return toHex(submitted.value);
     // A resent transaction fails because of its own effects: its inputs are spent, or its request
     // is applied.
     const id = txidOf(transaction.body);
     const txid = toHex(id);
-    const height = finalHeightOf(facts, id, transaction.body.outputs.length);
+    const height = finalHeightOf(api, id, transaction.body.outputs.length);
     if (height !== undefined) {
       if (!onlyNew) return txid;
       throw new CodedError("TX_KNOWN", `transaction ${txid} is final in block ${height}`);
     }
-    if (facts.mempool.getByTxid(txid) !== undefined)
+    if (api.mempool.getByTxid(txid) !== undefined)
       throw new CodedError("TX_KNOWN", `transaction ${txid} is pending already`);
     const { code, reason } = submitted;
     const mayBeFinal = code === "TX_INPUT_MISSING" || code === "TX_MEMBERSHIP";
-    const doubt = `; this node does not know transaction ${txid}${uncertainty(facts)}`;
+    const doubt = `; this node does not know transaction ${txid}${uncertainty(api)}`;
     throw new CodedError(code, mayBeFinal ? reason + doubt : reason);
   },
 });
@@ -252,7 +252,7 @@ type WaitEnd = "timeout" | "stopping" | "gone";
 
 /** Resolves at the commit of the transaction, or on timeout, shutdown or disconnect. */
 function untilFinal(
-  facts: NodeFacts,
+  api: NodeApi,
   { txid, timeoutMs }: WaitParams,
   gone: AbortSignal,
 ): Promise<Inclusion | WaitEnd> {
@@ -260,7 +260,7 @@ function untilFinal(
     const finish = (end: Inclusion | WaitEnd): void => {
       clearTimeout(timer);
       gone.removeEventListener("abort", onGone);
-      facts.stopping.removeEventListener("abort", onStopping);
+      api.stopping.removeEventListener("abort", onStopping);
       unsubscribe();
       resolve(end);
     };
@@ -268,24 +268,24 @@ function untilFinal(
     const onStopping = (): void => finish("stopping");
     const timer = setTimeout(() => finish("timeout"), timeoutMs);
     gone.addEventListener("abort", onGone);
-    facts.stopping.addEventListener("abort", onStopping);
-    const unsubscribe = facts.onFinal(txid, finish);
+    api.stopping.addEventListener("abort", onStopping);
+    const unsubscribe = api.onFinal(txid, finish);
     if (gone.aborted) finish("gone");
-    else if (facts.stopping.aborted) finish("stopping");
+    else if (api.stopping.aborted) finish("stopping");
   });
 }
 
 /** Why a wait ended without finality. None of these means that the transaction failed. */
-function endedEarly(facts: NodeFacts, end: WaitEnd, { txid, timeoutMs }: WaitParams): CodedError {
+function endedEarly(api: NodeApi, end: WaitEnd, { txid, timeoutMs }: WaitParams): CodedError {
   if (end === "stopping") {
     const reason = `the node stops, so the wait for transaction ${txid} ended early`;
     return new CodedError("RPC_STOPPING", reason);
   }
   if (end === "gone") return new CodedError("RPC_TIMEOUT", "the client disconnected");
   const reason =
-    facts.mempool.getByTxid(txid) !== undefined
+    api.mempool.getByTxid(txid) !== undefined
       ? `transaction ${txid} is still pending after ${timeoutMs} ms`
-      : `this node did not see transaction ${txid} within ${timeoutMs} ms${uncertainty(facts)}; if several nodes share this address, another one may know it`;
+      : `this node did not see transaction ${txid} within ${timeoutMs} ms${uncertainty(api)}; if several nodes share this address, another one may know it`;
   return new CodedError("RPC_TIMEOUT", reason);
 }
 
@@ -295,7 +295,7 @@ interface WaitParams {
 }
 
 async function waitForFinality(
-  facts: NodeFacts,
+  api: NodeApi,
   params: WaitParams,
   context: CallContext,
 ): Promise<z.input<typeof FoundTransaction>> {
@@ -305,14 +305,13 @@ async function waitForFinality(
     throw new CodedError("RPC_BUSY", "too many calls are waiting for transactions");
   }
   try {
-    const end = storedInclusion(facts, id) ?? (await untilFinal(facts, params, context.signal));
+    const end = storedInclusion(api, id) ?? (await untilFinal(api, params, context.signal));
     // A block can be in the store a moment before its commit is announced.
-    const transaction =
-      typeof end === "string" ? findTransaction(facts, id) : finalView(facts, end);
+    const transaction = typeof end === "string" ? findTransaction(api, id) : finalView(api, end);
     if (transaction?.status === "final") return transaction;
-    if (typeof end !== "string" || finalHeightOf(facts, id, PROBED_OUTPUTS) !== undefined)
-      throw new CodedError("RPC_TIMEOUT", whyNotShown(facts, params.txid));
-    throw endedEarly(facts, end, params);
+    if (typeof end !== "string" || finalHeightOf(api, id, PROBED_OUTPUTS) !== undefined)
+      throw new CodedError("RPC_TIMEOUT", whyNotShown(api, params.txid));
+    throw endedEarly(api, end, params);
   } finally {
     release();
   }
@@ -341,16 +340,12 @@ const FinalityState = z.strictObject({
   finality_type: z.literal("bft").optional().describe("Set if it is final"),
 });
 
-const finalAt = (
-  facts: NodeFacts,
-  txid: string,
-  height: Height,
-): z.input<typeof FinalityState> => ({
+const finalAt = (api: NodeApi, txid: string, height: Height): z.input<typeof FinalityState> => ({
   txid,
   finalized: true,
   status: "final",
   in_mempool: false,
-  confirmations: facts.head().height - height + 1,
+  confirmations: api.head().height - height + 1,
   height,
   finality_type: "bft",
 });
@@ -360,10 +355,10 @@ const getTransactionFinality = defineMethod({
   summary: "Whether a transaction is pending or final. It reads no block.",
   params: z.strictObject({ txid: hashParam("Transaction id") }),
   result: FinalityState,
-  handle(facts, { txid }) {
-    const height = finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS);
-    if (height !== undefined) return finalAt(facts, txid, height);
-    if (facts.mempool.getByTxid(txid) === undefined) throw notFound(whyNotShown(facts, txid));
+  handle(api, { txid }) {
+    const height = finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS);
+    if (height !== undefined) return finalAt(api, txid, height);
+    if (api.mempool.getByTxid(txid) === undefined) throw notFound(whyNotShown(api, txid));
     return {
       txid,
       finalized: false,
@@ -388,16 +383,16 @@ const waitTransactionFinality = defineMethod({
   }),
   result: FinalityState.extend({ wait_time_ms: z.int().describe("How long the call waited") }),
   waits: true,
-  async handle(facts, { txid, timeoutSeconds }, context) {
-    const startMs = facts.uptimeMs();
+  async handle(api, { txid, timeoutSeconds }, context) {
+    const startMs = api.uptimeMs();
     const params = { txid, timeoutMs: Math.round(1_000 * timeoutSeconds) };
     const height =
-      finalHeightOf(facts, fromHex(txid, 32), PROBED_OUTPUTS) ??
-      (await waitForFinality(facts, params, context)).finality.height;
+      finalHeightOf(api, fromHex(txid, 32), PROBED_OUTPUTS) ??
+      (await waitForFinality(api, params, context)).finality.height;
     invariant(height !== undefined, "a final transaction has a height");
     return {
-      ...finalAt(facts, txid, height),
-      wait_time_ms: Math.round(facts.uptimeMs() - startMs),
+      ...finalAt(api, txid, height),
+      wait_time_ms: Math.round(api.uptimeMs() - startMs),
     };
   },
 });

@@ -38,19 +38,19 @@ const getTxOut = defineMethod({
       ...amountFields,
     })
     .nullable(),
-  handle(facts, { txid, n, includeMempool }) {
-    const { store, mempool } = facts;
+  handle(api, { txid, n, includeMempool }) {
+    const { store, mempool } = api;
     const outPoint = { txid: fromHex(txid, 32), index: n };
     if (includeMempool && mempool.isSpent(outPoint)) return null;
     const utxo = store.utxo(outPoint);
     const output =
       utxo ?? (includeMempool ? mempool.getByTxid(txid)?.tx.body.outputs[n] : undefined);
     if (output === undefined) return null;
-    const head = facts.head();
+    const head = api.head();
     return {
       bestblock: toHex(head.blockHash),
       confirmations: utxo === undefined ? 0 : head.height - utxo.height + 1,
-      address: addressText(facts, output.address),
+      address: addressText(api, output.address),
       ...amounts(output.value),
     };
   },
@@ -69,14 +69,14 @@ const getTxOutSetInfo = defineMethod({
     total_amount: z.string().describe("Their sum in TIME, decimal"),
     total_satoshi: z.string().describe("The same in satoshi"),
   }),
-  handle(facts) {
-    const head = facts.head();
+  handle(api) {
+    const head = api.head();
     const { amount, satoshi } = amounts(head.supply);
     return {
       height: head.height,
       bestblock: toHex(head.blockHash),
       stateroot: toHex(head.stateRoot),
-      txouts: facts.utxoCount(),
+      txouts: api.utxoCount(),
       total_amount: amount,
       total_satoshi: satoshi,
     };

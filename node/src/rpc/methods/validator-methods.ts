@@ -15,7 +15,7 @@ import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import * as z from "zod";
 import { notFound } from "../error-numbers.ts";
 import { amountFields, defineMethod, hash, hashParam, height } from "../method.ts";
-import { currentParams, type NodeFacts } from "../node-facts.ts";
+import { currentParams, type NodeApi } from "../node-api.ts";
 import { keptFrom, storedBlock } from "../stored-block.ts";
 import { addressText, amounts, FREE_AFTER } from "../views.ts";
 
@@ -59,14 +59,14 @@ function stateOf({ from, until }: Member, next: number): (typeof STATES)[number]
   return from > next ? "joining" : "active";
 }
 
-export function memberView(facts: NodeFacts, member: Member): z.input<typeof MemberView> {
+export function memberView(api: NodeApi, member: Member): z.input<typeof MemberView> {
   const { validator, from, until, convictedAt, bond, owner } = member;
-  const { maxEvidenceAgeBlocks, validatorBond } = facts.genesis.parameters;
+  const { maxEvidenceAgeBlocks, validatorBond } = api.genesis.parameters;
   const isBonded = bond > 0n;
   const freeAfterMs = isBonded
-    ? releaseTimeOf(facts.head(), until, facts.genesis.parameters)
+    ? releaseTimeOf(api.head(), until, api.genesis.parameters)
     : undefined;
-  const signed = facts
+  const signed = api
     .head()
     .validatorState.signerCounts.find(({ publicKey }) =>
       equalBytes(publicKey, validator.publicKey),
@@ -77,15 +77,15 @@ export function memberView(facts: NodeFacts, member: Member): z.input<typeof Mem
       ? {}
       : { formerKey: toHex(member.former.publicKey), signsFrom: member.former.until }),
     nodeId: nodeIdOf(validator.nodeKey),
-    state: stateOf(member, facts.head().height + 1),
+    state: stateOf(member, api.head().height + 1),
     ...(from === NEVER ? {} : { from }),
     ...(until === NEVER ? {} : { until }),
     ...(convictedAt === 0 ? {} : { convictedAt }),
     ...(signed === undefined ? {} : { lastSigned: signed.lastHeight }),
     tier: tierOfBond(bond, validatorBond),
     bond: amounts(bond),
-    ...(isBonded ? { owner: addressText(facts, owner) } : {}),
-    rewardsTo: addressText(facts, owner),
+    ...(isBonded ? { owner: addressText(api, owner) } : {}),
+    rewardsTo: addressText(api, owner),
     ...(isBonded && until !== NEVER ? { bondFreeAt: until + maxEvidenceAgeBlocks } : {}),
     ...(freeAfterMs === undefined ? {} : { bondFreeAfterMs: freeAfterMs }),
   };
@@ -109,12 +109,12 @@ const getValidators = defineMethod({
       .optional()
       .describe("If absent, anyone who locks the bond may join. If all digits are f, nobody may"),
   }),
-  handle(facts, { publicKey }) {
-    const head = facts.head();
+  handle(api, { publicKey }) {
+    const head = api.head();
     const { members, setChanges } = head.validatorState;
-    const params = currentParams(facts);
+    const params = currentParams(api);
     const { validatorBond, minValidators, admissionKey } = params;
-    const views = members.map((member) => memberView(facts, member));
+    const views = members.map((member) => memberView(api, member));
     const epoch = Math.floor(head.height / EPOCH_BLOCKS);
     return {
       height: head.height,
@@ -132,17 +132,17 @@ const getValidators = defineMethod({
   },
 });
 
-function finalBlock(facts: NodeFacts, at: Height): CertifiedBlock {
-  const certified = storedBlock(facts, at);
-  if (certified === undefined) throw notFound(`no block at height ${at}${keptFrom(facts)}`);
+function finalBlock(api: NodeApi, at: Height): CertifiedBlock {
+  const certified = storedBlock(api, at);
+  if (certified === undefined) throw notFound(`no block at height ${at}${keptFrom(api)}`);
   return certified;
 }
 
 /** The validators of a height, known for as long as evidence could convict them. */
-function setOf(facts: NodeFacts, at: Height): ValidatorSet {
-  const head = facts.head();
+function setOf(api: NodeApi, at: Height): ValidatorSet {
+  const head = api.head();
   const known =
-    oldestEvidenceHeight(head.validatorState, head.height + 1, facts.genesis.parameters) - 1;
+    oldestEvidenceHeight(head.validatorState, head.height + 1, api.genesis.parameters) - 1;
   if (at <= known) throw notFound(`validators are known only for heights above ${known}`);
   return validatorsAt(head, at);
 }
@@ -163,9 +163,9 @@ const getCommit = defineMethod({
       }),
     ),
   }),
-  handle(facts, params) {
-    const { certificate } = finalBlock(facts, params.height);
-    const set = setOf(facts, params.height);
+  handle(api, params) {
+    const { certificate } = finalBlock(api, params.height);
+    const set = setOf(api, params.height);
     const signatures = certificate.signatures.values();
     return {
       height: params.height,
@@ -189,9 +189,9 @@ const getLightBlock = defineMethod({
   result: z.strictObject({
     hex: z.string().describe("SSZ of header, certificate and validators"),
   }),
-  handle(facts, params) {
-    const { block, certificate } = finalBlock(facts, params.height);
-    const validators = setOf(facts, params.height);
+  handle(api, params) {
+    const { block, certificate } = finalBlock(api, params.height);
+    const validators = setOf(api, params.height);
     return { hex: toHex(encodeLightBlock({ header: block.header, certificate, validators })) };
   },
 });

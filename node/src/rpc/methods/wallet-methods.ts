@@ -10,7 +10,7 @@ import type { Utxo } from "@timecoin/protocol/types/ledger";
 import * as z from "zod";
 import { mapInSlices } from "../call-scheduler.ts";
 import { addressParam, amountFields, defineMethod, hash, withOriginalForm } from "../method.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { addressText, amounts, keyHashIn } from "../views.ts";
 
 const MAX_UNSPENT = 10_000;
@@ -20,7 +20,7 @@ const ANY_CONFIRMATIONS = 9_999_999;
 const ownAddress = addressParam.describe("TIME0… on testnets, TIME1… on mainnet");
 
 /** The key hash of the node's wallet. @throws CodedError WALLET_NEEDS_TOKEN or WALLET_UNUSABLE. */
-function walletKeyHash({ wallet }: NodeFacts, missing: string): Uint8Array {
+function walletKeyHash({ wallet }: NodeApi, missing: string): Uint8Array {
   if (wallet !== undefined) return wallet.keyHash();
   const reason = `give ${missing}: without one the call is about the node's wallet, which this port does not serve`;
   throw new CodedError("WALLET_NEEDS_TOKEN", reason);
@@ -35,18 +35,14 @@ const getBalance = defineMethod({
       .describe("If absent, that of the node's wallet, which needs the admin token"),
   }),
   result: z.strictObject({ address: z.string(), ...amountFields }),
-  handle(facts, { address }) {
+  handle(api, { address }) {
     const owner =
-      address === undefined ? walletKeyHash(facts, "an address") : keyHashIn(facts, address);
-    return { address: addressText(facts, owner), ...amounts(facts.store.balanceOf(owner)) };
+      address === undefined ? walletKeyHash(api, "an address") : keyHashIn(api, address);
+    return { address: addressText(api, owner), ...amounts(api.store.balanceOf(owner)) };
   },
 });
 
-function utxosOf(
-  { store }: NodeFacts,
-  address: Uint8Array,
-  limit: number,
-): Promise<readonly Utxo[]> {
+function utxosOf({ store }: NodeApi, address: Uint8Array, limit: number): Promise<readonly Utxo[]> {
   return new Promise((resolve, reject) => {
     store.utxosOf(address, limit, (error, utxos) => {
       if (error === undefined) resolve(utxos);
@@ -56,11 +52,7 @@ function utxosOf(
 }
 
 /** What pending payments from these coins, and from their change, pay back to the owner. At most MAX_UNSPENT. */
-function pendingChangeOf(
-  { mempool }: NodeFacts,
-  owner: Uint8Array,
-  utxos: readonly Utxo[],
-): Utxo[] {
+function pendingChangeOf({ mempool }: NodeApi, owner: Uint8Array, utxos: readonly Utxo[]): Utxo[] {
   const coins = [...utxos];
   const seen = new Set<string>();
   // The loop also visits the coins that it appends.
@@ -93,17 +85,17 @@ const Unspent = z.array(
 );
 
 async function unspentOf(
-  facts: NodeFacts,
+  api: NodeApi,
   owner: Uint8Array,
   { limit, pendingChange }: { readonly limit: number; readonly pendingChange: boolean },
 ): Promise<z.input<typeof Unspent>> {
-  const head = facts.head().height;
-  const utxos = await utxosOf(facts, owner, limit);
-  const shown = addressText(facts, owner);
+  const head = api.head().height;
+  const utxos = await utxosOf(api, owner, limit);
+  const shown = addressText(api, owner);
   // The list reflects `head`; blocks committed during the read may have spent some of it.
-  const isOld = (): boolean => facts.head().height !== head;
+  const isOld = (): boolean => api.head().height !== head;
   const isSpent = (outPoint: OutPoint): boolean =>
-    facts.mempool.isSpent(outPoint) || (isOld() && facts.store.utxo(outPoint) === undefined);
+    api.mempool.isSpent(outPoint) || (isOld() && api.store.utxo(outPoint) === undefined);
   const rowOf = ({ outPoint, value, height }: Utxo) => ({
     txid: toHex(outPoint.txid),
     vout: outPoint.index,
@@ -111,8 +103,8 @@ async function unspentOf(
     ...amounts(value),
     height,
   });
-  const change = (pendingChange ? pendingChangeOf(facts, owner, utxos) : []).filter(
-    ({ outPoint }) => !facts.mempool.isSpent(outPoint),
+  const change = (pendingChange ? pendingChangeOf(api, owner, utxos) : []).filter(
+    ({ outPoint }) => !api.mempool.isSpent(outPoint),
   );
   const rows = await mapInSlices(utxos, (utxo) => ({
     ...rowOf(utxo),
@@ -148,7 +140,7 @@ const listOfAddress = defineMethod({
       ),
   }),
   result: Unspent,
-  handle: (facts, { address, ...wanted }) => unspentOf(facts, keyHashIn(facts, address), wanted),
+  handle: (api, { address, ...wanted }) => unspentOf(api, keyHashIn(api, address), wanted),
 });
 
 const listByConfirmations = defineMethod({
@@ -172,15 +164,15 @@ const listByConfirmations = defineMethod({
       .describe("If empty, that of the node's wallet, which needs the admin token"),
   }),
   result: Unspent,
-  async handle(facts, { minconf, maxconf, addresses }) {
-    const owners = [...new Set(addresses)].map((one) => keyHashIn(facts, one, `address ${one}`));
-    if (owners.length === 0) owners.push(walletKeyHash(facts, "an address"));
+  async handle(api, { minconf, maxconf, addresses }) {
+    const owners = [...new Set(addresses)].map((one) => keyHashIn(api, one, `address ${one}`));
+    if (owners.length === 0) owners.push(walletKeyHash(api, "an address"));
     const rows: z.input<typeof Unspent> = [];
     for (const owner of owners) {
       const limit = MAX_UNSPENT + 1 - rows.length;
-      rows.push(...(await unspentOf(facts, owner, { limit, pendingChange: minconf === 0 })));
+      rows.push(...(await unspentOf(api, owner, { limit, pendingChange: minconf === 0 })));
       if (rows.length <= MAX_UNSPENT) continue;
-      const reason = `more than ${MAX_UNSPENT} outputs, counting up to those of ${addressText(facts, owner)}; listunspent(address, limit) lists the largest`;
+      const reason = `more than ${MAX_UNSPENT} outputs, counting up to those of ${addressText(api, owner)}; listunspent(address, limit) lists the largest`;
       throw new CodedError("RPC_ANSWER_TOO_LARGE", reason);
     }
     const most = maxconf < ANY_CONFIRMATIONS ? maxconf : Infinity;
@@ -205,8 +197,8 @@ const validateAddress = defineMethod({
     code: z.string().optional().describe("Error code"),
     reason: z.string().optional(),
   }),
-  handle(facts, { address }) {
-    const decoded = decodeAddress(address, addressNetworkOf(facts.genesis.profile));
+  handle(api, { address }) {
+    const decoded = decodeAddress(address, addressNetworkOf(api.genesis.profile));
     if (decoded.ok) return { isvalid: true, address, keyHash: toHex(decoded.value) };
     return { isvalid: false, address, code: decoded.code, reason: decoded.reason };
   },

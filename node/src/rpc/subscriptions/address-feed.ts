@@ -2,7 +2,7 @@
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { type AddressPayment, type ChainPosition, requireKept } from "../../history/api.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { type HistoryQuery, paymentView } from "../payment-view.ts";
 import type { Feed, Pulled } from "./feed.ts";
 
@@ -10,17 +10,17 @@ const LOAD_PAYMENTS = 16;
 
 export class AddressFeed implements Feed {
   readonly topic = "address";
-  readonly #facts: NodeFacts;
+  readonly #api: NodeApi;
   readonly #query: HistoryQuery;
   #loaded: string[] = [];
   /** Behind the loaded events. */
   #start: ChainPosition;
 
   /** @throws CodedError HISTORY_INCOMPLETE. */
-  constructor(facts: NodeFacts, query: HistoryQuery) {
-    this.#facts = facts;
+  constructor(api: NodeApi, query: HistoryQuery) {
+    this.#api = api;
     this.#query = query;
-    this.#start = query.start ?? { height: facts.head().height + 1, position: 0 };
+    this.#start = query.start ?? { height: api.head().height + 1, position: 0 };
     requireKept(query.history.range, this.#start);
   }
 
@@ -46,7 +46,7 @@ export class AddressFeed implements Feed {
     });
     // It may have been emptied since pull().
     if (page === undefined || page.to < this.#start.height) return;
-    const textOf = (one: AddressPayment): string => JSON.stringify(paymentView(this.#facts, one));
+    const textOf = (one: AddressPayment): string => JSON.stringify(paymentView(this.#api, one));
     this.#loaded = page.payments.map(textOf);
     const last = page.hasMore ? page.payments.at(-1) : undefined;
     this.#start =

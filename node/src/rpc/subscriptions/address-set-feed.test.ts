@@ -7,7 +7,7 @@ import { payAll } from "@timecoin/protocol/test/ledger-fixtures";
 import { compareCursors, ListedPaymentSchema } from "@timecoin/sdk/node/payment-schema";
 import { ClassicLevel } from "classic-level";
 import { expect, it, vi } from "vitest";
-import { FakeNode } from "../../../test/fake-node-facts.ts";
+import { FakeNode } from "../../../test/fake-node.ts";
 import { ADDRESSES, addressOf, chainOf, FEE, listOf, play } from "../../../test/history-chain.ts";
 import { finished } from "../../daemon/open-chain.ts";
 import type { HistoryIndex } from "../../history/history-index.ts";
@@ -17,9 +17,8 @@ import { addressText } from "../views.ts";
 import { AddressSetFeed } from "./address-set-feed.ts";
 import { AddressWatch } from "./address-watch.ts";
 
-const { facts } = new FakeNode();
-const textsOf = (addresses: readonly Uint8Array[]) =>
-  addresses.map((one) => addressText(facts, one));
+const { api } = new FakeNode();
+const textsOf = (addresses: readonly Uint8Array[]) => addresses.map((one) => addressText(api, one));
 
 const within = ({ cursor }: { readonly cursor: string }): unknown =>
   expect.stringMatching(`^${cursor}:`);
@@ -32,8 +31,8 @@ function follow(
   watch = new AddressWatch(9_999),
 ) {
   history.onChange((paid) => watch.notify(paid));
-  const start = startOf(facts, after === undefined ? { fromHeight: 0 } : { after });
-  const feed = new AddressSetFeed({ facts, history, watch, start });
+  const start = startOf(api, after === undefined ? { fromHeight: 0 } : { after });
+  const feed = new AddressSetFeed({ api, history, watch, start });
   feed.add(textsOf(addresses), false);
   return feed;
 }
@@ -66,8 +65,8 @@ it("gives each address its payments in one order, live, from any cursor and acro
   const cursors = all.map(({ cursor }) => cursor);
   expect([...new Set(cursors)].toSorted(compareCursors)).toEqual(cursors);
   for (const address of ADDRESSES) {
-    const alone = (await listOf(history, address)).map((one) => paymentView(facts, one));
-    const own = all.filter((one) => one.address === addressText(facts, address));
+    const alone = (await listOf(history, address)).map((one) => paymentView(api, one));
+    const own = all.filter((one) => one.address === addressText(api, address));
     expect(own).toMatchObject(
       alone.map((one) => ({ ...one, cursor: within(one), networkCursor: within(one) })),
     );
@@ -121,7 +120,7 @@ it("catches up in bounded loads, and then reads only the addresses that a block 
   await chain.add(payAll(await chain.coinsOf(addressOf(0)), 7, FEE));
   await chain.add(payAll(await chain.coinsOf(addressOf(2)), 8, FEE));
   expect(await drain(feed, history, 2)).toMatchObject([
-    { address: addressText(facts, addressOf(7)) },
+    { address: addressText(api, addressOf(7)) },
   ]);
   expect(lookups).toHaveBeenCalledTimes(1);
   feed.close();

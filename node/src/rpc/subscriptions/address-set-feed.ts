@@ -13,7 +13,7 @@ import {
   type PaymentHistory,
   requireKept,
 } from "../../history/api.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { networkOf, paymentView, type StreamPosition } from "../payment-view.ts";
 import { addressText, amounts, keyHashIn } from "../views.ts";
 import type { AddressWatch, Watcher } from "./address-watch.ts";
@@ -25,7 +25,7 @@ const LOAD_EVENTS = 64;
 const LOAD_PARTIES = 512;
 
 export interface AddressSetOptions {
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   readonly history: PaymentHistory;
   readonly watch: AddressWatch;
   /** Default: the next block. */
@@ -58,16 +58,14 @@ export class AddressSetFeed implements Feed, Watcher {
   /** @throws CodedError HISTORY_INCOMPLETE. */
   constructor(options: AddressSetOptions) {
     this.#options = options;
-    this.#start = options.start ?? startOfBlock(options.facts.head().height + 1);
+    this.#start = options.start ?? startOfBlock(options.api.head().height + 1);
     requireKept(options.history.range, this.#start);
   }
 
   /** @throws CodedError ADDRESS_* or SUBSCRIPTION_LIMIT, and then adds none. */
   add(addresses: readonly string[], hasMore: boolean): void {
-    const { facts, watch } = this.#options;
-    const names = addresses.map((text, at) =>
-      addressName(keyHashIn(facts, text, `addresses.${at}`)),
-    );
+    const { api, watch } = this.#options;
+    const names = addresses.map((text, at) => addressName(keyHashIn(api, text, `addresses.${at}`)));
     const added = [...new Set(names)].filter((name) => !this.#names.has(name));
     if (this.#names.size + added.length > MAX_ADDRESSES)
       throw new CodedError(
@@ -133,11 +131,11 @@ export class AddressSetFeed implements Feed, Watcher {
 
   /** Loads the events of a payment, unless another of its addresses has led to it. Returns the parties that it read. */
   #take(at: ChainPosition): number {
-    const { facts, history } = this.#options;
+    const { api, history } = this.#options;
     const order = at.height - this.#start.height || at.position - this.#start.position;
     if (order < 0) return 0;
     const { changes, ...payment } = history.paymentAt(at);
-    const view = paymentView(facts, { ...payment, change: 0n });
+    const view = paymentView(api, { ...payment, change: 0n });
     const first = order === 0 ? this.#start.party : 0;
     [...changes].forEach(([name, change], party) => {
       if (party >= first && this.#names.has(name)) this.#loaded.push({ view, name, party, change });
@@ -147,9 +145,9 @@ export class AddressSetFeed implements Feed, Watcher {
   }
 
   #eventOf({ view, name, party, change }: Loaded): EventOf<"addresses"> {
-    const { facts } = this.#options;
-    const cursor = networkCursorOf(`${view.cursor}:${party}`, networkOf(facts));
-    const address = addressText(facts, addressNamed(name));
+    const { api } = this.#options;
+    const cursor = networkCursorOf(`${view.cursor}:${party}`, networkOf(api));
+    const address = addressText(api, addressNamed(name));
     return { address, ...view, cursor, networkCursor: cursor, ...amounts(change) };
   }
 }

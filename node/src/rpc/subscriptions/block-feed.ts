@@ -4,7 +4,7 @@ import { blockSizeBytes } from "@timecoin/protocol/codec/chain";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { EventOf } from "@timecoin/sdk/node/subscription-schema";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { storedBlock } from "../stored-block.ts";
 import type { Feed, Pulled } from "./feed.ts";
 
@@ -39,11 +39,11 @@ interface BlockEvent {
 
 /** The events of the newest blocks, as far as they were asked for. */
 export class BlockEvents {
-  readonly #facts: NodeFacts;
+  readonly #api: NodeApi;
   readonly #ring: (BlockEvent | undefined)[] = [];
 
-  constructor(facts: NodeFacts) {
-    this.#facts = facts;
+  constructor(api: NodeApi) {
+    this.#api = api;
   }
 
   kept(height: Height): BlockEvent | undefined {
@@ -53,8 +53,8 @@ export class BlockEvents {
 
   /** Undefined above the head. @throws CodedError RPC_NOT_FOUND. */
   read(height: Height): BlockEvent | undefined {
-    const head = this.#facts.head().height;
-    const certified = height > head ? undefined : storedBlock(this.#facts, height);
+    const head = this.#api.head().height;
+    const certified = height > head ? undefined : storedBlock(this.#api, height);
     if (certified === undefined) return undefined;
     const view = eventOf(certified);
     const event = { height, txs: view.nTx, data: JSON.stringify(view) };
@@ -65,23 +65,23 @@ export class BlockEvents {
 
 export class BlockFeed implements Feed {
   readonly topic = "blocks";
-  readonly #facts: NodeFacts;
+  readonly #api: NodeApi;
   readonly #events: BlockEvents;
   /** The events from #next on. */
   readonly #loaded: BlockEvent[] = [];
   #next: Height;
 
   /** @throws CodedError RPC_NOT_FOUND if that block is pruned. */
-  constructor(facts: NodeFacts, events: BlockEvents, fromHeight: Height | undefined) {
-    this.#facts = facts;
+  constructor(api: NodeApi, events: BlockEvents, fromHeight: Height | undefined) {
+    this.#api = api;
     this.#events = events;
-    this.#next = Math.max(1, fromHeight ?? facts.head().height + 1);
-    if (this.#next < facts.store.base()) storedBlock(facts, this.#next);
+    this.#next = Math.max(1, fromHeight ?? api.head().height + 1);
+    if (this.#next < api.store.base()) storedBlock(api, this.#next);
   }
 
   pull(): Pulled {
     let event = this.#loaded.shift() ?? this.#events.kept(this.#next);
-    if (event === undefined && this.#next <= this.#facts.head().height - LIVE_BLOCKS) return "load";
+    if (event === undefined && this.#next <= this.#api.head().height - LIVE_BLOCKS) return "load";
     event ??= this.#events.read(this.#next);
     if (event === undefined) return "wait";
     this.#next++;

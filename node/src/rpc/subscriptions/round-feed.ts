@@ -3,20 +3,20 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { EventOf } from "@timecoin/sdk/node/subscription-schema";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import type { Feed } from "./feed.ts";
 
 const SAMPLE_MS = 20;
 
 export class RoundSampler {
-  readonly #facts: Pick<NodeFacts, "consensus">;
+  readonly #api: Pick<NodeApi, "consensus">;
   readonly #onChange: () => void;
   #feeds = 0;
   #timer: NodeJS.Timeout | undefined;
   #data = "";
 
-  constructor(facts: Pick<NodeFacts, "consensus">, onChange: () => void) {
-    this.#facts = facts;
+  constructor(api: Pick<NodeApi, "consensus">, onChange: () => void) {
+    this.#api = api;
     this.#onChange = onChange;
   }
 
@@ -39,7 +39,7 @@ export class RoundSampler {
   }
 
   #sample(): void {
-    const { height, round, step, validators, leader } = this.#facts.consensus();
+    const { height, round, step, validators, leader } = this.#api.consensus();
     const key = validators[leader]?.publicKey;
     if (key === undefined) return;
     const event: EventOf<"rounds"> = { height, round, step, leader: toHex(key) };

@@ -7,7 +7,7 @@ import { EVENTS, ServerMessage } from "@timecoin/sdk/node/subscription-schema";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { type ClientOptions, WebSocket } from "ws";
-import { FakeNode } from "../../../test/fake-node-facts.ts";
+import { FakeNode } from "../../../test/fake-node.ts";
 import { RecordedMetrics } from "../../../test/recorded-metrics.ts";
 import { listenHttp } from "../../adapters/http/http-server.ts";
 import { createRpcApp } from "../rpc-app.ts";
@@ -23,7 +23,7 @@ async function serve(limits: Partial<SubscriptionLimits> = {}, corsOrigins = [PA
   const ignore = (): void => {};
   const error = (fields: unknown): void => void errors.push(fields);
   const options = {
-    facts: { ...node.facts, store: { ...node.facts.store, base: () => clock.base } },
+    api: { ...node.api, store: { ...node.api.store, base: () => clock.base } },
     log: { debug: ignore, info: ignore, warn: ignore, error },
     metrics,
     corsOrigins,

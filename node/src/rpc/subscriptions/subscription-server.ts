@@ -15,7 +15,7 @@ import { type WebSocket, WebSocketServer } from "ws";
 import type { Log, Metrics } from "../../ports.ts";
 import { CallScheduler, sampled } from "../call-scheduler.ts";
 import { errorObject } from "../error-numbers.ts";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { historyOf, historyQueryOf, startOf } from "../payment-view.ts";
 import { AddressFeed } from "./address-feed.ts";
 import { AddressSetFeed } from "./address-set-feed.ts";
@@ -29,7 +29,7 @@ import { Subscriber, type SubscriberOptions } from "./subscriber.ts";
 import { TransactionFeed } from "./transaction-feed.ts";
 
 export interface SubscriptionOptions {
-  readonly facts: NodeFacts;
+  readonly api: NodeApi;
   readonly log: Log;
   readonly metrics: Metrics;
   readonly corsOrigins: readonly string[];
@@ -68,7 +68,7 @@ export class SubscriptionServer {
   #isClosed = false;
 
   constructor(options: SubscriptionOptions) {
-    const { facts, cpuMs, monotonicMs, limits = SUBSCRIPTION_LIMITS } = options;
+    const { api, cpuMs, monotonicMs, limits = SUBSCRIPTION_LIMITS } = options;
     this.#options = options;
     this.#handshakes = new WebSocketServer({
       noServer: true,
@@ -78,14 +78,14 @@ export class SubscriptionServer {
       maxPayload: limits.maxMessageBytes,
     });
     this.#fanOut = new FanOut({ cpuMs, monotonicMs, subscribers: () => this.#all });
-    this.#blocks = new BlockEvents(facts);
-    this.#rounds = new RoundSampler(facts, () => this.#fanOut.changed("rounds"));
+    this.#blocks = new BlockEvents(api);
+    this.#rounds = new RoundSampler(api, () => this.#fanOut.changed("rounds"));
     this.#addresses = new AddressWatch(options.maxSubscribedAddresses);
     const turns = new CallScheduler(sampled(cpuMs, monotonicMs));
     this.#shared = {
       ...options,
       limits,
-      genesisHash: toHex(facts.genesisHash),
+      genesisHash: toHex(api.genesisHash),
       openFeed: (params) => this.#openFeed(params),
       schedule: (subscriber) => this.#fanOut.add(subscriber),
       inTurn: (client, load) => turns.run(client, load, false),
@@ -159,13 +159,13 @@ export class SubscriptionServer {
 
   /** Returns the function that stops it. */
   #watch(): () => void {
-    const { facts } = this.#options;
+    const { api } = this.#options;
     const timer = setInterval(() => this.#beat(), this.#shared.limits.heartbeatMs);
-    const stopCommits = facts.onCommit(() => {
+    const stopCommits = api.onCommit(() => {
       this.#fanOut.changed("blocks");
       this.#fanOut.changed("transaction");
     });
-    const stopHistory = facts.history?.onChange((paid) => {
+    const stopHistory = api.history?.onChange((paid) => {
       this.#addresses.notify(paid);
       this.#fanOut.changed("address");
       this.#fanOut.changed("addresses");
@@ -178,26 +178,26 @@ export class SubscriptionServer {
   }
 
   #beat(): void {
-    const { facts } = this.#options;
-    const params = { height: facts.head().height, caughtUp: facts.isCaughtUp() };
+    const { api } = this.#options;
+    const params = { height: api.head().height, caughtUp: api.isCaughtUp() };
     const heartbeat = JSON.stringify({ jsonrpc: "2.0", method: "heartbeat", params });
     for (const subscriber of this.#all) subscriber.beat(heartbeat);
   }
 
   #openFeed(params: SubscribeParams): Feed {
-    const { facts } = this.#options;
+    const { api } = this.#options;
     switch (params.topic) {
       case "blocks":
-        return new BlockFeed(facts, this.#blocks, params.fromHeight);
+        return new BlockFeed(api, this.#blocks, params.fromHeight);
       case "address":
-        return new AddressFeed(facts, historyQueryOf(facts, params));
+        return new AddressFeed(api, historyQueryOf(api, params));
       case "addresses": {
-        const [start, history] = [startOf(facts, params), historyOf(facts)];
-        return new AddressSetFeed({ facts, history, start, watch: this.#addresses });
+        const [start, history] = [startOf(api, params), historyOf(api)];
+        return new AddressSetFeed({ api, history, start, watch: this.#addresses });
       }
       case "transaction": {
         const txid = plainHex(params.txid);
-        if (/^[0-9a-f]{64}$/.test(txid)) return new TransactionFeed(facts, txid);
+        if (/^[0-9a-f]{64}$/.test(txid)) return new TransactionFeed(api, txid);
         throw new CodedError("RPC_INVALID_PARAMS", "subscribe: txid: expected 64 hex digits");
       }
       case "rounds":

@@ -3,21 +3,21 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import type { CertifiedBlock, HashHex } from "@timecoin/protocol/types/chain";
 import type { EventOf } from "@timecoin/sdk/node/subscription-schema";
-import type { NodeFacts } from "../node-facts.ts";
+import type { NodeApi } from "../node-api.ts";
 import { storedBlock } from "../stored-block.ts";
 import type { Feed, Pulled } from "./feed.ts";
 
 export class TransactionFeed implements Feed {
   readonly topic = "transaction";
   readonly close: () => void;
-  readonly #facts: NodeFacts;
+  readonly #api: NodeApi;
   readonly #txid: HashHex;
   #next: Pulled = "load";
 
-  constructor(facts: NodeFacts, txid: HashHex) {
-    this.#facts = facts;
+  constructor(api: NodeApi, txid: HashHex) {
+    this.#api = api;
     this.#txid = txid;
-    this.close = facts.onFinal(txid, ({ certified }) => this.#foundIn(certified));
+    this.close = api.onFinal(txid, ({ certified }) => this.#foundIn(certified));
   }
 
   pull(): Pulled {
@@ -29,8 +29,8 @@ export class TransactionFeed implements Feed {
   load(): void {
     if (this.#next !== "load") return;
     this.#next = "wait";
-    const location = this.#facts.store.transaction(fromHex(this.#txid, 32));
-    const certified = location && storedBlock(this.#facts, location.height);
+    const location = this.#api.store.transaction(fromHex(this.#txid, 32));
+    const certified = location && storedBlock(this.#api, location.height);
     if (certified !== undefined) this.#foundIn(certified);
   }
 

@@ -25,7 +25,7 @@ import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, changeView, isAdmissionClosed } from "@timecoin/sdk/rules";
-import { type Asking, backOf, prepareTransfer } from "@timecoin/sdk/send-transfer";
+import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import pLimit from "p-limit";
 import { z } from "zod";
@@ -156,7 +156,7 @@ async function sendIfDue(client: RpcClient, request: MemberRequest): Promise<str
     return undefined;
   const coins = await coinsOf(client, treasury.address);
   if (coins.hasPending) return undefined;
-  return await pay(client, { treasury, coins }, askingFor(request, list));
+  return await pay(client, { treasury, coins }, validatorRequestFor(request, list));
 }
 
 const satoshi = z
@@ -168,7 +168,7 @@ const FeeRules = z.object({ minFeeSatoshi: satoshi, dustSatoshi: satoshi });
 async function pay(
   client: RpcClient,
   { treasury, coins }: { readonly treasury: Treasury; readonly coins: TreasuryCoins },
-  asking: Asking,
+  validatorRequest: ValidatorRequest,
 ): Promise<string> {
   const { address, key } = treasury;
   // A vote may have raised both above the usual amounts, and the vote that lowers them must be paid too.
@@ -178,9 +178,10 @@ async function pay(
     {},
     FeeRules,
   );
-  const amount = max(backOf(asking), dust);
+  const amount = max(refundAmount(validatorRequest), dust);
   const usual =
-    coins.maxFeeFor(asking.locked) ?? usualFeeLimit({ amount, ...asking, leastFee: 0n });
+    coins.maxFeeFor(validatorRequest.locked) ??
+    usualFeeLimit({ amount, ...validatorRequest, leastFee: 0n });
   const { hex, txid } = await prepareTransfer({
     client,
     key,
@@ -191,7 +192,7 @@ async function pay(
     mostCoins: SPENDABLE_COINS,
     salt: 0n,
     genesis: undefined,
-    asking,
+    validatorRequest,
     // These are the network's own nodes, and a returned bond has no transaction to verify.
     isNodeTrusted: true,
   });
@@ -224,7 +225,10 @@ function admissionFor(
   throw new ScaleRefusal("AwaitingAdmission", text);
 }
 
-function askingFor(request: MemberRequest, list: z.output<typeof ListSchema>): Asking {
+function validatorRequestFor(
+  request: MemberRequest,
+  list: z.output<typeof ListSchema>,
+): ValidatorRequest {
   const { kind, seeds, newSeed, treasury, tier = "Bronze" } = request;
   const validator = signerOf(seeds.validatorSeed);
   if (kind === "Register") {

@@ -397,3 +397,15 @@ describe("frames", () => {
     }
   });
 });
+
+it("reads and writes a height report by the deprecated names of its nonces", () => {
+  const frame = encodeFrame(MESSAGES.heightReports);
+  const { reports } = decodeFrame(frame) as Extract<Message, { type: "heightReports" }>;
+  expect(reports.map(({ question, answers }) => [question, answers])).toEqual([[7n, [8n, 9n]]]);
+  const former = reports.map(({ requestNonce, responseNonces, ...rest }) => ({
+    ...rest,
+    question: requestNonce,
+    answers: responseNonces,
+  }));
+  expect(encodeFrame({ type: "heightReports", reports: former as never })).toEqual(frame);
+});

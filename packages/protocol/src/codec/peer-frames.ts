@@ -6,7 +6,7 @@ import { CodedError } from "../types/errors.ts";
 import { MAX_PEER_ADDRESS_BYTES, MAX_PEER_ADDRESSES, MAX_VALIDATORS } from "../types/limits.ts";
 import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
-import { bytes32, bytes64, HeightReportBodySchema } from "./schemas.ts";
+import { bytes32, bytes64, HeightReportBodySchema, heightReportToWire } from "./schemas.ts";
 
 /** The public keys of the validators that the sender does not hear from directly (docs/adr/0017). */
 interface ReachMessage {
@@ -65,7 +65,7 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   heightReports: frameCodec(
     { byte: 0x1a, name: "height reports", maxBytes: 576 * 1024 },
     HeightReportsSchema,
-    ({ reports }) => ({ reports: [...reports] }),
+    ({ reports }) => ({ reports: reports.map(heightReportToWire) }),
     ({ reports }) => ({ type: "heightReports", reports: reports.map(reportFromWire) }),
   ),
   ruleSupport: frameCodec(
@@ -82,11 +82,22 @@ export const NEIGHBOUR_CODECS: FrameCodecs<NeighbourMessage> = {
   ),
 };
 
-const reportFromWire = (report: HeightReport): HeightReport => ({
-  ...report,
-  height: safeInteger(report.height, "height of a report"),
-  timeMs: safeInteger(report.timeMs, "time of a report"),
-});
+type WireReport = ReturnType<typeof HeightReportsSchema.deserialize>["reports"][number];
+
+function reportFromWire({ question, answers, ...rest }: WireReport): HeightReport {
+  const report = {
+    ...rest,
+    height: safeInteger(rest.height, "height of a report"),
+    timeMs: safeInteger(rest.timeMs, "time of a report"),
+    requestNonce: question,
+    responseNonces: answers,
+  };
+  // The deprecated names can be read, but are not enumerable: a changed copy must not carry their old values.
+  return Object.defineProperties(report, {
+    question: { value: question },
+    answers: { value: answers },
+  });
+}
 
 function addressFromWire(bytes: Uint8Array): string {
   try {

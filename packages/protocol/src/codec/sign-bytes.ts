@@ -13,6 +13,7 @@ import { DOMAINS } from "./domains.ts";
 import { encodeRuleChange } from "./rules.ts";
 import {
   HeightReportBodySchema,
+  heightReportToWire,
   OutPointSchema,
   ProposalBodySchema,
   VoteBodySchema,
@@ -51,12 +52,13 @@ export function statementSignBytes(
   return voteSignBytes(genesisHash, { type, height, round, blockHash });
 }
 
-/** Bytes that a node key signs for a height report: domain ‖ genesis hash ‖ SSZ{height, time, question, answers}. */
+/** Bytes that a node key signs for a height report: domain ‖ genesis hash ‖ SSZ{height, time, nonce, nonces}. */
 export function heightReportSignBytes(
   genesisHash: Uint8Array,
   report: Omit<HeightReport, "nodeKey" | "signature">,
 ): Uint8Array {
-  return concatBytes(DOMAINS.heightReport, genesisHash, HeightReportBodySchema.serialize(report));
+  const body = HeightReportBodySchema.serialize(heightReportToWire(report));
+  return concatBytes(DOMAINS.heightReport, genesisHash, body);
 }
 
 /** Bytes that the owner of an input signs: domain ‖ genesis hash ‖ txid. `concat` chooses the memory that holds them. */

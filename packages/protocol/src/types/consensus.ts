@@ -63,8 +63,12 @@ export interface HeightReport {
   /** Its wall clock, in Unix milliseconds. Used only to order its reports. */
   readonly timeMs: number;
   /** A nonce chosen at startup, if it requests reports from all other validators; otherwise 0. */
-  readonly question: bigint;
+  readonly requestNonce: bigint;
   /** The nonces of the requests that this report responds to. */
-  readonly answers: bigint[];
+  readonly responseNonces: bigint[];
+  /** @deprecated Use requestNonce. */
+  readonly question?: bigint;
+  /** @deprecated Use responseNonces. */
+  readonly answers?: bigint[];
   readonly signature: Uint8Array;
 }

@@ -135,17 +135,17 @@ export class StateSync {
         from.claim = message.status;
         return;
       case "snapshot": {
-        const asked = this.#answers(from, "snapshot", message.requestId);
+        const asked = this.#matchingRequest(from, "snapshot", message.requestId);
         if (asked?.kind === "snapshot") this.#offered(from, asked.maxHeight, message.manifest);
         return;
       }
       case "blocks": {
-        const asked = this.#answers(from, "blocks", message.requestId);
+        const asked = this.#matchingRequest(from, "blocks", message.requestId);
         if (asked?.kind === "blocks") this.#phase?.onBlocks?.(from, asked, message.blocks);
         return;
       }
       case "snapshotChunk": {
-        const asked = this.#answers(from, "chunk", message.requestId);
+        const asked = this.#matchingRequest(from, "chunk", message.requestId);
         if (asked?.kind === "chunk") this.#phase?.onChunk?.(from, asked, message.records);
         return;
       }
@@ -166,7 +166,7 @@ export class StateSync {
   }
 
   /** The request that a response belongs to. An unsolicited or late response costs its sender a few points. */
-  #answers(
+  #matchingRequest(
     from: JoinedPeer,
     kind: PeerRequest["kind"],
     requestId: number,

@@ -20,7 +20,7 @@ import { ok, type Result } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import { CommitListeners } from "../src/rpc/commit-listeners.ts";
-import type { NodeFacts, PendingEntry, SignerFacts } from "../src/rpc/node-facts.ts";
+import type { NodeApi, PendingEntry, SignerFacts } from "../src/rpc/node-api.ts";
 import { PaymentQueue } from "../src/rpc/payment-queue.ts";
 
 export const VALIDATOR = generateKeyPair(new Uint8Array(32).fill(1));
@@ -85,7 +85,7 @@ export class FakeNode {
   signer: SignerFacts | undefined = { publicKey: VALIDATOR.publicKey, isLost: false, signsFrom: 1 };
   readonly stopping = new AbortController();
 
-  readonly facts: NodeFacts = {
+  readonly api: NodeApi = {
     genesis: this.genesis,
     genesisHash: this.genesisHash,
     version: "0.0.0-test",
@@ -151,7 +151,7 @@ export class FakeNode {
     onFinal: (txid, listener) => this.listeners.onFinal(txid, listener),
   };
 
-  private store(): NodeFacts["store"] {
+  private store(): NodeApi["store"] {
     return {
       base: () => 1,
       block: (height) => this.blocks[height - 1],
@@ -169,9 +169,9 @@ export class FakeNode {
     };
   }
 
-  private mempool(): NodeFacts["mempool"] {
+  private mempool(): NodeApi["mempool"] {
     const { pending } = this;
-    const spenderOf: NodeFacts["mempool"]["spenderOf"] = (outPoint) => {
+    const spenderOf: NodeApi["mempool"]["spenderOf"] = (outPoint) => {
       const found = [...pending].find(([, { body }]) =>
         body.inputs.some((input) => outPointKey(input) === outPointKey(outPoint)),
       );

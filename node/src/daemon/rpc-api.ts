@@ -8,26 +8,26 @@ import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { ChainState } from "../driver/chain/chain-state.ts";
 import type { Driver } from "../driver/driver.ts";
-import type { LastingSigner, Metrics } from "../ports.ts";
+import type { DurableSigner, Metrics } from "../ports.ts";
 import type { CommitListeners } from "../rpc/commit-listeners.ts";
-import type { ConsensusFacts, NodeFacts } from "../rpc/node-facts.ts";
+import type { ConsensusFacts, NodeApi } from "../rpc/node-api.ts";
 import { PaymentQueue } from "../rpc/payment-queue.ts";
 import { RecentBlocks } from "../rpc/recent-blocks.ts";
 
 type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
 
-export interface RpcFactsOptions
-  extends Pick<NodeFacts, About | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
-  readonly store: NodeFacts["store"] & Pick<NodeFacts, "utxoCount">;
+export interface RpcApiOptions
+  extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
+  readonly store: NodeApi["store"] & Pick<NodeApi, "utxoCount">;
   readonly chain: ChainState;
   readonly driver: Driver;
-  readonly signer: Pick<LastingSigner, "publicKey" | "isLost"> | undefined;
+  readonly signer: Pick<DurableSigner, "publicKey" | "isLost"> | undefined;
   readonly commits: CommitListeners;
   readonly limits: NodeConfig["rpc"];
   readonly metrics: Metrics;
 }
 
-export function rpcFacts({
+export function rpcApi({
   chain,
   driver,
   signer,
@@ -35,7 +35,7 @@ export function rpcFacts({
   limits,
   metrics,
   ...options
-}: RpcFactsOptions): NodeFacts {
+}: RpcApiOptions): NodeApi {
   const startedAtMs = systemClock.monotonicMs();
   return {
     ...options,
@@ -71,7 +71,7 @@ export function rpcFacts({
   };
 }
 
-function withRecentBlocks(store: NodeFacts["store"], commits: CommitListeners): NodeFacts["store"] {
+function withRecentBlocks(store: NodeApi["store"], commits: CommitListeners): NodeApi["store"] {
   const recent = new RecentBlocks((height) => store.block(height));
   commits.onCommit(() => recent.committed());
   return {
@@ -100,3 +100,6 @@ function consensusFacts(chain: ChainState, driver: Driver): ConsensusFacts {
     self: context.self,
   };
 }
+
+/** @deprecated Use rpcApi and RpcApiOptions. */
+export { type RpcApiOptions as RpcFactsOptions, rpcApi as rpcFacts };

@@ -21,7 +21,7 @@ export interface Reloaded {
   readonly needRestart: readonly string[];
 }
 
-export interface AdminFacts {
+export interface AdminControls {
   readonly bans: Bans;
   readonly levels: LevelControl;
   peers(): readonly AdminPeer[];
@@ -35,3 +35,6 @@ export interface AdminFacts {
   /** Reloads the configuration and applies the keys that can change at runtime. */
   reload(): Result<Reloaded>;
 }
+
+/** @deprecated Use AdminControls. */
+export type AdminFacts = AdminControls;

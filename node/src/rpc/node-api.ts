@@ -1,5 +1,5 @@
-// What the RPC reads from the node, and its one write: submitting a transaction. The store holds
-// only committed state, and the mempool holds pending transactions.
+// The node as the RPC sees it: reads of the chain and the mempool, the submission of transactions, and for callers with
+// the admin token the wallet and a stop. The store holds only committed state, and the mempool pending transactions.
 
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { ledgerParamsOf } from "@timecoin/protocol/genesis/ledger-start";
@@ -138,7 +138,7 @@ export interface NodeWallet {
   request(request: WalletRequest): Promise<WalletResult>;
 }
 
-export interface NodeFacts {
+export interface NodeApi {
   /** Set only for calls authenticated with the admin token. */
   readonly wallet?: NodeWallet;
   /** Begins a graceful shutdown. Set only for calls authenticated with the admin token. */
@@ -184,5 +184,8 @@ export interface NodeFacts {
 }
 
 /** The parameters of the next block. */
-export const currentParams = (facts: NodeFacts): LedgerParams =>
-  paramsAfter(facts.head().validatorState, ledgerParamsOf(facts.genesis, facts.genesisHash));
+export const currentParams = (api: NodeApi): LedgerParams =>
+  paramsAfter(api.head().validatorState, ledgerParamsOf(api.genesis, api.genesisHash));
+
+/** @deprecated Use NodeApi. */
+export type NodeFacts = NodeApi;
