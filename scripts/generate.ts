@@ -4,6 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { currentPage } from "../e2e/bench/record/record.ts";
 import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
@@ -20,6 +21,7 @@ export interface GeneratedFile {
 
 /** A new generated file is one row here. */
 export const GENERATED_FILES: readonly GeneratedFile[] = [
+  { path: "docs/benchmarks/figures.md", render: currentPage },
   { path: "docs/reference/cli.md", render: cliReference },
   { path: "docs/reference/config.md", render: configReference },
   { path: "docs/reference/errors.md", render: errorsReference },

@@ -10,6 +10,8 @@ import { describe, expect, it } from "vitest";
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const MAX_SUBJECT = 72;
 const RELEASES_PAGE = "docs/compatibility.md";
+/** It names the commit of each measurement. */
+const FIGURES_PAGE = "docs/benchmarks/figures.md";
 const CHECKS_OUT_RELEASES = /^e2e\/(bench\/earlier-checkout|compatibility\/fixtures)\.ts$/;
 
 /** Every file that git tracks or would track. */
@@ -65,7 +67,9 @@ describe("tidy", () => {
     expect(commits.length).toBeGreaterThanOrEqual(3);
     // A path or an anchor may contain one: fixtures are filed by commit, and old links still work.
     const named = new RegExp(`(?<![/-])(${commits.map((each) => each.slice(0, 7)).join("|")})`);
-    const texts = files.filter((path) => /\.(md|ts|tsx|yaml|txt|tpl)$/.test(path));
+    const texts = files.filter(
+      (path) => /\.(md|ts|tsx|yaml|txt|tpl)$/.test(path) && path !== FIGURES_PAGE,
+    );
     const found = linesMatching(texts, named).map((line) => line.slice(0, line.indexOf(":")));
     expect(found.filter((path) => !CHECKS_OUT_RELEASES.test(path))).toEqual(
       commits.map(() => RELEASES_PAGE),
@@ -74,9 +78,9 @@ describe("tidy", () => {
 
   it("names no commit on a page, except as the origin of a measurement or of test vectors", () => {
     const commit = /(?<![\w/#"-])(?=\d*[a-f])(?=[a-f]*\d)(?!ed25519)[0-9a-f]{7,12}(?![\w…"-])/;
-    const exempt = /^docs\/(benchmarks\/generated\/|adr\/0004-)/;
+    const exempt = /^docs\/adr\/0004-/;
     const pages = files.filter((path) => path.endsWith(".md") && !exempt.test(path));
-    const others = pages.filter((path) => path !== RELEASES_PAGE);
+    const others = pages.filter((path) => path !== RELEASES_PAGE && path !== FIGURES_PAGE);
     expect(linesMatching(others, commit)).toEqual([]);
   });
 

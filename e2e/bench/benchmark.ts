@@ -2,6 +2,9 @@
 
 import type { Figure } from "./figure.ts";
 
+/** The values of single runs, by quantity. */
+export type Samples = Readonly<Record<string, readonly number[]>>;
+
 export interface Measurement {
   /** One of them counts the benchmark's subject, such as replaced pods, so that a run without it fails. */
   readonly figures?: readonly Figure[];
@@ -11,6 +14,8 @@ export interface Measurement {
   readonly pass?: boolean | undefined;
   /** What a reader needs to follow up a missed target. It is printed, and not recorded. */
   readonly detail?: string;
+  /** Recorded with the figures, so that `npm run bench -- --append` can add runs to them. */
+  readonly samples?: Samples;
   /** The cells of the table behind it, by the table's name. */
   readonly tables?: Readonly<Record<string, readonly object[]>>;
 }
@@ -31,6 +36,8 @@ export type Say = (line: string) => void;
 
 /** The part of a long benchmark to run. A benchmark ignores what does not apply to it. */
 export interface Selection {
+  /** The name that was typed. An alias may select a part. */
+  readonly name?: string | undefined;
   readonly validators?: readonly number[] | undefined;
   readonly repeats?: number | undefined;
   /** One of `count` equal parts; `number` counts from 1. */
@@ -38,7 +45,7 @@ export interface Selection {
 }
 
 /** The target of a benchmark that only reports a figure. It passes if it runs to its end. */
-export const NO_TARGET = "measured; the figure has no bound";
+export const NO_TARGET = "measured, without a bound";
 
 export interface Benchmark {
   readonly name: string;

@@ -1,16 +1,15 @@
-// `npm run bench`: our network and CometBFT's in turn on this machine, under the same conditions, as one table with
-// ratios. It exits with 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
+// `npm run bench`: the perf benchmarks by single rows, with more options than `npm run benchmarks` has. It exits with
+// 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
 
-import { availableParallelism } from "node:os";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
-import { Progress } from "../tools/progress.ts";
-import { FIGURES, TRIALS } from "./comparison/all-trials.ts";
-import { tableOf } from "./comparison/page.ts";
-import { lastRecord, record } from "./comparison/record.ts";
-import { appended, keyOf, verdictOf } from "./comparison/results.ts";
-import type { Trial } from "./comparison/trial.ts";
 import { DEFAULT_REPEATS, DEFAULT_SECONDS, TrialRunner } from "./comparison/trial-runner.ts";
+import { describeFigure } from "./figure.ts";
+import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
+import { currentConditions } from "./record/conditions.ts";
+import { readRecord, record } from "./record/record.ts";
+
+const ROWS = PERF_BENCHMARKS.flatMap(({ trials }) => trials.map(({ name }) => name));
 
 const OPTIONS = {
   ours: { type: "boolean", default: false },
@@ -29,21 +28,23 @@ const USAGE =
 const HELP = `${USAGE}
 
   --ours           ours alone, beside the last record; records nothing
-  --rows A,B       some of: ${TRIALS.map(({ name }) => name).join(", ")}
+  --rows A,B       some of: ${ROWS.join(", ")}
   --validators N,M instead of each row's own sizes
-  --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long
+  --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long. Another value records nothing
   --rate N         transactions offered a second for \`finality\`, instead of half of our capacity; records nothing
   --repeats N      runs of each program (${DEFAULT_REPEATS})
   --append         adds the runs to those on record for this commit, and uses their rates and windows
   --try            records nothing
 
-Results go to docs/benchmarks/generated/comparison.md. Exit code 0 if every target is met, 1 if not.`;
+Results go to docs/benchmarks/figures.json and its page. Exit code 0 if every target is met, 1 if not.`;
+
+const readOptions = () => parseOptions({ options: OPTIONS }, USAGE).values;
 
 process.exitCode = await main();
 
 async function main(): Promise<number> {
   try {
-    const { values } = parseOptions({ options: OPTIONS }, USAGE);
+    const values = readOptions();
     if (values.help) {
       console.log(HELP);
       return 0;
@@ -55,50 +56,47 @@ async function main(): Promise<number> {
   }
 }
 
-interface Choice {
-  readonly ours: boolean;
-  readonly rows?: string | undefined;
-  readonly validators?: string | undefined;
-  readonly seconds: string;
-  readonly rate?: string | undefined;
-  readonly repeats: string;
-  readonly append: boolean;
-  readonly try: boolean;
-}
-
-async function compare(choice: Choice): Promise<number> {
-  const progress = new Progress();
-  const trials = chosenTrials(choice.rows);
+async function compare(choice: ReturnType<typeof readOptions>): Promise<number> {
+  const rows = choice.rows?.split(",") ?? ROWS;
+  const unknown = rows.find((row) => !ROWS.includes(row));
+  if (unknown !== undefined) {
+    throw usageFailure(`there is no row "${unknown}"; the rows are ${ROWS.join(", ")}`, USAGE);
+  }
   const extent = {
     validators: choice.validators?.split(",").map((one) => wholeOf("--validators", one)),
     seconds: wholeOf("--seconds", choice.seconds),
     txPerSec: choice.rate === undefined ? undefined : wholeOf("--rate", choice.rate),
     repeats: wholeOf("--repeats", choice.repeats),
   };
-  progress.log("bench", `${availableParallelism()} cores; ratios count more than figures`);
-  const last = lastRecord();
-  const earlier: typeof last = choice.append ? last : new Map();
-  const runner = new TrialRunner({ progress, isOursAlone: choice.ours, earlier });
-  const results = (await runner.run(trials, extent)).map((result) =>
-    appended(earlier.get(keyOf(result)), result),
+  const isMethodKept = extent.seconds === DEFAULT_SECONDS && choice.rate === undefined;
+  const conditions = await currentConditions();
+  const last = readRecord();
+  const appended = last.filter(
+    ({ commit }) => choice.append && isMethodKept && commit === conditions.commit,
   );
-  console.log(tableOf(results, FIGURES, last));
-  if (!(choice.try || choice.ours || choice.rate !== undefined)) record(results, FIGURES);
-  const holds = results.every((result) => {
-    const figure = FIGURES[result.figure];
-    return figure === undefined || (verdictOf(result, figure).holds ?? true);
-  });
-  return holds && results.every(({ failures }) => failures.length === 0) ? 0 : 1;
-}
-
-function chosenTrials(rows: string | undefined): readonly Trial[] {
-  if (rows === undefined) return TRIALS;
-  return rows.split(",").map((name) => {
-    const trial = TRIALS.find((one) => one.name === name);
-    if (trial !== undefined) return trial;
-    const names = TRIALS.map((one) => one.name).join(", ");
-    throw usageFailure(`there is no row "${name}"; the rows are ${names}`, USAGE);
-  });
+  const earlier = Object.fromEntries(appended.flatMap((run) => Object.entries(run.samples ?? {})));
+  const runner = new TrialRunner({ isOursAlone: choice.ours, earlier });
+  let holds = true;
+  for (const { name: benchmark, trials } of PERF_BENCHMARKS) {
+    const chosen = trials.filter(({ name }) => rows.includes(name));
+    if (chosen.length === 0) continue;
+    const measured = await runner.run(chosen, extent);
+    const { figures = [] } = measured;
+    const onRecord = last.flatMap((run) => (run.benchmark === benchmark ? run.figures : []));
+    for (const one of figures) {
+      const old = onRecord.find(({ name }) => name === one.name);
+      console.log(`${benchmark}, ${describeFigure(one)}${old ? `; on record: ${old.value}` : ""}`);
+    }
+    holds &&= figures.every(({ isMet }) => isMet);
+    const isWhole =
+      chosen.length === trials.length &&
+      extent.validators === undefined &&
+      extent.repeats >= DEFAULT_REPEATS;
+    if (isMethodKept && !choice.try && !choice.ours) {
+      record({ benchmark, ...conditions, isWhole }, measured);
+    }
+  }
+  return holds ? 0 : 1;
 }
 
 function wholeOf(option: string, text: string): number {

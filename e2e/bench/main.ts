@@ -9,6 +9,7 @@ import { ALL_BENCHMARKS } from "./all-benchmarks.ts";
 import type { Benchmark, Measurement, Say, Selection } from "./benchmark.ts";
 import { describeFigure } from "./figure.ts";
 import { LONG_TEST_TARGET, LONG_TESTS, type LongTest, runLongTest } from "./long-tests.ts";
+import { CONSENSUS_NAMES, resolveName } from "./names.ts";
 import { currentConditions } from "./record/conditions.ts";
 import { record } from "./record/record.ts";
 import { runSmallForms } from "./small-form.ts";
@@ -17,12 +18,15 @@ interface Request {
   readonly scale: number;
   readonly selection: Selection;
   readonly isWhole: boolean;
+  readonly isTry: boolean;
   readonly isJson: boolean;
 }
 
 const OPTIONS = {
   json: { type: "boolean", default: false },
   small: { type: "boolean", default: false },
+  try: { type: "boolean", default: false },
+  consensus: { type: "boolean", default: false },
   scale: { type: "string", default: "1" },
   validators: { type: "string" },
   repeats: { type: "string" },
@@ -30,53 +34,59 @@ const OPTIONS = {
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
-const HELP = `npm run benchmarks -- NAME... [--scale 0.01] [--json]   measure one benchmark, or several in turn
+const HELP = `npm run benchmarks -- NAME... [--scale 0.01] [--json]   measure and record one benchmark, or several in turn
 npm run benchmarks -- --small [NAME...]                 run the small forms, of all benchmarks if none is named
 npm run benchmarks -- list                              name them all
 
   --small           prove that a benchmark runs and can fail; it judges no speed, and records nothing
+  --try             a whole run that records nothing
   --scale N         a quick try with a part of the work, above 0 and at most 1; it never passes
   --json            the result as one line of JSON on standard output
-  --validators N,M  perf.throughput, perf.overload, perf.finality, perf.cpu, ops.log-level: only these sizes
-  --repeats N       the same and sync.thousand: so many runs instead of 3
-  --part K/N        safety: the Kth of N equal parts of the seeds; chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
+  --consensus       without a NAME: the benchmarks of consensus
+  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, and stress.fifty with 50 or 100
+  --repeats N       perf.* and sync.thousand: N runs instead of 3
+  --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
+                    chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
+                    chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;
                     cluster.restore: 1/4 with volumes, 2/4 from files, 3/4 without volumes, 4/4 version 0.1.0
 
+A whole run, or one of some sizes, updates docs/benchmarks/figures.json and its page.
 Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
 const say: Say = (line) => console.error(line);
 
-process.exitCode = await main();
+process.exitCode = await main().catch(failed);
 
 async function main(): Promise<number> {
-  try {
-    const { values, positionals } = readOptions();
-    if (values.help) return help();
-    const scale = Number(values.scale);
-    if (!(scale > 0 && scale <= 1)) {
-      throw usage(`--scale is above 0 and at most 1, not "${values.scale}"`);
-    }
-    if (values.small) return await runSmall(positionals, values.json);
-    if ((positionals[0] ?? "list") === "list") return list();
-    const selection = selectionOf(values);
-    const { validators, repeats, part } = selection;
-    const isWhole = scale === 1 && (validators ?? repeats) === undefined && part?.count === 1;
-    const request = { scale, selection, isWhole, isJson: values.json };
-    const codes: number[] = [];
-    for (const one of positionals.map(find)) codes.push(await measure(one, request));
-    return Math.max(...codes);
-  } catch (error) {
-    console.error(formatFailure(error));
-    return error instanceof ToolingError && error.code === "BENCHMARK_USAGE" ? 2 : 1;
+  const { values, positionals } = readOptions();
+  if (values.help) return help();
+  const scale = Number(values.scale);
+  if (!(scale > 0 && scale <= 1)) {
+    throw usage(`--scale is above 0 and at most 1, not "${values.scale}"`);
   }
+  const names = values.consensus && positionals.length === 0 ? CONSENSUS_NAMES : positionals;
+  const selection = selectionOf(values);
+  if (values.small) return await runSmall(names, selection, values.json);
+  if ((names[0] ?? "list") === "list") return list();
+  // A wrong name fails before the first benchmark starts.
+  for (const name of names) find(name);
+  const { validators, repeats, part } = selection;
+  const isWhole = scale === 1 && (validators ?? repeats) === undefined && part?.count === 1;
+  const request = { scale, selection, isWhole, isTry: values.try, isJson: values.json };
+  const codes: number[] = [];
+  for (const name of names) codes.push(await measure(name, request).catch(failed));
+  return Math.max(...codes);
 }
 
-function runSmall(names: readonly string[], isJson: boolean): Promise<number> {
-  const chosen = names.map(find).map((one) => {
+function runSmall(names: readonly string[], { part }: Selection, isJson: boolean): Promise<number> {
+  const named = names.map(find).map((one) => {
     if ("file" in one) throw usage(`the small form of ${one.name} is the test ${one.file}`);
     return one;
   });
-  return runSmallForms(names.length === 0 ? ALL_BENCHMARKS : [...new Set(chosen)], say, isJson);
+  const { number = 1, count = 1 } = part ?? {};
+  const chosen = names.length === 0 ? ALL_BENCHMARKS : [...new Set(named)];
+  const ofPart = chosen.filter((_, index) => index % count === number - 1);
+  return runSmallForms(ofPart, say, isJson);
 }
 
 function selectionOf({
@@ -120,11 +130,9 @@ function list(): number {
   return 0;
 }
 
-function find(wanted: string): Benchmark | LongTest {
-  const found =
-    ALL_BENCHMARKS.find(({ name, aliases = [] }) => [name, ...aliases].includes(wanted)) ??
-    LONG_TESTS.find(({ name }) => name === wanted);
-  if (found === undefined) throw usage(`there is no benchmark "${wanted}"`);
+function find(name: string): Benchmark | LongTest {
+  const found = resolveName(name);
+  if (found === undefined) throw usage(`there is no benchmark "${name}"`);
   return found;
 }
 
@@ -149,18 +157,26 @@ function report(
   return pass ? 0 : 1;
 }
 
-async function measure(chosen: Benchmark | LongTest, request: Request): Promise<number> {
-  const { scale, selection } = request;
+async function measure(name: string, request: Request): Promise<number> {
+  const { scale, selection, isWhole, isTry } = request;
+  const chosen = find(name);
   if ("file" in chosen) {
-    const measured = await runLongTest(chosen, say, scale);
-    return report(chosen.name, LONG_TEST_TARGET, measured, request);
+    return report(name, LONG_TEST_TARGET, await runLongTest(chosen, say, scale), request);
   }
   const conditions = await currentConditions();
-  const measured = await chosen.measure(say, scale, selection);
+  const measured = await chosen.measure(say, scale, { ...selection, name });
+  const code = report(name, chosen.target, measured, request);
   // The figures of some sizes are as good as those of a whole run. Those of less work are not.
   const isFullWork = scale === 1 && selection.repeats === undefined && selection.part?.count === 1;
-  if (isFullWork) record(chosen.name, measured.figures ?? [], conditions, request.isWhole);
-  return report(chosen.name, chosen.target, measured, request);
+  if (isTry || !isFullWork) return code;
+  if (name === chosen.name) record({ benchmark: name, ...conditions, isWhole }, measured);
+  else say(`An alias may run only a part, so it records nothing. ${chosen.name} does.`);
+  return code;
+}
+
+function failed(error: unknown): number {
+  console.error(formatFailure(error));
+  return error instanceof ToolingError && error.code === "BENCHMARK_USAGE" ? 2 : 1;
 }
 
 function readOptions() {

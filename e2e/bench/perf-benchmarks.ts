@@ -1,74 +1,154 @@
-// perf.throughput, perf.overload, perf.finality and perf.cpu: rows of `npm run bench`, judged by their targets. They
-// record nothing. Those that one command measures share the capacity that was found.
+// The perf benchmarks: our network and CometBFT's in turn. Those that one command measures share the capacity that
+// was found. docs/benchmarks/method.md describes the loads.
 
-import { Progress } from "../tools/progress.ts";
-import type { Benchmark, Measurement, Selection } from "./benchmark.ts";
-import { IDLE_TRIAL } from "./comparison/empty-blocks.ts";
-import { tableOf } from "./comparison/page.ts";
-import { FINALITY_TRIAL, OVERLOAD_TRIAL, THROUGHPUT_TRIAL } from "./comparison/payments.ts";
-import { verdictOf } from "./comparison/results.ts";
+import { type Benchmark, NO_TARGET, type Say, type Selection, type SmallRun } from "./benchmark.ts";
+import type { Chain, Contender } from "./comparison/chain.ts";
+import { FASTEST_TRIAL, IDLE_TRIAL } from "./comparison/empty-blocks.ts";
+import { FAILURE_TRIALS } from "./comparison/failures.ts";
+import {
+  FINALITY_TRIAL,
+  KVSTORE_TRIAL,
+  OVERLOAD_TRIAL,
+  THROUGHPUT_TRIAL,
+} from "./comparison/payments.ts";
+import { sampleKey } from "./comparison/samples.ts";
 import type { Trial } from "./comparison/trial.ts";
-import { DEFAULT_REPEATS, DEFAULT_SECONDS, TrialRunner } from "./comparison/trial-runner.ts";
+import {
+  DEFAULT_REPEATS,
+  DEFAULT_SECONDS,
+  type Extent,
+  TrialRunner,
+  type TrialRunnerOptions,
+} from "./comparison/trial-runner.ts";
 
 /** Enough for two blocks. */
 const MIN_SECONDS = 4;
+const LIGHT_TX_PER_SEC = 40;
+const SMALL: Extent = { validators: [4], seconds: 6, repeats: 1, coins: 1_000 };
 
-let runner: TrialRunner | undefined;
-
-async function measure(trial: Trial, scale: number, selection: Selection): Promise<Measurement> {
-  runner ??= new TrialRunner({ progress: new Progress(), isOursAlone: false, earlier: new Map() });
-  const { validators = trial.validators, repeats = Math.ceil(DEFAULT_REPEATS * scale) } = selection;
-  const seconds = Math.max(MIN_SECONDS, Math.round(DEFAULT_SECONDS * scale));
-  const results = await runner.run([trial], { validators, repeats, seconds, txPerSec: undefined });
-  const verdicts = results.flatMap((result) => {
-    const figure = trial.figures[result.figure];
-    const verdict = figure === undefined ? undefined : verdictOf(result, figure);
-    return verdict === undefined || verdict.target === "" ? [] : [verdict.holds === true];
-  });
-  const failures = [...new Set(results.flatMap(({ failures }) => failures))];
-  const isWhole =
-    scale === 1 &&
-    repeats >= DEFAULT_REPEATS &&
-    trial.validators.every((size) => validators.includes(size));
-  const met = verdicts.filter((holds) => holds).length;
-  return {
-    figure: `${met} of ${verdicts.length} targets met${isWhole ? "" : ", in a part of the benchmark"}`,
-    pass: isWhole && met === verdicts.length && failures.length === 0,
-    detail: ["", tableOf(results, trial.figures), ...failures].join("\n"),
-    tables: { results },
-  };
+export interface PerfBenchmark extends Benchmark {
+  /** The rows of `npm run bench`. */
+  readonly trials: readonly Trial[];
 }
 
-const measuring =
-  (trial: Trial): Benchmark["measure"] =>
-  (_say, scale, selection = {}) =>
-    measure(trial, scale, selection);
+/** The first trial runs again on our network alone, with a fault. */
+interface PlantedFault extends Pick<TrialRunnerOptions, "earlier" | "withFault"> {
+  readonly fault: string;
+  /** The figure that must then miss its target. */
+  readonly figure: string;
+}
 
-export const PERF_BENCHMARKS: readonly Benchmark[] = [
+let runner: TrialRunner | undefined;
+let smallRunner: TrialRunner | undefined;
+
+async function small(trials: readonly Trial[], planted: PlantedFault): Promise<SmallRun> {
+  smallRunner ??= new TrialRunner();
+  const run = await smallRunner.run(trials, SMALL);
+  const theirs = Object.entries(run.samples ?? {}).filter(([key]) => key.endsWith("/cometbft"));
+  const earlier = { ...Object.fromEntries(theirs), ...planted.earlier };
+  const faultyRunner = new TrialRunner({ ...planted, earlier, isOursAlone: true });
+  const { figures = [] } = await faultyRunner.run(trials.slice(0, 1), SMALL);
+  const figure = figures.find(({ name }) => name === `4 validators: ${planted.figure}`);
+  if (figure === undefined) throw new Error(`there is no figure "${planted.figure}"`);
+  return { ...run, control: { fault: planted.fault, figure } };
+}
+
+const measuring = (trials: readonly Trial[], planted: PlantedFault) => ({
+  trials,
+  small: () => small(trials, planted),
+  measure(_say: Say, scale: number, { validators, repeats }: Selection = {}) {
+    runner ??= new TrialRunner();
+    return runner.run(trials, {
+      validators,
+      repeats: repeats ?? Math.ceil(DEFAULT_REPEATS * scale),
+      seconds: Math.max(MIN_SECONDS, Math.round(DEFAULT_SECONDS * scale)),
+    });
+  },
+});
+
+/** Calls `plant` for each network, and changes the network by what it returns. */
+const changing =
+  (plant: (chain: Chain) => Partial<Chain>) =>
+  (ours: Contender): Contender => ({
+    ...ours,
+    async create(conditions) {
+      const chain = await ours.create(conditions);
+      return { ...chain, ...plant(chain) };
+    },
+  });
+
+/** Half of the validators freeze as the load begins: the timer fires once its payments are signed. */
+const frozenFor = (seconds: number): Omit<PlantedFault, "figure"> => ({
+  fault: `two of four validators frozen for ${seconds} s`,
+  earlier: { [sampleKey("payments", 4, "ours")]: [LIGHT_TX_PER_SEC] },
+  withFault: changing((chain) => ({
+    async transactions(coins) {
+      const transactions = await chain.transactions(coins);
+      const signal = (name: NodeJS.Signals): void => {
+        for (const node of chain.nodes.slice(2)) node.signal(name);
+      };
+      setTimeout(() => {
+        signal("SIGSTOP");
+        setTimeout(signal, seconds * 1_000, "SIGCONT");
+      });
+      return transactions;
+    },
+  })),
+});
+
+const LEAK = "--import=data:text/javascript,globalThis.leak=Buffer.alloc(2**26,1)";
+
+export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
   {
     name: "perf.throughput",
     target:
-      "1.1, 1.4 and 2.0 × CometBFT's at 4, 16 and 50 validators; a payment costs a validator at most 3 signature checks",
+      "1.1, 1.4 and 2.0 times CometBFT's at 4, 16 and 50 validators; a payment costs a validator at most 3 signature checks",
     what: "the most payments a second that are sustained, beside CometBFT with the same ledger",
-    measure: measuring(THROUGHPUT_TRIAL),
+    ...measuring([THROUGHPUT_TRIAL], {
+      fault: "one payment in each block",
+      figure: "CPU for a payment",
+      earlier: { [sampleKey("paymentsWindow", 4, "ours")]: [1] },
+    }),
   },
   {
     name: "perf.overload",
     target:
       "90 % of the capacity becomes final; 99 % of the admitted within 4 blocks, and all in the end; no gap above 3 s, or 6 s at 50; under 300 MB",
     what: "4, 16 and 50 validators that are offered ten times their capacity for 60 s",
-    measure: measuring(OVERLOAD_TRIAL),
+    ...measuring([OVERLOAD_TRIAL], { ...frozenFor(6), figure: "longest gap" }),
   },
   {
     name: "perf.finality",
-    target: "p50 at most 2 block intervals, and at most 0.5 × CometBFT's at that rate",
+    target: "a median of at most 2 block intervals, and at most 0.5 times CometBFT's",
     what: "from sending a payment to its finality at half of our capacity, with 4, 16 and 50 validators",
-    measure: measuring(FINALITY_TRIAL),
+    ...measuring([FINALITY_TRIAL], { ...frozenFor(10), figure: "median against CometBFT's" }),
   },
   {
     name: "perf.cpu",
-    target: "at most 0.3 × CometBFT's at 4, 16 and 50 validators; idle memory does not rise",
-    what: "CPU time for an empty block",
-    measure: measuring(IDLE_TRIAL),
+    target: "at most 0.3 times CometBFT's at 4, 16 and 50 validators; idle memory does not rise",
+    what: "CPU time for an empty block each second, beside CometBFT with its kvstore",
+    ...measuring([IDLE_TRIAL], {
+      fault: "a leak of 64 MiB",
+      figure: "memory of a node",
+      withFault: (ours) => ({
+        ...ours,
+        create: (conditions) => ours.create({ ...conditions, nodeFlags: [LEAK] }),
+      }),
+    }),
+  },
+  {
+    name: "perf.cometbft",
+    target: NO_TARGET,
+    what: "the other comparisons with CometBFT, which runs its kvstore and so verifies no transaction",
+    ...measuring([FASTEST_TRIAL, KVSTORE_TRIAL, ...FAILURE_TRIALS], {
+      fault: "a validator that dies during the run",
+      figure: "complete fastest runs",
+      withFault: changing((chain) => ({
+        async sentBytes() {
+          await chain.nodes.at(-1)?.end("SIGKILL");
+          return await chain.sentBytes();
+        },
+      })),
+    }),
   },
 ];

@@ -2,6 +2,7 @@
 // nothing and has no target. It exits with 2 for a wrong command line.
 
 import { resolve } from "node:path";
+import { metricSumsBy } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
@@ -11,7 +12,7 @@ import { BLOCK_MS } from "./comparison/capacities.ts";
 import { blocksOf, type Chain, type Contender, chainsFor } from "./comparison/chain.ts";
 import { cometbft } from "./comparison/cometbft.ts";
 import { programOf } from "./comparison/cometbft-program.ts";
-import { countersBy, total } from "./comparison/counters.ts";
+import { total } from "./comparison/counters.ts";
 import { type MeasuredLoad, measureLoad } from "./comparison/measured-load.ts";
 import { OfferedLoad, type Pace } from "./comparison/offered-load.ts";
 import { timecoin } from "./comparison/timecoin.ts";
@@ -80,7 +81,7 @@ async function contenderOf(choice: Choice): Promise<Contender> {
 /** Frames that all nodes have sent so far, and their bytes, by type. */
 async function trafficOf({ nodes }: Chain) {
   const text = (await Promise.all(nodes.map((node) => node.metrics()))).join("\n");
-  const sent = (name: string) => countersBy(text, name, "type", 'direction="out"');
+  const sent = (name: string) => metricSumsBy(text, name, "type", { direction: "out" });
   return { frames: sent("timecoin_p2p_messages_total"), bytes: sent("timecoin_p2p_bytes_total") };
 }
 

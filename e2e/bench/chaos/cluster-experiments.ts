@@ -126,7 +126,7 @@ async function crashRows(run: Run, scale: number): Promise<readonly Row[]> {
 
 type Behaviour = "Silent" | "Equivocate" | "DoubleVote";
 
-/** Above the longest that the simulator has on links without delay, which is 908 ms (docs/benchmarks/generated/consensus.md). */
+/** Above the longest that the simulator has on links without delay. */
 const VIEW_CHANGE_MS = 1_000;
 
 /** The proof is the evidence against every Byzantine validator. One that equivocates must lead for that, so its step is longer. */
@@ -150,7 +150,7 @@ async function byzantineRow(run: Run, validators: number, behaviour: Behaviour):
 /** Ejection is permanent, so each behaviour that leads to it needs its own network. */
 const BEHAVIOURS: readonly (readonly Behaviour[])[] = [["Silent", "Equivocate"], ["DoubleVote"]];
 
-/** Rates that two cores carry, also as pairs, which are twice as many payments (docs/benchmarks/chaos.md). */
+/** Rates that two cores carry, also as pairs, which are twice as many payments. */
 const LOADS = [
   { validators: 4, ratePerSecond: 200 },
   { validators: 16, ratePerSecond: 80 },

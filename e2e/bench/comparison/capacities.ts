@@ -1,7 +1,7 @@
 // The most that each network sustains. It is measured once for each run, and shared by the trials that need it.
 
 import { signatureCheckUs } from "../signature-check.ts";
-import { type Chain, type Contender, chainsFor } from "./chain.ts";
+import { type Chain, type Contender } from "./chain.ts";
 import { measureLoad } from "./measured-load.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
@@ -33,6 +33,8 @@ export interface CapacityRun {
   readonly contender: Contender;
   readonly validators: number;
   readonly seconds: number;
+  /** The most payments that can be pending at once. */
+  readonly coins: number;
   /** Counts from 0. */
   readonly repeat: number;
 }
@@ -72,12 +74,13 @@ export class Capacities {
   }
 
   /** The median of our rates at this size. It is measured once if none is known. */
-  async ours(validators: number, seconds: number): Promise<number> {
+  async ours(run: CapacityRun): Promise<number> {
+    const { validators } = run;
     const { ours, known } = this.#options;
     const measured = this.#runsOf(ours, validators).map(({ txPerSec }) => txPerSec);
     const rates = [...known.txPerSec(validators), ...measured];
     if (rates.length > 0) return median(rates);
-    return (await this.of({ contender: ours, validators, seconds, repeat: 0 })).txPerSec;
+    return (await this.of({ ...run, contender: ours, repeat: 0 })).txPerSec;
   }
 
   #runsOf(contender: Contender, validators: number): readonly (CapacityRun & Capacity)[] {
@@ -85,9 +88,8 @@ export class Capacities {
   }
 
   /** The rate is measured again after the search, because the best of several steps is also the luckiest. */
-  async #measure(chain: Chain, { contender, validators, seconds }: CapacityRun) {
+  async #measure(chain: Chain, { contender, validators, seconds, coins: most }: CapacityRun) {
     const { known, log } = this.#options;
-    const most = chainsFor(validators);
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(most));
     const rampSeconds = rampSecondsOf(validators);
     const step = async (size: number, forSeconds: number) => {
@@ -97,7 +99,7 @@ export class Capacities {
       log(`a window of ${size}: ${measured.finalPerSec.toFixed(0)} a second`);
       return measured;
     };
-    const first = Math.ceil(FIRST_WINDOW / Math.max(4, validators));
+    const first = Math.min(most, Math.ceil(FIRST_WINDOW / Math.max(4, validators)));
     let lastRate = Infinity;
     const rateAt = async (size: number): Promise<number> => {
       const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);

@@ -51,6 +51,8 @@ export interface Conditions {
   readonly areTimeoutsAlike?: boolean;
   /** Ours only: its genesis allows faults. */
   readonly faultInjection?: boolean;
+  /** Ours only: further flags for Node.js. */
+  readonly nodeFlags?: readonly string[];
 }
 
 /** What CometBFT runs: its own kvstore, or our ledger in Go, which does the work of our node for a payment. */

@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import {
   CometbftNetwork,
   type CometbftNode,
@@ -29,7 +30,7 @@ import {
   reach,
 } from "./chain.ts";
 import { cometbftApi } from "./cometbft-api.ts";
-import { counterOf, total } from "./counters.ts";
+import { total } from "./counters.ts";
 import { observerOf } from "./json-post.ts";
 import { ledgerGenesis } from "./ledger-vectors.ts";
 import { fundedPayments } from "./signed-payments.ts";
@@ -98,7 +99,7 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
   if (first === undefined) throw new Error("a network has nodes");
   const api = cometbftApi(observerOf(rpcUrlOf(first.plan)));
   const sentBy = async (node: CometbftNode): Promise<number> =>
-    counterOf(await node.metrics(), "cometbft_p2p_peer_send_bytes_total");
+    metricSum(await node.metrics(), "cometbft_p2p_peer_send_bytes_total");
   return {
     nodes: network.nodes.map((node) => {
       const { address } = node;

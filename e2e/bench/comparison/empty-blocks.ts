@@ -1,15 +1,14 @@
 // The trials without transactions: what a block a second costs, and how fast blocks can come.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { atMost } from "../figure.ts";
 import { blocksOf, type Chain, type DecidedBlock, intervalMsOf } from "./chain.ts";
 import { total } from "./counters.ts";
 import { median } from "./median.ts";
-import type { Trial, TrialRun } from "./trial.ts";
+import type { Trial, TrialRun, Values } from "./trial.ts";
 import { withChain } from "./with-chain.ts";
 
 const SETTLE_MS = 15_000;
-/** A node must not need a second round for more blocks than these. */
-const MAX_LATE_SHARE = 0.01;
 
 interface Window {
   readonly seconds: number;
@@ -21,7 +20,7 @@ interface Window {
 
 const cpuMsOf = (chain: Chain): number => total(chain.nodes.map((node) => node.cpuMs()));
 
-/** What happens in so many seconds once the network has settled. */
+/** What happens during the run's seconds, once the network has settled. */
 async function watched(
   { contender, validators, seconds }: TrialRun,
   blockMs: number,
@@ -42,7 +41,7 @@ async function watched(
   });
 }
 
-async function measureIdle(run: TrialRun): Promise<Readonly<Record<string, number>>> {
+async function measureIdle(run: TrialRun): Promise<Values> {
   const { seconds, cpuMs, sentBytes, residentMiB, blocks } = await watched(run, 1_000);
   const pace = intervalMsOf(blocks);
   return {
@@ -53,32 +52,27 @@ async function measureIdle(run: TrialRun): Promise<Readonly<Record<string, numbe
   };
 }
 
-async function measureFastest(run: TrialRun): Promise<Readonly<Record<string, number>>> {
+async function measureFastest(run: TrialRun): Promise<Values> {
   const { blocks } = await watched(run, 0);
   const late = blocks.filter(({ round }) => round > 0).length;
-  if (late > MAX_LATE_SHARE * blocks.length) {
-    throw new Error(`${late} of ${blocks.length} blocks needed more than one round`);
-  }
-  return { interval: intervalMsOf(blocks) };
+  return { interval: intervalMsOf(blocks), late: (100 * late) / blocks.length };
 }
 
 export const IDLE_TRIAL: Trial = {
   name: "idle",
   validators: [4, 16, 50],
-  figures: {
+  quantities: {
     cpu: {
-      what: "CPU time of all nodes for an empty block, one a second",
+      what: "CPU of all nodes",
       unit: "ms",
-      ratioTarget: 0.3,
+      ratio: { what: "CPU against CometBFT's", target: atMost(0.3) },
     },
-    pace: { what: "time between these blocks", unit: "ms" },
     idleMemory: {
-      what: "resident memory of a node, a block a second",
+      what: "memory of a node",
       unit: "MiB",
       // Measured sizes, which must not rise.
-      targets: { 4: 107, 16: 110, 31: 116, 50: 117 },
+      target: { 4: atMost(107), 16: atMost(110), 31: atMost(116), 50: atMost(117) },
     },
-    sent: { what: "sent to peers by a node, a block a second", unit: "kB/s" },
   },
   measure: measureIdle,
 };
@@ -86,11 +80,9 @@ export const IDLE_TRIAL: Trial = {
 export const FASTEST_TRIAL: Trial = {
   name: "fastest",
   validators: [4, 16],
-  figures: {
-    interval: {
-      what: "time between empty blocks, as fast as they come",
-      unit: "ms",
-    },
+  quantities: {
+    interval: { what: "shortest block interval", unit: "ms" },
+    late: { what: "blocks after round 0", unit: "%", target: atMost(1) },
   },
   measure: measureFastest,
 };

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { blocksOf, type Chain, type ChainNode, type Conditions, reach } from "./chain.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
-import type { Trial, TrialRun } from "./trial.ts";
+import type { Quantity, Trial, TrialRun } from "./trial.ts";
 import { watched } from "./watch.ts";
 import { withChain } from "./with-chain.ts";
 
@@ -19,8 +19,8 @@ const TX_PER_SEC = 200;
 const CHAINS = 5_000;
 
 /**
- * Stops one validator after the other until a leader was missing, and lets it go on. Gives what such a height took
- * longer than the others.
+ * Freezes each validator but the first until it has missed a turn as leader. Returns how much longer such a height
+ * takes than the others.
  */
 async function extraOf(chain: Chain, validators: number): Promise<number> {
   const from = await chain.height();
@@ -64,8 +64,8 @@ async function signs(node: ChainNode, above: number): Promise<void> {
   }
 }
 
-/** Each validator but the first is killed once; the middle of their times. */
-async function measureRestart(run: TrialRun): Promise<Readonly<Record<string, number>>> {
+/** Each validator but the first is killed once; returns the median of their times. */
+async function restartSeconds(run: TrialRun): Promise<number> {
   const { contender, validators } = run;
   return await withChain(contender, { validators, blockMs: 1_000 }, SETTLE_MS, async (chain) => {
     const victims = chain.nodes.slice(1, 4);
@@ -85,7 +85,7 @@ async function measureRestart(run: TrialRun): Promise<Readonly<Record<string, nu
     }
     load.stop();
     await sending;
-    return { restart: median(tookSec) };
+    return median(tookSec);
   });
 }
 
@@ -102,62 +102,29 @@ async function startSeconds({ contender, validators }: TrialRun, blockMs?: numbe
   }
 }
 
+/** A trial with one quantity, which has the trial's name. */
+const single = (
+  name: string,
+  validators: number,
+  quantity: Quantity,
+  measure: (run: TrialRun) => Promise<number>,
+): Trial => ({
+  name,
+  validators: [validators],
+  quantities: { [name]: quantity },
+  measure: async (run) => ({ [name]: await measure(run) }),
+});
+
 export const FAILURE_TRIALS: readonly Trial[] = [
-  {
-    name: "dead-leader",
-    validators: [4],
-    figures: {
-      deadLeader: {
-        what: "delay from a frozen leader, with equal timeouts",
-        unit: "ms",
-      },
-    },
-    measure: async (run) => ({
-      deadLeader: await deadLeader(run, { blockMs: 1_000, areTimeoutsAlike: true }),
-    }),
-  },
-  {
-    name: "dead-leader-defaults",
-    validators: [4],
-    figures: {
-      deadLeaderDefaults: {
-        what: "delay from a frozen leader, with each program's defaults",
-        unit: "ms",
-      },
-    },
-    measure: async (run) => ({ deadLeaderDefaults: await deadLeader(run, {}) }),
-  },
-  {
-    name: "restart",
-    validators: [4],
-    figures: {
-      restart: {
-        what: "a validator killed under load, from its start to its next signature",
-        unit: "s",
-      },
-    },
-    measure: measureRestart,
-  },
-  {
-    name: "start",
-    validators: [50],
-    figures: {
-      start: {
-        what: "from the start of all processes to height 10, as fast as blocks come",
-        unit: "s",
-      },
-    },
-    measure: async (run) => ({ start: await startSeconds(run, 0) }),
-  },
-  {
-    name: "start-defaults",
-    validators: [50],
-    figures: {
-      startDefaults: {
-        what: "from the start of all processes to height 10, with each program's defaults",
-        unit: "s",
-      },
-    },
-    measure: async (run) => ({ startDefaults: await startSeconds(run) }),
-  },
+  single("dead-leader", 4, { what: "frozen leader, equal timeouts", unit: "ms" }, (run) =>
+    deadLeader(run, { blockMs: 1_000, areTimeoutsAlike: true }),
+  ),
+  single("dead-leader-defaults", 4, { what: "frozen leader, defaults", unit: "ms" }, (run) =>
+    deadLeader(run, {}),
+  ),
+  single("restart", 4, { what: "from restart to signing", unit: "s" }, restartSeconds),
+  single("start", 50, { what: "start to height 10, no pauses", unit: "s" }, (run) =>
+    startSeconds(run, 0),
+  ),
+  single("start-defaults", 50, { what: "start to height 10, defaults", unit: "s" }, startSeconds),
 ];

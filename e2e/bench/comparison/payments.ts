@@ -1,8 +1,8 @@
 // The trials with payments: the most that a network sustains, how ours behaves when it is offered ten times as much,
 // and how long a payment takes at half of it.
 
+import { atLeast, atMost, exactly } from "../figure.ts";
 import { BLOCK_MS, rampSecondsOf } from "./capacities.ts";
-import { chainsFor } from "./chain.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
@@ -27,13 +27,12 @@ async function measureKvstore(run: TrialRun): Promise<Values> {
 
 /** It lasts twice as long as the other trials, and has no ramp: the start of a flood is part of it. */
 async function measureOverload(run: TrialRun): Promise<Values> {
-  const { contender, validators } = run;
-  const capacity = await run.capacities.ours(validators, run.seconds);
+  const { contender, validators, coins } = run;
+  const capacity = await run.capacities.ours(run);
   const seconds = 2 * run.seconds;
   return await withChain(contender, { validators, blockMs: BLOCK_MS }, 0, async (chain) => {
-    const chains = chainsFor(validators);
-    const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(chains));
-    load.prepare(chains + contender.mostTxPerSec(validators) * seconds);
+    const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
+    load.prepare(coins + contender.mostTxPerSec(validators) * seconds);
     const offer = { mode: "flood", txPerSec: OVERLOAD * capacity, seconds } as const;
     const found = await measureLoad(chain, load, { ...offer, rampSeconds: 0 });
     return {
@@ -52,7 +51,7 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
   return withChain(contender, { validators, blockMs: BLOCK_MS, pauseMs }, 0, async (chain) => {
     const rampSeconds = rampSecondsOf(validators);
     const count = txPerSec * (rampSeconds + seconds);
-    const chains = Math.min(count, chainsFor(validators));
+    const chains = Math.min(count, run.coins);
     const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(chains));
     load.prepare(count);
     return await measureLoad(chain, load, { mode: "even", txPerSec, seconds, rampSeconds });
@@ -61,8 +60,8 @@ function atEvenRate(run: TrialRun, txPerSec: number, pauseMs: number): Promise<M
 
 /** CometBFT runs with a pause of a second after each block and with ours. The better of the two counts. */
 async function measureFinality(run: TrialRun): Promise<Values> {
-  const { contender, validators, seconds } = run;
-  const txPerSec = run.txPerSec ?? Math.round((await run.capacities.ours(validators, seconds)) / 2);
+  const { contender, validators } = run;
+  const txPerSec = run.txPerSec ?? Math.round((await run.capacities.ours(run)) / 2);
   const paced = await atEvenRate(run, txPerSec, BLOCK_MS);
   const hasChoice = contender.name === "cometbft" && validators <= MAX_FAST_VALIDATORS;
   const short = hasChoice ? await atEvenRate(run, txPerSec, SHORT_PAUSE_MS) : paced;
@@ -82,19 +81,15 @@ export const THROUGHPUT_TRIAL: Trial = {
   name: "throughput",
   validators: SIZES,
   peer: "ledger",
-  figures: {
+  quantities: {
     payments: {
-      what: "final payments a second, the most that is sustained; like for like",
-      unit: "tx/s",
-      isMoreBetter: true,
-      ratioTarget: { 4: 1.1, 16: 1.4, 50: 2 },
+      what: "final payments a second",
+      ratio: {
+        what: "rate against CometBFT's",
+        target: { 4: atLeast(1.1), 16: atLeast(1.4), 50: atLeast(2) },
+      },
     },
-    paymentsWindow: { what: "payments sent and not yet final at that rate", unit: "tx" },
-    paymentCpu: {
-      what: "CPU time of a validator for a payment at that rate; like for like",
-      unit: "signature checks",
-      targets: 3,
-    },
+    paymentCpu: { what: "CPU for a payment", unit: "checks", target: atMost(3) },
   },
   measure: measureThroughput,
 };
@@ -103,14 +98,7 @@ export const KVSTORE_TRIAL: Trial = {
   name: "throughput-kvstore",
   validators: SIZES,
   peer: "kvstore",
-  figures: {
-    throughput: {
-      what: "our final payments a second, beside the kvstore's unverified transactions",
-      unit: "tx/s",
-      isMoreBetter: true,
-    },
-    throughputWindow: { what: "transactions sent and not yet final at that rate", unit: "tx" },
-  },
+  quantities: { throughput: { what: "final transactions a second" } },
   measure: measureKvstore,
 };
 
@@ -118,35 +106,17 @@ export const OVERLOAD_TRIAL: Trial = {
   name: "overload",
   validators: SIZES,
   peer: "none",
-  figures: {
-    overloadOffered: { what: "a flood: calls sent, as a multiple of our capacity", unit: "×" },
-    overloadFinal: {
-      what: "final during the flood, as a share of our capacity",
-      unit: "%",
-      isMoreBetter: true,
-      targets: 90,
-    },
-    overloadBlocks: {
-      what: "from admission to finality during the flood, 99th percentile",
-      unit: "blocks",
-      targets: 4,
-    },
+  quantities: {
+    overloadOffered: { what: "calls sent, against capacity" },
+    overloadFinal: { what: "final, of capacity", unit: "%", target: atLeast(90) },
+    overloadBlocks: { what: "blocks until final, p99", target: atMost(4) },
     overloadGap: {
-      what: "longest time without a block during the flood",
+      what: "longest gap",
       unit: "s",
-      targets: { 4: 3, 16: 3, 50: 6 },
+      target: { 4: atMost(3), 16: atMost(3), 50: atMost(6) },
     },
-    overloadLost: {
-      what: "admitted during the flood and never final, in the worst run",
-      unit: "tx",
-      targets: 0,
-      isWorstCounted: true,
-    },
-    overloadMemory: {
-      what: "peak resident memory of the largest node during the flood",
-      unit: "MB",
-      targets: 300,
-    },
+    overloadLost: { what: "lost payments", target: exactly(0), isFailureCount: true },
+    overloadMemory: { what: "peak memory", unit: "MB", target: atMost(300) },
   },
   measure: measureOverload,
 };
@@ -155,24 +125,15 @@ export const FINALITY_TRIAL: Trial = {
   name: "finality",
   validators: SIZES,
   peer: "ledger",
-  figures: {
-    finalityRate: {
-      what: "an even rate, half of our capacity as measured until then; like for like",
-      unit: "tx/s",
-    },
+  quantities: {
+    finalityRate: { what: "payments a second" },
     finalityMedian: {
-      what: "from sending a payment to its finality at that rate, median; like for like",
+      what: "median",
       unit: "ms",
-      ratioTarget: 0.5,
+      ratio: { what: "median against CometBFT's", target: atMost(0.5) },
     },
-    finalityTail: { what: "the same, 99th percentile", unit: "ms" },
-    finalityPaced: { what: "the median if CometBFT pauses a second after each block", unit: "ms" },
-    finalityIntervals: {
-      what: "the median in block intervals of the same run",
-      unit: "blocks",
-      targets: 2,
-    },
-    finalityMemory: { what: "peak resident memory of the largest node at that rate", unit: "MB" },
+    finalityTail: { what: "p99", unit: "ms" },
+    finalityIntervals: { what: "median in block intervals", target: atMost(2) },
   },
   measure: measureFinality,
 };

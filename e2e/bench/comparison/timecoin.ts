@@ -1,6 +1,7 @@
 // Our network as the trials see it: the daemons as they are shipped, with their defaults.
 
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { LocalNetwork, type LocalNode } from "../../tools/processes/local-network.ts";
 import {
   type Chain,
@@ -9,7 +10,7 @@ import {
   type DecidedBlock,
   mostPaymentsPerSec,
 } from "./chain.ts";
-import { counterOf, total } from "./counters.ts";
+import { total } from "./counters.ts";
 import { observerOf } from "./json-post.ts";
 import { paymentsOn } from "./timecoin-api.ts";
 
@@ -52,6 +53,7 @@ export const timecoin = (entry: string, profileTo?: string): Contender => ({
     };
     const network = await LocalNetwork.create(conditions.validators, parameters, { entry });
     const first = network.node(0);
+    for (const node of network.nodes) node.addNodeFlags(...(conditions.nodeFlags ?? []));
     if (profileTo !== undefined) {
       network.node(PROFILED).addNodeFlags("--cpu-prof", `--cpu-prof-dir=${profileTo}`);
     }
@@ -59,7 +61,7 @@ export const timecoin = (entry: string, profileTo?: string): Contender => ({
     const rpc = observerOf(rpcUrlOf(first.plan));
     const { genesisText, payerKeyText } = network;
     const sentBy = async (node: LocalNode): Promise<number> =>
-      counterOf(await node.metrics(), "timecoin_p2p_bytes_total", 'direction="out"');
+      metricSum(await node.metrics(), "timecoin_p2p_bytes_total", { direction: "out" });
     return {
       nodes: network.nodes.map((node) =>
         Object.assign(node, { hasSigned: (above: number) => hasSigned(node, above) }),

@@ -1,33 +1,21 @@
-// What a trial is: one run of one network, and the figures that it gives. Each trial is run with both programs in turn.
+// A trial is one run of one network, and the quantities that it measures. Each trial runs with both programs in turn.
 
+import type { Target } from "../figure.ts";
 import type { Capacities, CapacityRun } from "./capacities.ts";
 import type { Application } from "./chain.ts";
 
-/** One bound for all sizes, or one for each number of validators. */
-export type Bound = number | Readonly<Record<number, number>>;
+/** One target for all sizes, or one for each number of validators. */
+export type Targets = Target | Readonly<Record<number, Target>>;
 
-export interface Figure {
+export interface Quantity {
+  /** The name of its figure. */
   readonly what: string;
-  readonly unit:
-    | "ms"
-    | "s"
-    | "MiB"
-    | "MB"
-    | "kB/s"
-    | "tx/s"
-    | "tx"
-    | "blocks"
-    | "signature checks"
-    | "%"
-    | "×";
-  /** Otherwise less is better. */
-  readonly isMoreBetter?: boolean;
-  /** The largest value of the runs counts, instead of their median. */
-  readonly isWorstCounted?: boolean;
-  /** The bound of our figure. */
-  readonly targets?: Bound;
-  /** The bound of our figure as a multiple of CometBFT's. */
-  readonly ratioTarget?: Bound;
+  readonly unit?: string;
+  /** It counts failures: the worst run counts instead of the median, and the machine's speed is no excuse. */
+  readonly isFailureCount?: boolean;
+  readonly target?: Targets;
+  /** The figure of our value as a multiple of CometBFT's. */
+  readonly ratio?: { readonly what: string; readonly target: Targets };
 }
 
 export interface TrialRun extends CapacityRun {
@@ -36,7 +24,7 @@ export interface TrialRun extends CapacityRun {
   readonly capacities: Capacities;
 }
 
-/** By the name of the figure. */
+/** By the name of the quantity, which is unique among all trials. */
 export type Values = Readonly<Record<string, number>>;
 
 export interface Trial {
@@ -44,8 +32,7 @@ export interface Trial {
   readonly validators: readonly number[];
   /** The application with which CometBFT runs it; the kvstore if absent. */
   readonly peer?: Application | "none";
-  /** By a name that is its own among all trials. */
-  readonly figures: Readonly<Record<string, Figure>>;
-  /** A value for each of the figures. */
+  readonly quantities: Readonly<Record<string, Quantity>>;
+  /** A value for each quantity. Further values are only printed. */
   measure(run: TrialRun): Promise<Values>;
 }

@@ -30,7 +30,7 @@ async function measureCoverage(say: Say, scale: number): Promise<Measurement> {
 }
 
 const MEDIAN_CPU_SECONDS = 20;
-const TABLE_FOLDER = "docs/benchmarks/generated";
+const TABLE_FOLDER = "node_modules/.cache/planted";
 
 /** The search gives each bug 600 CPU seconds, and writes its table. */
 async function measurePlantedBugs(say: Say): Promise<Measurement> {

@@ -1,7 +1,6 @@
 // Rates of the crypto module, backend beside backend in one run: `node e2e/bench/parts/crypto.ts`. Counted in
 // CPU time of the thread; the rounds of a group's candidates alternate and the median round counts, so
 // that another load on the machine hits all alike. The ratio to the group's first row is what travels.
-// docs/benchmarks/node.md#cryptography keeps one run.
 
 import { createPublicKey, verify as verifyNode } from "node:crypto";
 import { cpus } from "node:os";

@@ -1,11 +1,13 @@
-// The commit and the hardware of a measurement.
+// The version, the commit and the hardware of a measurement.
 
 import { execFileSync } from "node:child_process";
 import { availableParallelism, cpus, totalmem } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import manifest from "../../../package.json" with { type: "json" };
 import { fromRoot } from "../../tools/network/product-images.ts";
 
 export interface Conditions {
+  readonly version: string;
   /** With a plus if files outside docs/ differ from it. */
   readonly commit: string;
   readonly hardware: string;
@@ -23,7 +25,7 @@ const busyMs = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
 
 /** How many cores are busy during the next second. */
-export async function busyCores(): Promise<number> {
+async function busyCores(): Promise<number> {
   const [before, startedAtMs] = [busyMs(), performance.now()];
   await sleep(SAMPLE_MS);
   return (busyMs() - before) / (performance.now() - startedAtMs);
@@ -35,6 +37,7 @@ export async function currentConditions(): Promise<Conditions> {
   const model = cpus()[0]?.model.replace(/\((?:R|TM)\)| Processor/g, "") ?? "unknown processor";
   const load = (await busyCores()) > QUIET_CORES ? ", busy" : "";
   return {
+    version: manifest.version,
     commit: `${git("rev-parse", "--short=8", "HEAD")}${isChanged ? "+" : ""}`,
     hardware: `${availableParallelism()} cores of ${model}, ${Math.round(totalmem() / 2 ** 30)} GiB${load}`,
     date: new Date().toISOString().slice(0, 10),

@@ -1,46 +1,27 @@
-// The one record of figures, docs/benchmarks/figures.json. It holds the latest value of each figure, one per line, so
-// that a review shows what a measurement changed.
+// Reads and writes the one record of figures, docs/benchmarks/figures.json, and the page that is generated from it.
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import type { Figure } from "../figure.ts";
-import type { Conditions } from "./conditions.ts";
-
-export interface RecordedFigure
-  extends Conditions,
-    Pick<Figure, "name" | "value" | "target" | "isMet"> {
-  readonly benchmark: string;
-}
+import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
+import type { Measurement } from "../benchmark.ts";
+import { figuresPage } from "./page.ts";
+import { type RecordedRun, recordText, withRun } from "./runs.ts";
 
 const RECORD_FILE = fromRoot("docs/benchmarks/figures.json");
+const PAGE_FILE = fromRoot("docs/benchmarks/figures.md");
 
-export const readRecord = (): readonly RecordedFigure[] =>
-  existsSync(RECORD_FILE)
-    ? (JSON.parse(readFileSync(RECORD_FILE, "utf8")) as RecordedFigure[])
-    : [];
+export const readRecord = (): readonly RecordedRun[] =>
+  JSON.parse(readFileSync(RECORD_FILE, "utf8")) as RecordedRun[];
 
-/** A whole run replaces all figures of its benchmark. A run of some sizes replaces only those that it measured. */
+export const currentPage = (): string => figuresPage(ALL_BENCHMARKS, readRecord());
+
 export function record(
-  benchmark: string,
-  figures: readonly Figure[],
-  conditions: Conditions,
-  isWhole: boolean,
+  run: Omit<RecordedRun, "figures" | "samples">,
+  { figures = [], samples }: Measurement,
 ): void {
-  const names = new Set(figures.map(({ name }) => name));
-  const kept = readRecord().filter(
-    (old) => old.benchmark !== benchmark || !(isWhole || names.has(old.name)),
-  );
-  const added = figures.map(({ name, value, target, isMet }) => ({
-    benchmark,
-    name,
-    value,
-    target,
-    isMet,
-    ...conditions,
-  }));
-  const rows = [...kept, ...added].sort((a, b) => a.benchmark.localeCompare(b.benchmark, "en"));
-  writeFileSync(
-    RECORD_FILE,
-    `[\n${rows.map((row) => `  ${JSON.stringify(row)}`).join(",\n")}\n]\n`,
-  );
+  writeFileSync(RECORD_FILE, recordText(withRun(readRecord(), { ...run, samples, figures })));
+  writeFileSync(PAGE_FILE, currentPage());
+  if (run.commit.endsWith("+")) {
+    console.error("The checkout has uncommitted changes, so the tests refuse this record.");
+  }
 }

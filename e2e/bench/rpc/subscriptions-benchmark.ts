@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { connect } from "@timecoin/sdk";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
@@ -13,7 +14,7 @@ import {
 } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { counterOf, total } from "../comparison/counters.ts";
+import { total } from "../comparison/counters.ts";
 import { commitTimes, heightOf, intervalMs, type Period, periodOf } from "./block-periods.ts";
 import { subscribeMany } from "./subscribers.ts";
 
@@ -120,11 +121,9 @@ async function measureOn(network: LocalNetwork, say: Say, scale: number): Promis
   const delaysMs = runs.flatMap((run) => run.delaysMs);
   const p99Ms = quantile(delaysMs, 0.99);
   const broken = total(runs.map((run) => run.broken));
-  const dropped = counterOf(
-    await node.metrics(),
-    "timecoin_rpc_subscribers_dropped_total",
-    'reason="slow"',
-  );
+  const dropped = metricSum(await node.metrics(), "timecoin_rpc_subscribers_dropped_total", {
+    reason: "slow",
+  });
   const peakMiB = node.peakResidentMiB();
   say("restarts under the SDK");
   const { isExact, events } = await acrossRestarts(network);

@@ -1,11 +1,11 @@
 // npm run sim:planted: searches for planted bugs with random seeds, for all if none is named. Every bug gets a little
 // CPU time first, and those not found get more, up to the budget. A finding counts only if the same run is safe and
 // live without the bug. --state saves progress, so that a search cut short by --for-seconds can resume. --out writes
-// planted-bugs.json and planted-bugs.md.
+// the results to a folder, as JSON and as a table.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isFailure } from "../command/run-report.ts";
 import { runRequest } from "../command/run-request.ts";
@@ -53,6 +53,7 @@ for (const turn of TURNS.filter((seconds, place) => seconds <= budget || place =
   await Promise.all(Array.from({ length: positive("jobs") }, work));
 }
 if (values.out !== undefined) {
+  mkdirSync(values.out, { recursive: true });
   const searched = names.flatMap((name) => searches.get(name) ?? []);
   writeFileSync(
     join(values.out, "planted-bugs.json"),

@@ -19,8 +19,8 @@ const STORAGE_EXAMPLE = "10Gi or 0.5Ti";
 const MEMORY_EXAMPLE = "512Mi, 0.5Gi or 1G";
 const CPU_EXAMPLE = '500m, "0.5" or 2';
 /**
- * The daemon uses 140 MiB at rest, 217 under load and up to 290 under attack (docs/benchmarks/node.md#memory). This is
- * also the default request, which cannot be higher because it must fit under every valid limit.
+ * It covers a daemon under normal load, which the benchmark net.memory measures. This is also the default request,
+ * which cannot be higher because it must fit under every valid limit.
  */
 export const MIN_MEMORY = "256Mi";
 /** The write-ahead log of a single height may grow to 192 MiB. */

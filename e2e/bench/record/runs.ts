@@ -1,0 +1,38 @@
+// The contents of the record: for each benchmark, the runs that took the latest value of one of its figures. Pure.
+
+import type { Samples } from "../benchmark.ts";
+import type { Figure } from "../figure.ts";
+import type { Conditions } from "./conditions.ts";
+
+export type RecordedFigure = Pick<Figure, "name" | "value" | "target" | "isMet">;
+
+export interface RecordedRun extends Conditions {
+  readonly benchmark: string;
+  /** False for a run of some sizes. */
+  readonly isWhole: boolean;
+  readonly samples?: Samples | undefined;
+  readonly figures: readonly RecordedFigure[];
+}
+
+/** A whole run replaces all figures of its benchmark. A run of some sizes replaces only those that it measured. */
+export function withRun(runs: readonly RecordedRun[], added: RecordedRun): readonly RecordedRun[] {
+  const isKept = ({ name }: RecordedFigure): boolean =>
+    !added.isWhole && !added.figures.some((one) => one.name === name);
+  const kept = runs.map((run) =>
+    run.benchmark === added.benchmark ? { ...run, figures: run.figures.filter(isKept) } : run,
+  );
+  return [...kept, added]
+    .filter(({ figures }) => figures.length > 0)
+    .toSorted((a, b) => a.benchmark.localeCompare(b.benchmark, "en"));
+}
+
+/** JSON with a line for each figure, so that a review shows what a measurement changed. */
+export function recordText(runs: readonly RecordedRun[]): string {
+  const texts = runs.map(({ figures, ...run }) => {
+    const rows = figures.map(({ name, value, target, isMet }) =>
+      JSON.stringify({ name, value, target, isMet }),
+    );
+    return `${JSON.stringify(run).slice(0, -1)},"figures":[\n  ${rows.join(",\n  ")}]}`;
+  });
+  return `[\n${texts.join(",\n")}\n]\n`;
+}
