@@ -9,7 +9,6 @@ import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
 import { CHAOS_OVERHEAD_BENCHMARK } from "./chaos/overhead.ts";
-import { CLUSTER_BENCHMARKS } from "./cluster-benchmarks.ts";
 import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
@@ -27,7 +26,7 @@ import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
 import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
 import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
-import { MONITORING_BENCHMARKS } from "./monitoring/monitoring-benchmarks.ts";
+import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
 import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
 import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
 import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
@@ -39,20 +38,15 @@ import { SNAPSHOT_BENCHMARKS } from "./network/snapshot-benchmarks.ts";
 import { STRANGER_BENCHMARKS } from "./network/stranger-benchmarks.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { VERSION_BENCHMARKS } from "./network/version-benchmarks.ts";
-import { OPERATOR_CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
-import { OPERATOR_CHANGE_BENCHMARKS } from "./operator/change-benchmarks.ts";
-import { OPERATOR_CONTROL_PLANE_BENCHMARKS } from "./operator/control-plane-benchmarks.ts";
-import { OPERATOR_COST_BENCHMARKS } from "./operator/cost-benchmarks.ts";
-import { OPERATOR_CRASH_BENCHMARKS } from "./operator/crash-benchmarks.ts";
-import { OPERATOR_DRAIN_BENCHMARKS } from "./operator/drain-benchmarks.ts";
-import { OPERATOR_DRIFT_BENCHMARKS } from "./operator/drift-benchmarks.ts";
-import { OPERATOR_FAILOVER_BENCHMARKS } from "./operator/failover-benchmarks.ts";
-import { LOG_LEVEL_BENCHMARK } from "./operator/log-level-benchmark.ts";
-import { OPERATOR_PLANNER_BENCHMARKS } from "./operator/planner-benchmarks.ts";
-import { OPERATOR_RACES_BENCHMARKS } from "./operator/races-benchmarks.ts";
-import { OPERATOR_RESTORE_BENCHMARKS } from "./operator/restore-model-benchmarks.ts";
-import { OPERATOR_SPECS_BENCHMARKS } from "./operator/specs-benchmarks.ts";
-import { OPERATOR_UPGRADE_BENCHMARKS } from "./operator/upgrade-benchmarks.ts";
+import { CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
+import { CHANGES_BENCHMARK } from "./operator/changes-benchmark.ts";
+import { CONTROL_PLANE_BENCHMARK } from "./operator/control-plane-benchmark.ts";
+import { COST_BENCHMARKS } from "./operator/cost-benchmarks.ts";
+import { DRAIN_BENCHMARK } from "./operator/drain-benchmark.ts";
+import { MODEL_BENCHMARKS } from "./operator/model-benchmarks.ts";
+import { RACES_BENCHMARK } from "./operator/races-benchmark.ts";
+import { RESPONSE_TIMES_BENCHMARK } from "./operator/response-times-benchmark.ts";
+import { UPGRADE_BENCHMARK } from "./operator/upgrade-benchmarks.ts";
 import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
@@ -66,7 +60,7 @@ import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
   ...START_BENCHMARKS,
   ...PATHS_BENCHMARKS,
-  ...CLUSTER_BENCHMARKS,
+  RESPONSE_TIMES_BENCHMARK,
   ...GITOPS_BENCHMARKS,
   CLUSTER_RESTORE,
   CLUSTER_VERSIONS,
@@ -75,21 +69,15 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   FAIRNESS_BENCHMARK,
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
-  ...OPERATOR_PLANNER_BENCHMARKS,
-  ...OPERATOR_RESTORE_BENCHMARKS,
-  ...OPERATOR_CRASH_BENCHMARKS,
-  ...OPERATOR_COST_BENCHMARKS,
-  ...OPERATOR_CHANGE_BENCHMARKS,
-  ...OPERATOR_DRIFT_BENCHMARKS,
-  ...OPERATOR_SPECS_BENCHMARKS,
-  ...OPERATOR_FAILOVER_BENCHMARKS,
-  ...OPERATOR_CONTROL_PLANE_BENCHMARKS,
-  ...OPERATOR_DRAIN_BENCHMARKS,
-  ...OPERATOR_RACES_BENCHMARKS,
-  ...OPERATOR_CALM_BENCHMARKS,
-  ...OPERATOR_UPGRADE_BENCHMARKS,
-  LOG_LEVEL_BENCHMARK,
-  ...MONITORING_BENCHMARKS,
+  ...MODEL_BENCHMARKS,
+  ...COST_BENCHMARKS,
+  CHANGES_BENCHMARK,
+  UPGRADE_BENCHMARK,
+  ALERTS_BENCHMARK,
+  ...CALM_BENCHMARKS,
+  DRAIN_BENCHMARK,
+  RACES_BENCHMARK,
+  CONTROL_PLANE_BENCHMARK,
   ...STRESS_BENCHMARKS,
   ...CHAOS_CLUSTER_BENCHMARKS,
   CHAOS_MESH_BENCHMARK,

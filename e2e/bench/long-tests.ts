@@ -20,6 +20,9 @@ export interface LongTest {
 export const LONG_TESTS: readonly LongTest[] = [
   // The node.
   // The operator.
+  { name: "operator.crash", file: "operator/src/controllers/network/failures/crashes.test.ts" },
+  { name: "operator.drift", file: "e2e/cluster/drift.test.ts" },
+  { name: "operator.specs", file: "e2e/cluster/invalid-specs.test.ts" },
 ];
 
 export const LONG_TEST_TARGET = "every test passes";

@@ -10,11 +10,12 @@ import { Progress } from "../tools/progress.ts";
 export async function onCluster<T>(
   namespace: string,
   measure: (kube: KubeAccess, product: InstalledProduct) => Promise<T>,
-  request: Pick<ClusterRequest, "name" | "workers" | "isIpv6"> = {},
+  request: Pick<ClusterRequest, "name" | "workers" | "isIpv6" | "isOldest"> = {},
 ): Promise<T> {
   const progress = new Progress();
   const images = [nodeImage().spec, operatorImage().spec];
-  const cluster = await ensureCluster({ ...request, yes: true, progress, images });
+  const name = process.env["TIMECOIN_CLUSTER_NAME"];
+  const cluster = await ensureCluster({ name, ...request, yes: true, progress, images });
   const product = await installOperator(cluster, progress);
   const kube = new KubeAccess(cluster, namespace);
   await kube.ensureNamespace();

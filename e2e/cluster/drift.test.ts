@@ -1,35 +1,195 @@
 // Edits and deletions of a network's parts by somebody with kubectl, on a network at rest and during a
 // rollout: in the end every part is as it was, or the API server has refused the edit, and the chain went on.
+// The long form, operator.drift, makes the edits one at a time, and gives the operator a minute for each.
 
+import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { beforeAll, describe, expect, it } from "vitest";
-import { EDITS, partsOf } from "../tools/network/edits.ts";
+import type { KubeAccess, KubeJson } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 180_000;
+const NETWORK_LABEL = "timecoin.dev/network";
 
-describe("a network that somebody edits", () => {
+const KINDS =
+  "statefulsets,services,serviceaccounts,poddisruptionbudgets,networkpolicies,configmaps,persistentvolumeclaims,timecoinnodes,secrets,pods,timecoinnetworks";
+
+const mine = { app: "mine" };
+const sleeping = { containers: [{ name: "timed", command: ["sleep", "1000"] }] };
+const forgedStatus = { disruptions: [], quorum: { total: 0 } };
+const permit = {
+  id: "mine",
+  kind: "Rollout",
+  member: "val-0",
+  podUID: "none",
+  since: "2026-01-01T00:00:00Z",
+  deadline: "2026-01-01T00:00:00Z",
+};
+
+const patch = (object: string, change: object, ...more: readonly string[]) => [
+  "patch",
+  object,
+  "--type=merge",
+  "-p",
+  JSON.stringify(change),
+  ...more,
+];
+const label = (object: string, text: string) => ["label", object, "--overwrite", text];
+const remove = (object: string, ...more: readonly string[]) => [
+  "delete",
+  object,
+  "--wait=false",
+  ...more,
+];
+
+/** Arguments of kubectl, one call each. */
+const EDITS: readonly (readonly string[])[] = [
+  ["scale", "sts/demo-val-0", "--replicas=0"],
+  ["set", "image", "sts/demo-val-1", "timed=registry.invalid/mine:1"],
+  ["set", "env", "sts/demo-val-1", "NODE_OPTIONS=--inspect"],
+  patch("sts/demo-val-2", { spec: { template: { spec: { serviceAccountName: "default" } } } }),
+  patch("sts/demo-val-2", { metadata: { ownerReferences: null } }),
+  ["patch", "sts/demo-val-0", "-p", JSON.stringify({ spec: { template: { spec: sleeping } } })],
+  label("sts/demo-val-3", `${NETWORK_LABEL}-`),
+  patch("service/demo-rpc", { spec: { selector: mine } }),
+  patch("service/demo-rpc", { spec: { ports: [{ name: "rpc", port: 1, targetPort: 1 }] } }),
+  label("service/demo-rpc", `${NETWORK_LABEL}=other`),
+  patch("service/demo-p2p", { spec: { publishNotReadyAddresses: false } }),
+  patch("service/demo-p2p", {
+    spec: { type: "ExternalName", externalName: "example.com", clusterIP: null, clusterIPs: null },
+  }),
+  patch("service/demo-p2p", { metadata: { ownerReferences: null } }),
+  patch("pdb/demo-validators", { spec: { minAvailable: 0 } }),
+  patch("pdb/demo-validators", { spec: { unhealthyPodEvictionPolicy: "IfHealthyBudget" } }),
+  patch("pdb/demo-validators", { spec: { minAvailable: null, maxUnavailable: 4 } }),
+  patch("sts/demo-val-0", { spec: { ordinals: { start: 1 } } }),
+  patch("sts/demo-val-1", {
+    spec: { updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: 1 } } },
+  }),
+  patch("service/demo-rpc", {
+    spec: { type: "LoadBalancer", loadBalancerSourceRanges: ["10.0.0.0/8"] },
+  }),
+  patch("networkpolicy/demo-node", { spec: { ingress: [] } }),
+  patch("networkpolicy/demo-node", { spec: { podSelector: { matchLabels: mine } } }),
+  patch("sa/demo-node", { automountServiceAccountToken: true }),
+  ["annotate", "pod/demo-val-0-0", "--overwrite", "timecoin.dev/config=rpc: {}"],
+  label("pod/demo-val-0-0", `${NETWORK_LABEL}-`),
+  label("configmap/demo-genesis", `${NETWORK_LABEL}-`),
+  patch("configmap/demo-genesis", { data: { "genesis.json": "{}" } }),
+  label("pvc/demo-val-0-data", `${NETWORK_LABEL}-`),
+  label("pvc/demo-val-1-data", "timecoin.dev/member=val-9"),
+  patch("tcnode/demo-val-0", { spec: { role: "FullNode" } }),
+  patch("tcn/demo", { status: forgedStatus }, "--subresource=status"),
+  patch("tcn/demo", { status: { disruptions: [permit] } }, "--subresource=status"),
+  remove("sts/demo-val-3", "--cascade=orphan"),
+  remove("sts/demo-val-1"),
+  remove("service/demo-rpc"),
+  remove("service/demo-p2p"),
+  remove("sa/demo-node"),
+  remove("pdb/demo-validators"),
+  remove("networkpolicy/demo-node"),
+  remove("configmap/demo-genesis"),
+  remove("tcnode/demo-val-2"),
+  remove("pod/demo-val-2-0", "--force", "--grace-period=0"),
+  remove("secret/demo-val-0-keys"),
+  remove("pvc/demo-val-0-data"),
+];
+
+/** Every part of the network by kind and name, with or without its labels. */
+async function partsOf(kube: KubeAccess): Promise<ReadonlyMap<string, string>> {
+  const items = await kube.list(KINDS);
+  const own = items.filter(({ metadata }) => /^demo(-|$)/.test(metadata.name));
+  return new Map(
+    own.map((each) => [`${String(each["kind"])}/${each.metadata.name}`, partOf(each)]),
+  );
+}
+
+function partOf(object: KubeJson): string {
+  if (object["kind"] === "TimeCoinNetwork") return statusOf(object);
+  if (object["kind"] !== "Pod") return childOf(object);
+  const { labels, annotations } = object.metadata;
+  return JSON.stringify([labels?.[NETWORK_LABEL], annotations?.["timecoin.dev/config"]]);
+}
+
+/** What the edits write into the network's status. */
+function statusOf({ status }: KubeJson): string {
+  const { quorum, disruptions } = status as {
+    quorum: { total: number };
+    disruptions: readonly { id: string }[];
+  };
+  return JSON.stringify([quorum.total, disruptions.some(({ id }) => id === permit.id)]);
+}
+
+/** The fields that the operator owns. The rest belongs to the API server and other controllers. */
+function childOf(object: KubeJson): string {
+  const { metadata, spec, status: _, ...rest } = object;
+  const { labels, ownerReferences } = metadata as KubeJson["metadata"] & {
+    ownerReferences?: unknown;
+  };
+  const { clusterIP: _a, clusterIPs: _b, ...kept } = spec ?? {};
+  const text = JSON.stringify({ labels, ownerReferences, spec: kept, ...rest }, sorted);
+  // The budget is one higher while a validator that is Ready does not sign yet.
+  return text.replace('"minAvailable":4', '"minAvailable":3');
+}
+
+const sorted = (_: string, value: unknown): unknown =>
+  typeof value === "object" && value !== null && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;
+
+const WAIT_MS = 180_000;
+const REPAIR_MS = 60_000;
+/** This many edits are each repaired before the next. The rest are made at once. */
+const SINGLE_EDITS = longFormCount(0, EDITS.length);
+const LIMITS = IS_LONG_FORM ? { timeout: EDITS.length * WAIT_MS } : {};
+
+/** A part without what a rollout changes. */
+const withoutRollout = (part = ""): string =>
+  part.replace(/"cpu":"\d+m"/, "").replace(/"timecoin.dev\/template":"[^"]*"/, "");
+
+describe("a network that somebody edits", LIMITS, () => {
   const fixture = useCluster("drift");
   const network = () => new NetworkHandle(fixture().kube, "demo");
   let before: ReadonlyMap<string, string> = new Map();
 
   const parts = () => partsOf(fixture().kube);
 
-  const isAsBefore = async (): Promise<void> => {
-    await waitFor("every part is as it was", WAIT_MS, async () => {
+  const waitForParts = (what: string, timeoutMs: number, view = (part = ""): string => part) =>
+    waitFor(what, timeoutMs, async () => {
       const now = await parts();
-      const changed = [...before].filter(([name, part]) => now.get(name) !== part);
+      const changed = [...before].filter(([name, part]) => view(now.get(name)) !== view(part));
       return changed.length === 0
         ? { done: undefined }
         : { waiting: changed.map(([name]) => name).join(", ") };
     });
+
+  const isAsBefore = async (): Promise<void> => {
+    await waitForParts("every part is as it was", WAIT_MS);
     await network().waitForCondition("Ready", "True", WAIT_MS);
     await network().waitForCondition("DisruptionBlocked", "False", WAIT_MS);
   };
 
-  const editAll = async (): Promise<void> => {
-    for (const args of EDITS) await fixture().kube.run(args, { allowFailure: true });
+  const isNotFalselyReady = async (): Promise<void> => {
+    const failing = (await network().pods()).filter(({ status }) => {
+      const conditions = (status?.["conditions"] ?? []) as readonly Record<string, string>[];
+      const ready = conditions.find(({ type }) => type === "Ready");
+      const sinceMs = Date.parse(ready?.["lastTransitionTime"] ?? "");
+      return ready?.["status"] === "False" && Date.now() - sinceMs > REPAIR_MS;
+    });
+    if (failing.length > 0) expect((await network().condition("Ready"))?.status).toBe("False");
+  };
+
+  const editAll = async (beforeSingleEdit?: () => Promise<void>): Promise<void> => {
+    const edit = (args: readonly string[]) => fixture().kube.run(args, { allowFailure: true });
+    for (const args of EDITS.slice(0, SINGLE_EDITS)) {
+      await beforeSingleEdit?.();
+      // A rollout may have taken the pod away just now.
+      const outcome = () => edit(args).then(({ exitCode, stderr }) => exitCode && stderr);
+      await expect.poll(async () => `${await outcome()}`).toMatch(/^0$|is invalid|denied request/);
+      await waitForParts(`${args.join(" ")} is repaired`, REPAIR_MS, withoutRollout);
+      await isNotFalselyReady();
+    }
+    for (const args of EDITS.slice(SINGLE_EDITS)) await edit(args);
   };
 
   beforeAll(async () => {
@@ -92,16 +252,21 @@ describe("a network that somebody edits", () => {
   });
 
   it("is restored also if the edits happen during a rollout", async () => {
-    const change = async (cpu: string) => {
-      const resources = { requests: { cpu, memory: "96Mi" } };
-      const change = JSON.stringify({ spec: { template: { resources } } });
-      await fixture().kube.run(["patch", "tcn/demo", "--type=merge", "-p", change]);
+    const change = (milliCpu: number) =>
+      network().patch({
+        template: { resources: { requests: { cpu: `${milliCpu}m`, memory: "96Mi" } } },
+      });
+    let rollouts = 0;
+    const startRollout = async (): Promise<void> => {
+      await change(50 + ++rollouts);
+      await network().waitForCondition("Progressing", "True", WAIT_MS);
     };
     const height = await network().waitForHeight(1, WAIT_MS);
-    await change("51m");
-    await network().waitForCondition("Progressing", "True", WAIT_MS);
-    await editAll();
-    await change("50m");
+    await startRollout();
+    await editAll(async () => {
+      if ((await network().condition("Progressing"))?.status !== "True") await startRollout();
+    });
+    await change(50);
     await isAsBefore();
     await network().waitForHeight(height + 5, WAIT_MS);
   });

@@ -1,7 +1,7 @@
 /**
  * Crashes the operator during changes to a network. Each change runs once without a crash, then once for each write,
  * with a crash just before that write; requests already sent to the chain stay sent. The next operator must reach the
- * same final state. `node crash-trials.ts STRIDE` runs all changes and prints JSON, for the benchmark operator.crash.
+ * same final state.
  */
 import type { NetworkSpecInput } from "../src/api/network-spec.ts";
 import { KINDS } from "../src/kube/kinds.ts";
@@ -178,14 +178,4 @@ export async function crashTrial(change: Change, stride = 1): Promise<CrashTrial
     if (differing.length > 0) failures.push([`after ${allowed} writes:`, ...differing].join("\n"));
   }
   return { end, deaths, failures };
-}
-
-if (import.meta.main) {
-  const trials = [];
-  for (const [name, change] of Object.entries(CHANGES)) {
-    const { deaths, failures } = await crashTrial(change, Number(process.argv[2] ?? 1));
-    console.error(`${name}: ${deaths} crashes, ${failures.length} with a different final state`);
-    trials.push({ change: name, deaths, failures: failures.map((text) => `${name}, ${text}`) });
-  }
-  console.log(JSON.stringify(trials));
 }

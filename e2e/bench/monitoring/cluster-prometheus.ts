@@ -1,5 +1,5 @@
 // Runs a real Prometheus as a pod of a one-node kind cluster, with the shipped scrape jobs. It evaluates the chart's
-// alerts twice: as shipped, and with short times. The label `times` says which.
+// alerts twice: as shipped, and with short times. The label `times` names which.
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
 import { chartRules, integrationPath, plainRules } from "../../tools/monitoring/shipped.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 
@@ -32,9 +33,8 @@ function shortValues(): object {
     TimeCoinTaskNeedsAttention: { threshold: 90 },
     TimeCoinExperimentFailed: { threshold: 45 },
   };
-  const schema = JSON.parse(
-    readFileSync(integrationPath("../../charts/timecoin-operator/values.schema.json"), "utf8"),
-  );
+  const schemaPath = fromRoot("charts/timecoin-operator/values.schema.json");
+  const schema = JSON.parse(readFileSync(schemaPath, "utf8"));
   const settings = schema.properties.alerts.properties.rules.properties;
   const rules = plainRules().map(({ alert, for: wait }) => [
     alert,
@@ -91,15 +91,9 @@ function objectsOf(namespace: string, image: string, data: Record<string, string
     { apiVersion: "v1", kind: "ServiceAccount", metadata },
     {
       apiVersion: `${rbac}/v1`,
-      kind: "ClusterRole",
-      metadata,
-      rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["list", "watch"] }],
-    },
-    {
-      apiVersion: `${rbac}/v1`,
       kind: "ClusterRoleBinding",
       metadata,
-      roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "prometheus" },
+      roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "view" },
       subjects: [{ kind: "ServiceAccount", name: "prometheus", namespace }],
     },
     { apiVersion: "v1", kind: "ConfigMap", metadata, data },

@@ -1,9 +1,9 @@
-// The alerts whose cause an experiment can inject. Each experiment names them, so its verdict is a second judge.
+// The alerts whose cause an experiment can inject. Each experiment names them, so its verdict is a second check.
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { queryPrometheus } from "../../tools/monitoring/prometheus.ts";
-import { type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
+import { fail, type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
 /** The network whose dashboards are checked. */
 export const LOADED_NAMESPACE = "alerts-crashes";
@@ -13,7 +13,7 @@ const FOR_EXPERIMENTS = {
   chaos: { policy: "AllowQuorumLoss" },
 };
 /** Other networks share the cores, and these experiments are about alerts. */
-const PATIENT = {
+const LOOSE_LIMITS = {
   baseline: "2s",
   recovery: { within: "2m" },
   slo: { noProgress: "60s", catchUp: "2m" },
@@ -28,7 +28,7 @@ const step = (seconds: number, ...faults: Fault[]) => ({
 
 async function begin({ kube }: WatchedNetwork, name: string, spec: ExperimentInput): Promise<void> {
   const head = { apiVersion: "timecoin.dev/v1alpha1", kind: "TimeCoinChaos", metadata: { name } };
-  await kube.apply({ ...head, spec: { ...PATIENT, ...spec } });
+  await kube.apply({ ...head, spec: { ...LOOSE_LIMITS, ...spec } });
 }
 
 async function expectVerdict(
@@ -101,7 +101,17 @@ async function mutedHalt(network: WatchedNetwork, halt: ExperimentInput): Promis
   const range = { fromMs: fromMs + 15_000, toMs: Date.now(), stepMs: 3_000 };
   const [unmuted] = await queryPrometheus(network.stage.prometheus.url, query, range);
   if (unmuted !== undefined)
-    network.stage.failures.push(`an experiment did not mute ${unmuted.labels["alertname"]}`);
+    fail(network.stage, `an experiment did not mute ${unmuted.labels["alertname"]}`);
+}
+
+const skewedClock = (network: WatchedNetwork): Promise<void> =>
+  proveBy(network, step(65, { ...on("val-1"), clock: { skew: "-2s" } }), { firing: ["ClockOff"] });
+
+/** For the small form. */
+export async function oneCause(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, LOADED_NAMESPACE);
+  await network.start(FOR_EXPERIMENTS);
+  await skewedClock(network);
 }
 
 export async function badMachines(stage: Stage): Promise<void> {
@@ -114,9 +124,7 @@ export async function badMachines(stage: Stage): Promise<void> {
     firing: ["ValidatorMissesBlocks"],
     silent: ["ValidatorNotSigning"],
   });
-  await proveBy(network, step(65, { ...on("val-1"), clock: { skew: "-2s" } }), {
-    firing: ["ClockOff"],
-  });
+  await skewedClock(network);
   await proveBy(network, step(90, { ...on("val-1"), partition: {} }), {
     firing: ["MemberBehind"],
     silent: ["ChainHalted", "MemberDown"],

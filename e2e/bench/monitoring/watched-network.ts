@@ -1,7 +1,7 @@
 // A network `demo` in a namespace of its own, with the steps that prove an alert on it: the alert is silent, fires under
 // its cause, its runbook's commands work meanwhile, and it clears after the fix.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { docker } from "../../tools/cluster/docker.ts";
@@ -14,6 +14,7 @@ import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/o
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Say } from "../benchmark.ts";
+import { waitUntil } from "../operator/workers.ts";
 import type { ClusterPrometheus } from "./cluster-prometheus.ts";
 
 export const WAIT_MS = 270_000;
@@ -28,6 +29,11 @@ export interface Stage {
   readonly proven: Set<string>;
   /** What went wrong. */
   readonly failures: string[];
+}
+
+export function fail({ failures, say }: Stage, failure: string): void {
+  failures.push(failure);
+  say(`FAILED ${failure}`);
 }
 
 export interface Proof {
@@ -71,14 +77,12 @@ export class WatchedNetwork extends NetworkHandle {
 
   /** A failure is recorded, and the fix still runs, so that the next proof starts from a healthy network. */
   async prove({ alerts, member = "val-0", cause, fix }: Proof): Promise<void> {
-    const { say, proven, failures } = this.stage;
+    const { say, proven } = this.stage;
     const names = alerts.map((name) => `TimeCoin${name}`);
     const fired = new Set<string>();
-    const fail = (error: unknown): void => {
-      failures.push(`${this.kube.namespace}, ${alerts.join()}: ${String(error)}`);
-      say(`FAILED ${failures.at(-1)}`);
-    };
-    await Promise.all(names.map((name) => this.untilAlert(name, member, false))).catch(fail);
+    const note = (error: unknown): void =>
+      fail(this.stage, `${this.kube.namespace}, ${alerts.join()}: ${String(error)}`);
+    await Promise.all(names.map((name) => this.untilAlert(name, member, false))).catch(note);
     await cause();
     const watch = async (name: string): Promise<void> => {
       await this.untilAlert(name, member, true);
@@ -86,26 +90,23 @@ export class WatchedNetwork extends NetworkHandle {
       await this.follow(rule === undefined ? name : runbookPageOf(rule), "Diagnosis", { member });
       fired.add(name);
     };
-    await Promise.all(names.map((name) => watch(name).catch(fail)));
-    await fix().catch(fail);
+    await Promise.all(names.map((name) => watch(name).catch(note)));
+    await fix().catch(note);
     const clear = async (name: string): Promise<void> => {
       await this.untilAlert(name, member, false);
       proven.add(name);
       say(`${name} fired and cleared`);
     };
-    await Promise.all([...fired].map((name) => clear(name).catch(fail)));
+    await Promise.all([...fired].map((name) => clear(name).catch(note)));
   }
 
-  /** The labels select the alerts of this network and member, and those about the operator. */
-  selectorOf(name: string, member: string): string {
+  /** It looks at the alerts of this network and member, and at those about the operator. */
+  async untilAlert(name: string, member: string, isFiring: boolean): Promise<void> {
     const namespace = `namespace=~"${this.kube.namespace}|${OPERATOR_NAMESPACE}"`;
     const labels = `times="short", alertstate="firing", timecoin_dev_member=~"${member}|"`;
-    return `ALERTS{alertname="${name}", ${namespace}, ${labels}}`;
-  }
-
-  async untilAlert(name: string, member: string, isFiring: boolean): Promise<void> {
+    const query = `ALERTS{alertname="${name}", ${namespace}, ${labels}}`;
     const probe = async () => {
-      const found = await queryPrometheus(this.stage.prometheus.url, this.selectorOf(name, member));
+      const found = await queryPrometheus(this.stage.prometheus.url, query);
       return found.length > 0 === isFiring ? { done: true } : { waiting: "it does not" };
     };
     await waitFor(`${name} ${isFiring ? "fires" : "is silent"}`, WAIT_MS, probe, POLL_MS);
@@ -130,44 +131,26 @@ export class WatchedNetwork extends NetworkHandle {
     // `docker cp` does not see into a tmpfs.
     const staged = `/root/${this.kube.namespace}-chain`;
     const there = `${this.stage.prometheus.node}:${staged}`;
-    const folder = mkdtempSync(join(tmpdir(), "timecoin-chain-"));
-    const here = join(folder, "chain");
-    try {
-      await this.onWorker("mv", `${volume}/chain`, staged);
-      await docker(["cp", there, here], { timeoutMs: 60_000 });
-      await edit(here);
-      await this.onWorker("rm", "-r", staged);
-      await docker(["cp", here, there], { timeoutMs: 60_000 });
-      await this.onWorker("mv", staged, `${volume}/chain`);
-      await this.onWorker("chown", "-R", `--reference=${volume}/sign-state`, `${volume}/chain`);
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-chain-"));
+    const here = join(folder.path, "chain");
+    await this.onWorker("mv", `${volume}/chain`, staged);
+    await docker(["cp", there, here], { timeoutMs: 60_000 });
+    await edit(here);
+    await this.onWorker("rm", "-r", staged);
+    await docker(["cp", here, there], { timeoutMs: 60_000 });
+    await this.onWorker("mv", staged, `${volume}/chain`);
+    await this.onWorker("chown", "-R", `--reference=${volume}/sign-state`, `${volume}/chain`);
   }
 
   /** Fences a validator, calls `change`, and lifts the fence. */
   async whileFenced(member: string, change: () => Promise<void>): Promise<void> {
     await this.follow("lifecycle", "Fence a validator", { member });
-    await waitFor(
-      `${member} has stopped`,
-      WAIT_MS,
-      async () => {
-        const pod = await this.kube.find("pod", `${this.name}-${member}-0`);
-        return pod?.status?.["phase"] === "Pending" ? { done: true } : { waiting: "it runs" };
-      },
-      POLL_MS,
-    );
+    const pod = `pod/${this.name}-${member}-0`;
+    await waitUntil(`${member} has stopped`, async () => {
+      const { stdout } = await this.kube.run(["get", pod, "-o", "jsonpath={.status.phase}"]);
+      return stdout === "Pending";
+    });
     await change();
     await this.patch({ validators: { members: [] } });
-  }
-
-  async patch(spec: object): Promise<void> {
-    await this.kube.run([
-      "patch",
-      `tcn/${this.name}`,
-      "--type=merge",
-      "-p",
-      JSON.stringify({ spec }),
-    ]);
   }
 }

@@ -1,205 +1,138 @@
-// operator.calm: the requests and log lines for a network that cannot be created, because a Service has its name.
-// operator.rest: the writes for an idle network. operator.starved: how often conditions change while fifty members have
-// too little CPU.
+// operator.calm: the requests and log lines for a network that cannot be created, because a Service has its name, and
+// the writes for an idle network. operator.starved: how often conditions change while fifty members have too little CPU.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { docker } from "../../tools/cluster/docker.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
-import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
-import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
-import { operatorMetrics, type Sent, sentBetween } from "./operator-metrics.ts";
-import { onOwnCluster, operatorOf, SETTLED_MS } from "./workers.ts";
+import { withStressNetwork } from "./cost-benchmarks.ts";
+import { operatorMetrics, sentBetween } from "./operator-metrics.ts";
+import { OWN_CLUSTER, operatorOf, SETTLED_MS, workerOf } from "./workers.ts";
 
 const WATCHED_MS = 600_000;
-const MEMBERS = 50;
-const STARTED_MS = 1_800_000;
 const FLAP_MS = 60_000;
 const SAMPLE_MS = 2_000;
+const DOCKER = { timeoutMs: 60_000 };
 /** One worker only: on a small machine each further kubelet takes CPU that the members need to start. */
 const STARVED_CLUSTER = { name: "timecoin-starved", workers: 1 };
-/** CPU time per 100 ms for the worker with all its pods, including the operator. */
-const STARVED_MS = 100;
 
 /** One per minute, plus one for the minute in which the observation starts. */
-const REST_WRITES = 11;
-const REFUSED_REQUESTS = 20;
-const REFUSED_LINES = 20;
-const CHANGES = 10;
+const idleWrites = (writes: number) => timed("writes for an idle network", writes, atMost(11));
 
-/** What the operator sends beside its Lease, once the first minute is over. */
-async function sentIn(
-  watchedMs: number,
-  { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
-): Promise<Sent> {
-  await delay(60_000);
-  const before = await operatorMetrics(kube);
-  await delay(watchedMs);
-  return sentBetween(before, await operatorMetrics(kube), say);
-}
-
-type Context = Parameters<typeof sentIn>[1];
-
-/** Counts the requests and log lines for a network that cannot be created. */
-async function refused(
-  context: Context,
-  product: InstalledProduct,
-  watchedMs: number,
-): Promise<{ readonly requests: number; readonly lines: number }> {
-  const { kube } = context;
-  const metadata = { name: "taken-rpc" };
-  await kube.apply({
-    apiVersion: "v1",
-    kind: "Service",
-    metadata,
-    spec: { ports: [{ port: 80 }] },
+async function watchCalm(kube: KubeAccess, product: InstalledProduct, watchedMs: number, say: Say) {
+  const sentDuring = async (act: () => Promise<unknown>) => {
+    const before = await operatorMetrics(kube);
+    await act();
+    return sentBetween(before, await operatorMetrics(kube), say);
+  };
+  const sentWhenSettled = () =>
+    delay(watchedMs / 10).then(() => sentDuring(() => delay(watchedMs)));
+  const [taken, calm] = [new NetworkHandle(kube, "taken"), new NetworkHandle(kube, "calm")];
+  await kube.run(["create", "service", "clusterip", "taken-rpc", "--tcp=80"]);
+  await kube.apply(smallNetwork(taken.name, product));
+  await taken.waitForCondition("Accepted", "False", SETTLED_MS);
+  const refused = await sentWhenSettled();
+  const since = `--since=${Math.ceil(watchedMs / 1_000)}s`;
+  const log = await operatorOf(kube).run(["logs", "deployment/timecoin-operator", since]);
+  const lines = log.stdout.split("\n").filter((line) => line.includes(taken.name));
+  await taken.delete();
+  const creation = await sentDuring(async () => {
+    await kube.apply(smallNetwork(calm.name, product));
+    await calm.waitForCondition("Ready", "True", SETTLED_MS);
+    await calm.waitForRest(SETTLED_MS);
   });
-  await kube.apply(smallNetwork("taken", product));
-  const network = new NetworkHandle(kube, "taken");
-  await network.waitForCondition("Accepted", "False", SETTLED_MS);
-  const { reads, writes } = await sentIn(watchedMs, context);
-  const since = `--since=${Math.round(watchedMs / 1_000)}s`;
-  const { stdout } = await operatorOf(kube).run(["logs", "deployment/timecoin-operator", since]);
-  await network.delete();
-  const lines = stdout.split("\n").filter((line) => line.includes("taken")).length;
-  return { requests: reads + writes, lines };
+  return {
+    figures: [
+      timed("requests for a refused network", refused.reads + refused.writes, below(20)),
+      timed("log lines about it", lines.length, below(20)),
+      idleWrites((await sentWhenSettled()).writes),
+      figure("idle members", (await calm.nodeStatuses()).size, exactly(4)),
+    ],
+    control: { fault: "a network that is being created", figure: idleWrites(creation.writes) },
+  };
 }
-
-/** A network of four in which nothing happens. */
-async function atRest(
-  context: Context,
-  product: InstalledProduct,
-  watchedMs: number,
-): Promise<Sent> {
-  await context.kube.apply(smallNetwork("calm", product));
-  const network = new NetworkHandle(context.kube, "calm");
-  await network.waitForCondition("Ready", "True", SETTLED_MS);
-  await network.waitForCondition("Progressing", "False", SETTLED_MS);
-  const sent = await sentIn(watchedMs, context);
-  await network.delete();
-  return sent;
-}
-
-/** Limits the worker's CPU; undefined removes the limit. */
-async function limitWorker(ofHundredMs: number | undefined): Promise<void> {
-  const quota = ofHundredMs === undefined ? -1 : ofHundredMs * 1_000;
-  const limits = ["--cpu-period=100000", `--cpu-quota=${quota}`];
-  await docker(["update", ...limits, `${STARVED_CLUSTER.name}-worker`], { timeoutMs: 60_000 });
-}
-
-const conditionsOf = async (network: NetworkHandle): Promise<ReadonlyMap<string, string>> => {
-  const status = (await network.object())?.status as
-    | { readonly conditions?: readonly { readonly type: string; readonly status: string }[] }
-    | undefined;
-  return new Map((status?.conditions ?? []).map(({ type, status }) => [type, status]));
-};
 
 /** How often a condition changes, and how often within a minute of its previous change. */
-async function starved(
-  { kube, say }: { readonly kube: KubeAccess; readonly say: Say },
-  product: InstalledProduct,
-  { watchedMs, members }: { readonly watchedMs: number; readonly members: number },
-): Promise<{ readonly changes: number; readonly flaps: number }> {
-  const network = new NetworkHandle(kube, NAME);
-  const size = { validators: members, fullNodes: 0 };
-  await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
-  await network.waitForCondition("Ready", "True", STARTED_MS);
-  say((await kube.run(["get", "tcn"])).stdout);
-  await limitWorker(STARVED_MS);
-  try {
-    const endMs = performance.now() + watchedMs;
-    let [changes, flaps] = [0, 0];
-    const turnedAtMs = new Map<string, number>();
-    let before = await conditionsOf(network);
-    while (performance.now() < endMs) {
-      await delay(SAMPLE_MS);
-      const now = await conditionsOf(network);
-      const turned = [...now].filter(([type, status]) => before.get(type) !== status);
-      for (const [type, status] of turned) {
-        const heldMs = performance.now() - (turnedAtMs.get(type) ?? -Infinity);
-        // Each turn is seen up to one sample late.
-        if (heldMs < FLAP_MS - SAMPLE_MS) flaps++;
-        say(`${type} turned ${status}${turnedAtMs.has(type) ? ` after ${seconds(heldMs)}` : ""}`);
-        turnedAtMs.set(type, performance.now());
-      }
-      changes += turned.length;
-      before = now;
+async function watchConditions(network: NetworkHandle, watchedMs: number, say: Say) {
+  const read = async () =>
+    (await network.object())?.status?.["conditions"] as { type: string; status: string }[];
+  const endMs = performance.now() + watchedMs;
+  const changedAtMs = new Map<string, number>();
+  let [changes, flaps] = [0, 0];
+  for (let before = await read(); performance.now() < endMs; ) {
+    await delay(SAMPLE_MS);
+    const now = await read();
+    for (const { type, status } of now) {
+      if (before.some((one) => one.type === type && one.status === status)) continue;
+      say(`${type} is now ${status}`);
+      changes++;
+      // Each change is seen up to one sample late.
+      if (performance.now() - (changedAtMs.get(type) ?? -Infinity) < FLAP_MS - SAMPLE_MS) flaps++;
+      changedAtMs.set(type, performance.now());
     }
-    say((await kube.run(["get", "tcn"])).stdout);
-    return { changes, flaps };
-  } finally {
-    await limitWorker(undefined);
+    before = now;
   }
+  return { changes, flaps };
 }
 
-async function measureCalm(say: Say, scale: number): Promise<Measurement> {
-  return await onOwnCluster("calm-figures", async (kube, product) => {
-    const watchedMs = WATCHED_MS * scale;
-    const { requests, lines } = await refused({ kube, say }, product, watchedMs);
-    return {
-      figure: `${requests} requests, ${lines} lines`,
-      pass: scale === 1 && requests < REFUSED_REQUESTS && lines < REFUSED_LINES,
-      detail: `in ${seconds(watchedMs)}, for a network that cannot be made`,
-    };
-  });
+/** The periods of 100 ms in which a worker has used up its CPU quota, by the kernel's count. */
+async function throttledPeriods(worker: string): Promise<number> {
+  const stat = "cat /sys/fs/cgroup/cpu.stat /sys/fs/cgroup/cpu/cpu.stat || true";
+  const { stdout } = await docker(["exec", worker, "sh", "-c", stat], DOCKER);
+  return Number(/^nr_throttled (\d+)/m.exec(stdout)?.[1]);
 }
 
-async function measureRest(say: Say, scale: number): Promise<Measurement> {
-  return await onOwnCluster("rest-figures", async (kube, product) => {
-    const watchedMs = WATCHED_MS * scale;
-    const { writes, reads } = await atRest({ kube, say }, product, watchedMs);
-    return {
-      figure: `${writes} writes`,
-      pass: scale === 1 && writes <= REST_WRITES,
-      detail: `in ${seconds(watchedMs)}, beside the Lease; and ${reads} reads`,
-    };
-  });
+/** `cpus` is for a member's worker with all its pods, including the operator. */
+async function starve(network: NetworkHandle, cpus: number, watchedMs: number, say: Say) {
+  const [worker = ""] = (await network.pods()).map(workerOf);
+  const limit = (quota: number) =>
+    docker(["update", "--cpu-period=100000", `--cpu-quota=${quota}`, worker], DOCKER);
+  const before = await throttledPeriods(worker);
+  const throttled = async () =>
+    figure("periods without enough CPU", (await throttledPeriods(worker)) - before, atLeast(1));
+  const control = { fault: "no CPU limit", figure: await throttled() };
+  await using limited = new AsyncDisposableStack();
+  limited.defer(async () => void (await limit(-1)));
+  await limit(100_000 * cpus);
+  const seen = await watchConditions(network, watchedMs, say);
+  await limited.disposeAsync();
+  await network.waitForCondition("Quorate", "True", 6 * SETTLED_MS);
+  const figures = [
+    await throttled(),
+    timed("changes of a condition", seen.changes, below(10)),
+    timed("second changes within a minute", seen.flaps, exactly(0)),
+  ];
+  return { figures, control };
 }
 
-async function measureStarved(say: Say, scale: number): Promise<Measurement> {
-  const measure = async (kube: KubeAccess, product: InstalledProduct): Promise<Measurement> => {
-    const watchedMs = WATCHED_MS * scale;
-    const members = Math.max(4, Math.round(MEMBERS * scale));
-    const volumes = await PreparedVolumes.make(kube, members);
-    try {
-      const { changes, flaps } = await starved({ kube, say }, product, { watchedMs, members });
-      say(`${changes} changes; the worker has all CPU again`);
-      const fedAtMs = performance.now();
-      await new NetworkHandle(kube, NAME).waitForCondition("Quorate", "True", STARTED_MS);
-      const back = `Quorate ${seconds(performance.now() - fedAtMs)} after that`;
-      return {
-        figure: `${changes} changes, ${flaps} within a minute of the last one`,
-        pass: scale === 1 && changes < CHANGES && flaps === 0,
-        detail: `conditions of ${members} members on a worker with ${STARVED_MS} % of one CPU, in ${seconds(watchedMs)}; ${back}`,
-      };
-    } finally {
-      await volumes.remove();
-    }
-  };
-  return await onCluster("starved-figures", measure, STARVED_CLUSTER);
-}
+const onMembers = (count: number, cluster: object, use: (on: NetworkHandle) => Promise<SmallRun>) =>
+  onCluster("starved-figures", (...on) => withStressNetwork(...on, count, use), cluster);
 
-export const OPERATOR_CALM_BENCHMARKS: readonly Benchmark[] = [
+export const CALM_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.calm",
-    target: "in 10 minutes < 20 requests and < 20 log lines",
-    what: "a network that cannot be made",
-    measure: measureCalm,
-  },
-  {
-    name: "operator.rest",
-    target: "in 10 minutes at most 11 writes",
-    what: "a network in which nothing happens",
-    measure: measureRest,
+    aliases: ["operator.rest"],
+    target:
+      "in 10 minutes, under 20 requests and 20 log lines for the first, and at most 11 writes for the second",
+    what: "a network that cannot be created, and an idle one; the operator's Lease does not count",
+    // On this cluster the operator has no other network.
+    measure: (say, scale) =>
+      onCluster("calm", (...on) => watchCalm(...on, WATCHED_MS * scale, say), OWN_CLUSTER),
+    small: (say) => onCluster("calm", (...on) => watchCalm(...on, 2_000, say)),
   },
   {
     name: "operator.starved",
-    target: "< 10 condition changes in 10 minutes, and no condition twice in a minute",
-    what: "50 members on a worker that has too little CPU for them",
-    measure: measureStarved,
+    target: "under 10 changes of a condition in 10 minutes, and none twice in a minute",
+    what: "50 members and the operator on a worker with one CPU",
+    measure: (say, scale) =>
+      onMembers(Math.max(4, Math.round(50 * scale)), STARVED_CLUSTER, (network) =>
+        starve(network, 1, WATCHED_MS * scale, say),
+      ),
+    small: (say) => onMembers(1, OWN_CLUSTER, (network) => starve(network, 0.01, 5_000, say)),
   },
 ];

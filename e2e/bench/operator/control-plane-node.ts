@@ -2,8 +2,7 @@
 
 import { docker } from "../../tools/cluster/docker.ts";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { OWN_CLUSTER, SETTLED_MS } from "./workers.ts";
+import { OWN_CLUSTER, waitUntil } from "./workers.ts";
 
 type Part = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
 
@@ -34,17 +33,17 @@ export async function withoutParts<T>(
   for (const part of parts) await onNode("mv", `${MANIFESTS}/${part}.yaml`, "/root/");
   try {
     for (const part of parts) {
-      await waitFor(`${part} ends`, SETTLED_MS, async () => {
+      await waitUntil(`${part} ends`, async () => {
         const { exitCode } = await on(CONTROL_PLANE, ["pgrep", "-f", `^${part} `], true);
-        return exitCode === 0 ? { waiting: "it runs" } : { done: undefined };
+        return exitCode !== 0;
       });
     }
     return await act();
   } finally {
     for (const part of parts) await onNode("mv", `/root/${part}.yaml`, `${MANIFESTS}/`);
-    await waitFor("the API server responds", SETTLED_MS, async () => {
+    await waitUntil("the API server responds", async () => {
       const { exitCode } = await kube.run(["get", "--raw", "/readyz"], { allowFailure: true });
-      return exitCode === 0 ? { done: undefined } : { waiting: "it does not" };
+      return exitCode === 0;
     });
   }
 }
@@ -64,9 +63,8 @@ export async function restoreAfter(
     await onNode("mv", `${COPY}/member`, `${ETCD}/`);
     await onNode("rm", "-r", COPY);
   });
-  const workers = [...Array(OWN_CLUSTER.workers).keys()].map((i) => (i === 0 ? "" : `${i + 1}`));
-  const nodes = [CONTROL_PLANE, ...workers.map((number) => `${OWN_CLUSTER.name}-worker${number}`)];
-  for (const node of nodes) await on(node, ["systemctl", "restart", "kubelet"]);
+  for (const { metadata } of await kube.list("nodes"))
+    await on(metadata.name, ["systemctl", "restart", "kubelet"]);
   // Their caches hold pods that no longer exist, and they would block traffic to the new ones.
   for (const kind of ["daemonset", "deployment"]) {
     await kube.run(["--namespace", "kube-system", "rollout", "restart", kind]);

@@ -4,66 +4,80 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
 import { KWOK_TEMPLATE, kwokProgram, withKwokNodes } from "./kwok-nodes.ts";
 import {
-  histogramBetween,
   operatorMetrics,
   reconcilesBetween,
   residentMbOf,
   sentBetween,
 } from "./operator-metrics.ts";
 
-const MEMBERS = 50;
-const WRITES_A_MEMBER = 8;
-const READS_A_MEMBER_MINUTE = 0.2;
-const MAX_MB = 120;
 const STARTED_MS = 1_800_000;
 const WATCHED_MS = 300_000;
-
-async function measureCost(say: Say, scale: number): Promise<Measurement> {
-  const members = Math.max(4, Math.round(MEMBERS * scale));
-  const watchedMs = WATCHED_MS * scale;
-  return await onCluster("cost-figures", async (kube, product) => {
-    const volumes = await PreparedVolumes.make(kube, members);
-    try {
-      const network = new NetworkHandle(kube, NAME);
-      const size = { validators: members, fullNodes: 0 };
-      const before = await operatorMetrics(kube);
-      await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
-      await network.waitForCondition("Ready", "True", STARTED_MS);
-      await network.waitForRest(STARTED_MS);
-      const made = await operatorMetrics(kube);
-      const madeAtMs = performance.now();
-      await delay(watchedMs);
-      const rested = await operatorMetrics(kube);
-      const minutes = (performance.now() - madeAtMs) / 60_000;
-      const writes = sentBetween(before, made, say).writes / members;
-      const reads = sentBetween(made, rested, say).reads / members / minutes;
-      const mb = Math.max(residentMbOf(made), residentMbOf(rested));
-      return {
-        figure: `${writes.toFixed(1)} writes a member, ${reads.toFixed(2)} reads a member and minute, ${mb} MB`,
-        pass:
-          scale === 1 && writes <= WRITES_A_MEMBER && reads < READS_A_MEMBER_MINUTE && mb <= MAX_MB,
-        detail: `${members} members; all writes until Ready, with Events and dry runs; reads in the ${seconds(watchedMs)} after that`,
-      };
-    } finally {
-      await volumes.remove();
-    }
-  });
-}
-
-const PODS = 1_000;
 const PODS_A_NETWORK = 100;
-const RECONCILE_MS = 500;
 /** Gives each reconcile a change to process. */
 const DELETE_EVERY_MS = 5_000;
+
+/** Creates the network of `npm run stress` on prepared volumes, and runs `use` once it is Ready. */
+export async function withStressNetwork<T>(
+  kube: KubeAccess,
+  product: InstalledProduct,
+  validators: number,
+  use: (network: NetworkHandle) => Promise<T>,
+): Promise<T> {
+  const volumes = await PreparedVolumes.make(kube, validators);
+  try {
+    const network = new NetworkHandle(kube, NAME);
+    const size = { validators, fullNodes: 0 };
+    await kube.apply(stressNetwork(size, new Payer(), { product, isPrepared: true }));
+    await network.waitForCondition("Ready", "True", STARTED_MS);
+    return await use(network);
+  } finally {
+    await volumes.remove();
+  }
+}
+
+const measureCost = (say: Say, members: number, watchedMs: number): Promise<SmallRun> =>
+  onCluster("cost-figures", async (kube, product) => {
+    const read = async () => ({ text: await operatorMetrics(kube), atMs: performance.now() });
+    const readsFigure = (reads: number, tookMs: number) =>
+      timed(
+        "reads per member and minute afterwards",
+        (60_000 * reads) / members / tookMs,
+        below(0.2),
+      );
+    const before = await read();
+    return await withStressNetwork(kube, product, members, async (network) => {
+      await network.waitForRest(STARTED_MS);
+      const made = await read();
+      await delay(watchedMs);
+      const rested = await read();
+      const { reads, writes } = sentBetween(before.text, made.text, say);
+      const mb = Math.max(residentMbOf(made.text), residentMbOf(rested.text));
+      return {
+        figures: [
+          figure("members", (await network.pods()).length, exactly(members)),
+          // A slow start has more changes of status to write.
+          timed("writes per member until Ready", writes / members, atMost(8)),
+          readsFigure(sentBetween(made.text, rested.text, say).reads, rested.atMs - made.atMs),
+          timed("memory of the operator", mb, atMost(120), "MB"),
+        ],
+        control: {
+          fault: "a network that is being created",
+          figure: readsFigure(reads, made.atMs - before.atMs),
+        },
+      };
+    });
+  });
 
 async function runningPods(kube: KubeAccess): Promise<readonly string[]> {
   const running = ["-l", "timecoin.dev/member", "--field-selector=status.phase=Running"];
@@ -74,65 +88,58 @@ async function runningPods(kube: KubeAccess): Promise<readonly string[]> {
   return stdout.match(/^\S+/gm) ?? [];
 }
 
-/** Waits until so many pods run, and then deletes one after the other. The metrics before and after the deletions. */
-async function watchPods(
-  kube: KubeAccess,
-  count: number,
-  { watchedMs, say }: { readonly watchedMs: number; readonly say: Say },
-) {
-  const startedMs = performance.now();
-  const allRun = async () => {
-    const running = await runningPods(kube);
-    say(`${running.length} of ${count} pods run after ${seconds(performance.now() - startedMs)}`);
-    return running.length === count ? { done: running } : { waiting: `${running.length} run` };
-  };
-  const pods = await waitFor(`${count} pods run`, STARTED_MS, allRun, DELETE_EVERY_MS);
-  const made = await operatorMetrics(kube);
-  const deletions = Math.ceil(watchedMs / DELETE_EVERY_MS);
-  for (let i = 0; i < deletions; i++) {
-    const pod = pods[Math.floor((i * count) / deletions)] ?? "";
-    await Promise.all([kube.run(["delete", "pod", pod, "--wait=false"]), delay(DELETE_EVERY_MS)]);
-  }
-  return { made, watched: await operatorMetrics(kube) };
-}
-
-async function measureThousand(say: Say, scale: number): Promise<Measurement> {
+async function measureThousand(say: Say, wanted: number, watchedMs: number): Promise<SmallRun> {
   const program = await kwokProgram(new Progress());
-  const networks = Math.ceil((PODS * scale) / PODS_A_NETWORK);
-  const replicas = Math.max(4, Math.round((PODS * scale) / networks));
-  const pods = networks * replicas;
+  const networks = Math.ceil(wanted / PODS_A_NETWORK);
+  const replicas = Math.max(4, Math.round(wanted / networks));
+  const count = networks * replicas;
+  const running = (pods: readonly string[]) => figure("running pods", pods.length, exactly(count));
   return await onCluster("thousand-figures", (kube, product) =>
-    withKwokNodes(kube, { program, pods }, async () => {
-      const before = await operatorMetrics(kube);
+    withKwokNodes(kube, { program, pods: count }, async () => {
+      const control = { fault: "no network", figure: running(await runningPods(kube)) };
       // No pod ends on these nodes, and a genesis of version 1 waits for no check of the image.
       const spec = { validators: { replicas }, template: KWOK_TEMPLATE, rules: { version: 1 } };
       for (let i = 0; i < networks; i++) await kube.apply(smallNetwork(`many-${i}`, product, spec));
-      const { made, watched } = await watchPods(kube, pods, { watchedMs: WATCHED_MS * scale, say });
-      sentBetween(before, made, say);
-      sentBetween(made, watched, say);
-      say(`reconciles: ${histogramBetween(made, watched)}`);
-      const { reconciles, p99Ms } = reconcilesBetween(made, watched);
-      return {
-        figure: `99 % of ${reconciles} reconciles within ${p99Ms} ms`,
-        pass: scale === 1 && p99Ms <= RECONCILE_MS,
-        detail: `${pods} pods, one deleted every ${seconds(DELETE_EVERY_MS)}; while they were made, within ${reconcilesBetween(before, made).p99Ms} ms; the operator has ${residentMbOf(watched)} MB`,
+      const allRun = async () => {
+        const found = await runningPods(kube);
+        say(`${found.length} of ${count} pods run`);
+        return found.length === count ? { done: found } : { waiting: `${found.length} run` };
       };
+      const pods = await waitFor(`${count} pods run`, STARTED_MS, allRun, DELETE_EVERY_MS);
+      const made = await operatorMetrics(kube);
+      const deletions = Math.ceil(watchedMs / DELETE_EVERY_MS);
+      for (let i = 0; i < deletions; i++) {
+        const pod = `pod/${pods[Math.floor((i * count) / deletions)]}`;
+        await Promise.all([kube.run(["delete", pod, "--wait=false"]), delay(DELETE_EVERY_MS)]);
+      }
+      const watched = await operatorMetrics(kube);
+      const { reconciles, p99Ms } = reconcilesBetween(made, watched);
+      const figures = [
+        running(pods),
+        figure("reconciles", reconciles, atLeast(1)),
+        timed("99 % of the reconciles end within", p99Ms, atMost(500), "ms"),
+        timed("memory of the operator", residentMbOf(watched), undefined, "MB"),
+      ];
+      return { figures, control };
     }),
   );
 }
 
-export const OPERATOR_COST_BENCHMARKS: readonly Benchmark[] = [
+export const COST_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.api-cost",
     target:
-      "<= 8 writes a member to create, < 0.2 reads a member and minute beside watches, <= 120 MB",
-    what: "a network of 50 validators is made, and rests",
-    measure: measureCost,
+      "at most 8 writes per member, under 0.2 reads per member and minute besides watches, at most 120 MB",
+    what: "a network of 50 validators is created, and is then idle for 5 minutes",
+    measure: (say, scale) =>
+      measureCost(say, Math.max(4, Math.round(50 * scale)), WATCHED_MS * scale),
+    small: (say) => measureCost(say, 1, 1_000),
   },
   {
     name: "operator.thousand-pods",
     target: "99 % of the reconciles within 500 ms",
-    what: "ten networks of 100 pods on nodes simulated by kwok",
-    measure: measureThousand,
+    what: "ten networks of 100 pods on nodes that kwok simulates; one pod is deleted every 5 s",
+    measure: (say, scale) => measureThousand(say, 1_000 * scale, WATCHED_MS * scale),
+    small: (say) => measureThousand(say, 4, DELETE_EVERY_MS),
   },
 ];

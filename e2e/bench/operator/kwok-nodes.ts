@@ -76,7 +76,7 @@ const STORAGE_CLASS = {
   provisioner: "kubernetes.io/no-provisioner",
 };
 
-/** Nodes and volumes for so many pods while `use` runs. Afterwards they are gone, with all networks of the namespace. */
+/** Nodes and volumes for this many pods while `use` runs. Afterwards they are gone, with all networks of the namespace. */
 export async function withKwokNodes<T>(
   kube: KubeAccess,
   { program, pods }: { readonly program: string; readonly pods: number },

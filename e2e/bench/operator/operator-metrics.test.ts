@@ -8,7 +8,7 @@ const reconciles = (...counts: readonly number[]): string =>
   ["0.25", "0.5", "+Inf"]
     .map(
       (le, i) =>
-        `reconcile_duration_seconds_bucket{le="${le}",controller="network"} ${counts[i]}\n`,
+        `timecoin_operator_reconcile_duration_seconds_bucket{le="${le}",controller="network"} ${counts[i]}\n`,
     )
     .join("");
 

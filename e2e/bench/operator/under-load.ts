@@ -2,60 +2,30 @@
 // as lost if a node accepted it and no block contains it.
 
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
-import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
+import type { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { seconds } from "../benchmark.ts";
 import { OfferedLoad, refusedIn } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
-import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
-import { Payer, payingNetwork } from "../stress/stress-network.ts";
+import { type Payer, payingNetwork } from "../stress/stress-network.ts";
 
-/** The payments last so long, and no change may take longer. */
+/** The payments last this long, and no change may take longer. */
 export const CHANGE_MS = 400_000;
-/** What was sent last gets so long to become final. */
+/** The time that the last payments get to become final. */
 const AFTER_MS = 5_000;
-/** At most so many payments are under way at once. */
+/** The most payments that are pending at once. */
 const CHAINS = 20_000;
 const POLL_MS = 500;
 
 export interface LoadFigures {
-  readonly tookMs: number;
   readonly sent: number;
-  /** The call failed, or the node said no. */
+  /** The call failed, or the node refused it. */
   readonly refused: number;
   readonly lost: number;
   readonly longestIntervalMs: number;
   /** From when a payment was due to the time of the block after its own, by when it was final. */
   readonly slowestMs: number;
 }
-
-export interface LoadedRun<Prepared> {
-  readonly validators: number;
-  readonly txPerSec: number;
-  readonly blockInterval: string;
-  /** Before the network is there. */
-  readonly prepare: (network: NetworkHandle) => Promise<Prepared>;
-  readonly change: (network: NetworkHandle, prepared: Prepared) => Promise<void>;
-}
-
-export const underLoad = <Prepared>(run: LoadedRun<Prepared>): Promise<LoadFigures> =>
-  onCluster("under-load", async (kube, product) => {
-    const network = new NetworkHandle(kube, "demo");
-    const prepared = await run.prepare(network);
-    const payer = new Payer();
-    const create = { allocations: payer.allocations, blockInterval: run.blockInterval };
-    await kube.apply(
-      smallNetwork("demo", product, {
-        chain: { id: "demo", profile: "Devnet", genesis: { create } },
-        validators: { replicas: run.validators },
-        upgrade: { observe: "15s" },
-      }),
-    );
-    await network.waitForCondition("Ready", "True", CHANGE_MS);
-    const { txPerSec } = run;
-    return await changeUnderLoad(network, { payer, txPerSec }, () => run.change(network, prepared));
-  });
 
 /** `payer` owns the first allocation of the network's genesis. */
 export async function changeUnderLoad(
@@ -96,11 +66,7 @@ async function during(
   if (tookMs > CHANGE_MS)
     throw new Error(`the change took ${seconds(tookMs)}, longer than the load`);
   const outcome = await sending;
-  const top = await gateway.rpc<number>("getblockcount");
-  const blocks: BlockFacts[] = [];
-  for (let height = from + 1; height <= top; height++) {
-    blocks.push(await gateway.rpc<BlockFacts>("getblock", [height]));
-  }
+  const blocks = await gateway.blocksFrom<BlockFacts>(from + 1);
   let [slowestMs, lost] = [0, 0];
   for (const { dueMs, admittedHeight, finalHeight, finalMs = dueMs } of outcome.sent) {
     if (finalHeight === undefined) {
@@ -112,5 +78,5 @@ async function during(
     slowestMs = Math.max(slowestMs, nextMs - performance.timeOrigin - dueMs);
   }
   const counts = { sent: outcome.sent.length, refused: refusedIn(outcome), lost };
-  return { ...counts, tookMs, slowestMs, longestIntervalMs: blockFigures(blocks).longestMs };
+  return { ...counts, slowestMs, longestIntervalMs: blockFigures(blocks).longestMs };
 }

@@ -1,77 +1,74 @@
-// operator.upgrade: the operator is upgraded, downgraded and upgraded again under a running network. The earlier
-// version precedes the last change of operator/test/golden, so that members are replaced each time.
+// operator.upgrade: the operator is upgraded, downgraded and upgraded again under a running network. The releases so far
+// replace no pod (cluster.upgrade checks that), so the earlier operator is this one with a change in its pod template.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { type InstalledProduct, installOperator } from "../../tools/network/operator-release.ts";
-import { fromRoot } from "../../tools/network/product-images.ts";
+import { fromRoot, operatorImage } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { checkOutBefore } from "../earlier-checkout.ts";
-import { onOwnCluster, operatorRolledOut, SETTLED_MS, SpreadNetwork } from "./workers.ts";
+import type { Benchmark } from "../benchmark.ts";
+import { exactly, figure } from "../figure.ts";
+import { onCluster } from "../on-cluster.ts";
+import { gapFigure, OWN_CLUSTER, operatorRolledOut, SpreadNetwork, waitUntil } from "./workers.ts";
 
-const INTERVAL_MS = 10_000;
+const TEMPLATE = "operator/src/desired/pod-template.ts";
+const ANNOTATIONS = "...template.metadata.annotations,";
+
+/** Copies the operator's sources and charts, and gives its pods one more annotation. */
+function writeEarlierOperator(folder: string): void {
+  const { dockerfile, inputs } = operatorImage().spec;
+  for (const path of [dockerfile, ...inputs, "charts"])
+    cpSync(fromRoot(path), join(folder, path), { recursive: true });
+  const source = readFileSync(fromRoot(TEMPLATE), "utf8");
+  if (!source.includes(ANNOTATIONS)) throw new Error(`${TEMPLATE} has no "${ANNOTATIONS}"`);
+  writeFileSync(join(folder, TEMPLATE), source.replace(ANNOTATIONS, '$& earlier: "true",'));
+}
 
 /** Installs an operator, and waits until it has seen the network and has nothing left to do. Returns this checkout's node image. */
 export async function settleUnder(
   network: SpreadNetwork,
   checkout: string,
 ): Promise<InstalledProduct> {
-  const { cluster } = network.kube;
-  const product = await installOperator(cluster, new Progress(), checkout);
+  const product = await installOperator(network.kube.cluster, new Progress(), checkout);
   await operatorRolledOut(network.kube);
   const installedMs = Date.now();
-  await waitFor("the operator has seen the network", SETTLED_MS, async () => {
-    const { observedAt = "" } = ((await network.object())?.status ?? {}) as { observedAt?: string };
-    return Date.parse(observedAt) > installedMs ? { done: undefined } : { waiting: observedAt };
+  await waitUntil("the operator has seen the network", async () => {
+    return Date.parse(String((await network.object())?.status?.["observedAt"])) > installedMs;
   });
   await network.waitUntilHealthy();
   return product;
 }
 
-async function measureUpgrade(say: Say): Promise<Measurement> {
-  const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
-  try {
-    const commit = await checkOutBefore(folder, "--", "operator/test/golden");
-    return await onOwnCluster("upgrade-figures", async (kube, product) => {
-      const network = new SpreadNetwork(kube, "demo");
-      await installOperator(kube.cluster, new Progress(), folder);
-      await network.start(product);
-      const fingerprint = await network.fingerprint();
-      const longest: number[] = [];
-      for (const [what, checkout] of [
-        ["upgraded", fromRoot()],
-        [`taken back to ${commit}`, folder],
-        ["upgraded again", fromRoot()],
-      ] as const) {
-        const height = await network.height();
-        const before = new Set((await network.pods()).map(({ metadata }) => metadata.uid));
-        await settleUnder(network, checkout);
-        const replaced = (await network.pods()).filter(({ metadata }) => !before.has(metadata.uid));
-        const longestMs = await network.longestIntervalMs(height);
-        say(`${what}: ${replaced.length} pods replaced, longest interval ${seconds(longestMs)}`);
-        longest.push(longestMs);
-      }
-      const isKept = (await network.fingerprint()) === fingerprint;
-      const worstMs = Math.max(...longest);
-      return {
-        figure: `longest interval ${seconds(worstMs)}, ${isKept ? "nothing" : "something"} lost`,
-        pass: isKept && worstMs <= INTERVAL_MS,
-        detail: `from ${commit} to this checkout, back, and up again; each time all validators signed afterwards`,
-      };
-    });
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+/** Installs the two operators in turn, `steps` times. The control installs the same one again. */
+async function alternate(kube: KubeAccess, product: InstalledProduct, steps: number) {
+  using earlier = mkdtempDisposableSync(join(tmpdir(), "timecoin-earlier-"));
+  writeEarlierOperator(earlier.path);
+  await installOperator(kube.cluster, new Progress(), earlier.path);
+  const network = new SpreadNetwork(kube, "demo");
+  await network.start(product);
+  const isKept = await network.rememberData();
+  const uids = async () => (await network.pods()).map(({ metadata }) => metadata.uid);
+  const gaps: number[] = [];
+  const install = async (checkout: string): Promise<number> => {
+    const before = await uids();
+    gaps.push(await network.gapDuring(() => settleUnder(network, checkout)));
+    return (await uids()).filter((uid) => !before.includes(uid)).length;
+  };
+  const counts: number[] = [];
+  for (let i = 0; i < steps; i++) counts.push(await install(i % 2 ? earlier.path : fromRoot()));
+  const replaced = (count: number) => figure("pods replaced in each step", count, exactly(4));
+  return {
+    figures: [replaced(Math.min(...counts)), gapFigure(10, ...gaps), await isKept()],
+    control: { fault: "the same pod template", figure: replaced(await install(fromRoot())) },
+  };
 }
 
-export const OPERATOR_UPGRADE_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "operator.upgrade",
-    target: "no interval over 10 s, and the same keys, claims and genesis afterwards",
-    what: "the operator is upgraded, taken back and upgraded again under a running network",
-    measure: measureUpgrade,
-  },
-];
+export const UPGRADE_BENCHMARK: Benchmark = {
+  name: "operator.upgrade",
+  target: "each step replaces all four pods; no gap over 10 s; the same keys, claims and genesis",
+  what: "the operator is upgraded, downgraded and upgraded again, each time with another pod template",
+  measure: () => onCluster("upgrade-figures", (...on) => alternate(...on, 3), OWN_CLUSTER),
+  small: () => onCluster("upgrade-figures", (...on) => alternate(...on, 1)),
+};

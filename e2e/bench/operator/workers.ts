@@ -2,22 +2,44 @@
 // validators run on its three workers, each with its data on its own node. `npm run down` removes it.
 
 import { KubeAccess, type KubeJson } from "../../tools/network/kube-access.ts";
-import { NetworkHandle, RPC_PORT } from "../../tools/network/network-handle.ts";
+import { KubeGateway } from "../../tools/network/kube-gateway.ts";
+import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import { type InstalledProduct, OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
+import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
 import { waitFor } from "../../tools/wait-for.ts";
+import { atMost, check, type Figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
+import { type BlockFacts, blockFigures } from "../stress/blocks.ts";
 
 export const OWN_CLUSTER = { name: "timecoin-ops", workers: 3 };
 export const SETTLED_MS = 300_000;
 
-const VALIDATORS = 4;
+export const waitUntil = (what: string, holds: () => Promise<boolean>): Promise<void> =>
+  waitFor(what, SETTLED_MS, async () =>
+    (await holds()) ? { done: undefined } : { waiting: "no" },
+  );
 
-/** Runs `measure` in a namespace of its own on that cluster. */
-export const onOwnCluster = <T>(
+export async function secondsFor(act: () => Promise<unknown>): Promise<number> {
+  const startedMs = performance.now();
+  await act();
+  return (performance.now() - startedMs) / 1_000;
+}
+
+export const gapFigure = (limitS: number, ...gapsS: readonly number[]): Figure =>
+  timed("longest gap between blocks", Math.max(...gapsS), atMost(limitS), "s");
+
+/** Starts the network `demo` in a namespace of its own on that cluster, and runs `measure`. */
+export function onSpreadNetwork<T>(
   namespace: string,
-  measure: (kube: KubeAccess, product: InstalledProduct) => Promise<T>,
-): Promise<T> => onCluster(namespace, measure, OWN_CLUSTER);
+  measure: (network: SpreadNetwork, product: InstalledProduct) => Promise<T>,
+): Promise<T> {
+  const run = async (kube: KubeAccess, product: InstalledProduct) => {
+    const network = new SpreadNetwork(kube, "demo");
+    await network.start(product);
+    return await measure(network, product);
+  };
+  return onCluster(namespace, run, OWN_CLUSTER);
+}
 
 export const operatorOf = ({ cluster }: KubeAccess) => new KubeAccess(cluster, OPERATOR_NAMESPACE);
 
@@ -31,45 +53,33 @@ export async function scaleOperator(kube: KubeAccess, replicas: number): Promise
   await operatorRolledOut(kube);
 }
 
-export async function patchSpec({ kube, name }: NetworkHandle, spec: object): Promise<void> {
-  await kube.run(["patch", `tcn/${name}`, "--type=merge", "-p", JSON.stringify({ spec })]);
-}
+export const patchSpec = (network: NetworkHandle, spec: object): Promise<void> =>
+  network.patch(spec);
 
 /** Starts a rollout by changing the CPU request. */
 export async function rollOut(network: NetworkHandle, cpu: string): Promise<void> {
-  await patchSpec(network, { template: { resources: { requests: { cpu, memory: "96Mi" } } } });
+  await network.patch({ template: { resources: { requests: { cpu, memory: "96Mi" } } } });
   await network.waitForCondition("Progressing", "True", SETTLED_MS);
 }
 
-/** Reads the times of all blocks from a height on; prints the longest time between two, in ms. */
-const LONGEST_INTERVAL = `
-const [port, from] = process.argv.slice(1).map(Number);
-const ask = async (calls) => {
-  const body = JSON.stringify(calls.map(([method, ...params], id) => ({ jsonrpc: "2.0", id, method, params })));
-  const response = await fetch("http://127.0.0.1:" + port, { method: "POST", headers: { "content-type": "application/json" }, body });
-  return (await response.json()).map(({ result }) => result);
-};
-const [top] = await ask([["getblockcount"]]);
-const times = [];
-for (let height = from; height <= top; height += 10) {
-  const calls = Array.from({ length: Math.min(10, top - height + 1) }, (_, i) => ["getblock", height + i]);
-  times.push(...(await ask(calls)).map(({ timeMs }) => timeMs));
+interface Placement {
+  readonly worker: string;
+  readonly pod: KubeJson;
 }
-console.log(Math.max(0, ...times.slice(1).map((time, i) => time - times[i])));
-`;
+
+export const workerOf = ({ spec }: KubeJson): string => String(spec?.["nodeName"]);
+
+/** The pods of `before` that have been replaced, restarted or removed since. Both are results of `lives()`. */
+export const touchedPods = (
+  before: Readonly<Record<string, string>>,
+  after: Readonly<Record<string, string>>,
+): readonly string[] => Object.keys(before).filter((name) => before[name] !== after[name]);
 
 export class SpreadNetwork extends NetworkHandle {
   /** Applies it, and waits until it is Ready. */
   async start(product: InstalledProduct): Promise<void> {
-    const template = {
-      resources: { requests: { cpu: "50m", memory: "96Mi" }, limits: { memory: "512Mi" } },
-      storage: { size: "1Gi" },
-      scheduling: {
-        topologySpread: [
-          { topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "DoNotSchedule" },
-        ],
-      },
-    };
+    const spread = { topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "DoNotSchedule" };
+    const template = { ...SMALL_TEMPLATE, scheduling: { topologySpread: [spread] } };
     await this.kube.apply(smallNetwork(this.name, product, { template }));
     await this.waitUntilHealthy();
   }
@@ -78,56 +88,52 @@ export class SpreadNetwork extends NetworkHandle {
   async waitUntilHealthy(): Promise<void> {
     await this.waitForCondition("Ready", "True", SETTLED_MS);
     const height = await this.height();
-    await waitFor("all validators sign", SETTLED_MS, async () => {
+    await waitUntil("all validators sign", async () => {
       const statuses = [...(await this.nodeStatuses()).values()];
       const signing = statuses.filter(({ self }) => self.lastSignedHeight > height);
-      return signing.length === VALIDATORS
-        ? { done: undefined }
-        : { waiting: `${signing.length} of ${VALIDATORS} do` };
+      const { validators } = (await this.object())?.spec ?? {};
+      return signing.length === (validators as { replicas: number }).replicas;
     });
     await this.waitForCondition("Progressing", "False", SETTLED_MS);
   }
 
-  /** A fingerprint of what cannot be recreated: keys, genesis and the claims' volumes. */
-  async fingerprint(): Promise<string> {
-    const { stdout } = await this.kube.run(["get", "secret,configmap,pvc", "-o", "json"]);
-    const { items } = JSON.parse(stdout) as { items: readonly KubeJson[] };
-    const kept = items.map(({ kind, metadata: { name }, data, spec }) => ({
-      name,
-      data,
-      volume: kind === "PersistentVolumeClaim" && spec,
-    }));
-    return JSON.stringify(kept.filter(({ name }) => /-(keys|genesis|data)$/.test(name)));
+  /** Waits until "REASON: MESSAGE" of a condition matches. */
+  async waitForReport(type: string, pattern: RegExp): Promise<RegExpExecArray> {
+    return await waitFor(`${type} reports ${pattern}`, SETTLED_MS, async () => {
+      const { reason, message } = (await this.condition(type)) ?? {};
+      const match = pattern.exec(`${reason}: ${message}`);
+      return match === null ? { waiting: `${reason}: ${message}` } : { done: match };
+    });
   }
 
-  async height(): Promise<number> {
-    return Math.max(0, ...[...(await this.nodeStatuses()).values()].map(({ height }) => height));
+  /** Remembers what cannot be recreated: keys, genesis and the claims' volumes. The result compares them with that. */
+  async rememberData(): Promise<() => Promise<Figure>> {
+    const read = async () => {
+      const objects = await this.kube.list("secret,configmap,pvc");
+      const kept = objects.filter(({ metadata }) => /-(keys|genesis|data)$/.test(metadata.name));
+      return JSON.stringify(kept.map(({ metadata, data, spec }) => [metadata.name, data, spec]));
+    };
+    const before = await read();
+    return async () => check("keys, claims and genesis are unchanged", (await read()) === before);
   }
 
-  /** The longest time without a block since `height`. */
-  async longestIntervalMs(height: number): Promise<number> {
-    const [pod] = (await this.pods()).filter(isReady);
-    const script = ["node", "--input-type=module", "-e", LONGEST_INTERVAL, "--"];
-    const args = ["exec", pod?.metadata.name ?? "", "--", ...script, `${RPC_PORT}`, `${height}`];
-    const { stdout } = await this.kube.run(args, { timeoutMs: 120_000 });
-    return Number(stdout);
+  /** The longest time between two blocks, in seconds, from the start of `act` until the network is healthy after it. */
+  async gapDuring(act: () => Promise<unknown>): Promise<number> {
+    const height = await this.waitForHeight(1, SETTLED_MS);
+    await act();
+    await this.waitUntilHealthy();
+    const gateway = await KubeGateway.open(this);
+    const blocks = await gateway.blocksFrom<BlockFacts>(height).finally(() => gateway.close());
+    return blockFigures(blocks).longestMs / 1_000;
   }
 
-  /** The pods of the members by worker. */
-  async byWorker(): Promise<ReadonlyMap<string, readonly KubeJson[]>> {
-    const workers = new Map<string, readonly KubeJson[]>();
-    for (const pod of await this.pods()) {
-      const { nodeName = "" } = pod.spec as { readonly nodeName?: string };
-      workers.set(nodeName, [...(workers.get(nodeName) ?? []), pod]);
-    }
-    return workers;
-  }
-
-  /** The workers that run exactly this many validators. */
-  async workersWith(count: number): Promise<readonly string[]> {
-    return [...(await this.byWorker())]
-      .filter(([, pods]) => pods.length === count)
-      .map(([worker]) => worker);
+  /** The workers that run exactly this many validators, each with the first of those pods. */
+  async workersWith(count: number): Promise<readonly [Placement, ...Placement[]]> {
+    const [first, ...rest] = [...Map.groupBy(await this.pods(), workerOf)].flatMap(
+      ([worker, [pod, ...others]]) => (pod && others.length === count - 1 ? { worker, pod } : []),
+    );
+    if (first === undefined) throw new Error(`no worker has ${count} validators`);
+    return [first, ...rest];
   }
 
   /** Whether `kubectl drain` finished in time. */
@@ -144,8 +150,3 @@ export class SpreadNetwork extends NetworkHandle {
     await this.kube.run(["uncordon", worker]);
   }
 }
-
-export const isReady = ({ status }: KubeJson): boolean => {
-  const conditions = (status?.["conditions"] ?? []) as readonly Readonly<Record<string, string>>[];
-  return conditions.some(({ type, status }) => type === "Ready" && status === "True");
-};

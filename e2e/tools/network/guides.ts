@@ -1,6 +1,6 @@
 // Runs the command blocks of a guide in docs exactly as they are printed.
 
-import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { KubectlTarget } from "../cluster/kubectl.ts";
@@ -78,27 +78,23 @@ export async function runCommands(
   block: string,
   { member, tag = "", task = "", height = 0, atHand, variables, timeoutMs }: GuideRun,
 ): Promise<string> {
-  const folder = mkdtempSync(join(tmpdir(), "timecoin-guide-"));
-  try {
-    if (atHand !== undefined) cpSync(atHand, folder, { recursive: true });
-    installPrograms(folder);
-    const { kubectlPath, kubeconfigPath, context } = cluster;
-    const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
-    const script = join(folder, "kubectl");
-    // The real kubectl may be looked up in PATH, so PATH must not include this wrapper's folder.
-    const lines = [
-      "#!/bin/sh",
-      `export PATH='${fromRoot("operator/bin")}:${process.env["PATH"]}' KUBECTL='${kubectlPath}'`,
-      // kubectl takes no option before the name of a plugin.
-      `[ "$1" = timecoin ] && exec "$KUBECTL" "$@" ${flags}`,
-      `exec "$KUBECTL" ${flags} "$@"`,
-    ];
-    writeFileSync(script, `${lines.join("\n")}\n`);
-    chmodSync(script, 0o755);
-    const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
-    const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${process.env["PATH"]}` };
-    return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  using temporary = mkdtempDisposableSync(join(tmpdir(), "timecoin-guide-"));
+  const folder = temporary.path;
+  if (atHand !== undefined) cpSync(atHand, folder, { recursive: true });
+  installPrograms(folder);
+  const { kubectlPath, kubeconfigPath, context } = cluster;
+  const flags = `--kubeconfig '${kubeconfigPath}' --context '${context}' -n ${namespace}`;
+  const script = join(folder, "kubectl");
+  // The real kubectl may be looked up in PATH, so PATH must not include this wrapper's folder.
+  const lines = [
+    "#!/bin/sh",
+    `export PATH='${fromRoot("operator/bin")}:${process.env["PATH"]}' KUBECTL='${kubectlPath}'`,
+    // kubectl takes no option before the name of a plugin.
+    `[ "$1" = timecoin ] && exec "$KUBECTL" "$@" ${flags}`,
+    `exec "$KUBECTL" ${flags} "$@"`,
+  ];
+  writeFileSync(script, `${lines.join("\n")}\n`, { mode: 0o755 });
+  const commands = `set -eu\nNETWORK=demo MEMBER=${member} TAG=${tag} TASK=${task} HEIGHT=${height}\n${block}`;
+  const env = { BACKUP: "demo-backup-1", ...variables, PATH: `${folder}:${process.env["PATH"]}` };
+  return (await run("bash", ["-c", commands], { cwd: folder, env, timeoutMs })).stdout;
 }

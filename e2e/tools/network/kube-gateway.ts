@@ -75,7 +75,12 @@ export class KubeGateway {
     const length = (await this.rpc<number>("getblockcount")) - height + 1;
     const calls = Array.from({ length }, (_, i) => ["getblock", height + i]);
     const blocks: Block[] = [];
-    while (calls.length > 0) blocks.push(...(await this.batch<Block>(calls.splice(0, MAX_BATCH))));
+    while (calls.length > 0) {
+      const some = calls.splice(0, MAX_BATCH);
+      // The member that responds may not have the newest block yet.
+      const read = async () => ({ done: await this.batch<Block>(some) });
+      blocks.push(...(await waitFor("the blocks", CALL_MS, read)));
+    }
     return blocks;
   }
 

@@ -4,6 +4,9 @@ import { run } from "../run-command.ts";
 import type { KubeAccess } from "./kube-access.ts";
 import { fromRoot } from "./product-images.ts";
 
+const SET = "log level port: log level";
+const ENDED = "the temporary log level has ended";
+
 export interface LogLine {
   readonly level: string;
   readonly message: string;
@@ -43,10 +46,16 @@ export async function memberLogs(
 
 export const isDebug = ({ level }: LogLine): boolean => level === "debug";
 
+/** Whether there is a debug line since the latest change of the level, or since its end. */
+export const isVerbose = (lines: readonly LogLine[]): boolean =>
+  lines
+    .slice(lines.findLastIndex(({ message }) => [SET, ENDED].includes(message)) + 1)
+    .some(isDebug);
+
 /** The lines since the end of the latest temporary level; undefined if one has been set since, or none has ended. */
 export function sinceReturn(lines: readonly LogLine[]): readonly LogLine[] | undefined {
-  const end = lines.findLastIndex(({ message }) => message === "the temporary log level has ended");
+  const end = lines.findLastIndex(({ message }) => message === ENDED);
   const later = lines.slice(end + 1);
-  const isSetAgain = later.some(({ message }) => message === "log level port: log level");
+  const isSetAgain = later.some(({ message }) => message === SET);
   return end === -1 || isSetAgain ? undefined : later;
 }

@@ -52,6 +52,12 @@ export class NetworkHandle {
     });
   }
 
+  /** Merges these fields into the spec. */
+  async patch(spec: object): Promise<void> {
+    const patch = JSON.stringify({ spec });
+    await this.kube.run(["patch", `tcn/${this.name}`, "--type=merge", "-p", patch]);
+  }
+
   /** Why the operator refuses the current spec. Undefined if it accepts it, or has not seen it yet. */
   async refusal(): Promise<string | undefined> {
     const { generation } = ((await this.object())?.metadata ?? {}) as { generation?: number };
@@ -118,13 +124,15 @@ export class NetworkHandle {
     });
   }
 
+  /** The highest of the nodes that respond. */
+  async height(): Promise<number> {
+    return Math.max(0, ...[...(await this.nodeStatuses()).values()].map(({ height }) => height));
+  }
+
   /** Waits until some node has committed `height`, and returns the highest height. */
   async waitForHeight(height: number, timeoutMs: number): Promise<number> {
     return await waitFor(`${this.name}: height ${height}`, timeoutMs, async () => {
-      const top = Math.max(
-        0,
-        ...[...(await this.nodeStatuses()).values()].map((status) => status.height),
-      );
+      const top = await this.height();
       return top >= height ? { done: top } : { waiting: `height ${top}` };
     });
   }

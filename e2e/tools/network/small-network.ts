@@ -2,6 +2,11 @@
 
 import type { InstalledProduct } from "./operator-release.ts";
 
+export const SMALL_TEMPLATE = {
+  resources: { requests: { cpu: "50m", memory: "96Mi" }, limits: { memory: "512Mi" } },
+  storage: { size: "1Gi" },
+};
+
 /** `changes` replace whole fields of the spec. */
 export function smallNetwork(
   name: string,
@@ -16,10 +21,7 @@ export function smallNetwork(
       image: { repository: product.repository, tag: product.tag },
       chain: { id: name, profile: "Devnet" },
       validators: { replicas: 4 },
-      template: {
-        resources: { requests: { cpu: "50m", memory: "96Mi" }, limits: { memory: "512Mi" } },
-        storage: { size: "1Gi" },
-      },
+      template: SMALL_TEMPLATE,
       ...changes,
     },
   };

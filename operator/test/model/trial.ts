@@ -1,5 +1,5 @@
 /**
- * `node trial.ts STATES [FILE GUARD REPLACEMENT]`: random histories until the plan has decided on so many
+ * `node trial.ts STATES [FILE GUARD REPLACEMENT]`: random histories until the plan has decided on this many
  * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by the
  * benchmark operator.planner.
  */

@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { GUARDS } from "./planner-benchmarks.ts";
-import { RESTORE_FAULTS } from "./restore-model-benchmarks.ts";
+import { GUARDS, RESTORE_FAULTS } from "./model-benchmarks.ts";
 
 it("removes only guards that are in the operator's source", () => {
   const stale = Object.values(GUARDS).filter(

@@ -1,17 +1,20 @@
-// Forty specs that cannot work, each with the field or object that the error must name. Some are
-// refused by the CRD, others by the chain's own rules, by a quota, a limit, or for what does not exist.
+// Specs that cannot work. The API server must refuse each, or the condition Accepted must name what is wrong. Then no
+// object may exist for it, and a correction in place must be accepted. The long form, operator.specs, tries all forty,
+// holds the operator to its deadlines, and starts each corrected network.
 
-import { Faucet } from "../../tools/network/faucet.ts";
+import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
+import { beforeAll, describe, expect, it } from "vitest";
+import { Faucet } from "../tools/network/faucet.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { smallNetwork, useCluster } from "./setup.ts";
 
-export interface ImpossibleSpec {
-  readonly what: string;
-  /** Whole fields of the spec. */
-  readonly changes: object;
-  readonly reported: string;
-}
+const WAIT_MS = 180_000;
+const REPORTED_MS = IS_LONG_FORM ? 10_000 : WAIT_MS;
+const QUORATE_MS = 60_000;
+const MADE = "secrets,configmaps,persistentvolumeclaims,statefulsets,services,timecoinnodes,pods";
 
 /** What the namespace allows: capacity for one small network. */
-export const NAMESPACE_RULES: readonly object[] = [
+const NAMESPACE_RULES: readonly object[] = [
   {
     apiVersion: "v1",
     kind: "LimitRange",
@@ -26,7 +29,7 @@ export const NAMESPACE_RULES: readonly object[] = [
   {
     apiVersion: "v1",
     kind: "ResourceQuota",
-    metadata: { name: "room" },
+    metadata: { name: "capacity" },
     spec: { hard: { "requests.storage": "5Gi", "requests.cpu": "2" } },
   },
 ];
@@ -55,13 +58,14 @@ const rpc = (part: object) => ({ expose: { rpc: part } });
 const image = (repository: string, tag = "1") => ({ image: { repository, tag } });
 const term = { labelSelector: { matchLabels: { a: "b" } } };
 
-const ROWS: readonly (readonly [string, object, string])[] = [
+/** What is wrong, whole fields of the spec, and a text that the error must contain. */
+const SPECS: readonly (readonly [string, object, string])[] = [
   ["an address with a typing error", coins([MISTYPED, "1"]), "address"],
+  ["an amount with a comma", coins([ADDRESS, "1,5"]), "amount"],
   ["more coins than there can be", coins([ADDRESS, "184467440738"]), "amount"],
   ["an allocation of nothing", coins([ADDRESS, "0"]), "zero"],
   ["an address twice", coins([ADDRESS, "1"], [ADDRESS, "2"]), "twice"],
   ["an address of another profile", coins([ADDRESS.replace("TIME0", "TIME1"), "1"]), "TIME0"],
-  ["an amount with a comma", coins([ADDRESS, "1,5"]), "amount"],
   ["intervals the wrong way round", chain({ blockInterval: "5s" }), "blockInterval"],
   ["an interval without its unit", chain({ emptyBlockInterval: "5" }), "emptyBlockInterval"],
   ["an unknown profile", chain({}, { profile: "Sandbox" }), "spec.chain.profile"],
@@ -90,7 +94,7 @@ const ROWS: readonly (readonly [string, object, string])[] = [
   ["a PriorityClass that does not exist", scheduling({ priorityClassName: "urgent" }), "urgent"],
   ["a node selector that is no label", scheduling({ nodeSelector: { "a b": "c" } }), "a b"],
   [
-    "a toleration that says two things",
+    "a toleration with Exists and a value",
     scheduling({
       tolerations: [{ key: "a", operator: "Exists", value: "b" }],
     }),
@@ -136,10 +140,33 @@ const ROWS: readonly (readonly [string, object, string])[] = [
   ["an annotation of the Service that is none", rpc({ annotations: { "a b": "c" } }), "a b"],
 ];
 
-export const IMPOSSIBLE_SPECS: readonly ImpossibleSpec[] = ROWS.map(
-  ([what, changes, reported]) => ({
-    what,
-    changes,
-    reported,
-  }),
-);
+describe("a spec that cannot work", () => {
+  const fixture = useCluster("invalid-specs");
+  let count = 0;
+
+  beforeAll(() => fixture().kube.apply({ apiVersion: "v1", kind: "List", items: NAMESPACE_RULES }));
+
+  // The operator reports the first, and the API server refuses the second.
+  it.each(SPECS.slice(0, longFormCount(2, SPECS.length)))("has %s", async (_, changes, text) => {
+    const { kube, product } = fixture();
+    const network = new NetworkHandle(kube, `spec-${count++}`);
+    const selector = `timecoin.dev/network=${network.name}`;
+    const input = JSON.stringify(smallNetwork(network.name, product, changes));
+    const apply = ["apply", "--server-side", "--validate=strict", "-f", "-"];
+    const options = { input, allowFailure: true, timeoutMs: REPORTED_MS };
+    const { exitCode, stderr } = await kube.run(apply, options);
+    if (exitCode !== 0) return expect(stderr).toContain(text);
+    try {
+      const { message } = await network.waitForCondition("Accepted", "False", REPORTED_MS);
+      expect(message).toContain(text);
+      expect(await kube.list(MADE, selector)).toEqual([]);
+      await kube.apply(smallNetwork(network.name, product, { suspend: !IS_LONG_FORM }));
+      if (IS_LONG_FORM) await network.waitForCondition("Quorate", "True", QUORATE_MS);
+      await network.waitForCondition("Accepted", "True", WAIT_MS);
+    } finally {
+      // The quota has capacity for one network.
+      await network.delete();
+      await kube.run(["delete", "pvc,secret,configmap", "-l", selector], { timeoutMs: WAIT_MS });
+    }
+  });
+});

@@ -1,0 +1,190 @@
+// The operator against two models (operator/test/model). operator.planner: its pure plan against StatefulSets, budget,
+// evictions and chain. operator.restores: its controllers against losses and restores. Then each fault below is
+// planted, and the model must notice it.
+
+import { resultOf } from "../../tools/run-command.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { atLeast, exactly, figure } from "../figure.ts";
+
+type Replacement = readonly [file: string, text: string, replacement: string];
+type Faults = Readonly<Record<string, readonly Replacement[]>>;
+
+/** A file of operator/src/plan, the text of a guard in it, and its replacement. */
+export const GUARDS = {
+  "enough others sign": ["permits/arbiter.ts", "othersSigning < needed", "false"],
+  "the reserve": ["permits/arbiter.ts", "health, wantedReserve(facts))", "health, 0)"],
+  "a silent member needs no reserve": [
+    "permits/arbiter.ts",
+    "!isJoiner && isKnown",
+    "false && isKnown",
+  ],
+  "a crashed member does not count": ["permits/arbiter.ts", " && !isGoing(other)", ""],
+  "a stop waits for a task": ["permits/holder.ts", '["Experiment", "Task"]', '["Experiment"]'],
+  "a stop waits for an experiment": ["permits/holder.ts", '["Experiment", "Task"]', '["Task"]'],
+  "responses are fresh": ["health/health.ts", "response.ageMs > maxAgeMs", "false"],
+  "a second ruling before the eviction": ["permits/rollout.ts", "if (!stop.allowed)", "if (false)"],
+  "the controller has seen the template": [
+    "permits/rollout.ts",
+    "subject.workload?.observed !== true",
+    "false",
+  ],
+  "the member is back": ["permits/rollout.ts", "if (hasReturned(facts, subject))", "if (true)"],
+  "its signature is new": ["permits/rollout.ts", "hasSignedSinceRestart(subject)", "true"],
+  "a permit gives way": [
+    "permits/rollout.ts",
+    "if (givesWay(facts, subject, quorate))",
+    "if (false)",
+  ],
+  "a pod that does not run goes first": ["permits/rollout.ts", "base.evict !== undefined", "false"],
+  "the image is checked": ["upgrade/preparation.ts", "network.spec.upgrade.prepare", "false"],
+  "a failing member goes first": [
+    "upgrade/upgrade.ts",
+    "failing !== undefined && mayGive",
+    "false",
+  ],
+  "a joiner gets time to sign": ["upgrade/canary.ts", "chain?.lastJoinHeight ?? 0", "0"],
+  "a change of the set needs fresh responses": [
+    "membership/scaling.ts",
+    "fresh < needed ?",
+    "false ?",
+  ],
+  "a change of the set keeps the reserve": [
+    "membership/scaling.ts",
+    "total, wantedReserve(facts)",
+    "total, 0",
+  ],
+  "the changes of an epoch": [
+    "membership/scaling.ts",
+    "chain.setChanges >= chain.maxSetChanges",
+    "false",
+  ],
+  "scaling waits for a rollout": ["permits/holder.ts", '"Task", "Rollout"]', '"Task"]'],
+  "scaling waits for an experiment": [
+    "permits/holder.ts",
+    '"Experiment", "Task", "Rollout"]',
+    '"Task", "Rollout"]',
+  ],
+  "only one that has left is removed": ["membership/scaling.ts", '=== "Left"', '.startsWith("Le")'],
+  "the least size of the set": ["membership/gap.ts", "total - 1 < least", "false"],
+  "a scale-down keeps the spec's reserve": ["membership/gap.ts", "!isScaleDown ||", "true ||"],
+  "an exit may be on its way": ["membership/gap.ts", "- exits, reserve) + exits", ", reserve)"],
+  "a join may be on its way": [
+    "membership/gap.ts",
+    'isOpen && chainState === "Registered"',
+    "false",
+  ],
+  "the budget keeps the quorum": ["drain/budget.ts", "rule.needed - othersSigning", "0"],
+  "the budget keeps the reserve": ["drain/budget.ts", "health, health.reserve)", "health, 0)"],
+  "ready is not signing": ["drain/budget.ts", "!signs(each) &&", "false &&"],
+  "the budget takes no old signature": ["drain/budget.ts", "<= RECENT_MS", "<= 60_000"],
+  "a task asks the arbiter": ["permits/tasks.ts", "if (stop.allowed)", "if (true)"],
+  "a second ruling before a task's stop": [
+    "permits/tasks.ts",
+    "holder !== undefined &&",
+    "true ||",
+  ],
+  "a task has the whole budget": ["permits/tasks.ts", ", needed: decision.budget.active", ""],
+  "no member starts beside a worker": ["permits/tasks.ts", "isWorked ? open :", ""],
+  "an experiment has the whole budget": ["permits/experiments.ts", "needed: budget.active, ", ""],
+  "all sign before an experiment": ["permits/experiments.ts", " && signing.has(member.name)", ""],
+} as const;
+
+const CUSTODY = "plan/keys/custody.ts";
+
+/** Files of operator/src, each with a text in it and its replacement. */
+export const RESTORE_FAULTS: Faults = {
+  "pods have --init": [
+    ["desired/pod-template.ts", "input, trustFlags(trust))", 'input, ["--init"])'],
+    ["observe/object-facts.ts", 'args.includes("--init")', "false"],
+  ],
+  "a restored claim is a first one": [
+    ["plan/facts.ts", "genesis.genesis.firstClaims[name] === claim.uid", "true"],
+  ],
+  "a copy of a pod runs timed init": [["desired/bound-pod.ts", "process.exit(1);", ""]],
+  "any profile begins again": [[CUSTODY, 'spec.chain.profile === "Devnet" && ', ""]],
+  "a backup is ignored": [[CUSTODY, " && facts.backup === undefined", ""]],
+  "keys that have served a chain are ignored": [
+    [CUSTODY, "identity.signsFor !== undefined", "false"],
+  ],
+  "the expected genesis is ignored": [
+    [CUSTODY, "if (spec.expectedGenesisHash !== undefined) return false;", ""],
+  ],
+  "a restored request counts": [["api/network.ts", "=== identity.uid", "!== undefined"]],
+};
+
+interface Model {
+  readonly program: string;
+  /** What the program counts, and how many a whole run has. */
+  readonly unit: "states" | "histories";
+  readonly count: number;
+  readonly faults: Readonly<Record<string, readonly (string | Replacement)[]>>;
+  /** Matches the failures that count as noticing a fault. */
+  readonly noticed: RegExp;
+}
+
+const PLANNER: Model = {
+  program: "operator/test/model/trial.ts",
+  unit: "states",
+  count: 1_000_000,
+  faults: GUARDS,
+  noticed: /./,
+};
+
+const RESTORES: Model = {
+  program: "operator/test/model/restore-trial.ts",
+  unit: "histories",
+  count: 300,
+  faults: RESTORE_FAULTS,
+  noticed: /twice|unasked/,
+};
+
+type Trial = Record<Model["unit"], number> & { readonly failure: string };
+
+const violations = (failure = "") => figure("violations", Number(failure !== ""), exactly(0));
+
+/** The first planted fault is also the control. */
+async function explore(
+  { program, unit, faults, noticed }: Model,
+  count: number,
+  say: Say,
+  names = Object.keys(faults),
+): Promise<SmallRun> {
+  const trial = (changes: readonly string[]) =>
+    resultOf<Trial>([program, `${count}`, ...changes], say);
+  const { failure, ...counts } = await trial([]);
+  const failures: string[] = [];
+  for (const name of failure === "" ? names : []) {
+    const planted = await trial(faults[name]?.flat() ?? []);
+    say(`"${name}": ${planted.failure || "not noticed"} (${planted[unit]} ${unit})`);
+    failures.push(planted.failure);
+  }
+  const found = failures.filter((text) => noticed.test(text));
+  return {
+    figures: [
+      figure(unit, counts[unit], atLeast(count)),
+      violations(failure),
+      figure("planted faults noticed", found.length, exactly(names.length)),
+    ],
+    detail: failure || JSON.stringify(counts),
+    control: { fault: `the planted fault of "${names[0]}"`, figure: violations(failures[0]) },
+  };
+}
+
+export const MODEL_BENCHMARKS: readonly Benchmark[] = [
+  {
+    name: "operator.planner",
+    target:
+      "1,000,000 states: the operator never goes below quorum and reserve, every safe request ends, and each removed guard is noticed",
+    what: "the plan against a model of rollouts, scaling, drains, tasks, experiments, crashes and late responses",
+    measure: (say, scale) => explore(PLANNER, PLANNER.count * scale, say),
+    small: (say) => explore(PLANNER, 1_000, say, ["enough others sign"]),
+  },
+  {
+    name: "operator.restores",
+    target:
+      "300 histories: no key signs twice, no chain begins again unasked, and each planted fault is noticed",
+    what: "the controllers against a model in which any earlier objects come back, with or without their volumes",
+    measure: (say, scale) => explore(RESTORES, RESTORES.count * scale, say),
+    small: (say) => explore(RESTORES, 3, say, ["pods have --init"]),
+  },
+];
