@@ -71,3 +71,4 @@ say("write it to the store", writeUs, eachPayment(writeUs));
 for (const nodes of SIZES) {
   say(`a height in the driver of one of ${nodes} nodes`, measureHeights(nodes));
 }
+console.log("\nFor signatures, hashes, frames and peer links, see e2e/bench/parts/README.md.");
