@@ -2,7 +2,6 @@
 
 import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
-import { MEMBERSHIP_BENCHMARKS } from "./chain/membership-benchmarks.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
@@ -15,29 +14,23 @@ import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
 import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
-import { CONSENSUS_BENCHMARKS } from "./consensus/consensus-benchmarks.ts";
-import { DRIVER_BENCHMARKS } from "./consensus/driver-benchmarks.ts";
 import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
-import { FIRST_MINUTE_BENCHMARKS } from "./consensus/first-minute-benchmarks.ts";
-import { SAFETY_BENCHMARK } from "./consensus/safety-benchmark.ts";
-import { SIM_BENCHMARKS } from "./consensus/sim-benchmarks.ts";
-import { SIM_COVER_BENCHMARKS } from "./consensus/sim-cover-benchmarks.ts";
+import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
+import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
+import { SEED_BENCHMARKS } from "./consensus/seed-benchmarks.ts";
+import { SPEED_BENCHMARK } from "./consensus/speed-benchmark.ts";
+import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
-import { DAEMON_BENCHMARKS } from "./daemon-benchmarks.ts";
-import { DEVNET_BENCHMARKS } from "./devnet-benchmarks.ts";
-import { MEMORY_BENCHMARKS } from "./memory-benchmarks.ts";
+import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
+import { DEVNET_BENCHMARK } from "./devnet-benchmarks.ts";
+import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
-import { CONVERGENCE_BENCHMARKS } from "./network/convergence-benchmarks.ts";
-import { CORES_BENCHMARKS } from "./network/cores-benchmarks.ts";
-import { DOUBLE_SPEND_BENCHMARKS } from "./network/double-spend-benchmarks.ts";
-import { FUZZ_BENCHMARKS } from "./network/fuzz-benchmarks.ts";
-import { OVERHEAD_BENCHMARKS } from "./network/overhead-benchmarks.ts";
-import { PARTITION_BENCHMARKS } from "./network/partition-benchmarks.ts";
-import { REJOIN_BENCHMARKS } from "./network/rejoin-benchmarks.ts";
-import { SNAPSHOT_BENCHMARKS } from "./network/snapshot-benchmarks.ts";
-import { STRANGER_BENCHMARKS } from "./network/stranger-benchmarks.ts";
+import { ATTACK_BENCHMARK } from "./network/attack-benchmarks.ts";
+import { FAULTS_BENCHMARK } from "./network/faults-benchmark.ts";
+import { FUZZ_BENCHMARK } from "./network/fuzz-benchmarks.ts";
+import { OVERHEAD_BENCHMARK } from "./network/overhead-benchmarks.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
-import { VERSION_BENCHMARKS } from "./network/version-benchmarks.ts";
+import { VERSIONS_BENCHMARK } from "./network/version-benchmarks.ts";
 import { CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
 import { CHANGES_BENCHMARK } from "./operator/changes-benchmark.ts";
 import { CONTROL_PLANE_BENCHMARK } from "./operator/control-plane-benchmark.ts";
@@ -53,7 +46,7 @@ import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
 import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { EXACTLY_ONCE_BENCHMARK } from "./sdk/exactly-once-benchmark.ts";
-import { SOAK_BENCHMARKS } from "./soak-benchmarks.ts";
+import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
 import { START_BENCHMARKS } from "./start-benchmarks.ts";
 import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
 
@@ -83,34 +76,27 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,
   CHAOS_OVERHEAD_BENCHMARK,
-  ...DEVNET_BENCHMARKS,
-  ...FIRST_MINUTE_BENCHMARKS,
+  DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   SUBSCRIPTIONS_BENCHMARK,
   MANY_ADDRESSES_BENCHMARK,
   HISTORY_BENCHMARK,
   CONSOLE_BENCHMARK,
   EXACTLY_ONCE_BENCHMARK,
-  SAFETY_BENCHMARK,
-  ...SIM_BENCHMARKS,
-  ...SIM_COVER_BENCHMARKS,
-  ...MEMBERSHIP_BENCHMARKS,
+  ...SEED_BENCHMARKS,
+  PLANTS_BENCHMARK,
+  VIEW_CHANGE_BENCHMARK,
+  SPEED_BENCHMARK,
+  MUTATION_BENCHMARK,
+  FAULTS_BENCHMARK,
   ...LEDGER_BENCHMARKS,
   MIGRATION_BENCHMARK,
-  ...STRANGER_BENCHMARKS,
-  ...PARTITION_BENCHMARKS,
-  ...DOUBLE_SPEND_BENCHMARKS,
-  ...MEMORY_BENCHMARKS,
-  ...DAEMON_BENCHMARKS,
+  ATTACK_BENCHMARK,
+  MEMORY_BENCHMARK,
+  DAEMON_BENCHMARK,
   ...SYNC_BENCHMARKS,
-  ...CORES_BENCHMARKS,
-  ...SNAPSHOT_BENCHMARKS,
-  ...OVERHEAD_BENCHMARKS,
-  ...REJOIN_BENCHMARKS,
-  ...VERSION_BENCHMARKS,
-  ...CONVERGENCE_BENCHMARKS,
-  ...SOAK_BENCHMARKS,
-  ...FUZZ_BENCHMARKS,
-  ...DRIVER_BENCHMARKS,
-  ...CONSENSUS_BENCHMARKS,
+  OVERHEAD_BENCHMARK,
+  VERSIONS_BENCHMARK,
+  SOAK_BENCHMARK,
+  FUZZ_BENCHMARK,
 ];

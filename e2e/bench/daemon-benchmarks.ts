@@ -1,88 +1,73 @@
-// daemon.start and daemon.rest: the CPU time that one compiled daemon among four takes until its first link, and while
-// it has nothing to do.
+// daemon.cpu: the CPU time, of all threads, that a compiled daemon among four takes while it has nothing to do, and from
+// its start until its first link. The compile cache is warm, as in the image.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import {
-  type LocalNetwork,
-  type LocalNode,
-  withNetwork,
-} from "../tools/processes/local-network.ts";
+import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
+import type { LocalNetwork, LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
-import { type Benchmark, type Measurement, NO_TARGET, type Say } from "./benchmark.ts";
+import { type Benchmark, NO_TARGET } from "./benchmark.ts";
+import { total } from "./comparison/counters.ts";
 import { median } from "./comparison/median.ts";
+import { exactly, type Figure, figure, timed } from "./figure.ts";
 
+const NO_BLOCKS = { validators: 4, emptyBlockIntervalMs: 3_600_000 };
 const STARTS = 7;
 const WAIT_MS = 60_000;
 const POLL_MS = 10;
 /** Until then V8 still compiles, and collects the garbage of the start. */
 const SETTLE_MS = 30_000;
 const REST_MS = 60_000;
-const NO_BLOCKS = { emptyBlockIntervalMs: 3_600_000 };
 
 async function untilLinks(node: LocalNode, count: number): Promise<void> {
-  const look = async () => {
-    const links = await node.rpc<unknown[]>("getpeerinfo").catch(() => []);
+  const poll = async () => {
+    const links = await node.rpc<unknown[]>("getpeerinfo");
     return links.length === count ? { done: undefined } : { waiting: `${links.length} links` };
   };
-  await waitFor(`${node.plan.name}: ${count} links`, WAIT_MS, look, POLL_MS);
+  await waitFor(`${node.plan.name}: ${count} links`, WAIT_MS, poll, POLL_MS);
 }
 
-async function withLinkedNetwork<T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> {
-  return await withNetwork(
-    { validators: 4, ...NO_BLOCKS, entry: compiledDaemon() },
-    async (network) => {
-      network.startAll();
-      await Promise.all(network.nodes.map((node) => untilLinks(node, 3)));
-      return await use(network);
-    },
-  );
+/** The CPU time of a daemon that has ended reads as 0. */
+const runningFigure = ({ nodes }: LocalNetwork): Figure =>
+  figure("running daemons", nodes.filter((node) => node.cpuMs() > 0).length, exactly(4));
+
+async function figuresOf(network: LocalNetwork, scale: number): Promise<readonly Figure[]> {
+  const { nodes } = network;
+  await Promise.all(nodes.map((node) => untilLinks(node, 3)));
+  const meanCpuMs = (): number => total(nodes.map((node) => node.cpuMs())) / nodes.length;
+  await sleep(SETTLE_MS * scale);
+  const beforeMs = meanCpuMs();
+  await sleep(REST_MS * scale);
+  const restMs = (1_000 * (meanCpuMs() - beforeMs)) / (REST_MS * scale);
+  const running = runningFigure(network);
+  const [witness, starter] = [network.node(0), network.node(3)];
+  const startsMs: number[] = [];
+  while (startsMs.length < STARTS * scale) {
+    await starter.end("SIGTERM");
+    await untilLinks(witness, 2);
+    starter.start();
+    await untilLinks(witness, 3);
+    startsMs.push(starter.cpuMs());
+  }
+  return [
+    running,
+    timed("from its start to a link, median", median(startsMs), undefined, "ms"),
+    timed("between blocks", restMs, undefined, "ms a second"),
+  ];
 }
 
-const measureStart = (say: Say, scale: number): Promise<Measurement> =>
-  withLinkedNetwork(async (network) => {
-    const [witness, starter] = [network.node(0), network.node(3)];
-    const samples: number[] = [];
-    while (samples.length < STARTS * scale) {
-      await starter.end("SIGTERM");
-      await untilLinks(witness, 2);
-      starter.start();
-      await untilLinks(witness, 3);
-      samples.push(starter.cpuMs());
-      say(`${samples.at(-1)} ms`);
-    }
-    return {
-      figure: `${median(samples)} ms`,
-      pass: scale === 1,
-      detail: `the median of ${samples.length} starts, all threads, with a warm compile cache as in the image`,
-    };
-  });
-
-const measureRest = (_say: Say, scale: number): Promise<Measurement> =>
-  withLinkedNetwork(async ({ nodes }) => {
-    const cpuMs = (): number => nodes.reduce((sum, node) => sum + node.cpuMs(), 0) / nodes.length;
-    await sleep(SETTLE_MS * scale);
-    const beforeMs = cpuMs();
-    await sleep(REST_MS * scale);
-    const eachSecondMs = (1_000 * (cpuMs() - beforeMs)) / (REST_MS * scale);
-    return {
-      figure: `${eachSecondMs.toFixed(1)} ms a second`,
-      pass: scale === 1,
-      detail: "the mean of four linked validators that make no block, all threads",
-    };
-  });
-
-export const DAEMON_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "daemon.start",
-    target: NO_TARGET,
-    what: "CPU time of a daemon from exec to a link with a peer",
-    measure: measureStart,
-  },
-  {
-    name: "daemon.rest",
-    target: NO_TARGET,
-    what: "CPU time of a daemon between blocks",
-    measure: measureRest,
-  },
-];
+export const DAEMON_BENCHMARK: Benchmark = {
+  name: "daemon.cpu",
+  aliases: ["daemon.start", "daemon.rest"],
+  target: NO_TARGET,
+  what: "CPU time of one daemon among four",
+  measure: (_say, scale) =>
+    withRunningDaemons(NO_BLOCKS, 0, async (network) => ({
+      figures: await figuresOf(network, scale),
+    })),
+  small: () =>
+    withRunningDaemons(NO_BLOCKS, 0, async (network) => {
+      const figures = await figuresOf(network, 0.02);
+      await network.node(0).end("SIGKILL");
+      return { figures, control: { fault: "a killed daemon", figure: runningFigure(network) } };
+    }),
+};

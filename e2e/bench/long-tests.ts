@@ -19,6 +19,18 @@ export interface LongTest {
 
 export const LONG_TESTS: readonly LongTest[] = [
   // The node.
+  {
+    name: "sim.crash-points",
+    file: "node/sim/modes/crash-points.test.ts",
+    tests: "without a second signature",
+  },
+  {
+    name: "chain.crash-points",
+    file: "node/sim/modes/crash-points.test.ts",
+    tests: "across a join",
+  },
+  { name: "chain.churn", file: "node/sim/modes/members.test.ts", tests: "once per epoch" },
+  { name: "sim.coverage", file: "node/sim/command/cli.test.ts", tests: "mixes sizes" },
   // The operator.
   { name: "operator.crash", file: "operator/src/controllers/network/failures/crashes.test.ts" },
   { name: "operator.drift", file: "e2e/cluster/drift.test.ts" },

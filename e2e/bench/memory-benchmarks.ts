@@ -1,125 +1,94 @@
-// net.memory: how large four real daemons become: after 1,000 blocks, and while 40,000 payments that were
-// signed before are sent to them as fast as they take them. net.backlog: the same payments while the chain is halted.
+// net.memory: the resident memory of the largest of four daemons: after 1,000 blocks, while 40,000 signed payments are
+// sent to them as fast as they accept them, and while the same payments are sent to a halted chain.
 
-import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { allReach, type LocalNetwork, withNetwork } from "../tools/processes/local-network.ts";
-import { type Benchmark, type Measurement, NO_TARGET, type Say } from "./benchmark.ts";
-import { OfferedLoad } from "./comparison/offered-load.ts";
+import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
+import { allReach, type LocalNetwork } from "../tools/processes/local-network.ts";
+import { type Benchmark, NO_TARGET, type Say, type SmallRun } from "./benchmark.ts";
+import { OfferedLoad, type Outcome } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
+import { exactly, figure, timed } from "./figure.ts";
 
-const VALIDATORS = 4;
-const BLOCKS = 1_000;
-const BLOCKS_MS = 300_000;
-const START_MS = 60_000;
+const LOADED = { validators: 4, emptyBlockIntervalMs: 1_000 };
+/** The limit for each step: the blocks, the sending, and the wait for finality. */
+const WAIT_MS = 300_000;
 const SAMPLE_MS = 100;
-const PAYMENTS = 40_000;
-const INTERVAL_MS = 1_000;
-/** Sending, and the wait for finality after it, may each take so long. */
-const LONGEST_SECONDS = 300;
-/** For so long a halted chain is offered payments. */
 const HALTED_SECONDS = 20;
 
-const largest = (network: LocalNetwork): number =>
-  Math.max(...network.nodes.map((node) => node.residentMiB()));
+const largest = ({ nodes }: LocalNetwork, of: "residentMiB" | "peakResidentMiB"): number =>
+  Math.max(...nodes.map((node) => node[of]()));
 
-async function withRunningNetwork<T>(
-  emptyBlockIntervalMs: number,
-  use: (network: LocalNetwork) => Promise<T>,
-): Promise<T> {
-  return await withNetwork(
-    { validators: VALIDATORS, emptyBlockIntervalMs, entry: compiledDaemon() },
-    async (network) => {
-      await network.startAndReach(1, START_MS);
-      return await use(network);
-    },
-  );
-}
-
-async function afterBlocks(blocks: number): Promise<number> {
-  return await withRunningNetwork(50, async (network) => {
-    await network.node(0).waitForHeight(blocks, BLOCKS_MS);
-    return largest(network);
-  });
-}
+const finalIn = ({ sent }: Outcome): number =>
+  sent.filter(({ finalHeight }) => finalHeight !== undefined).length;
 
 /** Payments that do not depend on each other, for the first `entries` nodes. */
 async function loadOf(network: LocalNetwork, payments: number, entries: number) {
-  const urls = network.nodes.slice(0, entries).map(({ plan }) => rpcUrlOf(plan));
-  const load = new OfferedLoad(urls, await paymentsOn(network, urls, payments));
-  load.prepare(payments);
-  return load;
+  const urls = network.rpcUrls.slice(0, entries);
+  return new OfferedLoad(urls, (await paymentsOn(network, urls, payments)).prepare(payments));
 }
 
-async function underPayments(payments: number, say: Say): Promise<number> {
-  return await withRunningNetwork(INTERVAL_MS, async (network) => {
-    const load = await loadOf(network, payments, VALIDATORS);
-    say(`${payments} coins, ${Math.round(largest(network))} MiB`);
-    let peak = 0;
-    const timer = setInterval(() => {
-      peak = Math.max(peak, largest(network));
-    }, SAMPLE_MS);
-    try {
-      const seconds = LONGEST_SECONDS;
-      await load.send({ mode: "window", size: payments, seconds, drainMs: seconds * 1_000 });
-    } finally {
-      clearInterval(timer);
-    }
-    return peak;
+const underPayments = (size: number) =>
+  withRunningDaemons(LOADED, 1, async (network) => {
+    const load = await loadOf(network, size, LOADED.validators);
+    let mib = 0;
+    const timer = setInterval(
+      () => (mib = Math.max(mib, largest(network, "residentMiB"))),
+      SAMPLE_MS,
+    );
+    const offer = { mode: "window", size, seconds: WAIT_MS / 1_000, drainMs: WAIT_MS } as const;
+    const outcome = await load.send(offer).finally(() => clearInterval(timer));
+    return { mib, final: finalIn(outcome) };
   });
-}
 
-/** Two validators are away while the payments come, so the node admits all that it can. Then the chain goes on. */
-async function measureBacklog(say: Say, scale: number): Promise<Measurement> {
-  return await withRunningNetwork(INTERVAL_MS, async (network) => {
-    const payments = Math.round(PAYMENTS * scale);
-    const load = await loadOf(network, payments, 1);
+/** Two validators are down while the payments come, so the node admits all that it can. Then the chain continues. */
+const whileHalted = (size: number, seconds: number) =>
+  withRunningDaemons(LOADED, 1, async (network) => {
+    const load = await loadOf(network, size, 1);
     // Restart, so that the peak is not that of making the coins.
     await Promise.all(network.nodes.map((node) => node.end("SIGTERM")));
-    const [present, away] = [network.nodes.slice(0, 2), network.nodes.slice(2)];
+    const [present, absent] = [network.nodes.slice(0, 2), network.nodes.slice(2)];
     for (const node of present) node.start();
-    await allReach(present, 1, START_MS);
-    await load.send({ mode: "window", size: payments, seconds: HALTED_SECONDS });
-    const { size } = await network.node(0).rpc<{ size: number }>("getmempoolinfo");
-    const peakMiB = (): number =>
-      Math.round(Math.max(...network.nodes.map((node) => node.peakResidentMiB())));
-    const waitingMiB = peakMiB();
-    say(`${size} wait: ${waitingMiB} MiB`);
-    for (const node of away) node.start();
+    await allReach(present, 1, WAIT_MS);
+    const final = finalIn(await load.send({ mode: "window", size, seconds }));
+    const mib = largest(network, "peakResidentMiB");
+    for (const node of absent) node.start();
     // Sends nothing more, and waits for what was admitted.
-    await load.send({ mode: "window", size: 0, seconds: 0, drainMs: LONGEST_SECONDS * 1_000 });
-    return {
-      figure: `peak ${waitingMiB} MiB while they wait, ${peakMiB()} MiB until they are final`,
-      pass: scale === 1,
-      detail: `of ${payments} payments the pool took ${size}; the largest daemon, resident`,
-    };
+    await load.send({ mode: "window", size: 0, seconds: 0, drainMs: WAIT_MS });
+    return { mib, final, laterMiB: largest(network, "peakResidentMiB") };
   });
-}
 
-async function measureMemory(say: Say, scale: number): Promise<Measurement> {
-  const blocks = Math.max(10, Math.round(BLOCKS * scale));
-  const quiet = await afterBlocks(blocks);
-  say(`${blocks} blocks: ${Math.round(quiet)} MiB`);
-  const payments = Math.round(PAYMENTS * scale);
-  const peak = await underPayments(payments, say);
+async function measure(say: Say, scale: number): Promise<SmallRun> {
+  const [blocks, payments] = [Math.ceil(1_000 * scale), Math.ceil(40_000 * scale)];
+  say(`${blocks} blocks`);
+  const quietMiB = await withRunningDaemons(
+    { validators: 4, emptyBlockIntervalMs: 50 },
+    1,
+    async (network) => {
+      await network.node(0).waitForHeight(blocks, WAIT_MS);
+      return largest(network, "residentMiB");
+    },
+  );
+  say(`${payments} payments`);
+  const loaded = await underPayments(payments);
+  say("the same on a halted chain");
+  const halted = await whileHalted(payments, Math.max(1, HALTED_SECONDS * scale));
+  const finalFigure = (count: number) => figure("payments final", count, exactly(payments));
   return {
-    figure: `${Math.round(quiet)} MiB after ${blocks} blocks, peak ${Math.round(peak)} MiB with ${payments} payments`,
-    pass: scale === 1,
-    detail: "the largest of four daemons on loopback, resident",
+    figures: [
+      finalFigure(loaded.final),
+      timed("after 1,000 blocks", quietMiB, undefined, "MiB"),
+      timed("peak with 40,000 payments at once", loaded.mib, undefined, "MiB"),
+      timed("peak if the chain is halted", halted.mib, undefined, "MiB"),
+      timed("peak until it has resumed", halted.laterMiB, undefined, "MiB"),
+    ],
+    control: { fault: "a halted chain", figure: finalFigure(halted.final) },
   };
 }
 
-export const MEMORY_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "net.memory",
-    target: NO_TARGET,
-    what: "resident memory of four daemons after 1,000 blocks, and with 40,000 payments",
-    measure: measureMemory,
-  },
-  {
-    name: "net.backlog",
-    target: NO_TARGET,
-    what: "resident memory of four daemons that get 40,000 payments while their chain is halted",
-    measure: measureBacklog,
-  },
-];
+export const MEMORY_BENCHMARK: Benchmark = {
+  name: "net.memory",
+  aliases: ["net.backlog"],
+  target: NO_TARGET,
+  what: "resident memory of the largest of four daemons",
+  measure,
+  small: (say) => measure(say, 0.005),
+};

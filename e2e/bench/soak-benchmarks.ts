@@ -1,106 +1,97 @@
-// net.soak: what is left in the heaps of four daemons, and outside of them, after a forced collection, as blocks go
-// by at the fastest interval under payments. The growth is that of the line through the samples, the first 10,000
-// blocks left out: caches fill in them. For real hours: `npm run soak -- --hours 8`.
+// net.soak: the heap and external memory of the largest of four daemons after a forced collection, as blocks go by at
+// the fastest interval under payments. The growth is the slope of the line through the samples. For hours instead of
+// blocks: `npm run soak -- --hours 8`.
 
 import { parseArgs } from "node:util";
-import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
-import { INSPECT_FLAGS, inspectedHeap } from "../tools/processes/inspected-heap.ts";
-import { LocalNetwork } from "../tools/processes/local-network.ts";
+import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
+import { INSPECT_FLAGS, retainedMiB } from "../tools/processes/inspected-heap.ts";
+import type { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Payments } from "../tools/processes/payments.ts";
-import type { Benchmark, Measurement, Say } from "./benchmark.ts";
+import type { Benchmark, Say } from "./benchmark.ts";
+import { total } from "./comparison/counters.ts";
+import { atLeast, below, describeFigure, type Figure, figure, timed } from "./figure.ts";
 
-const VALIDATORS = 4;
+const PLAN = { validators: 4, emptyBlockIntervalMs: 10, minBlockMs: 10, nodeFlags: INSPECT_FLAGS };
 const BLOCKS = 86_400;
-const FASTEST_MS = 10;
-const PAYMENT_PAUSE_MS = 500;
 const SAMPLE_BLOCKS = 2_000;
-const WARM_BLOCKS = 10_000;
-const GROWTH_BLOCKS = 10_000;
-const TARGET_MIB = 0.5;
+/** The first samples do not count, because caches fill. */
+const WARM_SAMPLES = 5;
+const PAYMENT_PAUSE_MS = 500;
 const WAIT_MS = 600_000;
-const HOUR_MS = 3_600_000;
 
 interface Sample {
   readonly height: number;
-  /** The largest of the daemons. */
   readonly mib: number;
 }
 
-/** MiB in GROWTH_BLOCKS blocks, by the least squares; undefined below two samples. */
-function growthOf(samples: readonly Sample[]): number | undefined {
-  const count = samples.length;
-  if (count < 2) return undefined;
-  const meanHeight = samples.reduce((sum, { height }) => sum + height, 0) / count;
-  const meanMib = samples.reduce((sum, { mib }) => sum + mib, 0) / count;
-  let together = 0;
-  let spread = 0;
-  for (const { height, mib } of samples) {
-    together += (height - meanHeight) * (mib - meanMib);
-    spread += (height - meanHeight) ** 2;
-  }
-  return (together / spread) * GROWTH_BLOCKS;
+/** By least squares. It is not measured with fewer than two samples. */
+function growthFigure(samples: readonly Sample[]): Figure {
+  const mean = total(samples.map(({ height }) => height)) / samples.length;
+  const spread = total(samples.map(({ height }) => (height - mean) ** 2));
+  const slope = total(samples.map(({ height, mib }) => (height - mean) * mib)) / spread;
+  return timed("growth in 10,000 blocks", 10_000 * slope, below(0.5), "MiB");
 }
 
-interface Soak {
-  readonly isOver: (height: number) => boolean;
-  readonly say: Say;
+/** @param expression runs in each daemon first. */
+async function sampleAt(
+  network: LocalNetwork,
+  height: number,
+  expression?: string,
+): Promise<Sample> {
+  await network.node(0).waitForHeight(height, WAIT_MS);
+  const sizes = await Promise.all(network.nodes.map((node) => retainedMiB(node, expression)));
+  return { height, mib: Math.max(...sizes) };
 }
 
-async function soak({ isOver, say }: Soak): Promise<readonly Sample[]> {
-  const times = { emptyBlockIntervalMs: FASTEST_MS, minBlockMs: FASTEST_MS };
-  const options = { entry: compiledDaemon(), nodeFlags: INSPECT_FLAGS };
-  const network = await LocalNetwork.create(VALIDATORS, times, options);
-  let payments: Payments | undefined;
-  try {
-    await network.startAndReach(1, WAIT_MS);
-    payments = new Payments(network, () => network.nodes, PAYMENT_PAUSE_MS);
-    const samples: Sample[] = [];
-    for (let height = SAMPLE_BLOCKS; !isOver(height - SAMPLE_BLOCKS); height += SAMPLE_BLOCKS) {
-      await network.node(0).waitForHeight(height, WAIT_MS);
-      const heaps = await Promise.all(network.nodes.map(inspectedHeap));
-      const mib = Math.max(...heaps.map(({ heapMiB, externalMiB }) => heapMiB + externalMiB));
-      samples.push({ height, mib });
-      const resident = Math.max(...network.nodes.map((node) => node.residentMiB()));
-      say(`height ${height}: ${mib.toFixed(2)} MiB, resident ${Math.round(resident)} MiB`);
-    }
-    return samples;
-  } finally {
-    await payments?.stop();
-    await network.remove();
+async function soak(
+  network: LocalNetwork,
+  say: Say,
+  step: number,
+  isOver: (height: number) => boolean,
+) {
+  await using payments = new Payments(network, () => network.nodes, PAYMENT_PAUSE_MS);
+  const samples: Sample[] = [];
+  for (let height = step; !isOver(height - step); height += step) {
+    const sample = await sampleAt(network, height);
+    samples.push(sample);
+    say(`height ${height}: ${sample.mib.toFixed(2)} MiB`);
   }
-}
-
-async function measureSoak(say: Say, isOver: Soak["isOver"]): Promise<Measurement> {
-  const samples = await soak({ isOver, say });
-  const top = samples.at(-1)?.height ?? 0;
-  const counted = samples.filter(({ height }) => height > WARM_BLOCKS);
-  const growth = growthOf(counted);
-  if (growth === undefined) {
-    const detail = `${WARM_BLOCKS} blocks and two samples after them are needed`;
-    return { figure: `too short: ${top} blocks`, pass: false, detail };
-  }
-  const least = Math.min(...counted.map(({ mib }) => mib));
-  const most = Math.max(...counted.map(({ mib }) => mib));
+  await payments.stop();
   return {
-    figure: `${growth.toFixed(2)} MiB in ${GROWTH_BLOCKS} blocks, over ${top} blocks`,
-    pass: top >= BLOCKS && growth < TARGET_MIB,
-    detail: `heap and external after a forced collection, the largest of ${VALIDATORS} daemons, ${counted.length} samples: ${least.toFixed(1)} to ${most.toFixed(1)} MiB`,
+    figures: [
+      figure("payments final", payments.final, atLeast(1)),
+      growthFigure(samples.slice(WARM_SAMPLES)),
+    ],
   };
 }
 
-export const SOAK_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "net.soak",
-    target: `heap and external grow < ${TARGET_MIB} MiB in 10,000 blocks, over 86,400 blocks`,
-    what: "memory of four daemons at the fastest interval, under payments",
-    measure: (say, scale) => measureSoak(say, (height) => height >= BLOCKS * scale),
-  },
-];
+const measure = (say: Say, isOver: (height: number) => boolean) =>
+  withRunningDaemons(PLAN, 1, (network) => soak(network, say, SAMPLE_BLOCKS, isOver));
+
+export const SOAK_BENCHMARK: Benchmark = {
+  name: "net.soak",
+  target: "heap and external memory grow by under 0.5 MiB in 10,000 blocks",
+  what: "four daemons over 86,400 blocks at the fastest interval, under payments",
+  measure: (say, scale) => measure(say, (height) => height >= BLOCKS * scale),
+  small: (say) =>
+    withRunningDaemons(PLAN, 1, async (network) => {
+      const measured = await soak(network, say, 5, (height) => height >= 5 * (WARM_SAMPLES + 2));
+      const before = await sampleAt(network, await network.node(0).height());
+      const after = await sampleAt(
+        network,
+        before.height + 5,
+        "globalThis.leak = Buffer.alloc(32 << 20)",
+      );
+      return {
+        ...measured,
+        control: { fault: "a leak of 32 MiB", figure: growthFigure([before, after]) },
+      };
+    }),
+};
 
 if (import.meta.main) {
   const { values } = parseArgs({ options: { hours: { type: "string", default: "1" } } });
-  const endMs = performance.now() + Number(values.hours) * HOUR_MS;
-  const say: Say = (line) => process.stdout.write(`${line}\n`);
-  const { figure, detail } = await measureSoak(say, () => performance.now() >= endMs);
-  say(`${figure}; ${detail}`);
+  const endMs = performance.now() + Number(values.hours) * 3_600_000;
+  const { figures } = await measure(console.log, () => performance.now() >= endMs);
+  console.log(figures.map(describeFigure).join("; "));
 }

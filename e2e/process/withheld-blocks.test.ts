@@ -3,13 +3,13 @@
 
 import { decodeFrame, encodeFrame, type Message } from "@timecoin/protocol/codec/frames";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import {
   type AttackerLink,
   link,
   newIdentity,
   type Target,
-} from "../tools/processes/strangers/stranger.ts";
+} from "../tools/processes/attacks/untrusted-peer.ts";
+import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 
 const WAIT_MS = 90_000;

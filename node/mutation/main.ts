@@ -1,6 +1,7 @@
-// npm run mutation -- [--only TEXT] [--every N] [--jobs J] [--json FILE]: tries the mutants of the consensus rules
-// and lists the survivors. --only keeps mutants whose id contains the text, --every N every Nth of them. Exit code 0
-// if none survives but the known equivalents; 2 for a wrong option.
+// npm run mutation -- [--only TEXT] [--every N] [--equivalent TEXT] [--jobs J] [--json FILE]: tries the mutants of the
+// consensus rules and lists the survivors. --only keeps mutants whose id contains the text, --every N every Nth of them.
+// --equivalent adds the known equivalents whose id contains the text, which survive. Exit code 0 if no mutant survives;
+// 2 for a wrong option.
 
 import { writeFileSync } from "node:fs";
 import { readToolOptions } from "../sim/command/tool-options.ts";
@@ -12,16 +13,20 @@ const values = readToolOptions(
   {
     only: { type: "string", default: "" },
     every: { type: "string", default: "1" },
+    equivalent: { type: "string" },
     jobs: { type: "string" },
     json: { type: "string" },
   },
-  "npm run mutation -- [--only TEXT] [--every N] [--jobs J] [--json FILE]",
+  "npm run mutation -- [--only TEXT] [--every N] [--equivalent TEXT] [--jobs J] [--json FILE]",
 );
 
 const equivalents = new Set(EQUIVALENTS.map(({ id }) => id));
 const mutants = allMutants()
   .filter(({ id }) => id.includes(values.only) && !equivalents.has(id))
   .filter((_, place) => place % Number(values.every) === 0);
+const { equivalent } = values;
+if (equivalent !== undefined)
+  mutants.push(...allMutants().filter(({ id }) => equivalents.has(id) && id.includes(equivalent)));
 
 const broken = await checkBaseline();
 if (broken !== undefined) throw new Error(`the unchanged core does not pass: ${broken}`);

@@ -1,79 +1,94 @@
-// ledger.apply: payments that one core applies in a second. ledger.memory: how large a daemon becomes with a million
-// unspent outputs.
+// ledger.apply: the payments of a full block that are applied in a second of CPU time. All threads count, the coins are
+// read from a store on disk, and the best round counts. ledger.memory: the size of a daemon with a large state.
 
+import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
+import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { type LocalNode, withNetwork } from "../../tools/processes/local-network.ts";
-import { resultOf } from "../../tools/run-command.ts";
-import { type Benchmark, type Measurement, NO_TARGET, type Say, seconds } from "../benchmark.ts";
-import { writeChain } from "./write-chain.ts";
+import { type Benchmark, NO_TARGET, type Say } from "../benchmark.ts";
+import { atLeast, figure, timed } from "../figure.ts";
+import { cpuUsOf } from "../parts/costs/stopwatch.ts";
+import { startOnMadeChain } from "./write-chain.ts";
 
-async function measureApply(say: Say, scale: number): Promise<Measurement> {
-  const us = await resultOf<Record<"signedUs" | "checkedUs" | "writeUs", number>>(
-    ["e2e/bench/parts/ledger-apply.ts"],
-    say,
-  );
-  const rateOf = (eachUs: number): number => Math.round(1_000_000 / eachUs);
-  const [signed, checked] = [rateOf(us.signedUs), rateOf(us.checkedUs)];
-  return {
-    figure: `${signed}/s with signatures, ${checked}/s verified before`,
-    pass: scale === 1,
-    detail: `of CPU time; with the write to the store ${rateOf(us.signedUs + us.writeUs)}/s and ${rateOf(us.checkedUs + us.writeUs)}/s`,
-  };
+/** @param most the payments to keep of a full block. */
+async function measureApply(rounds: number, most = Infinity) {
+  // These modules generate keys and coins as they load.
+  const { payments, withStore, world, writeUsOf } = await import("../parts/full-block.ts");
+  const { nextCommit } = await import("@timecoin/node/test/store-commits");
+  const { checkedOf } = await import("@timecoin/protocol/test/ledger-fixtures");
+  return await withStore(async (store) => {
+    const commit = nextCommit(store, payments().slice(0, most));
+    const { block } = commit.certified;
+    const pool = new Set(checkedOf(block.transactions, store, world.rules).map(({ id }) => id));
+    const usOf = (rules: TxRules): Promise<number> =>
+      cpuUsOf(
+        1,
+        () => orThrow(applyBlock({ view: store, head: world.head, block }, rules)),
+        rounds,
+      );
+    const signedUs = await usOf(world.rules);
+    const checkedUs = await usOf({ ...world.rules, isVerified: (id) => pool.has(id) });
+    const rate = (name: string, us: number) =>
+      timed(name, (1e6 * pool.size) / us, undefined, "a second");
+    return [
+      figure("payments in the block", pool.size, atLeast(1)),
+      rate("with their signatures", signedUs),
+      rate("with signatures and the write to disk", signedUs + (await writeUsOf(commit, rounds))),
+      rate("with signatures already verified", checkedUs),
+    ] as const;
+  });
 }
 
-const OUTPUTS = 1_000_000;
 /** As made-chain.ts makes them. */
 const OUTPUTS_A_BLOCK = 500;
-const MB_PER_MIB = 1.048576;
 const WAIT_MS = 1_800_000;
 /** Below this share of a core, a daemon only makes empty blocks. */
 const IDLE_SHARE = 0.05;
-const LOOK_BLOCKS = 5;
+const IDLE_BLOCKS = 5;
 
 /** A daemon reads a large state in the background after its start. Waits until that is over. */
 async function untilIdle(node: LocalNode, from: number): Promise<void> {
-  for (let height = from + LOOK_BLOCKS; ; height += LOOK_BLOCKS) {
+  for (let height = from + IDLE_BLOCKS; ; height += IDLE_BLOCKS) {
     const [cpuMs, atMs] = [node.cpuMs(), performance.now()];
     await node.waitForHeight(height, WAIT_MS);
     if (node.cpuMs() - cpuMs < IDLE_SHARE * (performance.now() - atMs)) return;
   }
 }
 
-async function measureMemory(say: Say, scale: number): Promise<Measurement> {
-  const outputs = Math.round(OUTPUTS * scale);
-  const blocks = Math.ceil(outputs / OUTPUTS_A_BLOCK);
-  return await withNetwork(
+const measureMemory = (say: Say, wanted: number, outputs = wanted) =>
+  withNetwork(
     { validators: 1, emptyBlockIntervalMs: 1_000, entry: compiledDaemon() },
     async (network) => {
-      say(`making ${outputs} outputs`);
-      const amounts = ["--blocks", `${blocks}`, "--outputs", `${outputs}`, "--nodes", "1"];
-      await writeChain(network.directory, amounts, say);
+      const blocks = Math.ceil(wanted / OUTPUTS_A_BLOCK);
+      await startOnMadeChain(network, { blocks, outputs, nodes: 1 }, say);
       const node = network.node(0);
-      // Its key is in the certificates, of which its sign state knows nothing.
-      node.start("--keys-sign-above-height", `${blocks}`);
-      await node.waitForHeight(blocks + 1, WAIT_MS);
       await untilIdle(node, blocks);
-      const peakMb = Math.round(node.peakResidentMiB() * MB_PER_MIB);
-      return {
-        figure: `${peakMb} MB at most, with ${outputs} outputs`,
-        pass: scale === 1 && peakMb > 0,
-        detail: `one validator starts, reads all outputs and makes blocks, in ${seconds(node.cpuMs())} of CPU time; ${Math.round(node.residentMiB() * MB_PER_MIB)} MB at the end`,
-      };
+      const peak = timed("peak resident memory", node.peakResidentMiB(), undefined, "MiB");
+      const { txouts } = await node.rpc<{ txouts: number }>("gettxoutsetinfo");
+      return [figure("unspent outputs", txouts, atLeast(wanted)), peak] as const;
     },
   );
-}
 
 export const LEDGER_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "ledger.apply",
     target: NO_TARGET,
-    what: "payments with two inputs and two outputs in a full block, on one core",
-    measure: measureApply,
+    what: "payments with two inputs and two outputs, applied per CPU second",
+    measure: async () => ({ figures: await measureApply(10) }),
+    small: async () => ({
+      figures: await measureApply(1, 100),
+      control: { fault: "an empty block", figure: (await measureApply(1, 0))[0] },
+    }),
   },
   {
     name: "ledger.memory",
     target: NO_TARGET,
-    what: "resident memory of a daemon with a million unspent outputs",
-    measure: measureMemory,
+    what: "a validator starts with a million unspent outputs, reads them all and makes blocks",
+    measure: async (say, scale) => ({ figures: await measureMemory(say, Math.ceil(1e6 * scale)) }),
+    small: async (say) => ({
+      figures: await measureMemory(say, 1_000),
+      control: { fault: "empty blocks", figure: (await measureMemory(say, 1_000, 0))[0] },
+    }),
   },
 ];

@@ -7,7 +7,7 @@
 
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempDisposableSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openDatabase } from "@timecoin/node/internal/adapters/level-store/reads";
@@ -17,26 +17,27 @@ import { FIRST_RELEASE, releases } from "../../compatibility/fixtures.ts";
 import { StoredDevnet } from "../../compatibility/stored-devnet.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import { run } from "../../tools/run-command.ts";
-import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import type { Benchmark, Say } from "../benchmark.ts";
+import { atLeast, exactly, figure } from "../figure.ts";
 
 const WAIT_MS = 120_000;
 const DATA = "node-1/data";
 /** All that the command may change. */
 const MIGRATED = [DATA, "genesis.json"];
 
-interface Tools {
+interface Work {
+  readonly releases: readonly string[];
+  /** Every nth write is killed. */
+  readonly stride: number;
+  /** What follows a kill. It returns "done", or why it failed. */
+  readonly recover: (folder: string) => Promise<string>;
+}
+
+interface Tools extends Work {
   readonly timed: string;
   readonly library: string;
   readonly scratch: string;
   readonly say: Say;
-}
-
-interface Outcome {
-  readonly release: string;
-  readonly blocks: number;
-  kills: number;
-  networks: number;
-  readonly faults: string[];
 }
 
 function copyMigrated(from: string, to: string): void {
@@ -95,36 +96,28 @@ async function faultsOfNetwork(
   }
 }
 
-async function killAtEachWrite(release: string, tools: Tools, stride: number): Promise<Outcome> {
+/** Returns the number of kills, and what is wrong. */
+async function killAtEachWrite(release: string, tools: Tools) {
   const original = await StoredDevnet.unpack(release);
-  const outcome: Outcome = {
-    release,
-    blocks: original.facts.height,
-    kills: 0,
-    networks: 0,
-    faults: [],
-  };
+  const outcome = { kills: 0, faults: [] as string[] };
   const folder = join(tools.scratch, release);
   const layouts = new Set<string>();
   let expected: string | undefined;
   try {
     // The first run is not killed.
-    for (let killAt = 0; ; killAt += stride) {
+    for (let killAt = 0; ; killAt += tools.stride) {
       copyMigrated(original.directory, folder);
       const first = runKilled(tools, folder, killAt);
       if (killAt > 0 && first === "done") return outcome;
       const layout = killAt === 0 ? "" : readdirSync(join(folder, DATA)).join(" ");
-      const end = first === "killed" ? await runAgain(folder) : first;
-      const digest = end === "done" ? await digestOf(folder) : end;
+      const end = first === "killed" ? await tools.recover(folder) : first;
+      const digest = end === "done" ? await digestOf(folder).catch(reasonOf) : end;
       expected ??= digest;
       const faults = end !== "done" ? [end] : digest === expected ? [] : ["the data differs"];
       if (faults.length === 0 && !layouts.has(layout)) {
-        tools.say(
-          `${release}, ${killAt === 0 ? "not killed" : `write ${killAt} leaves ${layout}`}`,
-        );
+        tools.say(`${release}, write ${killAt}: a network starts. Folders: ${layout}`);
         layouts.add(layout);
         faults.push(...(await faultsOfNetwork(release, folder, tools)));
-        outcome.networks++;
       }
       outcome.faults.push(...faults.map((fault) => `${release}, write ${killAt}: ${fault}`));
       if (first === "killed") outcome.kills++;
@@ -135,35 +128,40 @@ async function killAtEachWrite(release: string, tools: Tools, stride: number): P
   }
 }
 
-async function measure(say: Say, scale: number): Promise<Measurement> {
-  const scratch = mkdtempSync(join(tmpdir(), "timecoin-migration-"));
-  try {
-    const library = join(scratch, "kill-at-write.so");
-    const source = join(import.meta.dirname, "kill-at-write.c");
-    await run("cc", ["-shared", "-fPIC", "-o", library, source, "-ldl"], { timeoutMs: WAIT_MS });
-    const tools = { timed: compiledDaemon(), library, scratch, say };
-    const outcomes: Outcome[] = [];
-    for (const release of [FIRST_RELEASE, ...releases()])
-      outcomes.push(await killAtEachWrite(release, tools, Math.max(1, Math.round(1 / scale))));
-    const faults = outcomes.flatMap((outcome) => outcome.faults);
-    const total = outcomes.reduce((sum, { kills }) => sum + kills, 0);
-    const parts = outcomes.map(
-      ({ release, blocks, kills, networks }) =>
-        `${release}: ${blocks} blocks, ${kills} kills, ${networks} networks compared and paid on`,
-    );
-    return {
-      figure: `${faults.length} faults in ${total} kills`,
-      pass: scale === 1 && faults.length === 0 && outcomes.every(({ kills }) => kills > 0),
-      detail: [...parts, ...faults.slice(0, 5)].join("; "),
-    };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+async function measure(say: Say, work: Work) {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-migration-"));
+  const library = join(scratch.path, "kill-at-write.so");
+  const source = join(import.meta.dirname, "kill-at-write.c");
+  await run("cc", ["-shared", "-fPIC", "-o", library, source, "-ldl"], { timeoutMs: WAIT_MS });
+  const tools = { ...work, timed: compiledDaemon(), library, scratch: scratch.path, say };
+  const outcomes = [];
+  for (const release of work.releases) outcomes.push(await killAtEachWrite(release, tools));
+  const faults = outcomes.flatMap((outcome) => outcome.faults);
+  const figures = [
+    figure("faults", faults.length, exactly(0)),
+    figure(
+      "fewest kills for one release",
+      Math.min(...outcomes.map(({ kills }) => kills)),
+      atLeast(1),
+    ),
+  ] as const;
+  return { figures, detail: faults.slice(0, 5).join("; ") };
 }
 
 export const MIGRATION_BENCHMARK: Benchmark = {
   name: "chain.migration",
-  target: "0 faults",
-  what: "fixtures of the rules-0 and rules-1 builds: every block, transaction and balance is equal afterwards, and a new payment is final; also when killed at each write",
-  measure,
+  target:
+    "a second run gives the same data; blocks, transactions and balances are equal, and a new payment is final",
+  what: "timed migrate on the stored devnets of earlier releases, killed at each write",
+  measure: (say, scale) =>
+    measure(say, {
+      releases: [FIRST_RELEASE, ...releases()],
+      stride: Math.round(1 / scale),
+      recover: runAgain,
+    }),
+  async small(say) {
+    const work = { releases: [FIRST_RELEASE], stride: 60, recover: runAgain };
+    const [faults] = (await measure(say, { ...work, recover: async () => "done" })).figures;
+    return { ...(await measure(say, work)), control: { fault: "no second run", figure: faults } };
+  },
 };

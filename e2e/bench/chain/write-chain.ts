@@ -1,10 +1,31 @@
-// Writes a chain into the data directories of a stopped network. parts/made-chain.ts describes the options.
+// Gives the first nodes of a stopped network a generated chain, and starts them on it.
 
+import { allReach, type LocalNetwork } from "../../tools/processes/local-network.ts";
 import { resultOf } from "../../tools/run-command.ts";
 import type { Say } from "../benchmark.ts";
 
-export const writeChain = (
-  directory: string,
-  options: readonly string[],
+const WAIT_MS = 1_800_000;
+
+/** parts/made-chain.ts describes these options. */
+export interface MadeChain {
+  readonly blocks: number;
+  readonly nodes: number;
+  readonly payments?: number;
+  readonly outputs?: number;
+}
+
+/** Resolves when the nodes have added a block of their own. */
+export async function startOnMadeChain(
+  network: LocalNetwork,
+  chain: MadeChain,
   say: Say,
-): Promise<null> => resultOf(["e2e/bench/parts/made-chain.ts", directory, ...options], say);
+  options: readonly string[] = [],
+): Promise<void> {
+  const flags = Object.entries(chain).map(([name, value]) => `--${name}=${value}`);
+  say(`generating a chain: ${flags.join(" ")}`);
+  await resultOf(["e2e/bench/parts/made-chain.ts", network.directory, ...flags], say);
+  const nodes = network.nodes.slice(0, chain.nodes);
+  // Their keys are in the certificates, of which their sign states know nothing.
+  for (const node of nodes) node.start("--keys-sign-above-height", `${chain.blocks}`, ...options);
+  await allReach(nodes, chain.blocks + 1, WAIT_MS);
+}

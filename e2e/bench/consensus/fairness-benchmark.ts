@@ -9,8 +9,10 @@ import {
   simulateFair,
 } from "@timecoin/node/sim/modes/fair";
 import { type FairChoice, LAYOUTS } from "@timecoin/node/sim/modes/fair-scene";
+import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { atLeast, atMost, exactly, figure } from "../figure.ts";
+import { atLeast, atMost, exactly, type Figure, figure } from "../figure.ts";
+import { plantFlag } from "./simulations.ts";
 
 const SIZES = [4, 7, 10, 16] as const;
 const ADVERSARIES: readonly FairChoice[] = [
@@ -32,7 +34,7 @@ interface Result {
   readonly slowdown: number;
 }
 
-function run(seed: number, nodes: number, adversary: FairChoice): Result {
+export function run(seed: number, nodes: number, adversary: FairChoice): Result {
   const { tactic, layout, announces = false } = adversary;
   const choice = { ...adversary, load: "busy", rulesVersion: 2 } as const;
   const heights = tactic === "stall" ? PACE_HEIGHTS : undefined;
@@ -41,12 +43,16 @@ function run(seed: number, nodes: number, adversary: FairChoice): Result {
   return { name, report, slowdown: report.tookMs / (report.deadMs ?? Infinity) };
 }
 
-function measure(say: Say, scale: number): Promise<Measurement> {
+const failedFigure = (count: number): Figure => figure("runs that fail a check", count, exactly(0));
+
+function runAll(
+  say: Say,
+  sizes: readonly number[],
+  adversaries: readonly FairChoice[],
+): Measurement {
   const results: Result[] = [];
-  for (const nodes of SIZES.slice(0, Math.ceil(scale * SIZES.length))) {
-    for (const adversary of LAYOUTS.flatMap((layout) =>
-      ADVERSARIES.map((one) => ({ ...one, layout })),
-    )) {
+  for (const nodes of sizes) {
+    for (const adversary of adversaries) {
       const result = run(results.length + 1, nodes, adversary);
       const { outcome, reason, payShare } = result.report;
       const pace = result.slowdown > 0 ? `, ${result.slowdown.toFixed(2)} times` : "";
@@ -58,10 +64,10 @@ function measure(say: Say, scale: number): Promise<Measurement> {
   const poorest = results.reduce((a, b) => (b.report.payShare < a.report.payShare ? b : a));
   const slowest = results.reduce((a, b) => (b.slowdown > a.slowdown ? b : a));
   const failures = failed.map(({ name, report }) => `; ${name}: ${report.reason}`).join("");
-  return Promise.resolve({
+  return {
     figures: [
       figure("runs", results.length, atLeast(1)),
-      figure("runs that fail a check", failed.length, exactly(0)),
+      failedFigure(failed.length),
       figure(
         "least pay of an honest validator, against the best",
         100 * poorest.report.payShare,
@@ -76,7 +82,7 @@ function measure(say: Say, scale: number): Promise<Measurement> {
       ),
     ],
     detail: `least pay: ${poorest.name}; slowest: ${slowest.name}${failures}`,
-  });
+  };
 }
 
 const percent = (share: number): string => `${(100 * share).toFixed(1)} %`;
@@ -85,5 +91,18 @@ export const FAIRNESS_BENCHMARK: Benchmark = {
   name: "chain.fairness",
   target: `each honest validator earns at least 90 % of the best, and none is removed or skipped; over ${PACE_HEIGHTS} busy heights, f slow leaders cost at most ${MAX_SLOWDOWN} times what f dead ones do`,
   what: "4 to 16 simulated validators, uneven links of up to 100 ms, f adversaries",
-  measure,
+  async measure(say, scale) {
+    const adversaries = LAYOUTS.flatMap((layout) => ADVERSARIES.map((one) => ({ ...one, layout })));
+    return runAll(say, SIZES.slice(0, Math.ceil(scale * SIZES.length)), adversaries);
+  },
+  async small(say) {
+    const bug = "a leader that announces a large block always gets its time";
+    const adversary: FairChoice = { tactic: "stall", announces: true, layout: LAYOUTS[0] };
+    // A bug must be planted before the simulator is loaded.
+    const script = `import { run } from "${import.meta.url}"; console.log(JSON.stringify(run(1, 4, ${JSON.stringify(adversary)})));`;
+    const { report } = await resultOf<Result>([plantFlag(bug), "--eval", script], say);
+    say(`with the bug: ${report.reason}`);
+    const figure = failedFigure(Number(report.outcome !== "ok"));
+    return { ...runAll(say, [4], [adversary]), control: { fault: `the bug "${bug}"`, figure } };
+  },
 };

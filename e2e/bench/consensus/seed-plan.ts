@@ -1,6 +1,5 @@
-// Which seeds the benchmarks sim.safety and sim.liveness run: 300,000 fast runs and 30,000 whole ones, mostly of
-// small networks, as a run's cost grows with n². The ranges are fixed, so a verdict can be repeated; a
-// scale below 1 takes the first part of each.
+// The seeds of the benchmarks in seed-benchmarks.ts. Most runs are of small networks, because a run's cost grows with
+// n². The ranges are fixed, so a verdict can be repeated. A scale below 1 takes the first part of each.
 
 import type { Selection } from "../benchmark.ts";
 import type { SeedRange } from "./simulations.ts";
@@ -55,15 +54,26 @@ export const SAFETY_PLAN: readonly SeedRange[] = [
   { nodes: 7, firstSeed: 901, runs: 100, mode: "rules" },
 ];
 
-/** Runs with f + 1 faulty validators, one more than the protocol bears. */
+/** Runs with f + 1 faulty validators, one more than the protocol tolerates. */
 export const BEYOND_PLAN: readonly SeedRange[] = [
   { nodes: 4, firstSeed: 1, runs: 20_000 },
   { nodes: 7, firstSeed: 1, runs: 4_000 },
   { nodes: 10, firstSeed: 1, runs: 1_000 },
 ];
 
+/** Together 20,000: random connected graphs, rings, stars, and links cut one way. */
+export const CONNECTIVITY_PLAN: readonly SeedRange[] = [
+  { nodes: 4, firstSeed: 1, runs: 9_000 },
+  { nodes: 5, firstSeed: 1, runs: 3_500 },
+  { nodes: 7, firstSeed: 1, runs: 4_500 },
+  { nodes: 10, firstSeed: 1, runs: 2_000 },
+  { nodes: 13, firstSeed: 1, runs: 700 },
+  { nodes: 22, firstSeed: 1, runs: 290 },
+  { nodes: 34, firstSeed: 1, runs: 10 },
+];
+
 /** The first `scale` of each range, one run at least. */
-export const scaledPlan = (scale: number, plan = SEED_PLAN): readonly SeedRange[] =>
+export const scaledPlan = (scale: number, plan: readonly SeedRange[]): readonly SeedRange[] =>
   plan.map((range) => ({ ...range, runs: Math.max(1, Math.round(range.runs * scale)) }));
 
 /** One of equal parts of each range. Together, the parts have each seed once. */

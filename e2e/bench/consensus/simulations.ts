@@ -3,6 +3,9 @@
 
 import { availableParallelism } from "node:os";
 import { type RunResult, runProgram } from "../../tools/run-command.ts";
+import type { Say } from "../benchmark.ts";
+import { total } from "../comparison/counters.ts";
+import { inParallel } from "../in-parallel.ts";
 
 /** A range of seeds for one size of network. */
 export interface SeedRange {
@@ -13,14 +16,21 @@ export interface SeedRange {
   readonly mode?: "fast" | "whole" | "members" | "rules" | "fair";
 }
 
-export interface SimulationCounts {
+/** The last line of the simulator's output. */
+export interface SimulationSummary {
   readonly runs: number;
   readonly unsafe: number;
   readonly stuck: number;
   readonly unfair: number;
-  /** With f + 1 faulty: the chain forked, was seen to, and the right ones were named. */
+  /** With f + 1 faulty: the chain forked, the nodes detected it, and they named the right validators. */
   readonly forked: number;
+  readonly virtualMs: number;
+  readonly heights: number;
+  readonly coverage: Readonly<Record<string, number>>;
 }
+
+/** The sum of one count over all jobs. */
+export type Totals = (count: Exclude<keyof SimulationSummary, "coverage">) => number;
 
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
@@ -28,88 +38,47 @@ const JOB_WEIGHT = 2_000;
 const WEIGHTS = { fast: 1, whole: 1, rules: 2, members: 8, fair: 8 } as const;
 
 /** Cuts ranges into jobs of about equal work. */
-export function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
-  return ranges.flatMap(({ nodes, firstSeed, runs, ...way }) => {
-    const weight = WEIGHTS[way.mode ?? "fast"] * (nodes / 4) ** 2;
-    const size = Math.max(1, Math.round(JOB_WEIGHT / weight));
+function jobsOf(ranges: readonly SeedRange[]): readonly SeedRange[] {
+  return ranges.flatMap((range) => {
+    const { nodes, firstSeed, runs, mode = "fast" } = range;
+    const size = Math.max(1, Math.round(JOB_WEIGHT / (WEIGHTS[mode] * (nodes / 4) ** 2)));
     return Array.from({ length: Math.ceil(runs / size) }, (_, job) => ({
-      ...way,
-      nodes,
+      ...range,
       firstSeed: firstSeed + job * size,
       runs: Math.min(size, runs - job * size),
     }));
   });
 }
 
-/** Runs `work` for each item, as many at a time as there are cores. */
-export async function onAllCores<T>(
-  items: readonly T[],
-  work: (item: T, place: number) => Promise<void>,
-): Promise<void> {
-  let next = 0;
-  const worker = async (): Promise<void> => {
-    for (let place = next++; place < items.length; place = next++) {
-      const item = items[place];
-      if (item !== undefined) await work(item, place);
-    }
-  };
-  await Promise.all(Array.from({ length: availableParallelism() }, worker));
-}
-
-/** Runs every seed of the ranges; failures are said as they come, with the line that replays them. */
+/** Runs every seed of the ranges, with further flags. Each failure is logged with the command that replays it. */
 export async function runSimulations(
   ranges: readonly SeedRange[],
-  say: (line: string) => void,
-  faulty: "f" | "f+1" = "f",
-): Promise<SimulationCounts> {
+  say: Say,
+  flags: readonly string[] = [],
+): Promise<Totals> {
   const jobs = jobsOf(ranges);
-  const total = { runs: 0, unsafe: 0, stuck: 0, unfair: 0, forked: 0 };
   let done = 0;
-  await onAllCores(jobs, async ({ nodes, firstSeed, runs, mode = "fast" }) => {
+  const summaries = await inParallel(jobs, availableParallelism(), async (job) => {
+    const { nodes, firstSeed, runs, mode = "fast" } = job;
     const size = mode === "members" ? [] : ["--nodes", `${nodes}`];
-    const isScene = mode !== "fast" && mode !== "whole";
-    const network = [...size, ...(isScene ? [`--${mode}`] : ["--mode", mode, "--faulty", faulty])];
+    const kind = mode === "fast" || mode === "whole" ? ["--mode", mode] : [`--${mode}`];
     const seeds = ["--seed", `${firstSeed}`, "--runs", `${runs}`];
-    const { stdout: output } = await runSimulator([...network, ...seeds, "--json"], say);
-    const counts = countsOf(output);
-    total.runs += counts.runs;
-    total.unsafe += counts.unsafe;
-    total.stuck += counts.stuck;
-    total.unfair += counts.unfair;
-    total.forked += counts.forked;
-    if (++done % 10 === 0 || done === jobs.length) {
-      say(
-        `${done} of ${jobs.length} jobs: ${total.runs} runs, ${total.unsafe} unsafe, ${total.stuck} stuck, ${total.unfair} unfair`,
-      );
-    }
+    const { stdout } = await runSimulator([...size, ...kind, ...seeds, ...flags, "--json"], say);
+    if (++done % 10 === 0) say(`${done} of ${jobs.length} jobs`);
+    return summaryOf(stdout);
   });
-  return total;
+  return (count) => total(summaries.map((summary) => summary[count]));
 }
 
-/** One process of the simulator's command line. */
-export const runSimulator = (
-  args: readonly string[],
-  say: (line: string) => void,
-): Promise<RunResult> => runProgram(["node/sim/main.ts", ...args], say);
+export const runSimulator = (args: readonly string[], say: Say): Promise<RunResult> =>
+  runProgram(["node/sim/main.ts", ...args], say);
 
-/** What a command says of its runs, beside the counts. */
-export interface SimulationSummary extends SimulationCounts {
-  readonly virtualMs: number;
-  readonly heights: number;
-  readonly coverage: Readonly<Record<string, number>>;
-}
-
-/** The simulator's last line, whole. */
 export const summaryOf = (output: string): SimulationSummary =>
   JSON.parse(output.trim().split("\n").at(-1) ?? "") as SimulationSummary;
 
-/** The simulator's last line; a run without one has not been counted and is no run. */
-function countsOf(output: string): SimulationCounts {
-  const last = output.trim().split("\n").at(-1) ?? "";
-  const counts = JSON.parse(last) as Partial<SimulationCounts>;
-  const { runs, unsafe, stuck, unfair, forked = 0 } = counts;
-  if (runs === undefined || unsafe === undefined || stuck === undefined || unfair === undefined) {
-    throw new Error(`the simulator ended with: ${last}`);
-  }
-  return { runs, unsafe, stuck, unfair, forked };
+/** Node's flag that plants a bug in a program other than the simulator's command line. */
+export function plantFlag(bug: string): string {
+  const from = import.meta.resolve("@timecoin/node/sim/planted/plant");
+  const code = `import { plantNamed } from "${from}"; plantNamed(${JSON.stringify(bug)});`;
+  return `--import=data:text/javascript,${encodeURIComponent(code)}`;
 }

@@ -1,6 +1,6 @@
 // How fast the simulator runs: complete runs of four nodes and eight heights a second of CPU time, faults
 // drawn as for any seed: nine in ten have a Byzantine validator. The figure belongs to the benchmark sim.speed;
-// `node e2e/bench/consensus/speed-part.ts [SECONDS]` prints it as JSON, from a process that does nothing else.
+// `node e2e/bench/consensus/speed-part.ts [SECONDS [WARM_UP_RUNS]]` prints it as JSON, from a process of its own.
 
 import type { DisksMode } from "@timecoin/node/sim/modes/node-config";
 import { simulate } from "@timecoin/node/sim/modes/simulation";
@@ -34,7 +34,7 @@ export function simulationSpeed(mode: DisksMode, seconds = 5, warmUpRuns = 500):
 }
 
 if (import.meta.main) {
-  const seconds = Number(process.argv[2] ?? 5);
-  const [fast, whole] = [simulationSpeed("fast", seconds), simulationSpeed("whole", seconds)];
-  console.log(JSON.stringify({ fast, whole }));
+  const [seconds, warmUpRuns] = process.argv.slice(2).map(Number);
+  const speedOf = (mode: DisksMode) => simulationSpeed(mode, seconds, warmUpRuns);
+  console.log(JSON.stringify({ fast: speedOf("fast"), whole: speedOf("whole") }));
 }

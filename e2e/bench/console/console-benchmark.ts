@@ -6,8 +6,8 @@ import type { Browser } from "playwright-core";
 import { launchBrowser } from "../../tools/browser.ts";
 import { ConsolePage } from "../../tools/console-page.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { type Benchmark, type Measurement, type Say, seconds } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { atMost, below, exactly, figure, timed } from "../figure.ts";
 import { intervalsOf, memoryOf } from "./fast-blocks.ts";
 import { noticeMs, paintTimesMs } from "./large-network.ts";
 
@@ -17,11 +17,7 @@ const LARGE_BLOCK_MS = 20_000;
 const FAST_BLOCK_MS = 50;
 const PERIOD_MS = 15_000;
 const MINUTES = 10;
-const MAX_PAINT_MS = 1_000;
-const MAX_NOTICE_MS = 3_000;
-const MAX_CHANGE = 0.05;
-/** Over the second half. In the first, the charts fill and the code is compiled. */
-const MAX_GROWTH = 0.05;
+const LOADS = 5;
 
 interface Tools {
   readonly browser: Browser;
@@ -58,14 +54,17 @@ async function measureLarge({ browser, say, scale, start }: Tools) {
   const members = Math.max(4, Math.round(MEMBERS * scale));
   say(`a devnet of ${members}`);
   await using devnet = await start(members, Math.max(1_000, LARGE_BLOCK_MS * scale));
-  const painted = await paintTimesMs(browser, devnet);
+  const painted = await paintTimesMs(browser, devnet, Math.ceil(LOADS * scale));
   const ui = await ConsolePage.open(browser, devnet.consoleUrl ?? "");
   const barriers = await barriersOf(ui, devnet);
   await ui.follow("Network");
   const frozenMs = await noticeMs(ui, devnet, "node-2", "SIGSTOP");
   const killedMs = await noticeMs(ui, devnet, "node-3", "SIGKILL");
+  // The control: the same audit must find an image without a text.
+  await ui.page.evaluate('document.body.append(document.createElement("img"))');
+  const planted = await ui.barriers();
   await ui.page.context().close();
-  return { members, ...painted, barriers, frozenMs, killedMs };
+  return { ...painted, barriers, planted, frozenMs, killedMs };
 }
 
 async function measureFast({ browser, say, scale, start }: Tools) {
@@ -75,60 +74,61 @@ async function measureFast({ browser, say, scale, start }: Tools) {
   await ui.follow("Network");
   const killedMs = await noticeMs(ui, devnet, "node-1", "SIGKILL");
   await ui.shows("4 signing");
-  say(`the page's memory over ${MINUTES * scale} minutes`);
-  const memory = await memoryOf(ui, MINUTES, 60_000 * scale);
+  say("the page's memory");
+  const memory = await memoryOf(ui, 2 * Math.ceil((MINUTES * scale) / 2), 60_000 * scale);
   await ui.page.context().close();
   say("the block interval without and with a page");
   const intervals = await intervalsOf(browser, devnet, Math.max(2_000, PERIOD_MS * scale));
   return { barriers, killedMs, memory, intervals };
 }
 
-async function measure(say: Say, scale: number): Promise<Measurement> {
-  const timed = [process.execPath, compiledDaemon()] as const;
+async function measure(say: Say, scale: number): Promise<SmallRun> {
+  const program = [process.execPath, compiledDaemon()] as const;
   const start = (validators: number, blockMs: number): Promise<TestDevnet> =>
     startDevnet({
       validators,
-      timed,
+      timed: program,
       args: ["--restart", `--block-interval=${blockMs}`, "--first-block-timeout=600"],
     });
   await using browser = await launchBrowser();
   const large = await measureLarge({ browser, say, scale, start });
-  say(
-    `paints ${large.paintsMs.map(seconds).join(", ")}; killed ${seconds(large.killedMs)}, frozen ${seconds(large.frozenMs)}`,
-  );
   const { memory, intervals, ...fast } = await measureFast({ browser, say, scale, start });
-  const paintMs = Math.max(...large.paintsMs);
-  const killedMs = Math.max(large.killedMs, fast.killedMs);
-  const [middle, last] = [memory[MINUTES / 2 - 1], memory.at(-1)];
-  const growth = (last?.heapMB ?? NaN) / (middle?.heapMB ?? NaN) - 1;
-  const ratios = intervals.map(({ openMs, closedMs }) => openMs / closedMs);
-  const change = Math.max(...ratios.map((ratio) => Math.abs(ratio - 1)));
+  // Over the second half. In the first, the charts fill and the code is compiled.
+  const growth =
+    (memory.at(-1)?.heapMB ?? NaN) / (memory[memory.length / 2 - 1]?.heapMB ?? NaN) - 1;
+  const change = Math.max(
+    ...intervals.map(({ openMs, closedMs }) => Math.abs(openMs / closedMs - 1)),
+  );
   const barriers = [...large.barriers, ...fast.barriers];
-  const holds = [
-    paintMs < MAX_PAINT_MS,
-    killedMs <= MAX_NOTICE_MS,
-    growth < MAX_GROWTH,
-    change < MAX_CHANGE,
-    barriers.length === 0,
-  ];
+  const findingsFigure = (found: readonly string[]) =>
+    figure("serious accessibility findings", found.length, exactly(0));
   return {
-    figure: `first paint ${seconds(paintMs)}; a killed validator ${seconds(killedMs)}; heap ${(100 * growth).toFixed(1)} %; block interval ${(100 * change).toFixed(1)} %; ${barriers.length} serious findings`,
-    pass: scale === 1 && holds.every(Boolean),
+    figures: [
+      timed("slowest first paint", Math.max(...large.paintsMs), below(1_000), "ms"),
+      timed(
+        "until a killed validator shows",
+        Math.max(large.killedMs, fast.killedMs),
+        atMost(3_000),
+        "ms",
+      ),
+      timed("growth of the page's heap", 100 * growth, below(5), "%"),
+      timed("change of the block interval", 100 * change, below(5), "%"),
+      findingsFigure(barriers),
+    ],
     detail: [
-      `${large.members} members painted after ${large.paintsMs.map(seconds).join(", ")}, and their states after ${large.statesMs.map(seconds).join(", ")}`,
-      `killed among them ${seconds(large.killedMs)}, among 4 ${seconds(fast.killedMs)}, frozen ${seconds(large.frozenMs)}`,
-      `heap by minute ${memory.map(({ heapMB }) => heapMB.toFixed(2)).join(", ")} MB, with ${middle?.domNodes} and then ${last?.domNodes} DOM nodes`,
-      `a block every ${(total(intervals.map(({ closedMs }) => closedMs)) / intervals.length).toFixed(1)} ms; with each view ${ratios.map((ratio) => ratio.toFixed(3)).join(", ")} times that`,
+      `all states show after ${Math.round(Math.max(...large.statesMs))} ms, a frozen validator after ${Math.round(large.frozenMs)} ms`,
       ...barriers,
     ].join("; "),
     tables: { memory, intervals },
+    control: { fault: "an image without a text", figure: findingsFigure(large.planted) },
   };
 }
 
 export const CONSOLE_BENCHMARK: Benchmark = {
   name: "ops.console",
   target:
-    "first paint under 1 s with 100 members; a killed validator shows within 3 s; the heap grows by under 5 % in the second 5 of 10 minutes; the block interval changes by under 5 %; axe-core finds nothing serious",
+    "first paint under 1 s; a killed validator shows within 3 s; heap and block interval change by under 5 %; nothing serious in axe-core",
   what: "the console of a devnet of 100, and of one with a block every 50 ms, in Chromium",
   measure,
+  small: (say) => measure(say, 0.02),
 };

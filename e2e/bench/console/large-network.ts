@@ -6,7 +6,6 @@ import type { Browser } from "playwright-core";
 import { ConsolePage } from "../../tools/console-page.ts";
 import { pidOfNode } from "../../tools/processes/devnet-pids.ts";
 
-const LOADS = 5;
 /** A new browser is busy with its own start. */
 const SETTLE_MS = 2_000;
 
@@ -19,13 +18,13 @@ const paintedScript = (condition: string): string => `new Promise((resolve) => {
 })`;
 
 /** Each load has an empty cache. The first is also the first request that the server gets. */
-export async function paintTimesMs(browser: Browser, devnet: TestDevnet) {
+export async function paintTimesMs(browser: Browser, devnet: TestDevnet, loads: number) {
   const paintsMs: number[] = [];
-  /** Until no member's row says Checking. */
+  /** Until no member's row shows Checking. */
   const statesMs: number[] = [];
   const hasRows = `document.querySelectorAll("tbody tr").length === ${devnet.nodes.length}`;
   const hasStates = '!document.querySelector("tbody").textContent.includes("Checking")';
-  for (let load = 0; load < LOADS; load++) {
+  for (let load = 0; load < loads; load++) {
     await sleep(SETTLE_MS);
     const { page } = await ConsolePage.open(browser, devnet.consoleUrl ?? "");
     paintsMs.push(await page.evaluate<number>(paintedScript(hasRows)));
@@ -35,7 +34,7 @@ export async function paintTimesMs(browser: Browser, devnet: TestDevnet) {
   return { paintsMs, statesMs };
 }
 
-/** From the signal until the member's row says so. The devnet restarts a killed node; a stopped one is continued here. */
+/** From the signal until the member's row shows it. The devnet restarts a killed node; a stopped one is continued here. */
 export async function noticeMs(
   ui: ConsolePage,
   devnet: TestDevnet,

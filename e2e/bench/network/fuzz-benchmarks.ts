@@ -20,17 +20,18 @@ import { parseJson } from "@timecoin/sdk/http";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { withNetwork } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { atLeast, below, exactly, figure, timed } from "../figure.ts";
 
 const INPUTS = 10_000_000;
 const BODIES = 20_000;
-const MAX_GROWTH_MIB = 16;
-const MAX_DAEMON_MIB = 300;
 const START_MS = 60_000;
 
 interface Kind {
   readonly name: string;
+  /** Of all inputs. */
+  readonly share: number;
   readonly samples: readonly Uint8Array[];
-  readonly again: (bytes: Uint8Array) => Uint8Array;
+  readonly roundTrip: (bytes: Uint8Array) => Uint8Array;
 }
 
 const goldenOf = (file: string): Readonly<Record<string, string>> =>
@@ -42,16 +43,23 @@ function kinds(): readonly Kind[] {
   const frames = Object.values(goldenOf("frames")).map((hex) => fromHex(hex));
   const { transaction, block } = goldenOf("encodings");
   return [
-    { name: "frames", samples: frames, again: (bytes) => encodeFrame(decodeFrame(bytes)) },
+    {
+      name: "frames",
+      share: 0.6,
+      samples: frames,
+      roundTrip: (bytes) => encodeFrame(decodeFrame(bytes)),
+    },
     {
       name: "transactions",
+      share: 0.2,
       samples: [fromHex(transaction ?? "")],
-      again: (bytes) => encodeTransaction(decodeTransaction(bytes)),
+      roundTrip: (bytes) => encodeTransaction(decodeTransaction(bytes)),
     },
     {
       name: "blocks",
+      share: 0.2,
       samples: [fromHex(block ?? "")],
-      again: (bytes) => encodeBlock(decodeBlock(bytes)),
+      roundTrip: (bytes) => encodeBlock(decodeBlock(bytes)),
     },
   ];
 }
@@ -59,13 +67,13 @@ function kinds(): readonly Kind[] {
 /** Offsets and lengths of SSZ are 4 bytes, little-endian: these are the ones that go wrong. */
 const NUMBERS = [0, 1, 2, 0xff, 0xffff, 0x7fffffff, 0xfffffffe, 0xffffffff];
 
-function changed(rng: Rng, samples: readonly Uint8Array[]): Uint8Array {
+function mutate(rng: Rng, samples: readonly Uint8Array[]): Uint8Array {
   let bytes = Uint8Array.from(rng.pick(samples));
-  for (let times = 1 + rng.int(3); times > 0; times--) bytes = changedOnce(rng, bytes, samples);
+  for (let times = 1 + rng.int(3); times > 0; times--) bytes = mutateOnce(rng, bytes, samples);
   return bytes;
 }
 
-function changedOnce(
+function mutateOnce(
   rng: Rng,
   bytes: Uint8Array<ArrayBuffer>,
   samples: readonly Uint8Array[],
@@ -84,8 +92,8 @@ function changedOnce(
     }
     case 3: {
       if (bytes.length < 4) return bytes;
-      const place = Math.min(at, bytes.length - 4);
-      new DataView(bytes.buffer).setUint32(place, rng.pick(NUMBERS), true);
+      const offset = Math.min(at, bytes.length - 4);
+      new DataView(bytes.buffer).setUint32(offset, rng.pick(NUMBERS), true);
       return bytes;
     }
     case 4: {
@@ -103,24 +111,23 @@ function changedOnce(
 }
 
 interface Fuzzed {
-  readonly inputs: number;
-  readonly taken: number;
+  readonly decoded: number;
   readonly faults: readonly string[];
 }
 
-function fuzz({ name, samples, again }: Kind, inputs: number, rng: Rng): Fuzzed {
-  let taken = 0;
+function fuzz({ name, samples, roundTrip }: Kind, inputs: number, rng: Rng): Fuzzed {
+  let decoded = 0;
   const faults: string[] = [];
   for (let i = 0; i < inputs && faults.length < 10; i++) {
-    const bytes = changed(rng, samples);
+    const bytes = mutate(rng, samples);
     try {
-      if (equalBytes(again(bytes), bytes)) taken++;
+      if (equalBytes(roundTrip(bytes), bytes)) decoded++;
       else faults.push(`${name}: another encoding of ${toHex(bytes)}`);
     } catch (error) {
       if (!(error instanceof CodedError)) faults.push(`${name}: ${String(error)}: ${toHex(bytes)}`);
     }
   }
-  return { inputs, taken, faults };
+  return { decoded, faults };
 }
 
 const CALLS = [
@@ -140,15 +147,14 @@ async function fuzzRpc(bodies: number, rng: Rng) {
     const samples = CALLS.map((text) => new TextEncoder().encode(text));
     const url = `http://${node.plan.host}:${node.plan.rpcPort}`;
     for (let i = 0; i < bodies && faults.length < 10; i++) {
-      const body = Uint8Array.from(changed(rng, samples));
+      const body = Uint8Array.from(mutate(rng, samples));
       const response = await fetch(url, { method: "POST", body });
       const text = await response.text();
       const isValid = text === "" || parseJson(text) !== undefined;
       if (response.status >= 500 || !isValid)
         faults.push(`rpc: ${response.status} for ${toHex(body)}`);
     }
-    const height = await node.rpc<number>("getblockcount");
-    if (height < 1) faults.push("rpc: the daemon has no block");
+    if ((await node.height()) < 1) faults.push("rpc: the daemon has no block");
     return { faults, residentMiB: node.residentMiB() };
   });
 }
@@ -161,34 +167,45 @@ function usedMiB(): number {
   return (heapUsed + external) / 1024 ** 2;
 }
 
-async function measureFuzz(say: Say, scale: number): Promise<Measurement> {
+const faultsFigure = (faults: readonly string[]) => figure("faults", faults.length, exactly(0));
+
+async function measure(say: Say, scale: number): Promise<Measurement> {
   const rng = newRng(Date.now(), "fuzz");
   const beforeMiB = usedMiB();
-  const parts: Fuzzed[] = [];
-  for (const [kind, share] of kinds().map((kind, i) => [kind, i === 0 ? 0.6 : 0.2] as const)) {
-    const part = fuzz(kind, Math.round(INPUTS * scale * share), rng);
-    parts.push(part);
-    say(`${kind.name}: ${part.inputs} inputs, ${part.taken} taken, ${part.faults.length} faults`);
-  }
+  const parts = kinds().map((kind) => {
+    say(kind.name);
+    return fuzz(kind, Math.round(INPUTS * scale * kind.share), rng);
+  });
   const grownMiB = usedMiB() - beforeMiB;
-  const bodies = Math.max(100, Math.round(BODIES * scale));
-  const rpc = await fuzzRpc(bodies, rng);
-  const faults = [...parts.flatMap((part) => part.faults), ...rpc.faults];
-  for (const fault of faults) say(fault);
-  const inputs = parts.reduce((sum, part) => sum + part.inputs, 0);
-  const isSmall = grownMiB < MAX_GROWTH_MIB && rpc.residentMiB < MAX_DAEMON_MIB;
+  const rpc = await fuzzRpc(Math.max(100, Math.round(BODIES * scale)), rng);
+  const faults = [...parts, rpc].flatMap((part) => part.faults);
   return {
-    figure: `${faults.length} faults in ${inputs} inputs and ${bodies} bodies`,
-    pass: scale >= 1 && faults.length === 0 && isSmall,
-    detail: `${parts.map(({ taken }) => taken).join(", ")} frames, transactions and blocks taken; memory grew by ${Math.round(grownMiB)} MiB, the daemon took ${Math.round(rpc.residentMiB)}`,
+    figures: [
+      figure(
+        "fewest inputs of a kind that decode",
+        Math.min(...parts.map(({ decoded }) => decoded)),
+        atLeast(1),
+      ),
+      faultsFigure(faults),
+      timed("growth of the decoders' memory", grownMiB, below(16), "MiB"),
+      timed("resident memory of the daemon", rpc.residentMiB, below(300), "MiB"),
+    ],
+    detail: faults.join("; "),
   };
 }
 
-export const FUZZ_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "net.fuzz",
-    target: "0 faults, bounded memory",
-    what: "10,000,000 mutated frames, transactions and blocks; 20,000 bodies to a daemon's RPC",
-    measure: measureFuzz,
+export const FUZZ_BENCHMARK: Benchmark = {
+  name: "net.fuzz",
+  target: "0 faults, bounded memory",
+  what: "10,000,000 mutated frames, transactions and blocks; 20,000 bodies to a daemon's RPC",
+  measure,
+  async small(say) {
+    const faults = kinds().flatMap((kind) => {
+      const roundTrip = (bytes: Uint8Array) =>
+        kind.roundTrip(bytes.slice(0, kind.samples[0]?.length));
+      return fuzz({ ...kind, roundTrip }, 1_000, newRng(1)).faults;
+    });
+    const control = { fault: "decoders that ignore trailing bytes", figure: faultsFigure(faults) };
+    return { ...(await measure(say, 0.001)), control };
   },
-];
+};

@@ -1,109 +1,143 @@
-// sync.thousand: the time from the start of a fresh node to height 1,000, with empty blocks and with 50 payments per
-// block. Three of four validators get a generated chain (parts/made-chain.ts) and continue it. The fourth has only its
-// keys. The target is a multiple of the time that one core takes to verify the signatures of these payments.
+// How long a new node takes from the start of its process to the head of a generated chain, which three of four
+// validators have. sync.thousand fetches blocks: empty ones, blocks of 50 payments, and full ones with and without a
+// thread that verifies signatures (docs/adr/0063). sync.snapshot joins by snapshot from a trusted block.
 
 import { cpSync, rmSync } from "node:fs";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import { allReach, withNetwork } from "../../tools/processes/local-network.ts";
-import {
-  type Benchmark,
-  type Measurement,
-  type Say,
-  type Selection,
-  seconds,
-} from "../benchmark.ts";
-import { writeChain } from "../chain/write-chain.ts";
+import { type LocalNetwork, withNetwork } from "../../tools/processes/local-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import type { Benchmark, Say } from "../benchmark.ts";
+import { startOnMadeChain } from "../chain/write-chain.ts";
+import { total } from "../comparison/counters.ts";
 import { median } from "../comparison/median.ts";
+import { atLeast, atMost, below, check, exactly, figure, timed } from "../figure.ts";
 import { signatureCheckUs } from "../signature-check.ts";
 
-const BLOCKS = 1_000;
-const PAYMENTS = 50;
-const MAX_RATIO = 2.5;
-const REPEATS = 3;
 const SERVERS = 3;
-const WAIT_MS = 300_000;
+const PAYMENTS = 50;
+/** A full block of payments with one input and two outputs. */
+const FULL_BLOCK = 4_500;
+/** Blocks that the servers make themselves before the one of the snapshot. */
+const OWN_BLOCKS = 5;
+const SNAPSHOT_READY = "snapshot for joining nodes is ready";
+const WAIT_MS = 600_000;
 const POLL_MS = 50;
 
-interface Caught {
-  readonly elapsedMs: number;
-  /** CPU time of the whole process, its start included. */
-  readonly cpuMs: number;
-  readonly residentMiB: number;
+const withFour = <T>(use: (network: LocalNetwork) => Promise<T>): Promise<T> =>
+  withNetwork({ validators: SERVERS + 1, entry: compiledDaemon() }, use);
+
+/** Times the last node from its start to `height`, and then resets its data. */
+async function catchUp(network: LocalNetwork, height: number, options: readonly string[] = []) {
+  const node = network.node(SERVERS);
+  const data = node.dataDirectory;
+  cpSync(data, `${data}-new`, { recursive: true });
+  const startedAtMs = performance.now();
+  node.start(...options);
+  await node.waitForHeight(height, WAIT_MS, POLL_MS);
+  const ms = Math.round(performance.now() - startedAtMs);
+  const [cpuMs, mainCpuMs, residentMiB] = [node.cpuMs(), node.mainCpuMs(), node.residentMiB()];
+  const used = { ms, cpuMs, mainCpuMs, residentMiB };
+  const ahead = metricSum(await node.metrics(), "timecoin_verified_ahead_total");
+  const { baseHeight } = await node.rpc<{ baseHeight: number }>("getblockchaininfo");
+  const blockAt = (i: number) =>
+    network.node(i).rpc<{ stateroot: string; tx: unknown[] }>("getblock", [height]);
+  const [own, served] = [await blockAt(SERVERS), await blockAt(0)];
+  const { code } = await node.end("SIGTERM");
+  if (code !== 0) throw new Error(`the new node ended with exit code ${code}`);
+  rmSync(data, { recursive: true });
+  cpSync(`${data}-new`, data, { recursive: true });
+  const isEqual = own.stateroot === served.stateroot;
+  return { ...used, ahead, skipped: baseHeight - 1, payments: own.tx.length, isEqual };
 }
 
-interface Work {
-  readonly blocks: number;
-  readonly payments: number;
-  readonly repeats: number;
-}
+const fetchBlocks = (say: Say, blocks: number, payments: number, repeats: number) =>
+  withFour(async (network) => {
+    await startOnMadeChain(network, { blocks, payments, nodes: SERVERS }, say);
+    const runs = [];
+    while (runs.length < repeats) runs.push(await catchUp(network, blocks));
+    const count = figure("payments in the last block", runs[0]?.payments ?? 0, exactly(PAYMENTS));
+    return { seconds: median(runs.map(({ ms }) => ms)) / 1_000, count };
+  });
 
-/** The medians of the runs. */
-async function catchUp({ blocks, payments, repeats }: Work, say: Say): Promise<Caught> {
-  return await withNetwork(
-    { validators: SERVERS + 1, entry: compiledDaemon() },
-    async (network) => {
-      say(`making ${blocks} blocks of ${payments} payments`);
-      const amounts = [
-        "--blocks",
-        `${blocks}`,
-        "--payments",
-        `${payments}`,
-        "--nodes",
-        `${SERVERS}`,
-      ];
-      await writeChain(network.directory, amounts, say);
-      const servers = network.nodes.slice(0, SERVERS);
-      // Their keys are in the certificates, of which their sign states know nothing.
-      for (const server of servers) server.start("--keys-sign-above-height", `${blocks}`);
-      await allReach(servers, blocks + 1, WAIT_MS);
-      const fresh = network.node(SERVERS);
-      const data = network.paths.dataDirectory(fresh.plan.name);
-      cpSync(data, `${data}-new`, { recursive: true });
-      const runs: Caught[] = [];
-      while (runs.length < repeats) {
-        const startedAtMs = performance.now();
-        fresh.start();
-        await fresh.waitForHeight(blocks, WAIT_MS, POLL_MS);
-        const elapsedMs = performance.now() - startedAtMs;
-        const run = { elapsedMs, cpuMs: fresh.cpuMs(), residentMiB: fresh.residentMiB() };
-        runs.push(run);
-        say(`the fresh node took ${inWords(run)}`);
-        await fresh.end("SIGKILL");
-        rmSync(data, { recursive: true });
-        cpSync(`${data}-new`, data, { recursive: true });
+/** One server runs alone and makes no block, so a core is free for the thread. */
+const threadRuns = (say: Say, payments: number, pairs: number) =>
+  withFour(async (network) => {
+    const blocks = 7;
+    const chain = { blocks, payments, nodes: SERVERS };
+    await startOnMadeChain(network, chain, say, ["--verify-threads", "0"]);
+    await Promise.all(network.nodes.slice(1).map((node) => node.end("SIGTERM")));
+    const runs = [];
+    for (let pair = 0; pair < pairs; pair++)
+      for (const threads of pair % 2 === 0 ? [0, 1] : [1, 0]) {
+        const run = await catchUp(network, blocks, ["--verify-threads", `${threads}`]);
+        runs.push({ path: "catch-up", threads, ...run });
       }
-      const of = (figure: keyof Caught): number => median(runs.map((run) => run[figure]));
-      return { elapsedMs: of("elapsedMs"), cpuMs: of("cpuMs"), residentMiB: of("residentMiB") };
-    },
-  );
+    return runs;
+  });
+
+async function measureBlocks(say: Say, scale: number, repeats: number) {
+  const blocks = Math.max(10, Math.round(1_000 * scale));
+  const empty = await fetchBlocks(say, blocks, 0, repeats);
+  const paid = await fetchBlocks(say, blocks, PAYMENTS, repeats);
+  const ratio = (1e6 * paid.seconds) / (blocks * PAYMENTS * signatureCheckUs());
+  const runs = await threadRuns(say, Math.ceil(FULL_BLOCK * scale), repeats);
+  const msWith = (threads: number) =>
+    total(runs.map((run) => (run.threads === threads ? run.ms : 0)));
+  const figures = [
+    paid.count,
+    timed("empty blocks", empty.seconds, undefined, "s"),
+    timed("blocks of 50 payments", paid.seconds, undefined, "s"),
+    timed("the same, against verifying their signatures", ratio, atMost(2.5), "times"),
+    timed("speed-up of full blocks by one thread", msWith(0) / msWith(1), undefined, "times"),
+  ];
+  return { figures, tables: { runs }, control: { fault: "empty blocks", figure: empty.count } };
 }
 
-const inWords = ({ elapsedMs, cpuMs, residentMiB }: Caught): string =>
-  `${seconds(elapsedMs)} (${seconds(cpuMs)} of CPU, ${Math.round(residentMiB)} MiB)`;
+const skippedFigure = (blocks: number) => figure("blocks skipped", blocks, atLeast(1));
 
-async function measureThousand(
-  say: Say,
-  scale: number,
-  selection: Selection = {},
-): Promise<Measurement> {
-  const blocks = Math.max(10, Math.round(BLOCKS * scale));
-  const { repeats = Math.ceil(REPEATS * scale) } = selection;
-  const empty = await catchUp({ blocks, payments: 0, repeats }, say);
-  const paid = await catchUp({ blocks, payments: PAYMENTS, repeats }, say);
-  const signaturesMs = (blocks * PAYMENTS * signatureCheckUs()) / 1_000;
-  const ratio = paid.elapsedMs / signaturesMs;
-  return {
-    figure: `${seconds(paid.elapsedMs)} with payments, ${ratio.toFixed(2)} × the ${seconds(signaturesMs)} that their signatures take; ${seconds(empty.elapsedMs)} empty`,
-    pass: scale >= 1 && repeats >= REPEATS && ratio <= MAX_RATIO,
-    detail: `${blocks} blocks from the start of the process, medians of ${repeats}: empty ${inWords(empty)}, of ${PAYMENTS} payments ${inWords(paid)}`,
-  };
+async function joinBySnapshot(network: LocalNetwork, say: Say, blocks: number) {
+  const chain = { blocks: blocks - OWN_BLOCKS, outputs: blocks, nodes: SERVERS };
+  await startOnMadeChain(network, chain, say, ["--store-snapshot-every-blocks", `${blocks}`]);
+  for (const node of network.nodes.slice(0, SERVERS))
+    await waitFor(`the snapshot of ${node.plan.name}`, WAIT_MS, async () =>
+      node.log().includes(SNAPSHOT_READY) ? { done: undefined } : { waiting: "not logged" },
+    );
+  const server = network.node(0);
+  await server.waitForHeight(blocks + 1, WAIT_MS);
+  const height = await server.height();
+  const trusted = `${height}:${await server.rpc<string>("getblockhash", [height])}`;
+  const { ms, skipped, isEqual } = await catchUp(network, height, ["--trust", trusted]);
+  return [
+    skippedFigure(skipped),
+    timed("time to the head", ms / 1_000, below(15), "s"),
+    check("equal state root", isEqual),
+  ];
 }
 
 export const SYNC_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sync.thousand",
-    target: `with 50 payments a block, at most ${MAX_RATIO} × the time that one core takes to verify their signatures`,
-    what: "a fresh node to height 1,000, process start included",
-    measure: measureThousand,
+    aliases: ["perf.cores"],
+    target: "at most 2.5 times what one core takes to verify the payments' signatures",
+    what: "a new node fetches 1,000 blocks, process start included",
+    measure: (say, scale, { repeats = Math.ceil(3 * scale) } = {}) =>
+      measureBlocks(say, scale, repeats),
+    small: (say) => measureBlocks(say, 0.01, 1),
+  },
+  {
+    name: "sync.snapshot",
+    target: "under 15 s, with an equal state root",
+    what: "a new node joins by snapshot at height 100,000 with 100,000 outputs, process start included",
+    measure: (say, scale) =>
+      withFour(async (network) => ({
+        figures: await joinBySnapshot(network, say, Math.max(100, Math.round(100_000 * scale))),
+      })),
+    small: (say) =>
+      withFour(async (network) => {
+        const figures = await joinBySnapshot(network, say, 100);
+        const { skipped } = await catchUp(network, 100);
+        return { figures, control: { fault: "no trusted block", figure: skippedFigure(skipped) } };
+      }),
   },
 ];

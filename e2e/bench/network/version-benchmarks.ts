@@ -1,89 +1,159 @@
-// net.versions: daemons of the last version of the peer protocol run beside today's, and are then upgraded on their
-// data. The older ones come from the history of this checkout, and use its libraries.
+// net.versions: two older daemons beside two of this checkout, so each quorum needs both kinds. One of each kind is
+// flooded with payments, while the other of each kind is killed and restarted. The entry nodes stay up, so every payment
+// that they admit must become final. Then the older ones are upgraded on their data. They come from this checkout's
+// history: the oldest supported release, and the last build of the previous peer protocol.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { allReach, LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
+import {
+  allReach,
+  type LocalNetwork,
+  LocalNode,
+  topHeight,
+  withNetwork,
+} from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { checkOutBefore, linkDependencies } from "../earlier-checkout.ts";
-import { MIXED_FLOOD } from "./mixed-flood.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { total } from "../comparison/counters.ts";
+import { OfferedLoad, type Outcome } from "../comparison/offered-load.ts";
+import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { checkOut, checkOutBefore, linkDependencies, RELEASE } from "../earlier-checkout.ts";
+import { atLeast, exactly, figure } from "../figure.ts";
 
 const WAIT_MS = 120_000;
-const PAYMENTS_A_STAGE = 50;
+const PLAN = { validators: 4, rulesVersion: 1, emptyBlockIntervalMs: 300 } as const;
+const FLOOD = { mode: "flood", seconds: 600, drainMs: WAIT_MS } as const;
+/** `chains` is the most payments under way. It is all that bounds an old entry node without an admission window. */
+const WHOLE = { txPerSec: 20_000, signed: 150_000, chains: 10_000, blocks: 10, afterUpgrade: 50 };
+const SMALL = { txPerSec: 10, signed: 3_000, chains: 100, blocks: 4, afterUpgrade: 1 };
+type Size = typeof WHOLE;
 
-/** Until so many more payments are final, and one certificate has the signatures of all. Gives its height. */
-async function allWork(network: LocalNetwork, payments: Payments): Promise<number> {
-  const wanted = payments.finalTxids.length + PAYMENTS_A_STAGE;
-  const witness = network.node(0);
-  return await waitFor("payments are final, and all sign", WAIT_MS, async () => {
-    if (payments.finalTxids.length < wanted)
-      return { waiting: `${payments.finalTxids.length} are final` };
-    const height = await witness.rpc<number>("getblockcount");
-    const { signers } = await witness.rpc<{ signers: unknown[] }>("getcommit", [height]);
-    return signers.length === network.nodes.length
-      ? { done: height }
-      : { waiting: `${signers.length} sign` };
+const OLDER_BUILDS = [
+  (folder: string) => checkOut(folder, RELEASE),
+  (folder: string) =>
+    checkOutBefore(folder, "-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"),
+];
+
+interface Mixed {
+  readonly network: LocalNetwork;
+  /** Those at even positions are the entry nodes, and the last two are the older ones. */
+  readonly nodes: readonly LocalNode[];
+  readonly say: Say;
+  readonly size: Size;
+}
+
+const lostIn = ({ sent }: Outcome): number =>
+  sent.filter((one) => one.admittedHeight !== undefined && one.finalHeight === undefined).length;
+
+/** Waits until all nodes have signed a later block, and returns its height. */
+async function allSign({ nodes, say, size }: Mixed, stage: string): Promise<number> {
+  const height = (await topHeight(nodes)) + size.blocks;
+  await Promise.all(nodes.map((node) => node.waitForSignature(height - 1, WAIT_MS)));
+  say(`${stage}: all sign at height ${height}`);
+  return height;
+}
+
+async function floodAndRestart(mixed: Mixed, load: OfferedLoad) {
+  const restartEach = async (): Promise<readonly number[]> => {
+    const ends = [await allSign(mixed, "flooded")];
+    for (const node of mixed.nodes.filter((_, i) => i % 2 === 1)) {
+      await node.end("SIGKILL");
+      node.start();
+      ends.push(await allSign(mixed, `${node.plan.name} restarted`));
+    }
+    return ends;
+  };
+  const [outcome, ends] = await Promise.all([
+    load.send({ ...FLOOD, txPerSec: mixed.size.txPerSec }),
+    restartEach().finally(() => load.stop()),
+  ]);
+  const finalByStage = ends.map((end, i) =>
+    total(
+      outcome.blocks.map(({ height, count }) =>
+        height > (ends[i - 1] ?? 0) && height <= end ? count : 0,
+      ),
+    ),
+  );
+  return { lost: lostIn(outcome), least: Math.min(...finalByStage) };
+}
+
+async function upgrade(mixed: Mixed): Promise<void> {
+  const { network, nodes, size } = mixed;
+  await using payments = new Payments(network, () => nodes, 50);
+  for (const index of [2, 3]) {
+    await nodes[index]?.end("SIGTERM");
+    network.node(index).start();
+    await allSign(mixed, `${network.node(index).plan.name} upgraded`);
+    const wanted = payments.final + size.afterUpgrade;
+    await waitFor("payments after the upgrade", WAIT_MS, async () =>
+      payments.final >= wanted ? { done: undefined } : { waiting: `${payments.final} are final` },
+    );
+  }
+}
+
+async function runMixed(mixed: Mixed) {
+  const { network, nodes, size } = mixed;
+  for (const [index, node] of nodes.entries()) {
+    // An older daemon begins its sign state itself, in the format that it knows.
+    if (index >= 2) rmSync(node.dataDirectory, { recursive: true });
+    node.start(...(index >= 2 ? ["--init"] : []));
+  }
+  await allReach(nodes, 1, WAIT_MS);
+  const urls = network.rpcUrls.filter((_, i) => i % 2 === 0);
+  const payments = await paymentsOn(network, urls, size.chains);
+  const load = new OfferedLoad(urls, payments.prepare(size.signed));
+  // The control: without a quorum, admitted payments stay pending.
+  for (const index of [1, 3]) nodes[index]?.signal("SIGSTOP");
+  const halted = lostIn(await load.send({ mode: "window", size: 4, seconds: 1 }));
+  for (const index of [1, 3]) nodes[index]?.signal("SIGCONT");
+  const flooded = await floodAndRestart(mixed, load);
+  await upgrade(mixed);
+  const forks = (await network.forks(await network.settle(WAIT_MS))).length;
+  const banning = nodes.filter((node) => node.log().includes("PEER_BANNED")).length;
+  return { ...flooded, forks, banning, halted };
+}
+
+async function besideOlder(extract: (folder: string) => Promise<unknown>, say: Say, size: Size) {
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-older-"));
+  await extract(folder.path);
+  linkDependencies(folder.path);
+  const entry = join(folder.path, "node/src/timed.ts");
+  return await withNetwork(PLAN, async (network) => {
+    const older = network.nodes
+      .slice(2)
+      .map(({ plan }) => new LocalNode(plan, network.directory, { entry }));
+    const nodes = [...network.nodes.slice(0, 2), ...older];
+    try {
+      return await runMixed({ network, nodes, say, size });
+    } finally {
+      await Promise.all(older.map((node) => node.end("SIGKILL")));
+    }
   });
 }
 
-async function runMixed(network: LocalNetwork, entry: string, say: Say) {
-  const old = [2, 3].map((i) => new LocalNode(network.node(i).plan, network.directory, { entry }));
-  const payments = new Payments(network, () => network.nodes, 50);
-  try {
-    for (const node of network.nodes.slice(0, 2)) node.start();
-    for (const node of old) {
-      // It begins its sign state itself, in the format that it knows.
-      rmSync(network.paths.dataDirectory(node.plan.name), { recursive: true });
-      node.start("--init");
-    }
-    await network.node(0).waitForHeight(1, WAIT_MS);
-    let height = await allWork(network, payments);
-    say(`two old and two new: all sign at height ${height}`);
-    for (const [i, node] of old.entries()) {
-      await node.end("SIGTERM");
-      network.node(2 + i).start();
-      await network.node(2 + i).waitForHeight(height + 1, WAIT_MS);
-      height = await allWork(network, payments);
-      say(`${node.plan.name} is upgraded: all sign at height ${height}`);
-    }
-    return { height, final: payments.finalTxids.length };
-  } finally {
-    await payments.stop();
-    await Promise.all(old.map((node) => node.end("SIGKILL")));
-  }
+async function measure(say: Say, size: Size): Promise<SmallRun> {
+  const runs: Awaited<ReturnType<typeof runMixed>>[] = [];
+  for (const extract of OLDER_BUILDS) runs.push(await besideOlder(extract, say, size));
+  const all = (count: keyof (typeof runs)[number]) => runs.map((run) => run[count]);
+  const lostFigure = (count: number) => figure("admitted payments not final", count, exactly(0));
+  return {
+    figures: [
+      figure("fewest payments final in a stage", Math.min(...all("least")), atLeast(1)),
+      lostFigure(total(all("lost"))),
+      figure("forks", total(all("forks")), exactly(0)),
+      figure("nodes that banned a peer", total(all("banning")), exactly(0)),
+    ],
+    control: { fault: "no quorum", figure: lostFigure(total(all("halted"))) },
+  };
 }
 
-async function measureVersions(say: Say): Promise<Measurement> {
-  const folder = mkdtempSync(join(tmpdir(), "timecoin-before-"));
-  const network = await LocalNetwork.create(4, { rulesVersion: 1, emptyBlockIntervalMs: 300 });
-  try {
-    const change = ["-Gconst PROTOCOL_VERSION =", "--", "node/src", "packages"];
-    const commit = await checkOutBefore(folder, ...change);
-    linkDependencies(folder);
-    const { height, final } = await runMixed(network, join(folder, "node/src/timed.ts"), say);
-    await allReach(network.nodes, height, WAIT_MS);
-    const forks = (await network.forks(height)).length;
-    const banning = network.nodes.filter((node) => node.log().includes("PEER_BANNED")).length;
-    return {
-      figure: `${height} blocks, ${final} payments final, ${forks} forks, ${banning} nodes banned a peer`,
-      pass: forks === 0 && banning === 0,
-      detail: `two daemons of ${commit} beside two of this checkout, so each quorum needs both; then both are upgraded on their data`,
-    };
-  } finally {
-    await network.remove();
-    rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-export const VERSION_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "net.versions",
-    target: "all sign and payments are final at each stage; no fork, no ban",
-    what: "daemons of the last version of the peer protocol beside today's, and their upgrade",
-    measure: measureVersions,
-  },
-  MIXED_FLOOD,
-];
+export const VERSIONS_BENCHMARK: Benchmark = {
+  name: "net.versions",
+  aliases: ["net.mixed-flood"],
+  target: "all sign at each stage, and every admitted payment is final; no fork, no ban",
+  what: "two older daemons beside two of this version: flooded, restarted, then upgraded",
+  measure: (say, scale) => measure(say, scale === 1 ? WHOLE : SMALL),
+  small: (say) => measure(say, SMALL),
+};

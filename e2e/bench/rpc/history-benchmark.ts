@@ -2,15 +2,16 @@
 // perf.throughput, on a new network of four validators for each run, with and without the index in turn.
 
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
+import { compiledDaemon, withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
 import { withNetwork } from "../../tools/processes/local-network.ts";
-import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { mostPaymentsPerSec } from "../comparison/chain.ts";
 import { total } from "../comparison/counters.ts";
 import { observerOf } from "../comparison/json-post.ts";
 import { measureLoad } from "../comparison/measured-load.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { atMost, below, exactly, figure, timed } from "../figure.ts";
 import { measurePages } from "./history-pages.ts";
 
 const SHORT_HISTORY = 10_000;
@@ -21,67 +22,61 @@ const SECONDS = 12;
 /** Whether each run has the index. In this order, a steady drift of the machine favours neither. */
 const RUNS = [true, false, false, true, true, false];
 const WAIT_MS = 60_000;
-const MAX_PAGE_RATIO = 2;
-const MAX_COST = 0.15;
 
-function throughput(entry: string, hasIndex: boolean, scale: number) {
-  return withNetwork({ validators: VALIDATORS, entry }, async (network) => {
-    const { nodes, genesisText, payerKeyText } = network;
+const throughput = (hasIndex: boolean, scale: number) =>
+  withNetwork({ validators: VALIDATORS, entry: compiledDaemon() }, async (network) => {
+    const { nodes, genesisText, payerKeyText, rpcUrls } = network;
     for (const node of nodes) node.start("--history-enabled", String(hasIndex));
     await network.node(0).waitForHeight(2, WAIT_MS);
-    const urls = nodes.map(({ plan }) => rpcUrlOf(plan));
     const rpc = observerOf(rpcUrlOf(network.node(0).plan));
     const paying = { genesisText, payerKeyText, node: () => ({ rpc }) };
-    const load = new OfferedLoad(urls, await paymentsOn(paying, urls, 2 * WINDOW));
-    const seconds = Math.max(4, SECONDS * scale);
-    load.prepare(WINDOW + mostPaymentsPerSec(VALIDATORS) * (RAMP_SECONDS + seconds));
-    const offer = { mode: "window", size: WINDOW, seconds, rampSeconds: RAMP_SECONDS } as const;
+    const size = Math.ceil(WINDOW * scale);
+    const load = new OfferedLoad(rpcUrls, await paymentsOn(paying, rpcUrls, 2 * size));
+    const [rampSeconds, seconds] = [RAMP_SECONDS * scale, Math.max(3, SECONDS * scale)];
+    load.prepare(size + Math.ceil(mostPaymentsPerSec(VALIDATORS) * (rampSeconds + seconds)));
+    const offer = { mode: "window", size, seconds, rampSeconds } as const;
     const { finalPerSec, cpuUsPerTx, peakMB, lost } = await measureLoad(network, load, offer);
     if (lost > 0) throw new Error(`${lost} accepted payments did not become final`);
     // An index that falls behind would look cheap.
-    for (const node of hasIndex ? nodes : []) {
-      const address = network.plan.accounts[0]?.address;
-      const page = await node.rpc<{ completeTo: number; height: number }>("listpayments", [
-        address,
-        1,
-      ]);
-      if (page.completeTo < page.height - 1)
-        throw new Error(`the index of ${node.plan.name} fell behind`);
+    let indexed = 0;
+    for (const node of nodes) {
+      const query = [network.plan.accounts[0]?.address, 1];
+      const page = await node
+        .rpc<{ completeTo: number; height: number }>("listpayments", query)
+        .catch(String);
+      if (typeof page !== "string" && page.completeTo >= page.height - 1) indexed++;
     }
-    return { hasIndex, finalPerSec, cpuUsPerTx, peakMB };
+    return { hasIndex, finalPerSec, cpuUsPerTx, peakMB, indexed };
   });
-}
 
-async function measure(say: Say, scale: number): Promise<Measurement> {
-  const entry = compiledDaemon();
+async function measure(say: Say, scale: number): Promise<SmallRun> {
   const short = Math.max(300, Math.round(SHORT_HISTORY * scale));
   say(`histories of ${short} and ${10 * short} payments`);
-  const { shortMs, longMs, bytesPerPayment } = await withNetwork(
-    { validators: 1, entry },
-    async (network) => {
-      await network.startAndReach(1, WAIT_MS);
-      return await measurePages(network, short);
-    },
+  const { shortMs, longMs, bytesPerPayment } = await withRunningDaemons(
+    { validators: 1 },
+    1,
+    (network) => measurePages(network, short),
   );
   const runs: Awaited<ReturnType<typeof throughput>>[] = [];
   for (const hasIndex of RUNS.slice(0, scale === 1 ? RUNS.length : 2)) {
-    const run = await throughput(entry, hasIndex, scale);
-    say(
-      `${hasIndex ? "with" : "without"} the index: ${run.finalPerSec.toFixed(0)} payments a second`,
-    );
-    runs.push(run);
+    runs.push(await throughput(hasIndex, scale));
+    say(JSON.stringify(runs.at(-1)));
   }
-  const mean = (figure: "finalPerSec" | "cpuUsPerTx" | "peakMB", hasIndex: boolean): number =>
-    (2 * total(runs.filter((run) => run.hasIndex === hasIndex).map((run) => run[figure]))) /
-    runs.length;
-  const both = (figure: Parameters<typeof mean>[0]): string =>
-    `${mean(figure, true).toFixed(0)} and ${mean(figure, false).toFixed(0)}`;
-  const cost = 1 - mean("finalPerSec", true) / mean("finalPerSec", false);
+  const all = (of: "finalPerSec" | "indexed", hasIndex: boolean): readonly number[] =>
+    runs.filter((run) => run.hasIndex === hasIndex).map((run) => run[of]);
+  const cost = 1 - total(all("finalPerSec", true)) / total(all("finalPerSec", false));
+  const indexedFigure = (hasIndex: boolean) =>
+    figure("nodes whose index kept up", Math.min(...all("indexed", hasIndex)), exactly(VALIDATORS));
   return {
-    figure: `a page takes ${(longMs / shortMs).toFixed(2)} × as long; the index costs ${(100 * cost).toFixed(1)} %`,
-    pass: scale === 1 && longMs / shortMs <= MAX_PAGE_RATIO && cost < MAX_COST,
-    detail: `100 payments in ${longMs.toFixed(1)} ms of ${10 * short}, in ${shortMs.toFixed(1)} ms of ${short}; ${bytesPerPayment.toFixed(0)} bytes on disk for each; with and without the index: ${both("finalPerSec")} payments a second, ${both("cpuUsPerTx")} µs of CPU for each, ${both("peakMB")} MB`,
+    figures: [
+      indexedFigure(true),
+      timed("a page of 100, among 100,000 payments", longMs, undefined, "ms"),
+      timed("the same, against among 10,000", longMs / shortMs, atMost(2), "times"),
+      timed("throughput that the index costs", 100 * cost, below(15), "%"),
+      figure("disk for an indexed payment", bytesPerPayment, undefined, "bytes"),
+    ],
     tables: { runs },
+    control: { fault: "no index", figure: indexedFigure(false) },
   };
 }
 
@@ -91,4 +86,5 @@ export const HISTORY_BENCHMARK: Benchmark = {
     "a page of 100,000 payments takes at most twice as long as one of 10,000; the index costs under 15 % of throughput",
   what: "pages of listpayments, and 4 validators at their capacity with and without the index",
   measure,
+  small: (say) => measure(say, 0.02),
 };

@@ -2,6 +2,7 @@
 // subscribe, and never read from their socket again.
 
 import { once } from "node:events";
+import { requestOf } from "@timecoin/sdk/rpc-client";
 import { WebSocket } from "ws";
 
 /** Handshakes at a time; a node takes 128 HTTP connections from one address. */
@@ -19,8 +20,8 @@ interface Message {
 }
 
 export interface Subscribers {
-  /** For each reader. */
-  readonly arrivals: readonly (readonly Arrival[])[];
+  /** For each subscriber. */
+  readonly all: readonly { readonly reads: boolean; readonly arrivals: readonly Arrival[] }[];
   close(): void;
 }
 
@@ -31,7 +32,7 @@ export async function subscribeMany(
   fromHeight: number,
 ): Promise<Subscribers> {
   const sockets: WebSocket[] = [];
-  const arrivals: Arrival[][] = [];
+  const all: { reads: boolean; arrivals: Arrival[] }[] = [];
   const params = { topic: "blocks", fromHeight };
   const open = async (index: number): Promise<void> => {
     const ws = new WebSocket(url);
@@ -39,19 +40,19 @@ export async function subscribeMany(
     await once(ws, "open");
     // A reader that loses its connection shows as one that misses blocks.
     ws.on("error", () => ws.terminate());
-    ws.send(JSON.stringify({ jsonrpc: "2.0", id: 1, method: "subscribe", params }));
-    if (index % 10 === 9) return ws.pause();
-    const own: Arrival[] = [];
-    arrivals.push(own);
+    ws.send(JSON.stringify(requestOf("subscribe", params)));
+    const own = { reads: index % 10 !== 9, arrivals: [] as Arrival[] };
+    all.push(own);
+    if (!own.reads) ws.pause();
     ws.on("message", (data: Buffer) => {
       const message = JSON.parse(data.toString()) as Message;
       if (message.method === "event")
-        own.push({ height: message.params.data.height, atMs: Date.now() });
+        own.arrivals.push({ height: message.params.data.height, atMs: Date.now() });
     });
   };
   for (let first = 0; first < count; first += AT_ONCE) {
     const length = Math.min(AT_ONCE, count - first);
     await Promise.all(Array.from({ length }, (_, index) => open(first + index)));
   }
-  return { arrivals, close: () => sockets.forEach((ws) => ws.terminate()) };
+  return { all, close: () => sockets.forEach((ws) => ws.terminate()) };
 }

@@ -1,21 +1,24 @@
 // rpc.subscriptions: four validators with default settings and a background of payments. Periods without subscribers
 // alternate with periods in which one validator has 1,000. Then that validator is restarted under the SDK's iterators.
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { connect } from "@timecoin/sdk";
-import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
-import {
-  type LocalNetwork,
-  type LocalNode,
-  withNetwork,
-} from "../../tools/processes/local-network.ts";
+import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
+import type { LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
-import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
-import { commitTimes, heightOf, intervalMs, type Period, periodOf } from "./block-periods.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { atLeast, atMost, check, exactly, figure, timed } from "../figure.ts";
+import {
+  commitTimes,
+  intervalFigure,
+  type Period,
+  periodOf,
+  restartTwice,
+  WAIT_MS,
+  whileBehind,
+} from "./block-periods.ts";
 import { subscribeMany } from "./subscribers.ts";
 
 const SUBSCRIBERS = 1_000;
@@ -25,43 +28,39 @@ const SUBSCRIBED_MS = 45_000;
 const PLAIN_MS = 25_000;
 /** Between the payments of each of two wallets. */
 const PAUSE_MS = 500;
-const WAIT_MS = 60_000;
-const MAX_P99_MS = 250;
-const MAX_CHANGE = 0.1;
 
 async function subscribedPeriod(node: LocalNode, count: number, durationMs: number) {
-  const first = (await heightOf(node)) + 1;
+  const first = (await node.height()) + 1;
   const subscribers = await subscribeMany(rpcUrlOf(node.plan), count, first);
   try {
     const period = await periodOf(node, durationMs);
     await node.waitForHeight(period.to + 2, WAIT_MS);
     const times = commitTimes(node);
-    const lists = subscribers.arrivals.map((all) =>
-      all.filter(({ height }) => height <= period.to),
-    );
-    const broken = lists.filter(
-      (list) =>
-        list.length !== period.to - first + 1 || list.some(({ height }, i) => height !== first + i),
-    );
-    const delaysMs = lists
-      .flat()
-      .filter(({ height }) => height >= period.from)
-      .map(({ height, atMs }) => atMs - (times.get(height) ?? -Infinity));
-    return { period, broken: broken.length, delaysMs };
+    return {
+      period,
+      subscribers: subscribers.all.map(({ reads, arrivals }) => {
+        const list = arrivals.filter(({ height }) => height <= period.to);
+        const isWhole =
+          list.length === period.to - first + 1 &&
+          list.every(({ height }, i) => height === first + i);
+        const delaysMs = list
+          .filter(({ height }) => height >= period.from)
+          .map(({ height, atMs }) => atMs - (times.get(height) ?? -Infinity));
+        return { reads, isWhole, delaysMs };
+      }),
+    };
   } finally {
     subscribers.close();
   }
 }
 
 /** The SDK knows only the node that restarts. Returns whether its iterators gave exactly what the chain has. */
-async function acrossRestarts(
-  network: LocalNetwork,
-): Promise<{ isExact: boolean; events: number }> {
+async function acrossRestarts(network: LocalNetwork): Promise<boolean> {
   const [node, other] = [network.node(0), network.node(1)];
   const address = network.plan.accounts[0]?.address ?? "";
   const sdk = await connect(rpcUrlOf(node.plan));
   const stop = new AbortController();
-  const options = { fromHeight: await heightOf(node), signal: stop.signal };
+  const options = { fromHeight: await node.height(), signal: stop.signal };
   const [heights, paid] = [[] as number[], [] as { cursor: string; height: number }[]];
   const reading = Promise.allSettled([
     (async () => {
@@ -71,88 +70,75 @@ async function acrossRestarts(
       for await (const payment of sdk.payments(address, options)) paid.push(payment);
     })(),
   ]);
-  let last = 0;
-  for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-    await sleep(1_000);
-    await node.end(signal);
-    await sleep(2_000);
-    node.start();
-    last = (await heightOf(other)) + 2;
-    await node.waitForHeight(last, WAIT_MS);
-  }
+  const last = await restartTwice(node, other, 1_000);
   const query = [address, 1_000, null, "asc", options.fromHeight];
-  await other.waitForHeight(last, WAIT_MS);
   const page = await other.rpc<{ payments: typeof paid }>("listpayments", query);
   const cursorsOf = (all: typeof paid) =>
     all.filter(({ height }) => height <= last).map(({ cursor }) => cursor);
   const wanted = cursorsOf(page.payments);
   const isBehind = (): boolean =>
     (heights.at(-1) ?? 0) < last || cursorsOf(paid).length < wanted.length;
-  for (const endMs = performance.now() + WAIT_MS; isBehind() && performance.now() < endMs; )
-    await sleep(100);
+  await whileBehind(isBehind);
   stop.abort();
-  const isExact =
+  return (
     (await reading).every(({ status }) => status === "fulfilled") &&
     !isBehind() &&
     wanted.length > 0 &&
     heights.every((height, index) => height === options.fromHeight + index) &&
-    cursorsOf(paid).join() === wanted.join();
-  return { isExact, events: heights.length + paid.length };
+    cursorsOf(paid).join() === wanted.join()
+  );
 }
 
-async function measureOn(network: LocalNetwork, say: Say, scale: number): Promise<Measurement> {
+async function measureOn(network: LocalNetwork, say: Say, scale: number): Promise<SmallRun> {
+  await using _payments = new Payments(network, () => [network.node(1)], PAUSE_MS);
   const node = network.node(0);
   const count = Math.max(10, Math.round(SUBSCRIBERS * scale));
-  const scaled = (ms: number): number => Math.max(4_000, ms * scale);
   const plain: Period[] = [];
-  const runs: Awaited<ReturnType<typeof subscribedPeriod>>[] = [];
+  const runs = [];
   for (let pair = 0; pair < Math.ceil(PAIRS * scale); pair++) {
     say(`without subscribers, then with ${count}`);
-    plain.push(await periodOf(node, scaled(PLAIN_MS)));
-    runs.push(await subscribedPeriod(node, count, scaled(SUBSCRIBED_MS)));
+    plain.push(await periodOf(node, PLAIN_MS * scale));
+    runs.push(await subscribedPeriod(node, count, SUBSCRIBED_MS * scale));
   }
-  const [withoutMs, withMs] = [
-    intervalMs(node, plain),
-    intervalMs(
-      node,
-      runs.map(({ period }) => period),
-    ),
-  ];
-  const delaysMs = runs.flatMap((run) => run.delaysMs);
-  const p99Ms = quantile(delaysMs, 0.99);
-  const broken = total(runs.map((run) => run.broken));
+  const all = runs.flatMap(({ subscribers }) => subscribers);
+  const readers = all.filter(({ reads }) => reads);
+  const missedFigure = (subscribers: typeof all) =>
+    figure(
+      "readers that missed a block",
+      subscribers.filter(({ isWhole }) => !isWhole).length,
+      exactly(0),
+    );
+  const delaysMs = readers.flatMap((reader) => reader.delaysMs);
   const dropped = metricSum(await node.metrics(), "timecoin_rpc_subscribers_dropped_total", {
     reason: "slow",
   });
-  const peakMiB = node.peakResidentMiB();
+  const detail = `${dropped} that never read were dropped; peak ${node.peakResidentMiB().toFixed(0)} MiB`;
   say("restarts under the SDK");
-  const { isExact, events } = await acrossRestarts(network);
-  const ratio = withMs / withoutMs;
   return {
-    figure: `p99 ${p99Ms} ms; block interval ${ratio.toFixed(3)} ×; ${broken} readers missed a block; ${isExact ? "no event lost" : "events LOST"} at restarts`,
-    pass:
-      scale === 1 &&
-      broken === 0 &&
-      p99Ms <= MAX_P99_MS &&
-      Math.abs(ratio - 1) < MAX_CHANGE &&
-      isExact,
-    detail: `${count} subscribers; ${delaysMs.length} deliveries, p50 ${quantile(delaysMs, 0.5)} ms; a block every ${withoutMs.toFixed(0)} ms without and ${withMs.toFixed(0)} ms with them; ${dropped} of ${runs.length * Math.floor(count / 10)} that never read were dropped; peak ${peakMiB.toFixed(0)} MiB; the SDK got ${events} events across a stop and a kill`,
+    figures: [
+      figure("blocks delivered", delaysMs.length, atLeast(1)),
+      missedFigure(readers),
+      timed("p99 from commit to delivery", quantile(delaysMs, 0.99), atMost(250), "ms"),
+      intervalFigure(
+        node,
+        plain,
+        runs.map(({ period }) => period),
+      ),
+      check("the SDK loses no event at restarts", await acrossRestarts(network)),
+    ],
+    detail,
+    control: { fault: "subscribers that never read", figure: missedFigure(all) },
   };
 }
+
+const measure = (say: Say, scale: number): Promise<SmallRun> =>
+  withRunningDaemons({ validators: 4 }, 3, (network) => measureOn(network, say, scale));
 
 export const SUBSCRIPTIONS_BENCHMARK: Benchmark = {
   name: "rpc.subscriptions",
   target:
     "readers get every block in order, p99 within 250 ms of its commit; the block interval changes by under 10 %; a restart loses no event for the SDK",
   what: "1,000 subscribers at one of 4 validators, a tenth of which never read",
-  measure: (say, scale) =>
-    withNetwork({ validators: 4, entry: compiledDaemon() }, async (network) => {
-      await network.startAndReach(3, WAIT_MS);
-      const payments = new Payments(network, () => network.nodes.slice(1, 2), PAUSE_MS);
-      try {
-        return await measureOn(network, say, scale);
-      } finally {
-        await payments.stop();
-      }
-    }),
+  measure,
+  small: (say) => measure(say, 0.01),
 };

@@ -1,5 +1,7 @@
-// sdk.exactly-once: the long form of e2e/process/exactly-once.test.ts, with the SDK in this process.
+// sdk.exactly-once: the trials of e2e/process/exactly-once.test.ts with other seeds, and the SDK in this process.
 
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import * as sdk from "@timecoin/sdk";
 import { FaultProxy } from "../../tools/payments/fault-proxy.ts";
 import { inProcessClient } from "../../tools/payments/payment-clients.ts";
@@ -8,42 +10,47 @@ import {
   eventCounts,
   runTrials,
   type TrialResult,
+  type TrialSetup,
   VIOLATIONS,
+  type Violation,
 } from "../../tools/payments/payment-trial.ts";
+import { bundleSdk, PLANTED_BUGS } from "../../tools/payments/planted-bugs.ts";
 import { startTrialNetwork } from "../../tools/payments/trial-network.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import { exactly, type Figure, figure } from "../figure.ts";
 
-const PAYMENTS = 10_000;
 const AT_ONCE = 30;
-/** Others than those of the test. */
 const FIRST_SEED = 1_000_000;
 const REPORT_EVERY = 500;
 
-async function measure(say: Say, scale: number): Promise<Measurement> {
+const violationFigure = (results: readonly TrialResult[], kind: Violation): Figure =>
+  figure(kind, results.filter(({ violations }) => violations.includes(kind)).length, exactly(0));
+
+async function withSetup<T>(use: (setup: TrialSetup) => Promise<T>): Promise<T> {
   await using network = await startTrialNetwork();
   using proxy = await FaultProxy.start();
-  const count = Math.ceil(PAYMENTS * scale);
+  return await use({ network, proxy, client: inProcessClient(sdk, network) });
+}
+
+async function pay(setup: TrialSetup, say: Say, count: number): Promise<Measurement> {
   let done = 0;
   const onResult = (result: TrialResult): undefined => {
     if (result.violations.length > 0) say(describeFailure(result));
     if (++done % REPORT_EVERY === 0) say(`${done} of ${count} payments`);
   };
-  const setup = { network, proxy, client: inProcessClient(sdk, network) };
   const results = await runTrials(setup, {
     firstSeed: FIRST_SEED,
     count,
     atOnce: AT_ONCE,
     onResult,
   });
-  const found = results.flatMap(({ violations }) => violations);
-  const counted = VIOLATIONS.map((kind) => `${found.filter((one) => one === kind).length} ${kind}`);
+  const events = Object.entries(eventCounts(results)).map(([event, times]) => `${event} ${times}`);
   return {
-    figure: `${results.length} payments: ${counted.join(", ")}`,
-    pass: found.length === 0 && results.length >= PAYMENTS,
-    detail: Object.entries(eventCounts(results))
-      .map(([event, times]) => `${event} ${times}`)
-      .toSorted()
-      .join(", "),
+    figures: [
+      figure("payments", results.length, exactly(count)),
+      ...VIOLATIONS.map((kind) => violationFigure(results, kind)),
+    ],
+    detail: events.toSorted().join(", "),
   };
 }
 
@@ -52,5 +59,21 @@ export const EXACTLY_ONCE_BENCHMARK: Benchmark = {
   target:
     "10,000 payments: none paid twice, no result untrue, and each decided once the faults end",
   what: "payments through a proxy with seeded faults, by clients that are aborted, killed and run again",
-  measure,
+  measure: (say, scale) => withSetup((setup) => pay(setup, say, Math.ceil(10_000 * scale))),
+  small: (say) =>
+    withSetup(async (setup) => {
+      const measured = await pay(setup, say, 10);
+      const [{ name, edits }] = PLANTED_BUGS;
+      const file = join(setup.network.directory, "planted.mjs");
+      writeFileSync(file, await bundleSdk(edits));
+      const client = inProcessClient(await import(file), setup.network);
+      const onResult = ({ violations }: TrialResult) => violations.includes("paid twice");
+      const range = { firstSeed: 10_000, count: 900, atOnce: 16, onResult };
+      const results = await runTrials({ ...setup, client, calmTimeoutMs: 3_000 }, range);
+      const control = {
+        fault: `the bug "${name}"`,
+        figure: violationFigure(results, "paid twice"),
+      };
+      return { ...measured, control };
+    }),
 };

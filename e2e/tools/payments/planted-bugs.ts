@@ -16,7 +16,7 @@ export interface PlantedBug {
   readonly causes: readonly Violation[];
 }
 
-export const PLANTED_BUGS: readonly PlantedBug[] = [
+export const PLANTED_BUGS: readonly [PlantedBug, ...PlantedBug[]] = [
   {
     name: "a rejection counts as proof, and the payment is built again",
     edits: [

@@ -3,10 +3,27 @@
 
 import { execFileSync } from "node:child_process";
 import { fromRoot } from "../network/product-images.ts";
+import { type LocalNetwork, type NetworkPlan, withNetwork } from "./local-network.ts";
 
-/** Compiles, and gives the path of the daemon's program. */
+const START_MS = 300_000;
+let isCompiled = false;
+
+/** Compiles, once in a process, and returns the path of the daemon's program. */
 export function compiledDaemon(): string {
   const args = ["run", "--silent", "build", "--workspace", "node"];
-  execFileSync("npm", args, { cwd: fromRoot(), stdio: ["ignore", "inherit", "inherit"] });
+  if (!isCompiled)
+    execFileSync("npm", args, { cwd: fromRoot(), stdio: ["ignore", "inherit", "inherit"] });
+  isCompiled = true;
   return fromRoot("node/dist/timed.js");
 }
+
+/** Runs compiled daemons for the duration of `use`, which begins when all have reached `height`. */
+export const withRunningDaemons = <T>(
+  plan: NetworkPlan,
+  height: number,
+  use: (network: LocalNetwork) => Promise<T>,
+): Promise<T> =>
+  withNetwork({ ...plan, entry: compiledDaemon() }, async (network) => {
+    await network.startAndReach(height, START_MS);
+    return await use(network);
+  });

@@ -17,7 +17,7 @@ import { generateKeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { callAdmin } from "@timecoin/sdk/admin-client";
-import { createRpcClient, resultOf } from "@timecoin/sdk/rpc-client";
+import { createRpcClient, requestOf, resultOf } from "@timecoin/sdk/rpc-client";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
 import { parse, stringify } from "yaml";
 import { waitFor } from "../wait-for.ts";
@@ -132,7 +132,7 @@ async function adminEndpoint(
   return {
     node,
     async call(method, params) {
-      const body = { jsonrpc: "2.0", id: 1, method, params };
+      const body = requestOf(method, params);
       const target = { url, tokenFile, nodeId: undefined };
       return resultOf(
         JSON.stringify(await callAdmin(target, { method: "POST", path: "/rpc", body })),

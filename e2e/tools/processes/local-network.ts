@@ -57,6 +57,10 @@ export class LocalNode extends DaemonProcess {
     this.#nodeFlags = [...nodeFlags];
   }
 
+  get dataDirectory(): string {
+    return devnetPaths(this.#directory).dataDirectory(this.plan.name);
+  }
+
   /** Flags for Node.js itself, from the next start on. */
   addNodeFlags(...flags: readonly string[]): void {
     this.#nodeFlags.push(...flags);
@@ -89,6 +93,10 @@ export class LocalNode extends DaemonProcess {
   /** @throws RemoteError with the node's error code. */
   async rpc<T>(method: string, params: readonly unknown[] = []): Promise<T> {
     return (await createRpcClient(rpcUrlOf(this.plan), HTTP).call(method, params)) as T;
+  }
+
+  height(): Promise<number> {
+    return this.rpc("getblockcount");
   }
 
   async waitForHeight(height: number, timeoutMs: number, everyMs?: number): Promise<void> {
@@ -133,9 +141,11 @@ export async function allReach(
 
 type GenesisParameters = NonNullable<GenesisFile["parameters"]>;
 
+export type NetworkPlan = LocalNetworkOptions & GenesisParameters & { readonly validators: number };
+
 /** Creates a network for the duration of `use`. No node is started. */
 export async function withNetwork<T>(
-  plan: LocalNetworkOptions & GenesisParameters & { readonly validators: number },
+  plan: NetworkPlan,
   use: (network: LocalNetwork) => Promise<T>,
 ): Promise<T> {
   const { validators, logLevel = "info", entry, nodeFlags = [], ...parameters } = plan;
@@ -196,6 +206,10 @@ export class LocalNetwork {
 
   get paths(): ReturnType<typeof devnetPaths> {
     return devnetPaths(this.directory);
+  }
+
+  get rpcUrls(): readonly string[] {
+    return this.nodes.map(({ plan }) => rpcUrlOf(plan));
   }
 
   get genesisText(): string {

@@ -91,4 +91,8 @@ export class Payments {
     this.#isStopped = true;
     await Promise.all(this.#loops);
   }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
 }

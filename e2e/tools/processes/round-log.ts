@@ -23,7 +23,7 @@ export interface Commit {
   readonly atMs: number;
 }
 
-/** The commits in one node's log, in its order; lines that are none are skipped. */
+/** The commits in one node's log, in its order. */
 export function commitsOf(log: string): readonly Commit[] {
   return log.split("\n").flatMap((line) => {
     if (!line.includes('"block committed"')) return [];
@@ -38,7 +38,7 @@ export function committedAtMs(log: string, height: number): number | undefined {
   return commitsOf(log).findLast((commit) => commit.height === height)?.atMs;
 }
 
-/** The entries in one node's log, in its order; lines that are none are skipped. */
+/** The entries in one node's log, in its order. */
 export function roundEntriesOf(node: number, log: string): readonly RoundEntry[] {
   return log.split("\n").flatMap((line) => {
     if (!line.includes('"newRound"')) return [];

@@ -105,10 +105,10 @@ export class SpreadCoins {
     await this.#network.node(node).rpc("sendrawtransaction", [toHex(encodeTransaction(tx))]);
   }
 
-  /** Waits until the first node's mempool is empty. */
-  async poolsEmpty(): Promise<void> {
-    await waitFor("empty pools", WAIT_MS, async () => {
-      const { size } = await this.#network.node(0).rpc<{ size: number }>("getmempoolinfo");
+  /** Waits until a node's mempool is empty. */
+  async poolEmpty(node = 0): Promise<void> {
+    await waitFor("an empty mempool", WAIT_MS, async () => {
+      const { size } = await this.#network.node(node).rpc<{ size: number }>("getmempoolinfo");
       return size === 0 ? { done: undefined } : { waiting: `${size} wait` };
     });
   }

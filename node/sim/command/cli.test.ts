@@ -1,9 +1,12 @@
 // What the simulator's command line returns to pipelines and people.
 
-import { describe, expect, it } from "vitest";
+import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
+import { describe, expect, it, vi } from "vitest";
 import { COUNTERS } from "../checks/coverage.ts";
 import { simCli } from "./cli.ts";
 import { readOptions } from "./cli-options.ts";
+
+if (IS_LONG_FORM) vi.setConfig({ testTimeout: 6 * 3_600_000 });
 
 async function call(...args: string[]) {
   const logged: string[] = [];
@@ -107,9 +110,12 @@ describe("simCli", () => {
   });
 
   it("mixes sizes by seed, and prints the coverage counters", async () => {
-    const { code, logged } = await call("--nodes", "mixed", "--runs", "6");
-    expect(code).toBe(0);
-    expect(logged[0]).toMatch(/^6 runs of mixed nodes/);
+    // The long form, sim.coverage, must take every rare path.
+    const runs = longFormCount(6, 10_000);
+    const covers = IS_LONG_FORM ? ["--covers", "--jobs", "all"] : [];
+    const { code, logged, errors } = await call("--nodes", "mixed", "--runs", `${runs}`, ...covers);
+    expect({ code, errors }).toEqual({ code: 0, errors: [] });
+    expect(logged[0]).toMatch(new RegExp(`^${runs} runs of mixed nodes`));
     expect(logged[1]).toMatch(/^met: relocks \d+, /);
     const { coverage } = JSON.parse(logged[2] ?? "") as { coverage: Record<string, number> };
     expect(Object.keys(coverage)).toEqual([...COUNTERS]);

@@ -1,8 +1,11 @@
-// A bounded sample; the benchmark chain.membership has 50,000 runs and a whole hour.
+// A bounded sample; the benchmark chain.membership has 50,000 runs, and the long form chain.churn a whole hour.
 
-import { describe, expect, it } from "vitest";
+import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
+import { describe, expect, it, vi } from "vitest";
 import { simulateChurn } from "./churn.ts";
 import { simulateMembers } from "./members.ts";
+
+if (IS_LONG_FORM) vi.setConfig({ testTimeout: 6 * 3_600_000 });
 
 describe("validators that join and leave", () => {
   it("break no rule, and every set decides", () => {
@@ -30,8 +33,8 @@ describe("validators that join and leave", () => {
   });
 
   it("change at most once per epoch, and those that left are removed from the state", () => {
-    // Seven validators have been members in total.
-    const changes = [1, 1, 1, 1, 1, 1];
-    expect(simulateChurn(6)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });
+    // In six epochs, seven validators have been members.
+    const changes = Array.from({ length: 2 * longFormCount(3, 30) }, () => 1);
+    expect(simulateChurn(changes.length)).toMatchObject({ outcome: "ok", changes, mostMembers: 6 });
   });
 });

@@ -3,9 +3,9 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { parse, stringify } from "yaml";
+import { LinkRelay } from "../link-relay.ts";
+import type { LocalNetwork } from "../local-network.ts";
 import type { Shape } from "./cuts.ts";
-import { LinkRelay } from "./link-relay.ts";
-import type { LocalNetwork } from "./local-network.ts";
 
 interface PeerSection {
   readonly peers: readonly string[];

@@ -8,8 +8,6 @@ export interface Side {
   readonly txid: string;
   /** The node that it is sent to. */
   readonly node: number;
-  /** The code with which that node refused it, if it did. */
-  refusal?: string;
 }
 
 export interface Pair {

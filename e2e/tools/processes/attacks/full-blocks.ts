@@ -16,6 +16,6 @@ export async function fillBlocks(network: LocalNetwork): Promise<{ from: number;
   const parts = [];
   for (let i = 0; i < COINS; i++) parts.push(...(await coins.split(coins.coin(i), PARTS)));
   for (const { tx } of parts.map((part) => coins.spread(part, OUTPUTS))) await coins.send(tx);
-  await coins.poolsEmpty();
+  await coins.poolEmpty();
   return { from, count: (await node.rpc<number>("getblockcount")) - from + 1 };
 }

@@ -9,10 +9,10 @@ import { txidOf, witnessIdOf } from "@timecoin/protocol/crypto/ids";
 import { generateKeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import { MAX_SYNC_BLOCKS, MAX_TX_IDS } from "@timecoin/protocol/types/limits";
-import type { AttackerLink } from "./stranger.ts";
-import { type Attack, type Behaviour, linked, type World } from "./stranger-links.ts";
+import { type Attack, type Behaviour, linked, type Victim } from "./linked-attackers.ts";
+import type { AttackerLink } from "./untrusted-peer.ts";
 
-const SIDE_BY_SIDE = 8;
+const AT_ONCE = 8;
 /** More than this in the attacker's own socket: the node reads slower than the attacker sends. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 
@@ -22,11 +22,11 @@ function send({ ws }: AttackerLink, frame: Uint8Array): void {
   if (ws.readyState === ws.OPEN && ws.bufferedAmount < MAX_BUFFERED_BYTES) ws.send(frame);
 }
 
-/** Sends `count` messages every so many milliseconds. */
+/** Sends `count` messages every `ms` milliseconds. */
 const every =
-  (ms: number, count: number, message: (world: World, i: number) => Message): Behaviour["act"] =>
-  async (one, world) => {
-    for (let i = 0; i < count; i++) send(one, encodeFrame(message(world, i)));
+  (ms: number, count: number, message: (victim: Victim, i: number) => Message): Behaviour["act"] =>
+  async (one, victim) => {
+    for (let i = 0; i < count; i++) send(one, encodeFrame(message(victim, i)));
     await sleep(ms);
   };
 
@@ -34,7 +34,7 @@ const bodies = new Map<string, Transaction>();
 const thief = generateKeyPair(random32());
 
 /** A payment of somebody else's coin that is right in everything but the signature. */
-function badTransaction({ coins, targets }: World, i: number): Transaction {
+function badTransaction({ coins, targets }: Victim, i: number): Transaction {
   const coin = coins[i % coins.length];
   const genesisHash = targets[0]?.genesisHash;
   if (coin === undefined || genesisHash === undefined) throw new RangeError("no coin, or no node");
@@ -53,9 +53,9 @@ function badTransaction({ coins, targets }: World, i: number): Transaction {
   return { body, witnesses: [{ publicKey: coin.owner, signature }] };
 }
 
-function announceBadTransactions(world: World): Message {
+function announceBadTransactions(victim: Victim): Message {
   const witnessIds = Array.from({ length: 200 }, (_, i) => {
-    const tx = badTransaction(world, i);
+    const tx = badTransaction(victim, i);
     const id = witnessIdOf(tx);
     bodies.set(toHex(id), tx);
     return id;
@@ -63,7 +63,7 @@ function announceBadTransactions(world: World): Message {
   return { type: "txIds", witnessIds };
 }
 
-function answerWithBodies(one: AttackerLink, message: Message): void {
+function respondWithBodies(one: AttackerLink, message: Message): void {
   if (message.type !== "getTxs") return;
   const transactions: Transaction[] = [];
   for (const id of message.witnessIds) {
@@ -77,10 +77,10 @@ function answerWithBodies(one: AttackerLink, message: Message): void {
 
 /** A frame that nobody asked for and that costs much to read: made once. */
 let junk: Uint8Array | undefined;
-function junkOf(world: World): Uint8Array {
+function junkOf(victim: Victim): Uint8Array {
   junk ??= encodeFrame({
     type: "txs",
-    transactions: Array.from({ length: 1_000 }, () => badTransaction(world, 0)),
+    transactions: Array.from({ length: 1_000 }, () => badTransaction(victim, 0)),
   });
   return junk;
 }
@@ -90,7 +90,7 @@ const falseHeight = (): Message => ({
   status: { height: 2 ** 40, baseHeight: 1, blockHash: random32() },
 });
 
-const forgedCertificate = ({ fullBlocks }: World, i: number): Message => ({
+const forgedCertificate = ({ fullBlocks }: Victim, i: number): Message => ({
   type: "certificate",
   certificate: {
     type: 2,
@@ -105,7 +105,6 @@ const forgedCertificate = ({ fullBlocks }: World, i: number): Message => ({
 export const WORK_ATTACKS: readonly Attack[] = (
   [
     {
-      // 15 KB each 3 s is what stopped version 0.1; this is ten times as much on each link.
       name: "block requests",
       act: every(200, 50, ({ fullBlocks: { from: fromHeight } }, requestId) => ({
         type: "getBlocks",
@@ -115,7 +114,7 @@ export const WORK_ATTACKS: readonly Attack[] = (
     {
       name: "bad transactions",
       act: every(200, 1, announceBadTransactions),
-      asked: answerWithBodies,
+      onRequest: respondWithBodies,
     },
     {
       // 32 KB each: half a megabyte a second on each link.
@@ -127,12 +126,12 @@ export const WORK_ATTACKS: readonly Attack[] = (
     },
     {
       name: "unasked bodies",
-      act: async (one, world) => {
-        send(one, junkOf(world));
+      act: async (one, victim) => {
+        send(one, junkOf(victim));
         await sleep(100);
       },
     },
     { name: "heights that do not exist", act: every(50, 20, falseHeight) },
     { name: "forged certificates", act: every(50, 20, forgedCertificate) },
-  ] satisfies readonly Omit<Behaviour, "sideBySide">[]
-).map((behaviour) => linked({ ...behaviour, sideBySide: SIDE_BY_SIDE }));
+  ] satisfies readonly Omit<Behaviour, "atOnce">[]
+).map((behaviour) => linked({ ...behaviour, atOnce: AT_ONCE }));

@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { lookup } from "node:dns";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
 import { parsePeerAddress } from "@timecoin/node/peer-links/addresses/peer-address";
 import { dialPeer } from "@timecoin/node/peer-links/handshake/dial";
 import { PROTOCOL_VERSION } from "@timecoin/node/peer-links/handshake/hello";
@@ -31,15 +32,6 @@ const HANDSHAKE_MS = 15_000;
 const KEY_BYTES = 32;
 const SESSION_BYTES = 16;
 
-const clock = {
-  nowMs: () => Date.now(),
-  monotonicMs: () => performance.now(),
-  startTimer: (delayMs: number, fire: () => void) => {
-    const timeout = setTimeout(fire, delayMs);
-    return { cancel: () => clearTimeout(timeout) };
-  },
-};
-
 export const newIdentity = (): NodeIdentity => openNodeIdentity(randomBytes(KEY_BYTES));
 
 /** TCP alone; undefined if it is refused. */
@@ -61,7 +53,7 @@ export function link(
   if (!address.ok) throw new Error(address.reason);
   const context = {
     identity,
-    clock,
+    clock: systemClock,
     timeoutMs: HANDSHAKE_MS,
     lookup,
     groupsOf: ipGrouping(),

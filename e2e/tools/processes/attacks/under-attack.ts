@@ -6,18 +6,19 @@ import { opsUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { isInRange, parseIp, parseIpRange } from "@timecoin/protocol/types/ip-range";
 import { readKeyFile } from "@timecoin/runtime/local-files";
+import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { type LocalNetwork, type LocalNode, topHeight } from "../local-network.ts";
 import { Payments } from "../payments.ts";
 import { startAttack } from "./attackers.ts";
-import type { Attack, World } from "./stranger-links.ts";
+import type { Attack, Victim } from "./linked-attackers.ts";
 
 const SIGNS_MS = 60_000;
 const PROBE_EVERY_MS = 200;
 const PROBE_TIMEOUT_MS = 10_000;
 const PAY_EVERY_MS = 200;
 
-interface Strain {
+interface Observation {
   readonly intervalP99Ms: number;
   readonly blocks: number;
   readonly slowestProbeMs: number;
@@ -26,21 +27,27 @@ interface Strain {
   readonly cpuMsPerSec: number;
 }
 
-export interface AttackReport extends Strain {
+export interface AttackReport extends Observation {
   readonly attack: string;
   /** By the nodes that are not restarted: bans of node ids and ranges. */
   readonly bans: number;
   /** Bans on any node that are active at the end and exclude a validator. */
   readonly bansOfValidators: readonly string[];
-  /** From the start of a killed validator until it had signed; undefined if it never did. */
-  readonly signedAgainMs: number | undefined;
+  /** From the start of a killed validator until it had signed; Infinity if it never did. */
+  readonly signedAgainMs: number;
   /** Payments that became final meanwhile, and those that did not in their time. */
   readonly paid: number;
   readonly notPaid: number;
 }
 
+interface Round {
+  readonly attacks: readonly Attack[];
+  readonly forMs: number;
+  readonly priority: number;
+}
+
 /** The network as the attackers see it. */
-export function worldOf(network: LocalNetwork, fullBlocks: World["fullBlocks"]): World {
+export function victimOf(network: LocalNetwork, fullBlocks: Victim["fullBlocks"]): Victim {
   const { chainId, allocations } = network.genesis;
   const genesisHash = genesisHashOf(network.genesis);
   const targets = network.nodes.map((node) => {
@@ -55,7 +62,7 @@ export function worldOf(network: LocalNetwork, fullBlocks: World["fullBlocks"]):
 }
 
 /** Observes the network for a while. */
-async function strainOf(network: LocalNetwork, forMs: number): Promise<Strain> {
+async function observe(network: LocalNetwork, forMs: number): Promise<Observation> {
   const from = await topHeight(network.nodes);
   const endMs = performance.now() + forMs;
   const cpuBeforeMs = network.node(0).cpuMs();
@@ -72,52 +79,44 @@ async function strainOf(network: LocalNetwork, forMs: number): Promise<Strain> {
   const cpuMsPerSec = (network.node(0).cpuMs() - cpuBeforeMs) / (forMs / 1_000);
   const times = await blockTimes(network.node(0), from, await topHeight(network.nodes));
   const intervals = times.slice(1).map((timeMs, i) => timeMs - (times[i] ?? 0));
-  const intervalP99Ms = intervals.length === 0 ? Infinity : quantile(intervals, 0.99);
+  const intervalP99Ms = intervals.length === 0 ? forMs : quantile(intervals, 0.99);
   return { intervalP99Ms, blocks: intervals.length, slowestProbeMs, residentMiB, cpuMsPerSec };
 }
 
 /** Observes the network under attacks, which may be none. After a third of the time the last validator is restarted. */
 export async function underAttack(
   network: LocalNetwork,
-  world: World,
-  { attacks, forMs }: { readonly attacks: readonly Attack[]; readonly forMs: number },
+  victim: Victim,
+  { attacks, forMs, priority }: Round,
 ): Promise<AttackReport> {
   const bansBefore = await bansOf(network);
-  const stop = startAttack(attacks, world);
-  const payments = new Payments(network, () => [network.node(0)], PAY_EVERY_MS);
-  try {
-    const [strain, signedAgainMs] = await Promise.all([
-      strainOf(network, forMs),
-      sleep(forMs / 3).then(() => restart(network)),
-    ]);
-    return {
-      ...strain,
-      bans: (await bansOf(network)) - bansBefore,
-      bansOfValidators: await bansOfValidators(network, world),
-      attack: attacks.map(({ name }) => name).join(" + ") || "left alone",
-      signedAgainMs,
-      paid: payments.final,
-      notPaid: payments.failed,
-    };
-  } finally {
-    await payments.stop();
-    await stop();
-  }
+  await using _attack = await startAttack(attacks, victim, priority);
+  await using payments = new Payments(network, () => [network.node(0)], PAY_EVERY_MS);
+  const [observation, signedAgainMs] = await Promise.all([
+    observe(network, forMs),
+    sleep(forMs / 3).then(() => restart(network)),
+  ]);
+  return {
+    attack: attacks.map(({ name }) => name).join(" + ") || "left alone",
+    ...observation,
+    bans: (await bansOf(network)) - bansBefore,
+    bansOfValidators: await bansOfValidators(network, victim),
+    signedAgainMs,
+    paid: payments.final,
+    notPaid: payments.failed,
+  };
 }
 
 /** Excludes the last node, which loses its counters when it restarts. */
 async function bansOf({ nodes }: LocalNetwork): Promise<number> {
-  const counted = nodes.slice(0, -1).map(async (node) => {
-    const values = (await node.metrics()).matchAll(/^timecoin_p2p_bans_total\S* (\S+)$/gm);
-    return Array.from(values, ([, value]) => Number(value)).reduce((sum, one) => sum + one, 0);
-  });
-  return (await Promise.all(counted)).reduce((sum, bans) => sum + bans, 0);
+  const texts = await Promise.all(nodes.slice(0, -1).map((node) => node.metrics()));
+  return metricSum(texts.join("\n"), "timecoin_p2p_bans_total");
 }
 
 /** Node ids of validators, and ranges with an address of one. Each ban lasts a minute or more, as long as an attack. */
 async function bansOfValidators(
   { nodes }: LocalNetwork,
-  { targets }: World,
+  { targets }: Victim,
 ): Promise<readonly string[]> {
   const lists = nodes.map((node) => node.rpc<readonly { target: string }[]>("listbanned"));
   const keepsOut = (target: string): boolean => {
@@ -132,7 +131,7 @@ async function bansOfValidators(
     .flatMap(({ target }) => (keepsOut(target) ? target : []));
 }
 
-async function restart(network: LocalNetwork): Promise<number | undefined> {
+async function restart(network: LocalNetwork): Promise<number> {
   const node = network.node(network.nodes.length - 1);
   await node.end("SIGKILL");
   const from = await topHeight(network.nodes);
@@ -140,7 +139,7 @@ async function restart(network: LocalNetwork): Promise<number | undefined> {
   node.start();
   return await node.waitForSignature(from, SIGNS_MS).then(
     () => performance.now() - startMs,
-    () => undefined,
+    () => Infinity,
   );
 }
 

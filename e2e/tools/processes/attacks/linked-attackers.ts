@@ -4,10 +4,10 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decodeFrame, frameTypeOf, type Message } from "@timecoin/protocol/codec/frames";
-import { type AttackerLink, link, newIdentity, type Target } from "./stranger.ts";
+import { type AttackerLink, link, newIdentity, type Target } from "./untrusted-peer.ts";
 
 /** What attackers know of the network. */
-export interface World {
+export interface Victim {
   readonly targets: readonly Target[];
   /** Unspent outputs of genesis: their index, and the public key that owns them. */
   readonly coins: readonly Coin[];
@@ -23,18 +23,18 @@ export interface Coin {
 export interface Attack {
   readonly name: string;
   /** Never ends by itself. */
-  readonly run: (world: World) => Promise<never>;
+  readonly run: (victim: Victim) => Promise<never>;
 }
 
 /** What a linked attacker does. */
 export interface Behaviour {
   readonly name: string;
   /** Attackers that are linked, or try to be, at one time. */
-  readonly sideBySide: number;
+  readonly atOnce: number;
   /** Once; it is called again until the link ends. */
-  readonly act: (one: AttackerLink, world: World) => Promise<void>;
+  readonly act: (one: AttackerLink, victim: Victim) => Promise<void>;
   /** What it does with the node's requests for transactions; without it, nothing is read. */
-  readonly asked?: (one: AttackerLink, message: Message) => void;
+  readonly onRequest?: (one: AttackerLink, message: Message) => void;
 }
 
 /** Before an attacker that was refused tries again. */
@@ -48,34 +48,34 @@ export function anyTarget(targets: readonly Target[]): Target {
   return target;
 }
 
-export async function sideBySide(count: number, one: () => Promise<never>): Promise<never> {
+export async function atOnce(count: number, one: () => Promise<never>): Promise<never> {
   return await Promise.race(Array.from({ length: count }, one));
 }
 
 /** An attack by linked attackers. */
 export function linked(behaviour: Behaviour): Attack {
   const { name } = behaviour;
-  return { name, run: (world) => sideBySide(behaviour.sideBySide, () => again(behaviour, world)) };
+  return { name, run: (victim) => atOnce(behaviour.atOnce, () => again(behaviour, victim)) };
 }
 
-async function again({ act, asked }: Behaviour, world: World): Promise<never> {
+async function again({ act, onRequest }: Behaviour, victim: Victim): Promise<never> {
   for (;;) {
-    const attacker = await link(newIdentity(), anyTarget(world.targets), anyAddress());
+    const attacker = await link(newIdentity(), anyTarget(victim.targets), anyAddress());
     if (attacker === undefined) {
       await sleep(RETRY_MS);
       continue;
     }
-    if (asked !== undefined) listen(attacker, asked);
+    if (onRequest !== undefined) listen(attacker, onRequest);
     while (attacker.ws.readyState === attacker.ws.OPEN) {
-      await act(attacker, world);
+      await act(attacker, victim);
       await sleep(1);
     }
     attacker.socket.destroy();
   }
 }
 
-function listen(attacker: AttackerLink, asked: NonNullable<Behaviour["asked"]>): void {
+function listen(attacker: AttackerLink, onRequest: NonNullable<Behaviour["onRequest"]>): void {
   attacker.ws.on("message", (data: Buffer) => {
-    if (frameTypeOf(data) === "getTxs") asked(attacker, decodeFrame(new Uint8Array(data)));
+    if (frameTypeOf(data) === "getTxs") onRequest(attacker, decodeFrame(new Uint8Array(data)));
   });
 }

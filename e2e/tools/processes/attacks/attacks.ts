@@ -5,22 +5,23 @@ import { randomBytes, randomInt } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { encodeFrame } from "@timecoin/protocol/codec/frames";
-import { type AttackerLink, halfOpen, link, newIdentity } from "./stranger.ts";
 import {
   type Attack,
   anyAddress,
   anyTarget,
+  atOnce,
+  type Behaviour,
   linked,
   RETRY_MS,
-  sideBySide,
-  type World,
-} from "./stranger-links.ts";
+  type Victim,
+} from "./linked-attackers.ts";
+import { type AttackerLink, halfOpen, link, newIdentity } from "./untrusted-peer.ts";
 import { WORK_ATTACKS } from "./work-attacks.ts";
 
-const SIDE_BY_SIDE = 16;
+const AT_ONCE = 16;
 const HALF_OPEN = 1_000;
 const SYBILS = 1_000;
-const SYBILS_SIDE_BY_SIDE = 64;
+const SYBILS_AT_ONCE = 64;
 const BATCH = 200;
 
 /** Sends one of the frames many times, and waits until the system has taken it. */
@@ -36,19 +37,21 @@ const GET_BLOCKS = [
 ];
 const PINGS = [encodeFrame({ type: "ping", nonce: 7 })];
 const ONE_BYTE = [Uint8Array.of(0x40)];
-const INVENTED = Array.from({ length: 50 }, () =>
-  encodeFrame({
-    type: "peers",
-    addresses: Array.from(
-      { length: 64 },
-      () =>
-        `${randomBytes(20).toString("hex")}@127.9.${randomInt(0, 250)}.1:${randomInt(1, 60_000)}`,
-    ),
-  }),
-);
 
-/** Keeps connections that say nothing. */
-async function stayHalfOpen({ targets }: World): Promise<never> {
+let invented: readonly Uint8Array[] | undefined;
+
+/** Addresses that no node has. They have the network's own port, so that a node which dials them meets nobody. */
+function inventedPeers({ targets }: Victim): readonly Uint8Array[] {
+  const address = (): string =>
+    `${randomBytes(20).toString("hex")}@127.9.${randomInt(0, 250)}.${randomInt(1, 250)}:${anyTarget(targets).port}`;
+  invented ??= Array.from({ length: 50 }, () =>
+    encodeFrame({ type: "peers", addresses: Array.from({ length: 64 }, address) }),
+  );
+  return invented;
+}
+
+/** Keeps connections that send nothing. */
+async function stayHalfOpen({ targets }: Victim): Promise<never> {
   let open = 0;
   for (;;) {
     const socket = open < HALF_OPEN ? await halfOpen(anyTarget(targets), anyAddress()) : undefined;
@@ -63,10 +66,10 @@ async function stayHalfOpen({ targets }: World): Promise<never> {
 }
 
 /** A thousand addresses of one network that link with the first target and keep the links. */
-async function sybils({ targets: [target] }: World): Promise<never> {
+async function sybils({ targets: [target] }: Victim): Promise<never> {
   if (target === undefined) throw new RangeError("no target");
   let next = 0;
-  return await sideBySide(SYBILS_SIDE_BY_SIDE, async () => {
+  return await atOnce(SYBILS_AT_ONCE, async () => {
     for (;;) {
       const number = next++ % SYBILS;
       const address = `127.1.${number >> 2}.${1 + (number & 3)}`;
@@ -75,8 +78,8 @@ async function sybils({ targets: [target] }: World): Promise<never> {
   });
 }
 
-const onLinks = (name: string, act: (one: AttackerLink) => Promise<void>): Attack =>
-  linked({ name, sideBySide: SIDE_BY_SIDE, act });
+const onLinks = (name: string, act: Behaviour["act"]): Attack =>
+  linked({ name, atOnce: AT_ONCE, act });
 
 export const SYBIL_ATTACK: Attack = { name: "sybils", run: sybils };
 
@@ -93,6 +96,6 @@ export const ATTACKS: readonly Attack[] = [
     for (let i = 0; i < BATCH; i++) ws.ping();
     await sleep(20);
   }),
-  onLinks("invented addresses", (one) => flood(one, INVENTED)),
+  onLinks("invented addresses", (one, victim) => flood(one, inventedPeers(victim))),
   ...WORK_ATTACKS,
 ];
