@@ -23,8 +23,8 @@ export function experiment(seed: number): ExperimentInput {
   const rng = newRng(seed, "everything");
   const steps = Array.from(
     { length: STEPS },
-    (_, place): StepInput => ({
-      name: `step-${place + 1}`,
+    (_, index): StepInput => ({
+      name: `step-${index + 1}`,
       for: `${15 + rng.int(10)}s`,
       faults: [
         { target: { size: "MaxTolerated" }, ...rng.pick(FAILURES) },

@@ -15,7 +15,7 @@ const here = (name: string): string => join(import.meta.dirname, name);
 
 const command = new Command("chaos:nightly")
   .argument("[files...]", "experiments; all scenarios if absent")
-  .option("--minutes <count>", "no run begins after so long", wholeNumber(1, 100_000))
+  .option("--minutes <count>", "no run begins after this time", wholeNumber(1, 100_000))
   .option("--rounds <count>", "how often each is run at most", wholeNumber(1, 100_000))
   .option("--seed <number>", "of the first round; by the time if absent", wholeNumber(0, 2 ** 31))
   .option("--validators <count>", "of each devnet", wholeNumber(4, 100))
@@ -26,7 +26,7 @@ const {
   seed: firstSeed = Math.floor(Date.now() / 60_000),
   validators = 4,
 } = command.opts<Record<string, number | undefined>>();
-/** Nobody joins a devnet. */
+/** No validator can join a devnet. */
 const written = readdirSync(import.meta.dirname).filter(
   (name) => name.endsWith(".yaml") && name !== "membership.yaml",
 );
@@ -73,7 +73,7 @@ for (let round = 0; round < rounds && !isOver(); round++) {
   for (const file of files.slice()) {
     if (isOver()) break;
     const outcome = await runOne(file, firstSeed + round);
-    // The run that Ctrl-C has cut short says nothing, unless it has failed.
+    // The run that Ctrl-C has interrupted does not count, unless it has failed.
     if (!stop.aborted || outcome === "Failed") counts[outcome]++;
   }
 }

@@ -34,7 +34,7 @@ it("has every kind of fault, and more that vote twice than may fail", () => {
   expect(faults.some((one) => signsTwice(one) && one.target.size === "MinBreaking")).toBe(true);
 });
 
-it.each(files)("%s is predicted as the catalogue says", (file) => {
+it.each(files)("%s is predicted as in the catalogue", (file) => {
   const spec = specOf(file);
   const members = inRegions(spec, twinMembers(4));
   const draw = { spec, members, leader: members[0]?.publicKey };

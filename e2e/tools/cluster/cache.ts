@@ -4,6 +4,7 @@
 import {
   existsSync,
   mkdirSync,
+  mkdtempDisposableSync,
   mkdtempSync,
   readdirSync,
   renameSync,
@@ -34,6 +35,10 @@ export function logPath(step: string): string {
 export function scratchFolder(purpose: string): string {
   return mkdtempSync(cachePath("tmp", `${purpose}-`));
 }
+
+/** The same for a `using` declaration, which removes it at the end of its block. */
+export const disposableFolder = (purpose: string): Disposable & { readonly path: string } =>
+  mkdtempDisposableSync(cachePath("tmp", `${purpose}-`));
 
 /** Returns the path of `<folder>/<name>`. If it is missing, `make` fills it first. */
 export async function cachedFolder(

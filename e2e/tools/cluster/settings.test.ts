@@ -64,9 +64,9 @@ describe("readers", () => {
 
   it("treats a missing server version as no engine", () => {
     expect(parseEngineInfo('{"ServerVersion":"","ServerErrors":["x"]}')).toBeUndefined();
-    const said =
+    const output =
       '{"ServerVersion":"20.10","Driver":"overlay2","DockerRootDir":"/d","OperatingSystem":"D"}';
-    expect(parseEngineInfo(said)).toEqual({
+    expect(parseEngineInfo(output)).toEqual({
       serverVersion: "20.10",
       storageDriver: "overlay2",
       dataRoot: "/d",

@@ -28,8 +28,8 @@ describe("versions on PATH", () => {
     ["helm", "v3.11.3", false],
     ["helm", "v5.0.0", false],
     ["helm", "v2.17.0", false],
-  ] as const)("%s %s fits: %s", (tool, said, is) => {
-    expect(fits(tool, said)).toBe(is);
+  ] as const)("%s %s fits: %s", (tool, version, is) => {
+    expect(fits(tool, version)).toBe(is);
   });
 });
 

@@ -3,7 +3,7 @@
 set -eu
 docker-registry serve /etc/newcomer/registry.yml &
 busybox httpd -p 127.0.0.1:5001 -h /srv
-# Where the machine around this one gives a runtime, containers start with that.
+# If the host provides a runtime, containers start with it.
 if [ -x /usr/local/bin/runtime ]; then
   exec dockerd --config-file "/etc/newcomer/$IMAGE_STORE.json" \
     --add-runtime given=/usr/local/bin/runtime --default-runtime given

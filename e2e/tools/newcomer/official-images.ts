@@ -1,9 +1,9 @@
 // The images that a newcomer's engine pulls, made from those of this machine: Node's as it is, and the node
 // image of kind with a pod network inside, as the official one has.
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { scratchFolder } from "../cluster/cache.ts";
+import { disposableFolder } from "../cluster/cache.ts";
 import { withCacheLock } from "../cluster/cache-lock.ts";
 import { keyLabel } from "../cluster/docker.ts";
 import { ensureEngine } from "../cluster/engine.ts";
@@ -66,15 +66,15 @@ export async function makeOfficialImages(progress: Progress): Promise<OfficialIm
     await ensureEngine(progress, true);
     return await makeFromPackages(progress, { yes: true, images: [] });
   });
-  const scratch = scratchFolder("official");
-  try {
-    await buildImage(images.node, scratch, plainNode);
-    const files = join(scratch, "files");
-    mkdirSync(join(files, "kind/manifests"), { recursive: true });
-    writeFileSync(join(files, "kind/manifests/default-cni.yaml"), podNetworkManifest());
-    await buildImage(images.kindNode, scratch, [`FROM ${kindNode}`, "COPY files/ /", unlabelled]);
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
+  using scratch = disposableFolder("official");
+  await buildImage(images.node, scratch.path, plainNode);
+  const files = join(scratch.path, "files");
+  mkdirSync(join(files, "kind/manifests"), { recursive: true });
+  writeFileSync(join(files, "kind/manifests/default-cni.yaml"), podNetworkManifest());
+  await buildImage(images.kindNode, scratch.path, [
+    `FROM ${kindNode}`,
+    "COPY files/ /",
+    unlabelled,
+  ]);
   return images;
 }

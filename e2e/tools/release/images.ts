@@ -1,9 +1,9 @@
 // Builds and pushes the two images. Each platform is built by the engine's own builder and pushed as VERSION-ARCH.
 // The tag VERSION is always an index of those, also for a single platform.
 
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { logPath, scratchFolder } from "../cluster/cache.ts";
+import { disposableFolder, logPath } from "../cluster/cache.ts";
 import { docker, dockerBuild, hasBuildx, imageKey } from "../cluster/docker.ts";
 import { buildImage } from "../cluster/images/build-image.ts";
 import { baseImageNames } from "../cluster/versions.ts";
@@ -70,18 +70,14 @@ async function obstacleTo(platform: Platform): Promise<string | undefined> {
   if (!(await hasBuildx())) return "docker buildx is not installed";
   // A builder may label a base of another platform as the requested one, so the probe asks Node itself.
   const check = ["node", "-e", `require("assert").equal(process.arch, "${NODE_ARCH[platform]}")`];
-  const context = scratchFolder("platform");
-  try {
-    const dockerfile = `FROM ${baseImageNames.node}\nRUN ${JSON.stringify(check)}\n`;
-    writeFileSync(join(context, "Dockerfile"), dockerfile);
-    const options = { timeoutMs: TIMEOUT_MS, allowFailure: true };
-    const { exitCode, stderr } = await dockerBuild(["--platform", platform, context], options);
-    return exitCode === 0
-      ? undefined
-      : `the builder cannot run it (${lastLines(stderr, 1).join("")})`;
-  } finally {
-    rmSync(context, { recursive: true, force: true });
-  }
+  using context = disposableFolder("platform");
+  const dockerfile = `FROM ${baseImageNames.node}\nRUN ${JSON.stringify(check)}\n`;
+  writeFileSync(join(context.path, "Dockerfile"), dockerfile);
+  const options = { timeoutMs: TIMEOUT_MS, allowFailure: true };
+  const { exitCode, stderr } = await dockerBuild(["--platform", platform, context.path], options);
+  return exitCode === 0
+    ? undefined
+    : `the builder cannot run it (${lastLines(stderr, 1).join("")})`;
 }
 
 function cannotBuild(platform: string, reason: string): ToolingError {

@@ -57,7 +57,7 @@ export async function planRelease(
       code: "CLUSTER_ENGINE_MISSING",
       thing: "docker",
       place: "this machine",
-      reason: "it is not on PATH, or its engine does not answer",
+      reason: "it is not on PATH, or its engine does not respond",
     });
   }
   const helm = await findHelm(progress);

@@ -1,4 +1,4 @@
-// The syntax of --registry, and what counts as a registry that answers.
+// The syntax of --registry, and what counts as a registry that responds.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

@@ -1,8 +1,8 @@
-// The registry that a release goes to: its syntax, whether it answers, and the names of what is pushed there.
+// The registry that a release goes to: its syntax, whether it responds, and the names of what is pushed there.
 
 import { reasonOf, ToolingError } from "../coded-error.ts";
 
-const ANSWER_TIMEOUT_MS = 10_000;
+const RESPONSE_TIMEOUT_MS = 10_000;
 const HOST = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*(:\d{1,5})?$/;
 /** A part of a repository's name, as the OCI distribution specification allows it. */
 const PATH_PART = /^[a-z0-9]+(([._]|__|-+)[a-z0-9]+)*$/;
@@ -53,22 +53,22 @@ function syntaxFault(prefix: string): string | undefined {
   return "the path may have only letters, digits and single separators, and no tag";
 }
 
-/** Asks the registry's API. A request for credentials counts as an answer. Errors: RELEASE_REGISTRY. */
+/** Calls the registry's API. A demand for credentials counts as a response. Errors: RELEASE_REGISTRY. */
 export async function reachRegistry(prefix: string): Promise<Registry> {
   const host = prefix.slice(0, prefix.indexOf("/"));
   const isPlainHttp = /^(localhost|127(\.\d+){3})(:|$)/.test(host);
   const place = `${isPlainHttp ? "http" : "https"}://${host}/v2/`;
-  const reason = await silenceOf(place);
+  const reason = await whyUnreachable(place);
   if (reason === undefined) return { prefix, isPlainHttp };
   throw new ToolingError({ code: "RELEASE_REGISTRY", thing: "the registry", place, reason });
 }
 
-/** Why the address is not that of a registry's API, or nothing. */
-async function silenceOf(url: string): Promise<string | undefined> {
+/** Why the address is not that of a registry's API; undefined if it is. */
+async function whyUnreachable(url: string): Promise<string | undefined> {
   // Docker Hub is the one registry whose API is not at the host in its names.
   const api = url.replace("//docker.io/", "//registry-1.docker.io/");
   try {
-    const { status, body } = await fetch(api, { signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS) });
+    const { status, body } = await fetch(api, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) });
     await body?.cancel();
     return status === 200 || status === 401 ? undefined : `it returned status ${status}`;
   } catch (error) {

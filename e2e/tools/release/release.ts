@@ -4,7 +4,7 @@
 import { hash } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { scratchFolder } from "../cluster/cache.ts";
+import { disposableFolder } from "../cluster/cache.ts";
 import { ensureImageBuilder } from "../cluster/cluster.ts";
 import { fromRoot, nodeImage, operatorImage } from "../network/product-images.ts";
 import type { Progress } from "../progress.ts";
@@ -27,30 +27,30 @@ export async function release(progress: Progress, plan: ReleasePlan): Promise<Re
   await warnOfUncommittedChanges(progress);
   await ensureImageBuilder({ progress });
   const platforms = await choosePlatforms(progress, plan.platforms);
-  const scratch = scratchFolder("release");
-  try {
-    const files = join(scratch, "files");
-    mkdirSync(files);
-    const pushed = await buildAndPush(progress, { ...plan, platforms }, { scratch, files });
-    writeFileSync(
-      join(files, "digests.txt"),
-      pushed.map((each) => `${referenceOf(each)}\n`).join(""),
-    );
-    writeChecksums(files);
-    const { key } = plan;
-    if (key !== undefined) {
-      await progress.step("release", "signing", async () => {
-        await signPushed(key, pushed);
-        await signChecksums(key, files);
-      });
-    }
-    // The signature of an earlier release would not match.
-    rmSync(join(plan.out, SIGNATURE_FILE), { force: true });
-    cpSync(files, plan.out, { recursive: true });
-    return { platforms, pushed, files: readdirSync(files).toSorted() };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
+  using scratch = disposableFolder("release");
+  const files = join(scratch.path, "files");
+  mkdirSync(files);
+  const pushed = await buildAndPush(
+    progress,
+    { ...plan, platforms },
+    { scratch: scratch.path, files },
+  );
+  writeFileSync(
+    join(files, "digests.txt"),
+    pushed.map((each) => `${referenceOf(each)}\n`).join(""),
+  );
+  writeChecksums(files);
+  const { key } = plan;
+  if (key !== undefined) {
+    await progress.step("release", "signing", async () => {
+      await signPushed(key, pushed);
+      await signChecksums(key, files);
+    });
   }
+  // The signature of an earlier release would not match.
+  rmSync(join(plan.out, SIGNATURE_FILE), { force: true });
+  cpSync(files, plan.out, { recursive: true });
+  return { platforms, pushed, files: readdirSync(files).toSorted() };
 }
 
 async function buildAndPush(

@@ -1,19 +1,11 @@
 // Builds an image from a Dockerfile and an explicit list of inputs. Only those inputs are sent to the
 // builder and hashed into the content key. So an unchanged image is never rebuilt, and an unlisted file
 // can neither end up in the image nor trigger a build.
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
-import { logPath, scratchFolder } from "../cache.ts";
+import { disposableFolder, logPath } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
 import { dockerBuild, imageId, imageKey, keyLabel } from "../docker.ts";
 import { hostBuildSettings } from "./host-settings.ts";
@@ -83,16 +75,12 @@ export async function buildImage(progress: Progress, spec: ImageSpec): Promise<B
     return { image: spec.image, id: existing, wasCached: true };
   }
   await progress.step("images", `building ${spec.image}`, async () => {
-    const scratch = scratchFolder("build");
-    try {
-      for (const name of files) {
-        mkdirSync(dirname(join(scratch, name)), { recursive: true });
-        cpSync(join(spec.root, name), join(scratch, name));
-      }
-      await build(spec, scratch, key);
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
+    using scratch = disposableFolder("build");
+    for (const name of files) {
+      mkdirSync(dirname(join(scratch.path, name)), { recursive: true });
+      cpSync(join(spec.root, name), join(scratch.path, name));
     }
+    await build(spec, scratch.path, key);
   });
   return { image: spec.image, id: (await imageId(spec.image)) ?? "", wasCached: false };
 }

@@ -1,10 +1,9 @@
 // Loads local images into the nodes of a kind cluster. Each node's containerd keeps the image's id
 // as a label, so nodes that already have the image are skipped.
-import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
-import { logPath, scratchFolder } from "../cache.ts";
+import { disposableFolder, logPath } from "../cache.ts";
 import { docker, imageId } from "../docker.ts";
 
 const idLabel = "timecoin.dev/image-id";
@@ -39,19 +38,15 @@ export async function loadIntoNodes(
     if (held.includes(false)) lacking.push(node);
   }
   if (lacking.length === 0) return;
-  const where = lacking.length === 1 ? "1 node" : `${lacking.length} nodes`;
-  await progress.step("images", `loading ${names.join(" and ")} into ${where}`, async () => {
-    const scratch = scratchFolder("load");
-    const archive = join(scratch, "image.tar");
-    try {
-      await docker(["save", "-o", archive, ...names], options);
-      // Two at a time: unpacking keeps one core busy.
-      for (let index = 0; index < lacking.length; index += 2) {
-        const pair = lacking.slice(index, index + 2);
-        await Promise.all(pair.map(async (node) => await importInto(node, archive, images)));
-      }
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
+  const target = lacking.length === 1 ? "1 node" : `${lacking.length} nodes`;
+  await progress.step("images", `loading ${names.join(" and ")} into ${target}`, async () => {
+    using scratch = disposableFolder("load");
+    const archive = join(scratch.path, "image.tar");
+    await docker(["save", "-o", archive, ...names], options);
+    // Two at a time: unpacking keeps one core busy.
+    for (let index = 0; index < lacking.length; index += 2) {
+      const pair = lacking.slice(index, index + 2);
+      await Promise.all(pair.map(async (node) => await importInto(node, archive, images)));
     }
   });
 }

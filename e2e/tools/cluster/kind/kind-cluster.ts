@@ -180,11 +180,11 @@ async function latestStart(containers: readonly NodeContainer[]): Promise<Date> 
 
 async function isApiReady(target: KubectlTarget, limitMs: number): Promise<boolean> {
   const deadlineMs = performance.now() + limitMs;
-  const ask = async () =>
+  const probe = async () =>
     await kubectl(target, ["get", "--raw", "/readyz"], { timeoutMs: 15_000, allowFailure: true });
   while (performance.now() < deadlineMs) {
     // A timeout is retried like any other failure.
-    const result = await ask().catch((error: unknown) => {
+    const result = await probe().catch((error: unknown) => {
       if (error instanceof ToolingError && error.code === "RUN_TIMEOUT") return undefined;
       throw error;
     });

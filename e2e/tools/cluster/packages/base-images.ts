@@ -8,7 +8,7 @@ import { dirname, join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { run } from "../../run-command.ts";
-import { cachedFolder, logPath, scratchFolder } from "../cache.ts";
+import { cachedFolder, disposableFolder, logPath } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
 import { docker, dockerBuild, imageKey, keyLabel } from "../docker.ts";
 import {
@@ -71,12 +71,8 @@ async function ensureDebianImage(progress: Progress, yes: boolean): Promise<stri
       ? `building ${baseImageNames.debian} with debootstrap`
       : `building ${baseImageNames.debian} with debootstrap and ${certificates.length} certificate authorities of this machine`;
   await progress.step("images", what, async () => {
-    const scratch = scratchFolder("debian");
-    try {
-      await makeDebianImage(scratch, key, { mirrors, certificates });
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("debian");
+    await makeDebianImage(scratch.path, key, { mirrors, certificates });
   });
   return key;
 }
@@ -185,18 +181,14 @@ async function ensureNodeImage(progress: Progress, debianKey: string): Promise<v
   if ((await imageKey(baseImageNames.node)) === key) return;
   await progress.step("images", `building ${baseImageNames.node}`, async () => {
     const npm = await npmFolder();
-    const scratch = scratchFolder("node-base");
-    try {
-      cpSync(binary, join(scratch, "node"));
-      chmodSync(join(scratch, "node"), 0o755);
-      cpSync(npm, join(scratch, "npm"), { recursive: true });
-      writeFileSync(join(scratch, "Dockerfile"), dockerfile);
-      await dockerBuild(["--label", `${keyLabel}=${key}`, "-t", baseImageNames.node, scratch], {
-        timeoutMs: 300_000,
-        logFile: logPath("base-image"),
-      });
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("node-base");
+    cpSync(binary, join(scratch.path, "node"));
+    chmodSync(join(scratch.path, "node"), 0o755);
+    cpSync(npm, join(scratch.path, "npm"), { recursive: true });
+    writeFileSync(join(scratch.path, "Dockerfile"), dockerfile);
+    await dockerBuild(["--label", `${keyLabel}=${key}`, "-t", baseImageNames.node, scratch.path], {
+      timeoutMs: 300_000,
+      logFile: logPath("base-image"),
+    });
   });
 }

@@ -1,10 +1,10 @@
 // Builds the cluster's programs from the Go module proxy. Missing programs are built together, and cached in a
 // folder named by the recipe's hash. Programs that come from conda-forge, PATH or a release are not built.
 // The server programs are needed only if no image registry is reachable.
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
-import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
+import { cachedFolder, cachePath, disposableFolder, logPath } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import { corednsSource, goModOf, writeKubernetesModule, writeModule } from "./go-module.ts";
@@ -86,12 +86,8 @@ export async function ensurePrograms(
 ): Promise<string> {
   const missing = names.filter((name) => builtProgram(name) === undefined);
   if (missing.length > 0) {
-    const source = scratchFolder("programs");
-    try {
-      await buildAll(progress, source, missing);
-    } finally {
-      rmSync(source, { recursive: true, force: true });
-    }
+    using source = disposableFolder("programs");
+    await buildAll(progress, source.path, missing);
   }
   return programFolder();
 }
@@ -186,17 +182,13 @@ export async function ensureKindFiles(progress: Progress): Promise<string> {
       "programs",
       `fetching the node files of kind ${versions.kind}`,
       async () => {
-        const source = scratchFolder("kind-files");
-        try {
-          await writeModule(source);
-          const module = `sigs.k8s.io/kind@v${versions.kind}`;
-          const args = ["mod", "download", "-json", module];
-          const { stdout } = await runGo({ cwd: source, timeoutMs: 300_000, log, args });
-          const { Dir } = JSON.parse(stdout) as { Dir: string };
-          cpSync(join(Dir, "images/base/files"), to, { recursive: true });
-        } finally {
-          rmSync(source, { recursive: true, force: true });
-        }
+        using source = disposableFolder("kind-files");
+        await writeModule(source.path);
+        const module = `sigs.k8s.io/kind@v${versions.kind}`;
+        const args = ["mod", "download", "-json", module];
+        const { stdout } = await runGo({ cwd: source.path, timeoutMs: 300_000, log, args });
+        const { Dir } = JSON.parse(stdout) as { Dir: string };
+        cpSync(join(Dir, "images/base/files"), to, { recursive: true });
       },
     );
   });

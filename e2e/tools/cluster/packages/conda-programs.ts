@@ -1,11 +1,11 @@
 // Fetches Kubernetes, kind and helm from conda-forge, which takes seconds instead of minutes of compiling.
 // micromamba is used if it is on PATH, and never installed. It verifies each package against the channel's checksum.
-import { copyFileSync, existsSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { isDiskFull, ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { run } from "../../run-command.ts";
-import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
+import { cachedFolder, cachePath, disposableFolder, logPath } from "../cache.ts";
 import { contentKey } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import type { Program } from "./components.ts";
@@ -82,18 +82,13 @@ export async function fetchCondaPrograms(
 }
 
 async function install(request: CondaRequest, folder: string): Promise<void> {
-  const root = scratchFolder("conda");
-  const prefix = join(root, "environment");
-  const places = ["--root-prefix", root, "--prefix", prefix];
+  using root = disposableFolder("conda");
+  const prefix = join(root.path, "environment");
+  const folders = ["--root-prefix", root.path, "--prefix", prefix];
   const channel = ["--override-channels", "--channel", "conda-forge"];
-  try {
-    await run("micromamba", ["create", "--yes", ...places, ...channel, ...specsOf(request)], {
-      timeoutMs: 300_000,
-      logFile: logPath("conda"),
-    });
-    for (const name of request.programs)
-      copyFileSync(join(prefix, "bin", name), join(folder, name));
-  } finally {
-    rmSync(root, { recursive: true, force: true });
-  }
+  await run("micromamba", ["create", "--yes", ...folders, ...channel, ...specsOf(request)], {
+    timeoutMs: 300_000,
+    logFile: logPath("conda"),
+  });
+  for (const name of request.programs) copyFileSync(join(prefix, "bin", name), join(folder, name));
 }

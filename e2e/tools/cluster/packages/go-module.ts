@@ -90,10 +90,10 @@ export function goModOf(parts: readonly string[]): string {
 /** Writes the module into an empty folder. Errors: CLUSTER_GO_*. */
 export async function writeModule(folder: string): Promise<void> {
   const parts = await partsOf(folder, versions.kubernetes);
-  const ask = { cwd: folder, timeoutMs: 300_000, log: "programs" };
+  const options = { cwd: folder, timeoutMs: 300_000, log: "programs" };
   for (const { module, version, folder: copy, file, dropped } of CHANGED) {
     const args = ["mod", "download", "-json", `${module}@v${version}`];
-    const { Dir } = JSON.parse((await runGo({ ...ask, args })).stdout) as { Dir: string };
+    const { Dir } = JSON.parse((await runGo({ ...options, args })).stdout) as { Dir: string };
     cpSync(Dir, join(folder, copy), { recursive: true });
     const changed = join(folder, copy, file);
     writeFileSync(changed, readFileSync(changed, "utf8").replace(dropped, ""));

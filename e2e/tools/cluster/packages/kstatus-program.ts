@@ -1,9 +1,9 @@
 // Builds kstatus/main.go with the real library. It takes the cluster's version of the Kubernetes libraries, so that
 // they are compiled once.
-import { cpSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
-import { cachedFolder, scratchFolder } from "../cache.ts";
+import { cachedFolder, disposableFolder } from "../cache.ts";
 import { contentKey, keyOfFiles } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import { runGo } from "./go-toolchain.ts";
@@ -25,17 +25,13 @@ require (
 export async function ensureKstatus(progress: Progress): Promise<string> {
   const key = contentKey({ goMod, source: keyOfFiles({ "main.go": source }) });
   const { path } = await cachedFolder("programs", `kstatus-${key}`, async (folder) => {
-    const cwd = scratchFolder("kstatus");
-    try {
-      writeFileSync(join(cwd, "go.mod"), goMod);
-      cpSync(source, join(cwd, "main.go"));
-      const args = ["build", "-mod=mod", "-o", join(folder, "kstatus")];
-      await progress.step("programs", "building the kstatus program", async () => {
-        await runGo({ args, cwd, timeoutMs: 900_000, log: "kstatus" });
-      });
-    } finally {
-      rmSync(cwd, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("kstatus");
+    writeFileSync(join(scratch.path, "go.mod"), goMod);
+    cpSync(source, join(scratch.path, "main.go"));
+    const args = ["build", "-mod=mod", "-o", join(folder, "kstatus")];
+    await progress.step("programs", "building the kstatus program", async () => {
+      await runGo({ args, cwd: scratch.path, timeoutMs: 900_000, log: "kstatus" });
+    });
   });
   return join(path, "kstatus");
 }

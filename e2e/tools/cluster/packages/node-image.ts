@@ -2,11 +2,11 @@
 // files and the Kubernetes programs. All of the cluster's images are stored inside, so a node starts
 // without a registry. The image is tagged with its content key, so it is built once. It has no CNI
 // configuration, which differs by node and is written after the cluster is created.
-import { cpSync, linkSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, linkSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Progress } from "../../progress.ts";
-import { logPath, scratchFolder } from "../cache.ts";
+import { disposableFolder, logPath } from "../cache.ts";
 import { contentKey } from "../content-key.ts";
 import { docker, imageId, imageKey } from "../docker.ts";
 import { baseImageNames } from "../versions.ts";
@@ -100,13 +100,9 @@ export async function ensureNodeImage(progress: Progress, programs: NodePrograms
   const image = `${name}:${key}`;
   if ((await imageId(image)) !== undefined) return image;
   await progress.step("images", "building the kind node image", async () => {
-    const scratch = scratchFolder("node-image");
-    try {
-      await buildNode({ scratch, kindFiles, programs, dockerfile, manifests, image });
-      await removeOutdated(name, image);
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("node-image");
+    await buildNode({ scratch: scratch.path, kindFiles, programs, dockerfile, manifests, image });
+    await removeOutdated(name, image);
   });
   return image;
 }

@@ -1,10 +1,10 @@
 // Unpacks a Debian package into the cache, with the packages that it needs and the machine lacks. Unlike an
 // installation, that needs no root and enables no service.
-import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { ToolingError } from "../../coded-error.ts";
 import { run } from "../../run-command.ts";
-import { cachedFolder, cachePath, logPath, scratchFolder } from "../cache.ts";
+import { cachedFolder, cachePath, disposableFolder, logPath } from "../cache.ts";
 
 export const isOnPath = (program: string): boolean =>
   (process.env["PATH"] ?? "").split(":").some((folder) => existsSync(join(folder, program)));
@@ -30,23 +30,19 @@ export async function unpackedPackage(name: string, program: string): Promise<st
 
 /** Uses package lists of its own, so it takes no lock of the machine's apt. */
 async function unpack(name: string, folder: string): Promise<void> {
-  const cwd = scratchFolder(name);
-  const options = { cwd, timeoutMs: 300_000, logFile: logPath(name) };
+  using scratch = disposableFolder(name);
+  const options = { cwd: scratch.path, timeoutMs: 300_000, logFile: logPath(name) };
   const apt = [
-    `Dir::State::Lists=${cwd}/lists`,
-    `Dir::Cache::archives=${cwd}`,
+    `Dir::State::Lists=${scratch.path}/lists`,
+    `Dir::Cache::archives=${scratch.path}`,
     "Dir::Cache::pkgcache=",
     "Dir::Cache::srcpkgcache=",
     "Debug::NoLocking=true",
   ].flatMap((setting) => ["-o", setting]);
   const download = ["install", "-qy", "--download-only", "--reinstall", "--no-install-recommends"];
-  try {
-    mkdirSync(join(cwd, "lists"));
-    await run("apt-get", [...apt, "update", "-q"], options);
-    await run("apt-get", [...apt, ...download, name], options);
-    for (const file of readdirSync(cwd).filter((each) => each.endsWith(".deb")))
-      await run("dpkg-deb", ["--extract", file, folder], options);
-  } finally {
-    rmSync(cwd, { recursive: true, force: true });
-  }
+  mkdirSync(join(scratch.path, "lists"));
+  await run("apt-get", [...apt, "update", "-q"], options);
+  await run("apt-get", [...apt, ...download, name], options);
+  for (const file of readdirSync(scratch.path).filter((each) => each.endsWith(".deb")))
+    await run("dpkg-deb", ["--extract", file, folder], options);
 }

@@ -1,9 +1,9 @@
 // Builds Velero and its S3 plugin from their Go modules. Only benchmarks use them. `go install` refuses Velero's
 // module, which replaces a dependency, so both are built in a module of ours that has the same replacement.
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Progress } from "../../progress.ts";
-import { cachedFolder, scratchFolder } from "../cache.ts";
+import { cachedFolder, disposableFolder } from "../cache.ts";
 import { contentKey } from "../content-key.ts";
 import { versions } from "../versions.ts";
 import { buildTimeoutMs, gcflags } from "./components.ts";
@@ -48,12 +48,10 @@ export interface VeleroPrograms {
 export async function ensureVelero(progress: Progress): Promise<VeleroPrograms> {
   const key = contentKey({ goMod, gcflags, ldflags, plugin: versions.velero.awsPlugin });
   const { path } = await cachedFolder("programs", `velero-${key}`, async (folder) => {
-    const source = scratchFolder("velero");
-    try {
-      await progress.step("programs", "building Velero with Go, once", () => build(source, folder));
-    } finally {
-      rmSync(source, { recursive: true, force: true });
-    }
+    using source = disposableFolder("velero");
+    await progress.step("programs", "building Velero with Go, once", () =>
+      build(source.path, folder),
+    );
   });
   return { velero: join(path, "velero"), plugins: join(path, "plugins") };
 }
