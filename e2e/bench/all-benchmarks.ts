@@ -4,16 +4,15 @@ import type { Benchmark } from "./benchmark.ts";
 import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
-import { CHAOS_CLUSTER_BENCHMARKS } from "./chaos/cluster-experiments.ts";
+import { CHAOS_EXPERIMENTS_BENCHMARK } from "./chaos/cluster-experiments.ts";
 import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
 import { CHAOS_OVERHEAD_BENCHMARK } from "./chaos/overhead.ts";
-import { GITOPS_BENCHMARKS } from "./clusters/gitops.ts";
+import { CLUSTER_GITOPS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
 import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
 import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
-import { CLUSTER_VERSIONS } from "./clusters/versions.ts";
 import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
 import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
 import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
@@ -40,23 +39,22 @@ import { MODEL_BENCHMARKS } from "./operator/model-benchmarks.ts";
 import { RACES_BENCHMARK } from "./operator/races-benchmark.ts";
 import { RESPONSE_TIMES_BENCHMARK } from "./operator/response-times-benchmark.ts";
 import { UPGRADE_BENCHMARK } from "./operator/upgrade-benchmarks.ts";
-import { PATHS_BENCHMARKS } from "./paths-benchmarks.ts";
+import { PATHS_BENCHMARK } from "./paths-benchmarks.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { HISTORY_BENCHMARK } from "./rpc/history-benchmark.ts";
 import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { EXACTLY_ONCE_BENCHMARK } from "./sdk/exactly-once-benchmark.ts";
 import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
-import { START_BENCHMARKS } from "./start-benchmarks.ts";
-import { STRESS_BENCHMARKS } from "./stress-benchmarks.ts";
+import { START_BENCHMARK } from "./start-benchmarks.ts";
+import { STRESS_BENCHMARK } from "./stress-benchmarks.ts";
 
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
-  ...START_BENCHMARKS,
-  ...PATHS_BENCHMARKS,
+  START_BENCHMARK,
+  PATHS_BENCHMARK,
   RESPONSE_TIMES_BENCHMARK,
-  ...GITOPS_BENCHMARKS,
+  CLUSTER_GITOPS,
   CLUSTER_RESTORE,
-  CLUSTER_VERSIONS,
   CLUSTER_UPGRADE,
   RULES_UPGRADE_BENCHMARK,
   FAIRNESS_BENCHMARK,
@@ -71,8 +69,8 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   DRAIN_BENCHMARK,
   RACES_BENCHMARK,
   CONTROL_PLANE_BENCHMARK,
-  ...STRESS_BENCHMARKS,
-  ...CHAOS_CLUSTER_BENCHMARKS,
+  STRESS_BENCHMARK,
+  CHAOS_EXPERIMENTS_BENCHMARK,
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,
   CHAOS_OVERHEAD_BENCHMARK,

@@ -1,77 +1,64 @@
-// start.cold and start.warm: `npm start` as a newcomer runs it. Cold is a fresh clone with an empty
-// cache and an engine of its own; warm is the same command again in this checkout.
+// start.cold: `npm start` in a fresh clone, with an empty cache and an engine of its own, and then once more. It first
+// runs `npm run down` in this checkout. start.warm and the small form use this machine's cache and cluster.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync, mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ensureCluster } from "../tools/cluster/cluster.ts";
+import { KubeAccess } from "../tools/network/kube-access.ts";
 import { fromRoot } from "../tools/network/product-images.ts";
-import { run } from "../tools/run-command.ts";
-import type { Benchmark, Measurement } from "./benchmark.ts";
-import { seconds } from "./benchmark.ts";
+import { QUICKSTART_NAMESPACE } from "../tools/network/start-network.ts";
+import { type RunOptions, run } from "../tools/run-command.ts";
+import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
+import { below, exactly, type Figure, figure, timed } from "./figure.ts";
 
-const COLD_MS = 13 * 60_000;
-const WARM_MS = 10_000;
+const LIMIT = { timeoutMs: 45 * 60_000 };
 
-async function must(
-  command: string,
-  args: readonly string[],
-  cwd: string,
-  options: { env?: Record<string, string>; say: (line: string) => void },
-): Promise<number> {
-  const startedAtMs = performance.now();
-  await run(command, args, {
-    cwd,
-    env: options.env,
-    timeoutMs: 45 * 60_000,
-    onLine: ({ text }) => options.say(`  | ${text}`),
-  });
-  return performance.now() - startedAtMs;
+/** Its seconds, or NaN if it does not end with a final payment. */
+async function timeStart(options: RunOptions): Promise<number> {
+  const startedMs = performance.now();
+  const end = await run("npm", ["start", "--", "--yes"], { ...options, allowFailure: true });
+  const isPaid = end.exitCode === 0 && /is final in block \d+/.test(end.stderr);
+  return isPaid ? (performance.now() - startedMs) / 1_000 : Number.NaN;
 }
 
-async function measureCold(say: (line: string) => void): Promise<Measurement> {
-  const scratch = mkdtempSync(join(tmpdir(), "timecoin-cold-"));
-  const clone = join(scratch, "clone");
-  const env = { TIMECOIN_CACHE: join(scratch, "cache") };
-  try {
-    say("removing what an earlier npm start left in this cache, engine included");
-    await must("npm", ["run", "down"], fromRoot(), { say });
-    await must("git", ["clone", "--quiet", fromRoot(), clone], scratch, { say });
-    say("npm start in a fresh clone with an empty cache");
-    const elapsedMs = await must("npm", ["start", "--", "--yes"], clone, { env, say });
-    await must("npm", ["run", "down"], clone, { env, say });
-    return {
-      figure: seconds(elapsedMs),
-      pass: elapsedMs < COLD_MS,
-      detail: "fresh clone, empty cache, own engine; from the command to the final transaction",
-    };
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
-}
+const paidStarts = (...seconds: readonly number[]): Figure =>
+  figure("starts with a final payment", seconds.filter(Number.isFinite).length, exactly(2));
 
-async function measureWarm(say: (line: string) => void): Promise<Measurement> {
-  say("npm start once, so that all is there");
-  await must("npm", ["start", "--", "--yes"], fromRoot(), { say });
-  say("npm start again");
-  const elapsedMs = await must("npm", ["start", "--", "--yes"], fromRoot(), { say });
+async function startInClone(say: Say, isCold: boolean): Promise<SmallRun> {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-cold-"));
+  const cwd = join(scratch.path, "clone");
+  const env = isCold ? { TIMECOIN_CACHE: join(scratch.path, "cache") } : {};
+  const options: RunOptions = { ...LIMIT, cwd, env, onLine: ({ text }) => say(`  | ${text}`) };
+  if (isCold) await run("npm", ["run", "down"], { ...options, cwd: fromRoot(), env: {} });
+  await run("git", ["clone", "--quiet", fromRoot(), cwd], LIMIT);
+  const [first, second] = [await timeStart(options), await timeStart(options)];
+  appendFileSync(join(cwd, "e2e/networks/quickstart.yaml"), "unknownField: true\n");
+  const broken = await timeStart({ ...options, onLine: undefined });
+  if (isCold) await run("npm", ["run", "down"], options);
   return {
-    figure: seconds(elapsedMs),
-    pass: elapsedMs < WARM_MS,
-    detail: "nothing changed since the run before",
+    figures: [
+      paidStarts(first, second),
+      timed("first start", first / 60, below(13), "min"),
+      timed("second start", second, below(10), "s"),
+    ],
+    control: { fault: "an invalid manifest", figure: paidStarts(first, broken) },
   };
 }
 
-export const START_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "start.cold",
-    target: "< 13 min",
-    what: "npm start from nothing to a final transaction",
-    measure: measureCold,
+export const START_BENCHMARK: Benchmark = {
+  name: "start.cold",
+  aliases: ["start.warm"],
+  target: "a final payment in under 13 minutes, and again in under 10 s",
+  what: "npm start in a fresh clone with an empty cache, and then once more",
+  measure: (say, _scale, { name } = {}) => startInClone(say, name !== "start.warm"),
+  async small(say) {
+    const kube = new KubeAccess(await ensureCluster({ yes: true }), QUICKSTART_NAMESPACE);
+    await using cleanUp = new AsyncDisposableStack();
+    const remove = ["delete", "namespace", kube.namespace, "--ignore-not-found"];
+    // A network that the user has started stays.
+    if ((await kube.find("namespace", kube.namespace)) === undefined)
+      cleanUp.defer(async () => void (await kube.run(remove, LIMIT)));
+    return await startInClone(say, false);
   },
-  {
-    name: "start.warm",
-    target: "< 10 s",
-    what: "npm start again, nothing changed",
-    measure: measureWarm,
-  },
-];
+};

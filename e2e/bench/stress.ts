@@ -1,11 +1,11 @@
 // `npm run stress`: a large network on the cluster of `npm start`, from `kubectl apply` to a report. The network is
-// removed at the end, the cluster stays. It exits with 0 if every figure holds, 1 where one does not, 2 for a
+// removed at the end, the cluster stays. It exits with 0 if every figure holds, 1 if one does not, 2 for a
 // wrong command line.
 
 import { formatFailure, ToolingError } from "../tools/coded-error.ts";
 import { parseOptions, usageFailure } from "../tools/command-line.ts";
-import { type Asked, conditionsOf, rowsOf, tableOf } from "./stress/report.ts";
-import { stress } from "./stress/stress-run.ts";
+import type { Figure } from "./figure.ts";
+import { type StressRequest, stress } from "./stress/stress-run.ts";
 
 const OPTIONS = {
   validators: { type: "string", default: "50" },
@@ -23,7 +23,7 @@ const HELP = `${USAGE}
   --minutes N      how long the chain is measured under load
   --rate N         payments a second
 
-Says first what the machine lacks for so many members. Exit code 0 where every figure holds, 1 where not.`;
+It first reports what the machine lacks for these members. Exit code 0 if every figure holds, 1 if not.`;
 
 process.exit(await main());
 
@@ -34,20 +34,32 @@ async function main(): Promise<number> {
       console.log(HELP);
       return 0;
     }
-    const asked: Asked = {
+    const request: StressRequest = {
       validators: wholeOf("--validators", values.validators, [4, 100]),
       fullNodes: wholeOf("--full-nodes", values["full-nodes"], [0, 50]),
       minutes: wholeOf("--minutes", values.minutes, [1, 1_440]),
       txPerSec: wholeOf("--rate", values.rate, [1, 1_000]),
     };
-    const found = await stress(asked, (line) => console.error(line));
-    const rows = rowsOf(found, asked);
-    console.log(`\n${tableOf(rows)}\n\n${conditionsOf(asked, found)}`);
-    return rows.every(({ holds }) => holds) ? 0 : 1;
+    const { figures = [], detail } = await stress(request, (line) => console.error(line));
+    console.log(`\n${tableOf(figures)}\n\n${detail}`);
+    return figures.every(({ isMet }) => isMet) ? 0 : 1;
   } catch (error) {
     console.error(formatFailure(error));
     return error instanceof ToolingError && error.code === "CLUSTER_USAGE" ? 2 : 1;
   }
+}
+
+/** Markdown, and readable in a terminal. */
+function tableOf(figures: readonly Figure[]): string {
+  const rows = figures.map(({ name, value, target, isMet }) => {
+    const holds = target === "" ? "" : "holds";
+    return [name, value, target, isMet ? holds : "**fails**"];
+  });
+  return [["figure", "measured", "must be", ""], ["---", "---", "---", "---"], ...rows]
+    .map(
+      (row) => `| ${row.map((cell, column) => cell.padEnd(column === 0 ? 44 : 14)).join(" | ")} |`,
+    )
+    .join("\n");
 }
 
 function wholeOf(option: string, text: string, [least, most]: readonly [number, number]): number {

@@ -1,24 +1,143 @@
-// chain.rules-upgrade: a change of the rules on a real cluster, and in the simulator. `--part 1/2` runs only the first,
-// and `--part 2/2` only the second.
+// chain.rules-upgrade: a network of the oldest supported release gets this checkout's image and then rules version 2,
+// by two edits of its spec and under load. Two new full nodes then sync across the activation. `--part 1/2` runs only
+// that, and `--part 2/2` only the simulated runs.
 
-import type { Benchmark } from "../benchmark.ts";
-import { measureUpgradeOnKind } from "../clusters/rules-upgrade.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import { loadVariant } from "../../tools/network/image-variants.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
+import type { InstalledProduct } from "../../tools/network/operator-release.ts";
+import { fromRoot } from "../../tools/network/product-images.ts";
+import { smallNetwork } from "../../tools/network/small-network.ts";
+import { waitFor } from "../../tools/wait-for.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { onRelease } from "../clusters/on-release.ts";
 import { measureSimulatedUpgrades } from "../consensus/rules-benchmark.ts";
+import { RELEASE } from "../earlier-checkout.ts";
+import { atLeast, atMost, check, exactly, figure, timed } from "../figure.ts";
+import { CHANGE_MS, changeUnderLoad } from "../operator/under-load.ts";
+import { settleUnder } from "../operator/upgrade-benchmarks.ts";
+import { SETTLED_MS, SpreadNetwork } from "../operator/workers.ts";
+import { Payer } from "../stress/stress-network.ts";
+
+const NAME = "rules-upgrade";
+const LOAD_MARGIN_MS = 30_000;
+/** Each validator makes a snapshot every 1,000 blocks, and an idle chain makes one block per second. */
+const SNAPSHOT_MS = 1_200_000;
+
+async function edit(network: SpreadNetwork, spec: object): Promise<void> {
+  await network.patch(spec);
+  const { reason, message } = await network.waitForRest(SETTLED_MS);
+  if (reason !== "Complete") throw new Error(`${JSON.stringify(spec)}: ${reason}: ${message}`);
+}
+
+const logOf = async ({ kube }: SpreadNetwork, member: string): Promise<string> =>
+  (await kube.run(["logs", `${NAME}-${member}-0`])).stdout;
+
+/** Waits for a snapshot under the new rules that a new node would accept. */
+async function awaitSnapshot(network: SpreadNetwork, since: number): Promise<void> {
+  await waitFor(`a snapshot above height ${since}`, SNAPSHOT_MS, async () => {
+    const made = (await logOf(network, "val-0")).matchAll(/"height":(\d+),.*snapshot for joining/g);
+    const height = [...made].map((match) => Number(match[1])).find((one) => one > since) ?? 0;
+    const path = "-o=jsonpath={.status.chain.trustedBlock}";
+    const trusted = (await network.kube.run(["get", `tcn/${NAME}`, path])).stdout;
+    return height > since && Number.parseInt(trusted, 10) > height
+      ? { done: undefined }
+      : { waiting: `snapshot ${height}, trusted ${trusted}` };
+  });
+}
+
+/** Adds a full node of each kind. Returns the height at which each has joined; 0 is the genesis. */
+async function joinFreshNodes(network: SpreadNetwork): Promise<readonly number[]> {
+  const fullNodes = [
+    { name: "replay", replicas: 1, startFrom: "Genesis" },
+    { name: "snapshot", replicas: 1, startFrom: "Snapshot" },
+  ];
+  const top = await network.height();
+  await edit(network, { fullNodes });
+  const bases: number[] = [];
+  for (const { name } of fullNodes) {
+    const { height, blockHash } = await waitFor(`${name} has synced`, SETTLED_MS, async () => {
+      const status = (await network.nodeStatuses()).get(`${NAME}-${name}-0-0`);
+      return status !== undefined && status.height > top && status.rules?.version === 2
+        ? { done: status }
+        : { waiting: `height ${status?.height} of ${top}` };
+    });
+    await network.waitForHeight(height + 2, SETTLED_MS);
+    if ((await network.rpc("getblockhash", [height])) !== blockHash)
+      throw new Error(`${name} has another block ${height}`);
+    const [, base = 0] =
+      /"base":(\d+),.*joined by snapshot/.exec(await logOf(network, `${name}-0`)) ?? [];
+    bases.push(Number(base));
+  }
+  return bases;
+}
+
+/** The image of the small form makes a snapshot every five blocks. */
+async function upgrade(
+  kube: KubeAccess,
+  old: InstalledProduct,
+  say: Say,
+  isSmall: boolean,
+): Promise<SmallRun> {
+  const network = new SpreadNetwork(kube, NAME);
+  const payer = new Payer();
+  const genesis = { create: { allocations: payer.allocations } };
+  const chain = { id: NAME, profile: "Devnet", genesis };
+  // A canary would judge the pace of a busy machine, too.
+  await kube.apply(smallNetwork(NAME, old, { chain, upgrade: { canary: 0 } }));
+  await network.waitUntilHealthy();
+  const current = await settleUnder(network, fromRoot());
+  if (current.tag === old.tag) throw new Error("this checkout has the node image of the release");
+  const tag = isSmall ? await loadVariant(kube.cluster, "snapshots") : current.tag;
+  let since = 0;
+  const load = await changeUnderLoad(network, { payer, txPerSec: isSmall ? 10 : 20 }, async () => {
+    const endMs = performance.now() + CHANGE_MS - LOAD_MARGIN_MS;
+    await edit(network, { image: { ...current, tag } });
+    say(`all validators run ${tag}`);
+    await edit(network, { rules: { version: 2 } });
+    const { rules } = await network.nodeStatus(`${NAME}-val-0-0`);
+    since = rules?.version === 2 ? rules.since : 0;
+    say(`rules version ${rules?.version} since height ${since}`);
+    // The load brings the next snapshot closer, for as long as it lasts.
+    const goal = isSmall ? since : Math.ceil((since + 100) / 1_000) * 1_000;
+    while (performance.now() < endMs && (await network.height()) < goal) await sleep(1_000);
+  });
+  await awaitSnapshot(network, since);
+  const [replayed = Number.NaN, joined = 0] = await joinFreshNodes(network);
+  const synced = (fromSnapshot: number) =>
+    check(
+      "new nodes sync from genesis and snapshot",
+      since > 0 && replayed === 0 && fromSnapshot > since,
+    );
+  return {
+    figures: [
+      figure("accepted payments", load.sent - load.refused, atLeast(1)),
+      figure("lost payments", load.lost, exactly(0)),
+      timed("longest time without a block", load.longestIntervalMs / 1_000, atMost(3), "s"),
+      synced(joined),
+    ],
+    detail: `version 2 since height ${since}; ${load.refused} payments refused; a node joined at height ${joined}`,
+    control: { fault: "a node that starts from no snapshot", figure: synced(replayed) },
+  };
+}
+
+const onKind = (say: Say, isSmall: boolean): Promise<SmallRun> =>
+  onRelease(RELEASE, NAME, (kube, old) => upgrade(kube, old, say, isSmall));
 
 export const RULES_UPGRADE_BENCHMARK: Benchmark = {
   name: "chain.rules-upgrade",
   target:
-    "on kind: no payment lost, no gap above 3 s, new nodes sync from the genesis and by snapshot. 5,000 simulated runs: 0 unsafe, 0 stuck, every planted bug found",
-  what: "a network of the rules-1 build gets this image and then rules version 2 by two edits of its spec, under 20 payments a second; simulated votes with crashes and f faulty",
+    "on kind no payment lost, no gap above 3 s, and new nodes sync; 5,000 simulated runs without a violation; every planted bug found",
+  what: "a running network gets a new image and rules version 2, under 20 payments a second; simulated votes with faults",
   async measure(say, scale, { part } = {}) {
-    const halves = [
-      ...(part?.number === 2 ? [] : [await measureUpgradeOnKind(say)]),
-      ...(part?.number === 1 ? [] : [await measureSimulatedUpgrades(say, scale)]),
-    ];
-    return {
-      figure: halves.map(({ figure }) => figure).join(". "),
-      pass: halves.length === 2 && halves.every(({ pass }) => pass),
-      detail: halves.map(({ pass, detail }) => `${pass ? "met" : "missed"}: ${detail}`).join(". "),
-    };
+    const { figures = [], detail = "" } = part?.number === 2 ? {} : await onKind(say, false);
+    const isKindOnly = part?.number === 1 && part.count > 1;
+    const simulated = isKindOnly ? [] : await measureSimulatedUpgrades(say, scale);
+    return { figures: [...figures, ...simulated], detail };
+  },
+  async small(say) {
+    const simulated = await measureSimulatedUpgrades(say, 0.002);
+    const run = await onKind(say, true);
+    return { ...run, figures: [...(run.figures ?? []), ...simulated] };
   },
 };

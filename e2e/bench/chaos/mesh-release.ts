@@ -5,6 +5,7 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { cachedFolder } from "../../tools/cluster/cache.ts";
 import type { Cluster } from "../../tools/cluster/cluster.ts";
+import { helm } from "../../tools/cluster/helm.ts";
 import { kubectl } from "../../tools/cluster/kubectl.ts";
 import { runGo } from "../../tools/cluster/packages/go-toolchain.ts";
 import { baseImageNames } from "../../tools/cluster/versions.ts";
@@ -52,11 +53,6 @@ async function build(directory: string): Promise<void> {
   rmSync(source, { recursive: true });
 }
 
-export async function helm(cluster: Cluster, args: readonly string[]): Promise<void> {
-  const target = ["--kubeconfig", cluster.kubeconfigPath, "--kube-context", cluster.context];
-  await run(cluster.helmPath, [...args, ...target, "--wait"], { timeoutMs: 360_000 });
-}
-
 /** The first build takes about five minutes of CPU. Errors: CLUSTER_GO_*, CLUSTER_IMAGE_*. */
 export async function installChaosMesh(cluster: Cluster, progress: Progress): Promise<void> {
   const { path: root } = await cachedFolder("chaos-mesh", VERSION, (directory) =>
@@ -75,8 +71,14 @@ export async function installChaosMesh(cluster: Cluster, progress: Progress): Pr
     "chaosDaemon.socketPath=/run/containerd/containerd.sock",
     "dashboard.create=false,dnsServer.create=false",
   ];
-  const release = ["chaos-mesh", join(root, "chart"), "-n", MESH_NAMESPACE, "--create-namespace"];
-  await helm(cluster, ["upgrade", "--install", ...release, "--set", values.join()]);
+  const release = ["chaos-mesh", join(root, "chart"), "--create-namespace", "--wait"];
+  await helm({ cluster, namespace: MESH_NAMESPACE }, [
+    "upgrade",
+    "--install",
+    ...release,
+    "--set",
+    values.join(),
+  ]);
   const patch = ["--type=json", "-p", JSON.stringify([NEW_FIELD])];
   await kubectl(cluster, ["patch", "crd", "networkchaos.chaos-mesh.org", ...patch], {
     timeoutMs: 30_000,

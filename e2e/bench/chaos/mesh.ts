@@ -2,22 +2,20 @@
 // kind cluster of its own, which is removed afterwards.
 
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
-import { deleteCluster, givenCluster } from "../../tools/cluster/cluster.ts";
-import { ToolingError } from "../../tools/coded-error.ts";
+import { helm } from "../../tools/cluster/helm.ts";
 import { KubeAccess } from "../../tools/network/kube-access.ts";
 import { OPERATOR_NAMESPACE } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { Progress } from "../../tools/progress.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark } from "../benchmark.ts";
-import { helm, installChaosMesh, MESH_NAMESPACE } from "./mesh-release.ts";
-import { onChaosCluster, type Ran, type Run } from "./networks.ts";
-import { measurementOf, missed, type Row } from "./rows.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { type Check, Checklist } from "../checklist.ts";
+import { demandKind, onTemporaryCluster, untilEqual } from "../clusters/steps.ts";
+import { atLeast, figure } from "../figure.ts";
+import { installChaosMesh, MESH_NAMESPACE } from "./mesh-release.ts";
+import { chaosNetworks, type Result, type Run } from "./networks.ts";
 
 type Step = ExperimentInput["steps"][number];
 
-const CLUSTER = "mesh";
-const WAIT_MS = 180_000;
 const CUT = { target: { count: 1 }, partition: {}, via: "ChaosMesh" } as const;
 const SLOW = {
   target: { count: 1 },
@@ -30,35 +28,25 @@ const experiment = (fault: Step["faults"][number], step: Partial<Step> = {}): Ex
   steps: [{ name: "hit", for: "8s", faults: [fault], ...step }],
 });
 
-/** `words` must appear in the reasons. */
-function rowOf(name: string, ran: Ran, outcome: Ran["outcome"], words = ""): Row {
-  const proofs = ran.steps
-    .flatMap(({ injections }) => injections)
-    .map(({ metric, before, during, after }) => `${metric}: ${before}, ${during}, ${after}`);
-  return {
-    name,
-    seen: [ran.outcome, ...(ran.reasons.length > 0 ? ran.reasons : proofs)].join("; "),
-    misses: missed({
-      [`it is not ${outcome}`]: ran.outcome === outcome,
-      [`it does not say "${words}"`]: ran.reasons.join().includes(words),
-    }),
-  };
+interface Trial {
+  readonly kube: KubeAccess;
+  readonly run: Run;
+  readonly list: Checklist;
+}
+
+/** Without a `reason` the experiment must have Passed. With one it must be Inconclusive for that reason. */
+function checkEnd(check: Check, what: string, { outcome, reasons }: Result, reason?: string): void {
+  const isNamed = reasons.join().includes(reason ?? "");
+  check(what, isNamed ? outcome : reasons, reason === undefined ? "Passed" : "Inconclusive");
 }
 
 /** Waits until there is one NetworkChaos with this condition; without a condition, until there is none. */
-const untilMesh = (kube: KubeAccess, condition?: string): Promise<unknown> =>
-  waitFor(
-    `NetworkChaos ${condition ?? "gone"}`,
-    WAIT_MS,
-    async () => {
-      const path = `{range .items[*]}({.status.conditions[?(@.type=="${condition}")].status}){end}`;
-      const { stdout } = await kube.run(["get", "networkchaos", "-o", `jsonpath=${path}`]);
-      return stdout === (condition === undefined ? "" : "(True)")
-        ? { done: 0 }
-        : { waiting: stdout };
-    },
-    1_000,
-  );
+function untilMesh(kube: KubeAccess, condition?: string): Promise<unknown> {
+  const path = `{range .items[*]}({.status.conditions[?(@.type=="${condition}")].status}){end}`;
+  const read = async () => (await kube.run(["get", "networkchaos", `-o=jsonpath=${path}`])).stdout;
+  const wanted = condition === undefined ? "" : "(True)";
+  return untilEqual(`NetworkChaos ${condition ?? "gone"}`, read, wanted, 180_000);
+}
 
 /** Adds (-I) or removes (-D) a first rule in each member that accepts all. Chaos Mesh does not notice it. */
 async function acceptAll(kube: KubeAccess, flag: "-I" | "-D"): Promise<void> {
@@ -72,35 +60,33 @@ async function acceptAll(kube: KubeAccess, flag: "-I" | "-D"): Promise<void> {
   await mesh.run(["exec", "daemonset/chaos-daemon", "--", "sh", "-c", script, "sh", ...uids]);
 }
 
-async function refusedRows(kube: KubeAccess, run: Run): Promise<Row[]> {
+async function checkRefusals({ kube, run, list: { check } }: Trial): Promise<void> {
   const forbidden = await run("forbidden", experiment(CUT));
-  const release = ["timecoin-operator", fromRoot("charts/timecoin-operator")];
-  const values = ["--reuse-values", "--set", "chaosMesh=true"];
-  await helm(kube.cluster, ["upgrade", ...release, "-n", OPERATOR_NAMESPACE, ...values]);
+  checkEnd(check, "the chart's default", forbidden, "Set chaosMesh: true");
+  const release = ["timecoin-operator", fromRoot("charts/timecoin-operator"), "--wait"];
+  const system = new KubeAccess(kube.cluster, OPERATOR_NAMESPACE);
+  await helm(system, ["upgrade", ...release, "--reuse-values", "--set", "chaosMesh=true"]);
   const missing = await run("missing", experiment(CUT));
-  return [
-    rowOf("the chart's default", forbidden, "Inconclusive", "Set chaosMesh: true"),
-    rowOf("allowed, and not installed", missing, "Inconclusive", "is not installed"),
-  ];
+  checkEnd(check, "allowed, and not installed", missing, "is not installed");
 }
 
-async function partitionRows(kube: KubeAccess, run: Run): Promise<Row[]> {
+/** Returns how many partitions took effect. */
+async function checkPartitions({ kube, run, list }: Trial, isWhole: boolean): Promise<number> {
   const load = { ratePerSecond: 5 };
-  const one = await run("one", { ...experiment(CUT, { repeat: 2 }), load });
-  const halves = experiment({ ...CUT, target: { count: 2 } });
-  const half = await run("half", { ...halves, load, allowQuorumLoss: true });
+  const one = await run("one", { ...experiment(CUT, { repeat: isWhole ? 2 : 1 }), load });
+  checkEnd(list.check, "one of four is cut off", one);
+  const halves = { ...experiment({ ...CUT, target: { count: 2 } }), load, allowQuorumLoss: true };
+  if (isWhole) checkEnd(list.check, "two are cut off from two", await run("half", halves));
   await acceptAll(kube, "-I");
   const idle = await run("idle", experiment(CUT));
   await acceptAll(kube, "-D");
-  return [
-    rowOf("one of four is cut off, twice", one, "Passed"),
-    rowOf("two are cut off from two", half, "Passed"),
-    rowOf("injected, and without effect", idle, "Inconclusive", "a fault had no effect"),
-  ];
+  checkEnd(list.check, "injected, and without effect", idle, "a fault had no effect");
+  await list.control("a rule that accepts all packets", (check) => checkEnd(check, "cut", idle));
+  return one.steps.filter(({ injections }) => injections[0]?.hasBitten).length;
 }
 
-/** The waits are the checks: the fault must end in both cases. */
-async function endingRows(kube: KubeAccess, run: Run): Promise<Row[]> {
+/** The fault must end in both cases, or a wait fails. */
+async function checkEndings({ kube, run, list: { check } }: Trial): Promise<void> {
   const abort = async (): Promise<void> => {
     await untilMesh(kube, "AllInjected");
     await kube.run(["patch", "tcx", "aborted", "--type=merge", "-p", '{"spec":{"abort":true}}']);
@@ -116,24 +102,38 @@ async function endingRows(kube: KubeAccess, run: Run): Promise<Row[]> {
     await untilMesh(kube);
   };
   const [alone] = await Promise.all([run("alone", experiment(CUT, { for: "15s" })), leave()]);
-  return [
-    rowOf("an abort ends the fault", aborted, "Inconclusive", "spec.abort"),
-    rowOf("without an operator its duration ends it", alone, "Inconclusive", "was stopped"),
-  ];
+  checkEnd(check, "an abort ends the fault", aborted, "spec.abort");
+  checkEnd(check, "without an operator its duration ends it", alone, "was stopped");
 }
 
-/** A kernel without netem cannot delay. Chaos Mesh then never lets go of the object, so it is removed as docs/chaos/faults.md says. */
-async function delayRows(kube: KubeAccess, run: Run): Promise<Row[]> {
+/** A kernel without netem cannot delay. Chaos Mesh then never releases the object, so it is removed as docs/chaos/faults.md describes. */
+async function checkDelay({ kube, run, list: { check } }: Trial): Promise<void> {
   const slow = await run("slow", experiment(SLOW));
-  if (slow.outcome === "Passed") return [rowOf("a delay", slow, "Passed")];
+  if (slow.outcome === "Passed") return checkEnd(check, "a delay", slow);
+  checkEnd(check, "a delay, on a kernel without netem", slow, "unable to set tcs");
   const force = "chaos-mesh.chaos-mesh.org/cleanFinalizer=forced";
   await kube.run(["annotate", "networkchaos", "-l", "timecoin.dev/experiment=slow", force]);
   await untilMesh(kube);
   await kube.run(["delete", "podnetworkchaos", "--all"]);
-  return [
-    rowOf("a delay, on a kernel without netem", slow, "Inconclusive", "unable to set tcs"),
-    rowOf("a partition after that", await run("again", experiment(CUT)), "Passed"),
-  ];
+  checkEnd(check, "a partition after that", await run("again", experiment(CUT)));
+}
+
+async function measure(say: Say, scale: number): Promise<SmallRun> {
+  demandKind("chaos.mesh installs a privileged daemon, so it runs only on its own cluster");
+  const checkAll = async (trial: Trial): Promise<SmallRun> => {
+    await checkRefusals(trial);
+    await installChaosMesh(trial.kube.cluster, new Progress());
+    const partitions = await checkPartitions(trial, scale === 1);
+    await checkEndings(trial);
+    await checkDelay(trial);
+    return trial.list.result([
+      figure("proven partitions of one validator", partitions, atLeast(1)),
+    ]);
+  };
+  const list = new Checklist(say);
+  return await onTemporaryCluster({ name: "mesh" }, "chaos-bench", (kube, product) =>
+    chaosNetworks(kube, product, say)(4, (run) => checkAll({ kube, run, list })),
+  );
 }
 
 export const CHAOS_MESH_BENCHMARK: Benchmark = {
@@ -141,28 +141,6 @@ export const CHAOS_MESH_BENCHMARK: Benchmark = {
   target:
     "refused if Chaos Mesh is missing or not allowed; Passed if its fault has an effect, otherwise Inconclusive; no fault remains",
   what: "4 validators and the real Chaos Mesh, built from its Go module, on a kind cluster of its own",
-  measure: async (say, scale) => {
-    if (givenCluster(process.env) !== undefined) {
-      const reason = "chaos.mesh installs a privileged daemon, so it runs only on its own cluster";
-      const place = "the environment";
-      throw new ToolingError({ code: "CLUSTER_SETTING", thing: "KUBE_CONTEXT", place, reason });
-    }
-    const rowsOn = async (kube: KubeAccess, run: Run): Promise<readonly Row[]> => {
-      const rows = await refusedRows(kube, run);
-      await installChaosMesh(kube.cluster, new Progress());
-      for (const more of [partitionRows, endingRows, delayRows])
-        rows.push(...(await more(kube, run)));
-      return rows;
-    };
-    try {
-      const rows = await onChaosCluster(
-        say,
-        (withNetwork, kube) => withNetwork(4, (run) => rowsOn(kube, run)),
-        { name: CLUSTER },
-      );
-      return measurementOf(rows, scale);
-    } finally {
-      await deleteCluster(CLUSTER);
-    }
-  },
+  measure,
+  small: (say) => measure(say, 0.01),
 };

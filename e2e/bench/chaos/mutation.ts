@@ -4,7 +4,7 @@
 // the faults themselves.
 
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ChaosNetwork } from "@timecoin/chaos/chaos-network";
@@ -15,9 +15,10 @@ import type { ChainFacts } from "@timecoin/chaos/verdict/observations";
 import { runOnDevnet } from "@timecoin/node/devnet/chaos/run-on-devnet";
 import { around } from "@timecoin/node/internal/faults/around";
 import { TIMED } from "../../tools/processes/local-network.ts";
-import type { Benchmark, Say } from "../benchmark.ts";
-import { CHANGES, RPC_LIES, type RpcLie } from "./mutations.ts";
-import { measurementOf, missed, type Row, shareOf } from "./rows.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { type Check, Checklist } from "../checklist.ts";
+import { atLeast, figure } from "../figure.ts";
+import { CHANGES, FALSE_RESPONSES, type FalseResponse } from "./mutations.ts";
 
 type Fault = ExperimentInput["steps"][number]["faults"][number];
 
@@ -33,35 +34,26 @@ async function run(
   changes: (network: ChaosNetwork) => Partial<ChaosNetwork>,
 ) {
   const spec = ExperimentSpec.parse({ baseline: "3s", allowQuorumLoss: true, ...input });
-  const folder = mkdtempSync(join(tmpdir(), "timecoin-mutation-"));
+  using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-mutation-"));
   const never = new AbortController().signal;
-  try {
-    const seen = await runOnDevnet({
-      spec,
-      validators: 4,
-      directory: join(folder, "devnet"),
-      timedEntry: TIMED,
-      env: process.env,
-      randomBytes,
-      say,
-      signals: { stop: never, now: never },
-      mutate: (network) => around(network, changes(network)),
-    });
-    return { spec, seen, verdict: judge(spec, seen) };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const seen = await runOnDevnet({
+    spec,
+    validators: 4,
+    directory: join(folder.path, "devnet"),
+    timedEntry: TIMED,
+    env: process.env,
+    randomBytes,
+    say,
+    signals: { stop: never, now: never },
+    mutate: (network) => around(network, changes(network)),
+  });
+  return { spec, seen, verdict: judge(spec, seen) };
 }
 
-const failedBy = (check: string, what: string, { outcome, checks }: Verdict): Row => ({
-  name: `${check}, if ${what}`,
-  seen: outcome,
-  misses: missed({
-    "the check did not fail": checks.some(
-      ({ name, result }) => name === check && result === "Fail",
-    ),
-  }),
-});
+function checkFails(check: Check, name: string, what: string, { checks }: Verdict): void {
+  const hasFailed = checks.some((one) => one.name === name && one.result === "Fail");
+  check(`${name} fails if ${what}`, hasFailed);
+}
 
 const EVERY_FAULT: readonly (readonly Fault[])[] = [
   [
@@ -99,39 +91,30 @@ const EVERY_FAULT: readonly (readonly Fault[])[] = [
   ),
 ];
 
-async function switchedOff(say: Say): Promise<readonly Row[]> {
-  const steps = EVERY_FAULT.map((faults, index) => ({
-    name: `off-${index}`,
-    for: "3s",
-    faults: [...faults],
-  }));
+/** Each of these functions returns the number of its mutations. */
+async function withheldFaults(say: Say, check: Check, scale: number): Promise<number> {
+  const groups = EVERY_FAULT.slice(0, Math.ceil(EVERY_FAULT.length * scale));
+  const steps = groups.map((faults, i) => ({ name: `off-${i}`, for: "3s", faults: [...faults] }));
   const { seen, verdict } = await run(say, { steps }, () => ({ inject: () => Promise.resolve() }));
   const injections = seen.steps.flatMap((step) => step.injections);
-  const doubts = verdict.reasons.filter((reason) => reason.startsWith("a fault had no effect"));
-  return EVERY_FAULT.flat().map((fault, index) => ({
-    name: `${JSON.stringify({ ...fault, target: undefined })}, never begun`,
-    seen: verdict.outcome,
-    misses: missed({
-      "it counts as proved, or was not run": injections[index]?.hasBitten === false,
-      "the verdict does not name every fault": doubts.length === injections.length,
-      "the run is not Inconclusive": verdict.outcome === "Inconclusive",
-    }),
-  }));
+  const faults = groups.flat().map((fault) => JSON.stringify({ ...fault, target: undefined }));
+  for (const [i, fault] of faults.entries())
+    check(`${fault} has no proof if it is withheld`, injections[i]?.hasBitten, false);
+  const named = verdict.reasons.filter((reason) => reason.startsWith("a fault had no effect"));
+  check("the verdict names them", [verdict.outcome, named.length], ["Inconclusive", faults.length]);
+  return faults.length;
 }
 
-async function noRollout(say: Say): Promise<readonly Row[]> {
+async function withheldRollout(say: Say, check: Check): Promise<number> {
   const idle = { advance: () => Promise.resolve({ made: 0, wanted: 4 }), end: () => undefined };
-  const steps = [
-    { name: "roll", for: "5s", change: "Rollout" as const, faults: at(1, [SLOW_DISK]) },
-  ];
-  const { verdict } = await run(say, { steps }, () => ({
-    beginChange: () => Promise.resolve(idle),
-  }));
-  const misses = missed({ "the run is not Inconclusive": verdict.outcome === "Inconclusive" });
-  return [{ name: "a rollout, switched off", seen: verdict.outcome, misses }];
+  const step = { name: "roll", for: "5s", change: "Rollout" as const, faults: at(1, [SLOW_DISK]) };
+  const beginChange = () => Promise.resolve(idle);
+  const { verdict } = await run(say, { steps: [step] }, () => ({ beginChange }));
+  check("a withheld rollout is Inconclusive", verdict.outcome, "Inconclusive");
+  return 1;
 }
 
-async function hiddenByzantine(say: Say): Promise<readonly Row[]> {
+async function hiddenByzantine(say: Say, check: Check): Promise<number> {
   const steps = [{ name: "slow", for: "5s", faults: at(1, [SLOW_DISK]) }];
   const { verdict } = await run(say, { steps, recovery: { within: "10s" } }, (network) => ({
     async inject(hit, forMs) {
@@ -140,19 +123,20 @@ async function hiddenByzantine(say: Say): Promise<readonly Row[]> {
       await network.inject(hit, forMs);
     },
   }));
-  return [failedBy("NoDoubleSign", "a member signs twice although no step says so", verdict)];
+  checkFails(check, "NoDoubleSign", "a member signs twice, which no step planned", verdict);
+  return 1;
 }
 
-/** Reads the chain while the members' RPC lies. Nothing else of this process asks anybody meanwhile. */
-async function underLie(
-  [, , method, from, to]: RpcLie,
+/** Reads the chain with falsified RPC responses. This process makes no other request meanwhile. */
+async function readFalsified(
+  [, , method, from, to]: FalseResponse,
   read: () => Promise<ChainFacts>,
 ): Promise<ChainFacts> {
   const honest = globalThis.fetch;
   globalThis.fetch = async (url, request) => {
     const text = await (await honest(url, request)).text();
-    const isAsked = typeof request?.body === "string" && request.body.includes(`"${method}"`);
-    return new Response(isAsked ? text.replace(from, to) : text);
+    const isTarget = typeof request?.body === "string" && request.body.includes(`"${method}"`);
+    return new Response(isTarget ? text.replace(from, to) : text);
   };
   try {
     return await read();
@@ -172,40 +156,39 @@ const GOOD: ExperimentInput = {
   slo: { blockIntervalP99: "15s", finalityP50: "15s", finalityP99: "30s", viewChange: "15s" },
 };
 
-async function mutated(say: Say): Promise<readonly Row[]> {
-  const lied = new Map<RpcLie, ChainFacts>();
+async function alteredRecords(say: Say, list: Checklist): Promise<number> {
+  const falsified = new Map<FalseResponse, ChainFacts>();
   const { spec, seen, verdict } = await run(say, GOOD, (network) => ({
     async chain(aboveHeight) {
-      for (const lie of RPC_LIES)
-        lied.set(lie, await underLie(lie, () => network.chain(aboveHeight)));
+      for (const response of FALSE_RESPONSES)
+        falsified.set(response, await readFalsified(response, () => network.chain(aboveHeight)));
       return await network.chain(aboveHeight);
     },
   }));
-  const tried = ["NoDoubleSign", ...[...RPC_LIES, ...CHANGES].map(([check]) => check)];
+  const tried = ["NoDoubleSign", ...[...FALSE_RESPONSES, ...CHANGES].map(([name]) => name)];
   const untried = verdict.checks.filter(({ name }) => !tried.includes(name));
-  return [
-    {
-      name: "the run without a mutation",
-      seen: `${verdict.outcome} by ${verdict.checks.length} checks`,
-      misses: [...verdict.reasons, ...untried.map(({ name }) => `${name} has no mutation`)],
-    },
-    ...[...lied].map(([[check, what], chain]) =>
-      failedBy(check, what, judge(spec, { ...seen, chain })),
-    ),
-    ...CHANGES.map(([check, what, change]) =>
-      failedBy(check, `the record says that ${what}`, judge(spec, { ...seen, ...change(seen) })),
-    ),
-  ];
+  list.check("the run without a mutation has Passed", verdict.reasons, []);
+  list.check("each of its checks has a mutation", untried, []);
+  await list.control("no mutation", (check) => checkFails(check, "NoFork", "unaltered", verdict));
+  for (const [[name, what], chain] of falsified)
+    checkFails(list.check, name, what, judge(spec, { ...seen, chain }));
+  for (const [name, what, change] of CHANGES)
+    checkFails(list.check, name, what, judge(spec, { ...seen, ...change(seen) }));
+  return falsified.size + CHANGES.length;
+}
+
+async function measure(say: Say, scale: number): Promise<SmallRun> {
+  const list = new Checklist(say);
+  let mutations = await alteredRecords(say, list);
+  for (const part of [hiddenByzantine, withheldRollout, withheldFaults])
+    mutations += await part(say, list.check, scale);
+  return list.result([figure("mutations", mutations, atLeast(1))]);
 }
 
 export const CHAOS_MUTATION_BENCHMARK: Benchmark = {
   name: "chaos.mutation",
   target: "every verdict turns to Failed or Inconclusive under its mutation",
-  what: "the judge, on runs of four real daemons: faults that are never begun, a hidden Byzantine validator, false RPC responses, and edited records of a good run",
-  async measure(say, scale) {
-    const rows: Row[] = [];
-    for (const part of shareOf(scale, [mutated, hiddenByzantine, noRollout, switchedOff]))
-      rows.push(...(await part(say)));
-    return measurementOf(rows, scale);
-  },
+  what: "the judge on four real daemons: withheld faults, a hidden Byzantine validator, false responses, edited records",
+  measure,
+  small: (say) => measure(say, 0.01),
 };

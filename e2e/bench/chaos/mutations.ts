@@ -3,7 +3,7 @@
 import type { Observations, Payment, StepFacts } from "@timecoin/chaos/verdict/observations";
 
 /** The members return a different response to this method, as a malicious build would. */
-export type RpcLie = readonly [
+export type FalseResponse = readonly [
   check: string,
   what: string,
   method: string,
@@ -11,11 +11,11 @@ export type RpcLie = readonly [
   to: string,
 ];
 
-export const RPC_LIES: readonly RpcLie[] = [
+export const FALSE_RESPONSES: readonly FalseResponse[] = [
   ["NoFork", "one block is altered", "getblockhash", /"result":"[0-9a-f]{8}/, '"result":"00000000'],
   [
     "NoFork",
-    "a signature is false",
+    "a signature is invalid",
     "getcommit",
     /"signature":"[0-9a-f]{8}/,
     '"signature":"00000000',
@@ -30,7 +30,7 @@ export const RPC_LIES: readonly RpcLie[] = [
   ["LostTransactions", "a payment is in no block", "getblock", /"tx":\[[^\]]+\]/, '"tx":[]'],
   [
     "EqualStateRoot",
-    "the state is another",
+    "the state differs",
     "getblockchaininfo",
     /"stateroot":"\w{8}/,
     '"stateroot":"00000000',
@@ -86,10 +86,10 @@ export const CHANGES: readonly Change[] = [
       return { chain: { ...chain, contents } };
     },
   ],
-  ["InvalidRefused", "a false payment is taken", inPayments(() => ({ isAccepted: true }))],
+  ["InvalidRefused", "an invalid payment is accepted", inPayments(() => ({ isAccepted: true }))],
   [
     "ValidAccepted",
-    "no payment is taken",
+    "no payment is accepted",
     inPayments(({ txid }) => ({ txid: `not ${txid}`, isAccepted: false })),
   ],
   ["FinalityP50", "payments are late", late],
@@ -103,11 +103,11 @@ export const CHANGES: readonly Change[] = [
   ["Progress during crash", "no block comes in the step", afterTheEnd],
   ["Progress during roll", "no block comes in the step", afterTheEnd],
   ["Recovery", "no block comes after the step", afterTheEnd],
-  ["CatchUp", "a member stays away", inSteps(() => ({ backMs: { "node-1": undefined } }))],
+  ["CatchUp", "a member stays down", inSteps(() => ({ backMs: { "node-1": undefined } }))],
   ["ViewChange", "a view change is slow", inSteps(() => ({ viewChangesMs: [LATE_MS] }))],
   [
     "Healed",
-    "links stay away",
+    "links stay down",
     inSteps(({ injections }) => ({
       injections: injections.map((one) => ({ ...one, isHealed: false })),
     })),
@@ -122,5 +122,5 @@ export const CHANGES: readonly Change[] = [
     "a member is gone",
     ({ chain }) => ({ chain: { ...chain, members: chain.members.slice(1) } }),
   ],
-  ["NoCrash", "a member ends by itself", () => ({ crashes: ["node-1 ended with exit code 70"] })],
+  ["NoCrash", "a member crashes", () => ({ crashes: ["node-1 ended with exit code 70"] })],
 ];

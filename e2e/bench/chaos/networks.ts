@@ -8,19 +8,18 @@ import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PREPARED_CLASS, PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import type { Say } from "../benchmark.ts";
-import { onCluster } from "../on-cluster.ts";
 import { capacityOf, requireCapacity } from "../stress/preflight.ts";
 
 const NAME = "chaos-bench";
 const START_MS = 1_200_000;
 /** Longer than any experiment here waits for its permit and runs. */
 const VERDICT_MS = 5_400_000;
-/** So many validators get a block each second, also under a load. More get one every two seconds, as in e2e/networks/stress-50.yaml. */
+/** Up to 16 validators make a block each second, also under load. More make one every two seconds, as in e2e/networks/stress-50.yaml. */
 const FEW = 16;
 
 /** A run that gave no report has no steps. */
-export type Ran = Pick<Report, "outcome" | "reasons" | "steps"> & Partial<Report>;
-export type Run = (name: string, spec: ExperimentInput) => Promise<Ran>;
+export type Result = Pick<Report, "outcome" | "reasons" | "steps"> & Partial<Report>;
+export type Run = (name: string, spec: ExperimentInput) => Promise<Result>;
 /** Makes a network, lets `use` run experiments on it, and removes it. Networks that run side by side need names. */
 export type WithNetwork = <T>(
   validators: number,
@@ -28,38 +27,27 @@ export type WithNetwork = <T>(
   name?: string,
 ) => Promise<T>;
 
-export const onChaosCluster = <T>(
-  say: Say,
-  use: (withNetwork: WithNetwork, kube: KubeAccess) => Promise<T>,
-  request: Parameters<typeof onCluster>[2] = {},
-): Promise<T> =>
-  onCluster(
-    NAME,
-    (kube, product) =>
-      use(async (validators, useRun, network = NAME) => {
-        requireCapacity(await capacityOf(kube), { validators, fullNodes: 0 });
-        const volumes =
-          kube.cluster.isKind && validators > FEW
-            ? await PreparedVolumes.make(kube, validators)
-            : undefined;
-        try {
-          say(`starting ${validators} validators`);
-          await kube.apply(networkOf(network, product, validators, volumes !== undefined));
-          await until(kube, `tcn/${network}`, "Ready", START_MS);
-          return await useRun(async (name, spec) => {
-            const ran = await run(kube, name, { ...spec, networkRef: { name: network } });
-            say(`${name}: ${[ran.outcome, ...ran.reasons].join("; ")}`);
-            return ran;
-          });
-        } finally {
-          await kube.run(["delete", "tcn", network, "--ignore-not-found", "--cascade=foreground"], {
-            timeoutMs: START_MS,
-          });
-          await volumes?.remove();
-        }
-      }, kube),
-    request,
-  );
+export const chaosNetworks =
+  (kube: KubeAccess, product: InstalledProduct, say: Say): WithNetwork =>
+  async (validators, use, network = NAME) => {
+    requireCapacity(await capacityOf(kube), { validators, fullNodes: 0 });
+    const isPrepared = kube.cluster.isKind && validators > FEW;
+    const volumes = isPrepared ? await PreparedVolumes.make(kube, validators) : undefined;
+    try {
+      say(`starting ${validators} validators`);
+      await kube.apply(networkOf(network, product, validators, isPrepared));
+      await until(kube, `tcn/${network}`, "Ready", START_MS);
+      return await use(async (name, spec) => {
+        const result = await runExperiment(kube, name, { ...spec, networkRef: { name: network } });
+        say(`${name}: ${[result.outcome, ...result.reasons].join("; ")}`);
+        return result;
+      });
+    } finally {
+      const remove = ["delete", "tcn", network, "--ignore-not-found", "--cascade=foreground"];
+      await kube.run(remove, { timeoutMs: START_MS });
+      await volumes?.remove();
+    }
+  };
 
 function networkOf(
   name: string,
@@ -87,7 +75,7 @@ function networkOf(
   });
 }
 
-const until = (kube: KubeAccess, object: string, condition: string, timeoutMs: number) =>
+export const until = (kube: KubeAccess, object: string, condition: string, timeoutMs: number) =>
   kube.run(["wait", object, `--for=condition=${condition}`, `--timeout=${timeoutMs}ms`], {
     timeoutMs,
   });
@@ -97,14 +85,19 @@ interface Status {
   readonly conditions?: readonly { readonly type: string; readonly message: string }[];
 }
 
-async function run(kube: KubeAccess, name: string, spec: object): Promise<Ran> {
+export async function runExperiment(
+  kube: KubeAccess,
+  name: string,
+  spec: object,
+  timeoutMs = VERDICT_MS,
+): Promise<Result> {
   await kube.apply({
     apiVersion: "timecoin.dev/v1alpha1",
     kind: "TimeCoinChaos",
     metadata: { name },
     spec,
   });
-  await until(kube, `tcx/${name}`, "Complete", VERDICT_MS);
+  await until(kube, `tcx/${name}`, "Complete", timeoutMs);
   const { reportRef, conditions = [] }: Status = (await kube.find("tcx", name))?.status ?? {};
   const stored = reportRef && (await kube.find("configmap", reportRef.configMap))?.["binaryData"];
   const packed = (stored as Record<string, string> | undefined)?.["report.json.gz"];

@@ -1,6 +1,7 @@
-// cluster.gitops: one network lives through Helm 4, a prune and a restore by Velero. Whether a change has ended is
+// cluster.gitops: one network is changed by Helm 4, pruned, and restored by Velero. Whether a change has ended is
 // judged by the pods and the chain, never by the conditions that kstatus reads.
 
+import { helm } from "../../tools/cluster/helm.ts";
 import { ensureKstatus } from "../../tools/cluster/packages/kstatus-program.ts";
 import { versions } from "../../tools/cluster/versions.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
@@ -10,19 +11,20 @@ import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { RestoreGuide } from "../../tools/network/restore-guide.ts";
-import { smallNetwork } from "../../tools/network/small-network.ts";
+import { SMALL_TEMPLATE, smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
-import { run } from "../../tools/run-command.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import type { Benchmark, Measurement, Say } from "../benchmark.ts";
+import type { RunResult } from "../../tools/run-command.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { runExperiment, until } from "../chaos/networks.ts";
+import { type Check, Checklist } from "../checklist.ts";
+import { exactly, figure } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
-import { type Check, Checklist, differs } from "./checklist.ts";
 import { KstatusWatch, kstatusOf } from "./kstatus-watch.ts";
+import { backUpMember, untilEqual, WAIT_MS } from "./steps.ts";
 import { ensureVeleroPrograms, Velero } from "./velero.ts";
 
-const WAIT_MS = 300_000;
+const HELM_WAIT_MS = 300_000;
 const NAME = "demo";
-const API = { apiVersion: "timecoin.dev/v1alpha1" };
 const RUNS = ["tcx/slow", "tct/save"];
 /** The kinds that a prune looks at. The pods go with their StatefulSets. */
 const PRUNED = "secret,pvc,configmap,service,serviceaccount,statefulset,pdb,networkpolicy,tcnode";
@@ -31,131 +33,110 @@ interface Trial {
   readonly kube: KubeAccess;
   readonly network: NetworkHandle;
   readonly kstatus: string;
-  readonly check: Check;
-}
-
-function helm({ cluster, namespace }: KubeAccess, args: readonly string[], input?: string) {
-  const target = ["--kubeconfig", cluster.kubeconfigPath, "--kube-context", cluster.context];
-  const options = { timeoutMs: 2 * WAIT_MS, allowFailure: true, input };
-  return run(cluster.helmPath, [...args, ...target, "--namespace", namespace], options);
-}
-
-function upgrade(kube: KubeAccess, flags: readonly string[], input?: string) {
-  const chart = fromRoot("charts", "timecoin-network");
-  const wait = ["--wait", `--timeout=${WAIT_MS}ms`];
-  return helm(kube, ["upgrade", "--install", NAME, chart, ...wait, ...flags], input);
+  readonly list: Checklist;
+  /** After the scaling, which adds one. */
+  readonly validators: number;
 }
 
 interface Change {
   readonly what: string;
-  readonly act: () => ReturnType<typeof helm>;
+  readonly act: () => Promise<RunResult>;
   readonly ends: "Current" | "Failed";
   /** What runs at its end. */
   readonly validators: number;
   readonly tag: string;
 }
 
-/** What is not as it is at the end of the change; "" if all is. */
-async function unfinished({ network }: Trial, { validators, tag }: Change): Promise<string> {
+/** Checks that the change has ended: all pods have its image, and all its validators vote. */
+async function checkEnded(check: Check, network: NetworkHandle, change: Change): Promise<void> {
+  const { what, validators, tag } = change;
   const images = (await network.pods()).map(({ spec }) => {
     const [node] = (spec?.["containers"] ?? []) as readonly { readonly image: string }[];
     return node?.image.replace(/@.*/, "").split(":").at(-1);
   });
-  const voters = [...(await network.nodeStatuses()).values()].filter(
-    ({ self }) => self.lastSignedHeight > 0,
-  );
+  const statuses = [...(await network.nodeStatuses()).values()];
+  const voters = statuses.filter(({ self }) => self.lastSignedHeight > 0).length;
   const wanted = Array.from({ length: validators }, () => tag);
-  return differs([images, voters.length], [wanted, validators]);
+  check(`${what}: the change has ended by then`, [images, voters], [wanted, validators]);
 }
 
-async function follow(trial: Trial, watch: KstatusWatch, change: Change): Promise<void> {
+async function follow({ network, list }: Trial, watch: KstatusWatch, change: Change) {
   const { what, ends } = change;
   const { generation } = watch;
   const byKstatus = async (): Promise<void> => {
-    const statuses = (await watch.untilEnd(generation, WAIT_MS)).map(({ status }) => status);
-    const left = ends === "Current" ? await unfinished(trial, change) : "";
-    trial.check(
-      `${what}: kstatus is InProgress in ${statuses.length - 1} versions, then ${ends}`,
-      differs([statuses[0], statuses.at(-1)], ["InProgress", ends]) || left,
-    );
+    const statuses = (await watch.untilEnd(generation, HELM_WAIT_MS)).map(({ status }) => status);
+    list.check(`${what}: kstatus reports it`, [statuses[0], statuses.at(-1)], ["InProgress", ends]);
+    if (ends === "Current") await checkEnded(list.check, network, change);
   };
   const byHelm = async (): Promise<void> => {
     const { exitCode, stderr } = await change.act();
-    if (ends === "Failed")
-      return trial.check(
-        `${what}: Helm fails`,
-        stderr.includes("status: Failed") ? "" : `exit code ${exitCode}: ${stderr}`,
-      );
-    const fault = exitCode === 0 ? await unfinished(trial, change) : stderr;
-    trial.check(`${what}: Helm returns at its end`, fault);
+    const isExpected = ends === "Current" ? exitCode === 0 : stderr.includes("status: Failed");
+    list.check(
+      `${what}: Helm returns with ${ends}`,
+      isExpected || `exit code ${exitCode}: ${stderr}`,
+    );
+    if (ends === "Current") await checkEnded(list.check, network, change);
   };
   await Promise.all([byKstatus(), byHelm()]);
 }
 
-function valuesOf(product: InstalledProduct): string {
+function valuesOf(product: InstalledProduct, replicas: number): string {
   const { spec } = smallNetwork(NAME, product, {
     chain: { id: NAME, profile: "Devnet", genesis: { create: { faultInjection: true } } },
+    validators: { replicas, allowNoFaultTolerance: replicas < 4 },
     upgrade: { observe: "8s" },
-  }) as { readonly spec: { readonly template: object } };
-  const template = {
-    ...spec.template,
-    metadata: { labels: { team: "old" } },
-    scheduling: { nodeSelector: { "kubernetes.io/os": "linux" } },
-  };
-  return JSON.stringify({ spec: { ...spec, template } });
+    template: {
+      ...SMALL_TEMPLATE,
+      metadata: { labels: { team: "old" } },
+      scheduling: { nodeSelector: { "kubernetes.io/os": "linux" } },
+    },
+  }) as { readonly spec: object };
+  return JSON.stringify({ spec });
 }
 
 async function changeByHelm(trial: Trial, product: InstalledProduct): Promise<void> {
-  const { kube, network } = trial;
+  const { kube, network, list, validators } = trial;
   const next = await loadVariant(kube.cluster, "next");
   const crashing = await loadVariant(kube.cluster, "crashing");
-  // The values say 4 validators throughout.
-  const withTag = (tag: string) =>
-    upgrade(kube, ["--values", "-", "--set-string", `spec.image.tag=${tag}`], valuesOf(product));
-  const scale = async () => {
-    await kube.run(["scale", `tcn/${NAME}`, "--replicas", "5"]);
-    return await withTag(product.tag);
-  };
+  const upgrade = ["upgrade", "--install", NAME, fromRoot("charts/timecoin-network"), "--values=-"];
+  upgrade.push("--wait", `--timeout=${HELM_WAIT_MS}ms`, "--set-string");
+  // The values keep the first number of validators.
+  const options = { input: valuesOf(product, validators - 1), allowFailure: true };
+  const withTag = (tag: string) => () => helm(kube, [...upgrade, `spec.image.tag=${tag}`], options);
   const { tag } = product;
-  const changes: readonly Change[] = [
-    { what: "create", act: () => withTag(tag), ends: "Current", validators: 4, tag },
-    { what: "kubectl scale, then helm upgrade", act: scale, ends: "Current", validators: 5, tag },
-    { what: "new image", act: () => withTag(next), ends: "Current", validators: 5, tag: next },
-    { what: "rollback", act: () => withTag(crashing), ends: "Failed", validators: 5, tag: next },
-  ];
-  const watch = new KstatusWatch(trial.kstatus, kube);
-  try {
-    for (const change of changes) await follow(trial, watch, change);
-  } finally {
-    await watch.close();
-  }
-  const { exitCode, stderr } = await withTag(next);
-  trial.check("the good image ends the failure", exitCode === 0 ? "" : stderr);
-  const { validators } = (await network.object())?.spec ?? {};
-  trial.check("the scale is kept", differs((validators as { replicas: number }).replicas, 5));
+  const scale = async () => {
+    await kube.run(["scale", `tcn/${NAME}`, `--replicas=${validators}`]);
+    return await withTag(tag)();
+  };
+  const base = { ends: "Current", validators, tag } as const;
+  const newImage = { ...base, what: "new image", act: withTag(next), tag: next };
+  const rollback = { ...newImage, what: "rollback", act: withTag(crashing) };
+  await using watch = new KstatusWatch(trial.kstatus, kube);
+  const create = { ...base, what: "create", act: withTag(tag), validators: validators - 1 };
+  await follow(trial, watch, create);
+  await follow(trial, watch, { ...base, what: "kubectl scale, then Helm", act: scale });
+  await list.control("a withheld upgrade", (check) => checkEnded(check, network, newImage));
+  await follow(trial, watch, newImage);
+  await follow(trial, watch, { ...rollback, ends: "Failed" });
+  const { exitCode, stderr } = await newImage.act();
+  list.check("the good image ends the failure", exitCode === 0 || stderr);
+  const { replicas } = ((await network.object())?.spec?.["validators"] ?? {}) as {
+    replicas?: number;
+  };
+  list.check("the scale is kept", replicas, validators);
 }
 
-async function runOnce({ kube }: Trial): Promise<void> {
-  const fault = { target: { count: 1 }, network: { delay: "100ms" } };
-  const steps = [{ name: "slow", for: "5s", faults: [fault] }];
-  const spec = { baseline: "2s", steps };
-  await kube.apply({ ...API, kind: "TimeCoinChaos", metadata: { name: "slow" }, spec });
-  await untilComplete(kube, "tcx/slow");
-  const backup = { member: "val-4", backup: { claimName: "saved" } };
-  const task = { networkRef: { name: NAME }, action: "Snapshot", ...backup };
-  await kube.apply({ ...API, kind: "TimeCoinTask", metadata: { name: "save" }, spec: task });
-  await untilComplete(kube, "tct/save");
-  await waitFor("both have a record of their end", WAIT_MS, async () => {
-    const records = (await exported(kube, RUNS)).map(({ metadata }) => metadata.annotations);
-    const isRecorded = records.every((each) => JSON.stringify(each).includes("completionTime"));
-    return isRecorded ? { done: undefined } : { waiting: JSON.stringify(records) };
-  });
+async function runExperimentAndTask({ kube, validators }: Trial): Promise<void> {
+  const faults = [{ target: { count: 1 }, network: { delay: "100ms" } }];
+  const steps = [{ name: "slow", for: "5s", faults }];
+  await runExperiment(kube, "slow", { baseline: "2s", steps }, WAIT_MS);
+  await backUpMember(kube, NAME, `val-${validators - 1}`);
+  const isRecorded = async () =>
+    (await exported(kube, RUNS)).every(({ metadata }) =>
+      JSON.stringify(metadata.annotations).includes("completionTime"),
+    );
+  await untilEqual("both have a record of their end", isRecorded, true);
 }
-
-const untilComplete = (kube: KubeAccess, ...objects: readonly string[]) =>
-  kube.run(["wait", ...objects, "--for=condition=Complete", `--timeout=${WAIT_MS}ms`], {
-    timeoutMs: 2 * WAIT_MS,
-  });
 
 async function exported(kube: KubeAccess, what: readonly string[]): Promise<readonly KubeJson[]> {
   const { stdout } = await kube.run(["get", ...what, "-o", "json"]);
@@ -179,49 +160,46 @@ async function resultsOf({ kube, kstatus }: Trial): Promise<readonly unknown[]> 
   return await Promise.all((await exported(kube, RUNS)).map(resultOf));
 }
 
-async function pruneAndRestore(trial: Trial, guide: RestoreGuide): Promise<void> {
-  const { kube, network, check } = trial;
+/** Returns the number of objects that must outlive the prune. */
+async function pruneAndRestore(trial: Trial, guide: RestoreGuide): Promise<number> {
+  const {
+    kube,
+    network,
+    list: { check },
+  } = trial;
   await network.waitForRest(WAIT_MS);
   const [kept, results] = [await retained(kube), await resultsOf(trial)];
   const { height, blockHash } = await network.nodeStatus(`${NAME}-val-0-0`);
   const instance = `app.kubernetes.io/instance=${NAME}`;
   await guide.backUpWithVelero();
   // First the network: from then on the deletion guard protects nothing.
-  await helm(kube, ["uninstall", NAME]);
+  await helm(kube, ["uninstall", NAME], { allowFailure: true });
   await kube.run(["delete", PRUNED, "-l", instance, "--ignore-not-found"], { timeoutMs: WAIT_MS });
   await kube.run(["delete", ...RUNS, "--cascade=foreground"], { timeoutMs: WAIT_MS });
   await network.delete();
-  // For each validator a key and a claim. Then treasury, chaos Secret, genesis and backup.
-  check(
-    `a prune by the instance label leaves all ${kept.length} retained objects`,
-    differs(kept.length, 14) || differs(await retained(kube), kept),
-  );
+  check("a prune by the instance label leaves them all", await retained(kube), kept);
   await guide.restoreWithVelero();
   await network.waitForCondition("Ready", "True", WAIT_MS);
   await network.waitForHeight(height + 2, WAIT_MS);
   const hashNow = await network.rpc("getblockhash", [height]);
-  check("restore: the chain goes on", differs([hashNow, await retained(kube)], [blockHash, kept]));
-  await untilComplete(kube, ...RUNS);
+  check("restore: the chain goes on", [hashNow, await retained(kube)], [blockHash, kept]);
+  for (const object of RUNS) await until(kube, object, "Complete", WAIT_MS);
   await removeFields(trial);
   const workers = [...(await kube.list("jobs")), ...(await kube.list("pods", "timecoin.dev/task"))];
-  check(
-    "restore: experiment and task show their results, and do not run again",
-    differs(await resultsOf(trial), results) || differs(workers.length, 0),
-  );
+  check("restore: experiment and task show their results", await resultsOf(trial), results);
+  check("restore: neither runs again", workers.length, 0);
+  return kept.length;
 }
 
-async function removeFields({ kube, network, check }: Trial): Promise<void> {
-  const spec = { template: { metadata: null, scheduling: null } };
-  await kube.run(["patch", `tcn/${NAME}`, "--type=merge", "-p", JSON.stringify({ spec })]);
+async function removeFields({ network, list, validators }: Trial): Promise<void> {
+  await network.patch({ template: { metadata: null, scheduling: null } });
   await network.waitForRest(WAIT_MS);
   const pods = await network.pods();
-  const stale = pods.filter(
-    ({ metadata, spec }) => (metadata.labels?.["team"] ?? spec?.["nodeSelector"]) !== undefined,
+  const clean = pods.filter(
+    ({ metadata, spec }) => (metadata.labels?.["team"] ?? spec?.["nodeSelector"]) === undefined,
   );
-  check(
-    "restore: a label and a nodeSelector that leave the spec leave the pods",
-    differs([pods.length, stale.map(({ metadata }) => metadata.name)], [5, []]),
-  );
+  const what = "restore: a label and a nodeSelector that leave the spec leave the pods";
+  list.check(what, [pods.length, clean.length], [validators, validators]);
 }
 
 async function demandHelm4(kube: KubeAccess): Promise<string> {
@@ -236,28 +214,33 @@ async function demandHelm4(kube: KubeAccess): Promise<string> {
   });
 }
 
-async function measureGitops(say: Say): Promise<Measurement> {
+async function measure(say: Say, validators: number): Promise<SmallRun> {
   const progress = new Progress();
   const [kstatus, programs] = [await ensureKstatus(progress), await ensureVeleroPrograms(progress)];
   return await onCluster("gitops", async (kube, product) => {
     const version = await demandHelm4(kube);
     const list = new Checklist(say);
-    const trial = { kube, network: new NetworkHandle(kube, NAME), kstatus, check: list.check };
+    const trial = { kube, network: new NetworkHandle(kube, NAME), kstatus, list, validators };
     await changeByHelm(trial, product);
-    await runOnce(trial);
+    await runExperimentAndTask(trial);
     await using velero = await Velero.start(kube, programs);
     using guide = new RestoreGuide(kube, velero.command);
-    await pruneAndRestore(trial, guide);
-    return list.measurement(`Helm ${version}, Velero ${versions.velero.server}`);
+    // For each validator a key and a claim. Then treasury, chaos Secret, genesis and backup.
+    const target = exactly(2 * validators + 4);
+    const kept = figure(
+      "objects kept through a prune",
+      await pruneAndRestore(trial, guide),
+      target,
+    );
+    return list.result([kept], [`Helm ${version}, Velero ${versions.velero.server}`]);
   });
 }
 
-export const GITOPS_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "cluster.gitops",
-    target:
-      "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
-    what: "a network under Helm 4 and the kstatus library, then a prune by instance label and a restore by Velero",
-    measure: measureGitops,
-  },
-];
+export const CLUSTER_GITOPS: Benchmark = {
+  name: "cluster.gitops",
+  target:
+    "InProgress until create, scale and upgrade end, Failed after a rollback; a prune and a restore lose and repeat nothing",
+  what: "a network under Helm 4 and kstatus, then a prune by label and a restore by Velero",
+  measure: (say) => measure(say, 5),
+  small: (say) => measure(say, 4),
+};

@@ -18,7 +18,7 @@ export async function kstatusOf(program: string, object: KubeJson | undefined): 
 }
 
 /** Of the only TimeCoinNetwork of a namespace. It may be made later. */
-export class KstatusWatch {
+export class KstatusWatch implements AsyncDisposable {
   readonly #readings: Reading[] = [];
   readonly #stop = new AbortController();
   readonly #ended: Promise<unknown>;
@@ -51,7 +51,7 @@ export class KstatusWatch {
     });
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     this.#stop.abort();
     await this.#ended;
   }

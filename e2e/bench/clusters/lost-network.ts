@@ -1,4 +1,4 @@
-// The network of cluster.restore: it pays, loses its namespace, and shows what its keys have signed. Sign states are
+// The network of cluster.restore: it loses its namespace, and shows what its keys have signed. Sign states are
 // read from the volumes' folders on the kind node, so they can be read without a pod, and after the loss.
 
 import { decodeSignState } from "@timecoin/node/internal/adapters/signer/sign-state";
@@ -7,10 +7,9 @@ import { docker } from "../../tools/cluster/docker.ts";
 import type { KubeJson } from "../../tools/network/kube-access.ts";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
-import { waitFor } from "../../tools/wait-for.ts";
 import type { BlockSignature, Signatures } from "./signatures.ts";
+import { untilEqual, WAIT_MS } from "./steps.ts";
 
-const WAIT_MS = 600_000;
 /** The most calls in one request. */
 const BATCH = 10;
 
@@ -79,15 +78,7 @@ export class LostNetwork extends NetworkHandle {
   /** Deletes the volumes of a deleted namespace, with their data. */
   async loseVolumes(): Promise<void> {
     await this.#setReclaimPolicy("Delete");
-    await waitFor(
-      "the volumes are gone",
-      WAIT_MS,
-      async () => {
-        const { length } = await this.#volumes();
-        return length === 0 ? { done: undefined } : { waiting: `${length} are left` };
-      },
-      1_000,
-    );
+    await untilEqual("no volume is left", async () => (await this.#volumes()).length, 0);
   }
 
   async #setReclaimPolicy(policy: "Retain" | "Delete"): Promise<void> {

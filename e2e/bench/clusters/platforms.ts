@@ -1,8 +1,13 @@
-// cluster.platforms: the same network on three platforms, with no setting in its spec. Each gets an operator of its own
-// from the chart, in the network's namespace, so that the operator is under the same rules.
+// cluster.platforms: the charts on a real API server of each supported Kubernetes, and the same network on four
+// platforms, with no setting in its spec. Each platform gets an operator of its own from the chart, in the network's
+// namespace, so that the operator is under the same rules. The small form combines all four on one cluster.
+// cluster.versions runs only the API servers and the oldest Kubernetes.
 
 import { randomInt } from "node:crypto";
-import { deleteCluster } from "../../tools/cluster/cluster.ts";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterRequest } from "../../tools/cluster/cluster.ts";
+import { helm } from "../../tools/cluster/helm.ts";
+import { versions } from "../../tools/cluster/versions.ts";
 import { formatFailure } from "../../tools/coded-error.ts";
 import { Faucet } from "../../tools/network/faucet.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
@@ -10,35 +15,28 @@ import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { fromRoot, operatorImage } from "../../tools/network/product-images.ts";
 import { run } from "../../tools/run-command.ts";
-import { waitFor } from "../../tools/wait-for.ts";
-import { type Benchmark, type Say, seconds } from "../benchmark.ts";
+import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { runExperiment, until } from "../chaos/networks.ts";
+import { type Check, Checklist } from "../checklist.ts";
+import { exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
+import { backUpMember, onTemporaryCluster, WAIT_MS } from "./steps.ts";
 
 const NAME = "demo";
 const MEMBER_POD = `${NAME}-val-0-0`;
-const RUNNER = "timecoin.dev/runner";
-const WAIT_MS = 240_000;
-const API_VERSION = "timecoin.dev/v1alpha1";
-const IPV6_CLUSTER = "timecoin-ipv6";
 
 interface Platform {
   readonly name: string;
-  readonly isIpv6?: boolean;
+  /** Set if it needs a cluster of its own. */
+  readonly cluster?: Pick<ClusterRequest, "isIpv6" | "isOldest">;
   /** Sets the namespace up before anything runs in it, and returns values for the operator's chart. */
   readonly prepare?: (kube: KubeAccess) => Promise<readonly string[]>;
-  /** Shows that the pods really ran under the platform's rules. Throws if they did not. */
-  readonly prove: (kube: KubeAccess) => Promise<string>;
-}
-
-function demand(holds: boolean, what: string): string {
-  if (!holds) throw new Error(`not true: ${what}`);
-  return what;
+  /** Checks that the pods really ran under the platform's rules. */
+  readonly prove: (kube: KubeAccess, check: Check) => Promise<void>;
 }
 
 const inPod = async (kube: KubeAccess, pod: string, ...command: string[]): Promise<string> =>
   (await kube.run(["exec", pod, "--", ...command], { timeoutMs: 60_000 })).stdout.trim();
-
-const addressOf = ({ status }: KubeJson): string => String(status?.["podIP"]);
 
 /** A denied packet gets no reply. */
 const CONNECT = `
@@ -46,7 +44,7 @@ const socket = require("node:net").connect({ host: process.argv[1], port: proces
 for (const event of ["connect", "timeout", "error"]) socket.on(event, () => { console.log(event); process.exit(); });
 `;
 
-const defaultDeny = (): Platform => ({
+const DEFAULT_DENY: Platform = {
   name: "default-deny",
   async prepare(kube) {
     await kube.apply({
@@ -58,16 +56,16 @@ const defaultDeny = (): Platform => ({
     return [];
   },
   // CoreDNS has no policy of its own, so only the member's egress rules can deny a connection to it.
-  async prove(kube) {
+  async prove(kube, check) {
     const path = "-o=jsonpath={.items[0].status.podIP}";
     const dns = await kube.run(["get", "pods", "-n=kube-system", "-l=k8s-app=kube-dns", path]);
     const call = (port: string) => inPod(kube, MEMBER_POD, "node", "-e", CONNECT, dns.stdout, port);
-    const isDenied = (await call("53")) === "connect" && (await call("9153")) === "timeout";
-    return demand(isDenied, "a member reaches CoreDNS on port 53, and not on its metrics port");
+    const outcomes = [await call("53"), await call("9153")];
+    check("a member reaches CoreDNS, but not its metrics", outcomes, ["connect", "timeout"]);
   },
-});
+};
 
-const randomUid = (uid = randomInt(100_000, 200_000) * 10_000): Platform => ({
+const assignedUid = (uid: number): Platform => ({
   name: "random-uid",
   async prepare(kube) {
     const ranges = ["uid-range", "supplemental-groups"].map(
@@ -77,177 +75,180 @@ const randomUid = (uid = randomInt(100_000, 200_000) * 10_000): Platform => ({
     // OpenShift's admission would set this in the operator's pod.
     return [`runAsUser=${uid}`];
   },
-  async prove(kube) {
-    const pods = await kube.list("pods");
-    const isAssigned = ({ spec }: KubeJson) =>
-      (spec?.["securityContext"] as { runAsUser?: number } | undefined)?.runAsUser === uid;
-    const runs = (await inPod(kube, MEMBER_POD, "id", "-u")) === `${uid}`;
-    return demand(runs && pods.every(isAssigned), `all ${pods.length} pods have UID ${uid}`);
+  async prove(kube, check) {
+    const assigned = (await kube.list("pods")).map(
+      ({ spec }) => (spec?.["securityContext"] as { runAsUser?: number } | undefined)?.runAsUser,
+    );
+    const running = Number(await inPod(kube, MEMBER_POD, "id", "-u"));
+    check("all pods have the assigned UID", [...new Set([running, ...assigned])], [uid]);
   },
 });
 
-const ipv6 = (): Platform => ({
+const IPV6: Platform = {
   name: "ipv6",
-  isIpv6: true,
-  async prove(kube) {
-    const pods = await kube.list("pods");
-    const hasOne = ({ status }: KubeJson) =>
-      (status?.["podIPs"] as unknown[] | undefined)?.length === 1;
-    const isIpv6Only = pods.every((pod) => hasOne(pod) && addressOf(pod).startsWith("2001:db8:"));
-    return demand(isIpv6Only, `all ${pods.length} pods have one address, a global IPv6 one`);
+  cluster: { isIpv6: true },
+  async prove(kube, check) {
+    const isIpv6Only = ({ status = {} }: KubeJson) =>
+      /^\[\{"ip":"2001:db8:[^"]+"\}\]$/.test(JSON.stringify(status["podIPs"]));
+    check(
+      "each pod has one address, a global IPv6 one",
+      (await kube.list("pods")).every(isIpv6Only),
+    );
   },
-});
+};
+
+const OLDEST: Platform = {
+  name: "oldest",
+  cluster: { isOldest: true },
+  async prove(kube, check) {
+    const path = "-o=jsonpath={.items[0].status.nodeInfo.kubeletVersion}";
+    const minorOf = (version: string) => /\d+\.\d+/.exec(version)?.[0];
+    const { stdout } = await kube.run(["get", "nodes", path]);
+    check("the kubelet is the oldest supported", minorOf(stdout), minorOf(versions.supported[0]));
+    const [network, faucet] = [new NetworkHandle(kube, NAME), await Faucet.ensure(kube, NAME)];
+    const { txid, height } = await faucet.send(network, Faucet.newAddress(), "1");
+    const before = await network.lives();
+    await network.patch({ logLevel: "debug" });
+    const { reason } = await network.waitForRest(WAIT_MS);
+    const after = Object.entries(await network.lives());
+    const replaced = after.filter(([pod, life]) => life !== before[pod] && life.endsWith("/0"));
+    check("a rollout replaces all five pods", [reason, replaced.length], ["Complete", 5]);
+    await faucet.send(network, Faucet.newAddress(), "1");
+    const kept = await network.rpc<{ finality?: { height: number } }>("gettransaction", [txid]);
+    check("it keeps a payment, and the next one is final", kept.finality?.height, height);
+  },
+};
+
+const ALL = [IPV6, DEFAULT_DENY, assignedUid(randomInt(100_000, 200_000) * 10_000), OLDEST];
 
 async function installOwnOperator(kube: KubeAccess, values: readonly string[]): Promise<void> {
-  const { cluster, namespace } = kube;
-  const image = await cluster.loadImage(operatorImage().spec.image);
-  const at = image.lastIndexOf(":");
-  const all = [
-    `image.repository=${image.slice(0, at)}`,
-    `image.tag=${image.slice(at + 1)}`,
-    `operatorClass=${namespace}`,
-    "deletionGuard=false",
-    ...values,
-  ];
-  await helm(
-    kube,
-    "install",
-    fromRoot("charts/timecoin-operator"),
-    `--set=${all.join()}`,
-    "--wait",
-  );
+  const image = await kube.cluster.loadImage(operatorImage().spec.image);
+  const ofImage = image.replace(/^(.*):(.*)$/, "image.repository=$1,image.tag=$2");
+  const all = [ofImage, `operatorClass=${kube.namespace}`, "deletionGuard=false", ...values];
+  const chart = fromRoot("charts/timecoin-operator");
+  await helm(kube, ["install", "own-operator", chart, `--set=${all.join()}`, "--wait"]);
 }
 
-async function helm({ cluster, namespace }: KubeAccess, verb: string, ...args: string[]) {
-  const target = ["--kubeconfig", cluster.kubeconfigPath, "--kube-context", cluster.context];
-  const release = [verb, "own-operator", ...args, "--namespace", namespace];
-  await run(cluster.helmPath, [...release, ...target], { timeoutMs: WAIT_MS });
-}
-
-/** Two validators need each other for every block. The full node can stop for a task. */
-async function pay(kube: KubeAccess, { repository, tag }: InstalledProduct): Promise<string> {
+/** Starts the validators and a full node, which can stop for a task, and waits for a final payment. */
+async function pay(kube: KubeAccess, { repository, tag }: InstalledProduct, replicas: number) {
   const faucet = await Faucet.ensure(kube, NAME);
   const create = { faultInjection: true, allocations: faucet.allocations("1000") };
   await kube.apply({
-    apiVersion: API_VERSION,
+    apiVersion: "timecoin.dev/v1alpha1",
     kind: "TimeCoinNetwork",
     metadata: { name: NAME },
     spec: {
       operatorClass: kube.namespace,
       image: { repository, tag },
-      chain: { id: kube.namespace, profile: "Devnet", genesis: { create } },
-      validators: { replicas: 2, allowNoFaultTolerance: true },
+      chain: { id: "platform", profile: "Devnet", genesis: { create } },
+      validators: { replicas, allowNoFaultTolerance: true },
       fullNodes: [{ name: "rpc", replicas: 1 }],
       template: { storage: { size: "1Gi" } },
     },
   });
   const network = new NetworkHandle(kube, NAME);
-  await network.waitForCondition("Ready", "True", WAIT_MS);
+  await until(kube, `tcn/${NAME}`, "Ready", WAIT_MS);
   await network.waitForRest(WAIT_MS);
-  const { height } = await faucet.send(network, Faucet.newAddress(), "1");
-  return `a payment is final at height ${height}`;
+  await faucet.send(network, Faucet.newAddress(), "1");
 }
 
-/** The most that the first process of a pod has had resident. */
-async function peakMib(kube: KubeAccess, pod: string): Promise<number> {
-  const [, kib] = /VmHWM:\s*(\d+)/.exec(await inPod(kube, pod, "cat", "/proc/1/status")) ?? [];
-  return Math.round(Number(kib) / 1024);
-}
-
-async function experiment(kube: KubeAccess): Promise<string> {
+/** Returns the peak resident memory of the experiment's runner, in MiB. */
+async function experiment(kube: KubeAccess, check: Check): Promise<number> {
   const faults = [{ target: { all: true }, network: { delay: "100ms", direction: "Egress" } }];
-  await kube.apply({
-    apiVersion: API_VERSION,
-    kind: "TimeCoinChaos",
-    metadata: { name: "slow-links" },
-    spec: {
-      baseline: "3s",
-      load: { ratePerSecond: 5 },
-      steps: [{ name: "delay", for: "15s", faults }],
-      slo: { blockIntervalP99: "10s", finalityP99: "10s" },
-    },
-  });
-  let runnerMib = 0;
-  const look = async () => {
-    const status = (await kube.find("tcx", "slow-links"))?.status ?? {};
-    if (status["verdict"] !== undefined) return { done: status };
-    const [runner] = await kube.list("pods", RUNNER);
-    if (runner !== undefined) runnerMib = await peakMib(kube, runner.metadata.name);
-    return { waiting: JSON.stringify(status["conditions"]) };
+  const spec = {
+    baseline: "3s",
+    load: { ratePerSecond: 5 },
+    steps: [{ name: "delay", for: "15s", faults }],
+    slo: { blockIntervalP99: "10s", finalityP99: "10s" },
   };
-  const { verdict, conditions } = await waitFor("the verdict", WAIT_MS, look, 3_000);
-  if (verdict !== "Passed") throw new Error(`${String(verdict)}: ${JSON.stringify(conditions)}`);
-  return `an experiment has Passed, and its runner took ${runnerMib} MiB`;
+  const running = runExperiment(kube, "slow-links", spec, WAIT_MS);
+  let peakMiB = Number.NaN;
+  while ((await Promise.race([running, sleep(3_000)])) === undefined) {
+    const [runner] = await kube.list("pods", "timecoin.dev/runner");
+    // The runner may be starting, or gone already.
+    const read = ["exec", runner?.metadata.name ?? "", "--", "cat", "/proc/1/status"];
+    const [, kib] =
+      /VmHWM:\s*(\d+)/.exec((await kube.run(read, { allowFailure: true })).stdout) ?? [];
+    if (kib !== undefined) peakMiB = Number(kib) / 1_024;
+  }
+  const { outcome, reasons } = await running;
+  check("an experiment passes", [outcome, ...reasons], ["Passed"]);
+  return peakMiB;
 }
 
-async function backUp(kube: KubeAccess): Promise<string> {
-  const backup = { claimName: "backup" };
-  await kube.apply({
-    apiVersion: API_VERSION,
-    kind: "TimeCoinTask",
-    metadata: { name: "backup" },
-    spec: { networkRef: { name: NAME }, action: "Snapshot", member: "rpc-0", backup },
-  });
-  const wait = ["wait", "tct/backup", "--for=condition=Succeeded", `--timeout=${WAIT_MS}ms`];
-  await kube.run(wait, { timeoutMs: 2 * WAIT_MS });
-  return "a backup has Succeeded";
-}
-
-/** What held on the platform. Throws at the first step that fails. */
-async function tryPlatform(platform: Platform, say: Say): Promise<readonly string[]> {
+/** Runs a network under the rules of all these platforms. Returns the memory of the runner. */
+async function runOn(platforms: readonly Platform[], list: Checklist, say: Say): Promise<number> {
+  const namespace = `platform-${platforms.map(({ name }) => name).join("-")}`;
+  const check: Check = (what, ...values) => list.check(`${namespace}: ${what}`, ...values);
   const steps = async (kube: KubeAccess, product: InstalledProduct) => {
-    const restricted = "pod-security.kubernetes.io/enforce=restricted";
-    await kube.run(["label", "namespace", kube.namespace, restricted]);
-    await installOwnOperator(kube, (await platform.prepare?.(kube)) ?? []);
-    const held: string[] = [];
+    await kube.run(["label", "ns", namespace, "pod-security.kubernetes.io/enforce=restricted"]);
+    const values = await Promise.all(
+      platforms.map(async ({ prepare }) => (await prepare?.(kube)) ?? []),
+    );
+    await installOwnOperator(kube, values.flat());
     try {
-      for (const step of [pay, experiment, platform.prove, backUp]) {
-        held.push(await step(kube, product));
-        say(`${platform.name}: ${held.at(-1)}`);
-      }
-      return held;
+      // Two validators need each other for every block, but a rollout needs four.
+      await pay(kube, product, platforms.includes(OLDEST) ? 4 : 2);
+      const runnerMiB = await experiment(kube, check);
+      for (const { prove } of platforms) await prove(kube, check);
+      await list.control("a UID that is not assigned", (other) =>
+        assignedUid(1).prove(kube, other),
+      );
+      await backUpMember(kube, NAME, "rpc-0");
+      return runnerMiB;
     } catch (error) {
       say((await kube.run(["get", "tcn,tcx,tct,pods,events", "-o=wide"])).stdout);
       throw error;
     } finally {
       // The release has objects outside the namespace.
-      await helm(kube, "uninstall");
+      await helm(kube, ["uninstall", "own-operator"]);
     }
   };
-  const namespace = `platform-${platform.name}`;
-  if (platform.isIpv6 !== true) return await onCluster(namespace, steps);
-  try {
-    return await onCluster(namespace, steps, { name: IPV6_CLUSTER, isIpv6: true });
-  } finally {
-    await deleteCluster(IPV6_CLUSTER);
-  }
+  const own = platforms.flatMap(({ cluster }) => cluster ?? []);
+  if (own.length === 0) return await onCluster(namespace, steps);
+  const request = Object.assign({}, ...own) as ClusterRequest;
+  return await onTemporaryCluster({ ...request, name: "timecoin-platform" }, namespace, steps);
+}
+
+/** Runs these tests of admission.test.ts, which `npm test` runs against the oldest version only. */
+async function checkAdmission(check: Check, kubernetes: string, tests: string): Promise<void> {
+  const args = ["run", "e2e/cluster/admission.test.ts", "--testNamePattern", tests];
+  const env = { TIMECOIN_KUBERNETES: kubernetes, NO_COLOR: "1" };
+  const options = { cwd: fromRoot(), env, timeoutMs: WAIT_MS, allowFailure: true };
+  const { exitCode, stdout, stderr } = await run(
+    fromRoot("node_modules/.bin/vitest"),
+    args,
+    options,
+  );
+  const hasPassed = exitCode === 0 && /Tests +\d+ passed/.test(stdout);
+  check(`API server ${kubernetes}: the admission tests pass`, hasPassed || stderr);
+}
+
+async function measure(say: Say, isSmall: boolean, all = ALL): Promise<SmallRun> {
+  const list = new Checklist(say);
+  for (const version of versions.supported.slice(0, isSmall ? 1 : undefined))
+    await checkAdmission(list.check, version, isSmall ? "installs every chart" : ".");
+  const runs = isSmall ? [all] : all.map((platform) => [platform]);
+  const runnersMiB: number[] = [];
+  for (const platforms of runs)
+    await runOn(platforms, list, say).then(
+      (runnerMiB) => runnersMiB.push(runnerMiB),
+      (error: unknown) =>
+        list.check(`${platforms[0]?.name}: no step fails`, formatFailure(error), ""),
+    );
+  return list.result([
+    figure("platforms with a payment and a backup", runnersMiB.length, exactly(runs.length)),
+    timed("memory of an experiment's runner", Math.max(...runnersMiB), undefined, "MiB"),
+  ]);
 }
 
 export const CLUSTER_PLATFORMS: Benchmark = {
   name: "cluster.platforms",
-  target: "a final payment and a Passed experiment on each of 3 platforms",
-  what: "a namespace that denies all traffic, a random UID, and an IPv6-only cluster",
-  async measure(say, scale) {
-    const all = [ipv6(), defaultDeny(), randomUid()];
-    const rows: { platform: string; holds: boolean; time: string; seen: string }[] = [];
-    for (const platform of all.slice(0, Math.ceil(scale * all.length))) {
-      const startMs = performance.now();
-      const outcome = await tryPlatform(platform, say).then(
-        (held) => ({ holds: true, seen: held.join("; ") }),
-        (error: unknown) => ({ holds: false, seen: formatFailure(error) }),
-      );
-      rows.push({
-        platform: platform.name,
-        time: seconds(performance.now() - startMs),
-        ...outcome,
-      });
-    }
-    const held = rows.filter(({ holds }) => holds).length;
-    return {
-      figure: `${held} of ${all.length} platforms`,
-      pass: scale === 1 && held === all.length,
-      detail: rows.map(({ platform, time, seen }) => `${platform} (${time}): ${seen}`).join(". "),
-      tables: { platforms: rows },
-    };
-  },
+  aliases: ["cluster.versions"],
+  target:
+    "each API server admits the charts; on each platform a final payment, a Passed experiment and a backup",
+  what: "API servers 1.30 to 1.34; a network on IPv6, under default-deny, with an assigned UID, and on 1.30",
+  measure: (say, _scale, { name } = {}) =>
+    measure(say, false, name === "cluster.versions" ? [OLDEST] : ALL),
+  small: (say) => measure(say, true),
 };

@@ -2,7 +2,8 @@
 
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import { runProgram } from "../../tools/run-command.ts";
-import { type Measurement, type Say, seconds } from "../benchmark.ts";
+import type { Say } from "../benchmark.ts";
+import { atLeast, exactly, type Figure, figure } from "../figure.ts";
 import { runSimulator, summaryOf } from "./simulations.ts";
 
 /** Together 5,000. A run of seven costs about three of four. */
@@ -12,39 +13,38 @@ const RANGES = [
   { nodes: 7, firstSeed: 4_601, runs: 400 },
 ] as const;
 
-/** The counters that the runs must reach, as the detail names them. */
-const REACHED = {
-  activations: "activations",
-  outlawedPayments: "pending payments that a change forbade",
-  votesKeptOut: "votes that an old peer kept out",
-  unsupportedStops: "stops before an unknown version",
-  silentRemovals: "removals for inactivity",
-  sparedByTime: "silent validators whose time had not passed",
-};
+/** The simulator's counters that the runs must reach. */
+const COUNTERS = [
+  "activations",
+  "outlawedPayments",
+  "votesKeptOut",
+  "unsupportedStops",
+  "silentRemovals",
+  "sparedByTime",
+];
 
-export async function measureSimulatedUpgrades(say: Say, scale: number): Promise<Measurement> {
-  const startedMs = performance.now();
-  const totals = new Map<string, number>();
-  const total = (name: string): number => totals.get(name) ?? 0;
-  for (const range of RANGES) {
-    const seeds = ["--seed", `${range.firstSeed}`, "--runs", `${Math.ceil(range.runs * scale)}`];
-    const args = ["--rules", "--nodes", `${range.nodes}`, ...seeds, "--jobs", "all", "--json"];
+/** At a scale below 1, the runs need only reach that share of the counters. */
+export async function measureSimulatedUpgrades(say: Say, scale: number): Promise<Figure[]> {
+  const shareOf = <T>(all: readonly T[]) => all.slice(0, Math.ceil(all.length * scale));
+  const reached = new Set<string>();
+  let [planned, clean] = [0, 0];
+  for (const { nodes, firstSeed, runs: whole } of RANGES) {
+    const seeds = ["--seed", `${firstSeed}`, "--runs", `${Math.ceil(whole * scale)}`];
+    const args = ["--rules", "--nodes", `${nodes}`, ...seeds, "--jobs", "all", "--json"];
     const { runs, unsafe, stuck, unfair, coverage } = summaryOf(
       (await runSimulator(args, say)).stdout,
     );
-    for (const [name, count] of Object.entries({ runs, unsafe, stuck, unfair, ...coverage }))
-      totals.set(name, total(name) + count);
-    say(`${range.nodes} validators: ${runs} runs, ${unsafe} unsafe, ${stuck} stuck`);
+    say(`${nodes} validators: ${runs} runs, ${unsafe} unsafe, ${stuck} stuck, ${unfair} unfair`);
+    planned += Math.ceil(whole * scale);
+    clean += runs - unsafe - stuck - unfair;
+    for (const name of COUNTERS) if ((coverage[name] ?? 0) > 0) reached.add(name);
   }
-  const tookMs = performance.now() - startedMs;
-  const bugs = PLANTED_BUGS.filter(({ rules }) => rules).flatMap(({ name }) => ["--bug", name]);
-  const search = await runProgram(["node/sim/planted/find.ts", "--seed", "1", ...bugs], say);
-  const isClean = total("unsafe") + total("stuck") + total("unfair") === 0;
-  const isCovered = Object.keys(REACHED).every((name) => total(name) > 0);
-  const reached = Object.entries(REACHED).map(([name, what]) => `${total(name)} ${what}`);
-  return {
-    figure: `${total("runs")} runs: ${total("unsafe")} unsafe, ${total("stuck")} stuck, ${total("unfair")} unfair; planted bugs: ${search.stdout.trim().replaceAll("\n", "; ")}`,
-    pass: scale === 1 && isClean && isCovered && search.exitCode === 0,
-    detail: `${reached.join(", ")}; the runs took ${seconds(tookMs)} on all cores`,
-  };
+  const bugs = shareOf(PLANTED_BUGS.filter(({ rules }) => rules));
+  const names = bugs.flatMap(({ name }) => ["--bug", name]);
+  const search = await runProgram(["node/sim/planted/find.ts", "--seed", "1", ...names], say);
+  return [
+    figure("simulated runs without a violation", clean, exactly(planned)),
+    figure("kinds of event that they reach", reached.size, atLeast(shareOf(COUNTERS).length)),
+    figure("planted bugs found", Number.parseInt(search.stdout, 10), exactly(bugs.length)),
+  ];
 }

@@ -53,9 +53,6 @@ export async function scaleOperator(kube: KubeAccess, replicas: number): Promise
   await operatorRolledOut(kube);
 }
 
-export const patchSpec = (network: NetworkHandle, spec: object): Promise<void> =>
-  network.patch(spec);
-
 /** Starts a rollout by changing the CPU request. */
 export async function rollOut(network: NetworkHandle, cpu: string): Promise<void> {
   await network.patch({ template: { resources: { requests: { cpu, memory: "96Mi" } } } });

@@ -1,4 +1,4 @@
-// The blocks of a stretch of the chain as figures: how evenly they came, and how many took one round. Pure.
+// Statistics of consecutive blocks: how evenly they came, and how many took one round. Pure.
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 
@@ -25,7 +25,7 @@ export function blockFigures(blocks: readonly BlockFacts[]): BlockFigures {
   const intervals = times.slice(1).map((timeMs, i) => timeMs - (times[i] ?? 0));
   if (intervals.length === 0) throw new Error("there are no two blocks to measure between");
   const allMs = intervals.reduce((sum, each) => sum + each, 0);
-  // Those of the first block were sent before the stretch began.
+  // Those of the first block were sent before the measurement began.
   const txs = blocks.slice(1).reduce((sum, { nTx }) => sum + nTx, 0);
   return {
     count: blocks.length,

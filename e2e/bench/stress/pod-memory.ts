@@ -1,4 +1,4 @@
-// The working set of pods, as `kubectl top` would show it: asked of the kubelets, because most clusters on one machine
+// The working set of pods, as `kubectl top` would show it: read from the kubelets, because most clusters on one machine
 // have no metrics server.
 
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";

@@ -14,7 +14,7 @@ it("lets fifty validators start if there is capacity", () => {
 it("names all that is missing, with both figures", () => {
   const small = { cores: 1, memoryMiB: 4_000, inotifyInstances: 128, openFiles: 1_024 };
   expect(lacksOf({ pods: 40, machine: small }, FIFTY)).toEqual([
-    "50 free places for pods are needed, and there are 40",
+    "50 free pod slots are needed, and there are 40",
     "8500 MiB of free memory are needed, and there are 4000",
     "200 inotify instances (sysctl fs.inotify.max_user_instances) are needed, and there are 128",
     "15000 open files (sysctl fs.file-max) are needed, and there are 1024",

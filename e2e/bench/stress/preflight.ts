@@ -1,14 +1,14 @@
-// What a cluster must have for so many members, reported before they start: a machine that lacks something shows it as
-// pods that hang, minutes later and in odd ways. Pure, except for the reader at the end.
+// Checks before the start that a cluster has the capacity for the members. Without it, pods would hang minutes later,
+// with no clear reason. Pure, except for `capacityOf`.
 
 import { docker } from "../../tools/cluster/docker.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
 
 export interface Capacity {
-  /** Pods that the nodes take beside those that run. */
+  /** How many more pods the nodes accept. */
   readonly pods: number;
-  /** The resources of the machine behind the nodes; undefined if it cannot be asked. */
+  /** The resources of the machine behind the nodes; undefined if they cannot be read. */
   readonly machine?: {
     readonly cores: number;
     readonly memoryMiB: number;
@@ -35,7 +35,7 @@ const VALIDATORS_OF_CORE = 25;
 export function lacksOf({ pods, machine }: Capacity, { validators, fullNodes }: Members): string[] {
   const members = validators + fullNodes;
   const needs = [
-    { what: "free places for pods", has: pods, needs: members },
+    { what: "free pod slots", has: pods, needs: members },
     ...(machine === undefined
       ? []
       : [
@@ -57,14 +57,14 @@ export function lacksOf({ pods, machine }: Capacity, { validators, fullNodes }: 
     .map((each) => `${each.needs} ${each.what} are needed, and there are ${each.has}`);
 }
 
-/** What will be slow and works all the same; undefined if nothing is. */
+/** A warning if the members will run slowly. */
 export function warningOf({ machine }: Capacity, { validators }: Members): string | undefined {
   const cores = Math.ceil(validators / VALIDATORS_OF_CORE);
   if (machine === undefined || machine.cores >= cores) return undefined;
   return `${validators} validators keep about ${cores} cores busy, and there are ${machine.cores}: blocks will come late`;
 }
 
-/** Throws STRESS_MACHINE where the members would not start. */
+/** Throws STRESS_MACHINE if the members would not start. */
 export function requireCapacity(capacity: Capacity, members: Members): void {
   const lacks = lacksOf(capacity, members);
   if (lacks.length === 0) return;
@@ -99,8 +99,8 @@ export async function capacityOf(kube: KubeAccess): Promise<Capacity> {
   const running = JSON.parse((await kube.run(["get", "pods", "-A", "-o", "json"])).stdout) as {
     readonly items: readonly unknown[];
   };
-  const places = nodes.reduce((sum, node) => sum + allocatablePods(node), 0);
-  const pods = places - running.items.length;
+  const slots = nodes.reduce((sum, node) => sum + allocatablePods(node), 0);
+  const pods = slots - running.items.length;
   const [first] = nodes;
   if (!kube.cluster.isKind || first === undefined) return { pods };
   const { stdout } = await docker(["exec", first.metadata.name, "sh", "-c", PROC], {

@@ -1,4 +1,4 @@
-// The network that `npm run stress` starts: e2e/networks with the members that were asked for, and with coins for the
+// The network that `npm run stress` starts: e2e/networks with the requested members, and with coins for the
 // load, which belong to a key of this run.
 
 import { randomBytes } from "node:crypto";
@@ -39,7 +39,7 @@ export class Payer {
   }
 }
 
-/** @param isPrepared its claims find volumes that are there already. */
+/** @param isPrepared its claims bind to volumes that were created beforehand. */
 export function stressNetwork(
   { validators, fullNodes }: Members,
   payer: Payer,
@@ -67,7 +67,7 @@ export function stressNetwork(
   };
 }
 
-/** The network as the maker of payments sees it. */
+/** The network as the load generator sees it. */
 export async function payingNetwork(
   network: NetworkHandle,
   gateway: KubeGateway,

@@ -2,188 +2,153 @@
 // as many validators at once as it tolerates.
 
 import { setTimeout as delay } from "node:timers/promises";
-import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { killAllProcesses } from "../../tools/network/pod-processes.ts";
 import { PreparedVolumes } from "../../tools/network/prepared-volumes.ts";
 import { waitFor } from "../../tools/wait-for.ts";
-import { type Say, seconds } from "../benchmark.ts";
+import { type Say, type SmallRun, seconds } from "../benchmark.ts";
+import { total } from "../comparison/counters.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { atLeast, atMost, exactly, type Figure, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, type BlockFigures, blockFigures } from "./blocks.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
-import { capacityOf, requireCapacity, warningOf } from "./preflight.ts";
-import type { Asked, StressReport } from "./report.ts";
+import { capacityOf, type Members, requireCapacity, warningOf } from "./preflight.ts";
 import { NAME, Payer, payingNetwork, stressNetwork } from "./stress-network.ts";
 
 const START_MS = 1_200_000;
 const BACK_MS = 600_000;
 const REPORT_MS = 15_000;
-/** At most so many payments are under way at once: those of 40 s, at 50 a second. */
+/** The 2 s that the genesis sets, and a tenth more. */
+const BLOCK_SECONDS = 2.2;
+/** The most payments that are pending at once: those of 40 s, at 50 a second. */
 const CHAINS = 2_000;
 /** For new blocks, through the API server. */
 const POLL_MS = 1_000;
-/** The API server passes on ten at the price of one. */
+/** A batch costs the API server no more than one call. */
 const IN_BATCH = 10;
 
-interface Scene {
+export interface StressRequest extends Members {
+  readonly minutes: number;
+  readonly txPerSec: number;
+}
+
+interface Trial {
   readonly network: NetworkHandle;
   readonly gateway: KubeGateway;
-  readonly asked: Asked;
+  readonly request: StressRequest;
   readonly say: Say;
 }
 
-/** Runs all of it in a namespace of its own, which is removed at the end. */
-export const stress = (asked: Asked, say: Say): Promise<StressReport> =>
+/** Runs in a namespace of its own, which is removed at the end. */
+export const stress = (request: StressRequest, say: Say): Promise<SmallRun> =>
   onCluster(NAME, async (kube, product) => {
     const capacity = await capacityOf(kube);
-    requireCapacity(capacity, asked);
-    const warning = warningOf(capacity, asked);
+    requireCapacity(capacity, request);
+    const warning = warningOf(capacity, request);
     if (warning !== undefined) say(warning);
     say(`if you stop this run, its network goes on until you delete the namespace ${NAME}`);
-    if (!kube.cluster.isKind) return await measured(kube, product, { asked, say });
-    const volumes = await PreparedVolumes.make(kube, asked.validators + asked.fullNodes);
-    try {
-      return await measured(kube, product, { asked, say });
-    } finally {
-      await volumes.remove();
-    }
+    const members = request.validators + request.fullNodes;
+    await using cleanUp = new AsyncDisposableStack();
+    if (kube.cluster.isKind)
+      cleanUp.adopt(await PreparedVolumes.make(kube, members), (volumes) => volumes.remove());
+    return await measure(kube, product, { request, say });
   });
 
-async function measured(
+async function measure(
   kube: KubeAccess,
   product: InstalledProduct,
-  { asked, say }: Pick<Scene, "asked" | "say">,
-): Promise<StressReport> {
+  { request, say }: Pick<Trial, "request" | "say">,
+): Promise<SmallRun> {
+  const { validators, fullNodes, minutes, txPerSec } = request;
   const payer = new Payer();
   const network = new NetworkHandle(kube, NAME);
-  const object = stressNetwork(asked, payer, { product, isPrepared: kube.cluster.isKind });
-  const start = await started(network, object, say);
+  const object = stressNetwork(request, payer, { product, isPrepared: kube.cluster.isKind });
+  const ofStart = await start(network, object, say);
   const gateway = await KubeGateway.open(network);
   try {
-    const scene = { network, gateway, asked, say };
-    const load = await loadFor(scene, payer);
-    const sending = load.send({
-      mode: "even",
-      txPerSec: asked.txPerSec,
-      seconds: 86_400,
-      inBatch: IN_BATCH,
-      pollMs: POLL_MS,
-    });
-    const held = await holds(scene);
-    const loss = await survives(scene);
-    load.stop();
+    const trial = { network, gateway, request, say };
+    const urls = [gateway.rpcUrl];
+    const paying = await payingNetwork(network, gateway, payer);
+    const load = new OfferedLoad(urls, await paymentsOn(paying, urls, CHAINS));
+    load.prepare(txPerSec * (60 * minutes + BACK_MS / 1_000));
+    const offer = { txPerSec, seconds: 86_400, inBatch: IN_BATCH, pollMs: POLL_MS };
+    const sending = load.send({ mode: "even", ...offer });
+    const blocks = await watchBlocks(trial);
+    const ofLoad = await loadFigures(trial, blocks);
+    const ofKill = await killTolerated(trial).finally(() => load.stop());
     await sending;
-    return { ...start, ...held, ...loss };
+    return {
+      figures: [...ofStart, ...ofLoad, ...ofKill],
+      detail: `${validators} validators, ${fullNodes} full nodes; ${blocks.count} blocks in ${minutes} minutes with ${txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}, longest ${seconds(blocks.longestMs)}`,
+      control: { fault: "killed validators", figure: await restarts(network) },
+    };
   } finally {
     gateway.close();
   }
 }
 
-/** Applies the network; how long until it decides blocks, and until all members are ready. */
-async function started(
-  network: NetworkHandle,
-  object: object,
-  say: Say,
-): Promise<Pick<StressReport, "quorateMs" | "readyMs">> {
-  const over = new AbortController();
+/** Applies the network, and times how long it takes to decide blocks and to be ready. */
+async function start(network: NetworkHandle, object: object, say: Say): Promise<Figure[]> {
   const startedMs = performance.now();
   await network.kube.apply(object);
-  const reporting = reportProgress(network, over.signal, (line) =>
-    say(`${seconds(performance.now() - startedMs)}: ${line}`),
-  );
-  // A watch costs the API server nothing; asking again and again would take from those that start.
-  const until = async (condition: string): Promise<number> => {
+  const report = async (): Promise<void> => {
+    const { message = "no status yet" } = (await network.condition("Ready")) ?? {};
+    say(`${seconds(performance.now() - startedMs)}: ${message}`);
+  };
+  const reporting = setInterval(() => void report().catch((error) => say(`${error}`)), REPORT_MS);
+  // Polling would take CPU time from the members that start.
+  const until = async (condition: string): Promise<Figure> => {
     const wait = ["wait", `tcn/${network.name}`, `--for=condition=${condition}`];
     await network.kube.run([...wait, `--timeout=${START_MS / 1_000}s`], { timeoutMs: START_MS });
-    const afterMs = performance.now() - startedMs;
-    say(`${condition} after ${seconds(afterMs)}`);
-    return afterMs;
+    return timed(`apply to ${condition}`, (performance.now() - startedMs) / 1_000, undefined, "s");
   };
-  try {
-    const [quorateMs, readyMs] = await Promise.all([until("Quorate"), until("Ready")]);
-    return { quorateMs, readyMs };
-  } finally {
-    over.abort();
-    await reporting;
-  }
+  return await Promise.all(["Quorate", "Ready"].map(until)).finally(() => clearInterval(reporting));
 }
 
-async function reportProgress(
-  network: NetworkHandle,
-  signal: AbortSignal,
-  say: Say,
-): Promise<void> {
-  while (!signal.aborted) {
-    await delay(REPORT_MS, undefined, { signal }).catch(() => undefined);
-    if (signal.aborted) return;
-    const { message = "no word of the operator yet" } = (await network.condition("Ready")) ?? {};
-    say(message);
-  }
-}
+const blocksSince = async ({ gateway }: Trial, from: number): Promise<BlockFigures> =>
+  blockFigures(await gateway.blocksFrom<BlockFacts>(from));
 
-/** Payments for the whole run, signed beforehand. */
-async function loadFor({ network, gateway, asked, say }: Scene, payer: Payer) {
-  const seconds = 60 * asked.minutes + BACK_MS / 1_000;
-  const from = await payingNetwork(network, gateway, payer);
-  const urls = [gateway.rpcUrl];
-  const load = new OfferedLoad(urls, await paymentsOn(from, urls, CHAINS));
-  load.prepare(asked.txPerSec * seconds);
-  say(`${asked.txPerSec} payments a second from now on`);
-  return load;
-}
-
-/** The blocks from one height to the newest. */
-async function blocksSince({ gateway }: Scene, from: number): Promise<BlockFigures> {
-  const top = await gateway.rpc<number>("getblockcount");
-  const blocks: BlockFacts[] = [];
-  for (let height = from; height <= top; height += IN_BATCH) {
-    const count = Math.min(IN_BATCH, top - height + 1);
-    const calls = Array.from({ length: count }, (_, i) => ["getblock", height + i]);
-    blocks.push(...(await gateway.batch<BlockFacts>(calls)));
-  }
-  return blockFigures(blocks);
-}
-
-/** The chain under load for the time that was asked for. */
-async function holds(
-  scene: Scene,
-): Promise<Pick<StressReport, "blocks" | "restarts" | "mostMiB" | "meanMiB">> {
-  const { network, gateway, asked, say } = scene;
+/** The blocks of the requested minutes. */
+async function watchBlocks(trial: Trial): Promise<BlockFigures> {
+  const { gateway, request, say } = trial;
   const from = await gateway.rpc<number>("getblockcount");
-  for (let minute = 1; minute <= asked.minutes; minute++) {
-    await delay(60_000);
-    const height = await gateway.rpc<number>("getblockcount");
-    say(`minute ${minute} of ${asked.minutes}: ${height - from} blocks`);
+  for (let left = request.minutes; left > 0; left--) {
+    say(`${request.txPerSec} payments a second; minutes left: ${left}`);
+    await delay(60_000 * Math.min(1, left));
   }
-  const blocks = await blocksSince(scene, from);
-  const pods = await network.pods();
-  const memory = await podMemoryMiB(network.kube, pods);
-  return {
-    blocks,
-    restarts: pods.reduce((sum, pod) => sum + restartsOf(pod), 0),
-    mostMiB: Math.max(...memory),
-    meanMiB: memory.reduce((sum, each) => sum + each, 0) / memory.length,
-  };
+  return await blocksSince(trial, from);
 }
 
-function restartsOf({ status }: KubeJson): number {
-  const containers = (status?.["containerStatuses"] ?? []) as readonly { restartCount: number }[];
-  return containers.reduce((sum, { restartCount }) => sum + restartCount, 0);
+async function restarts(network: NetworkHandle): Promise<Figure> {
+  const counts = Object.values(await network.lives()).map((life) => Number(life.split("/")[1]));
+  return figure("restarts under load", total(counts), exactly(0));
 }
 
-/** As many validators as the chain tolerates are killed in one moment. */
-async function survives(
-  scene: Scene,
-): Promise<Pick<StressReport, "killed" | "backMs" | "blocksMeanwhile">> {
-  const { network, gateway, asked, say } = scene;
+async function loadFigures({ network, request }: Trial, blocks: BlockFigures): Promise<Figure[]> {
+  const memory = await podMemoryMiB(network.kube, await network.pods());
+  return [
+    timed("mean time between blocks", blocks.meanMs / 1_000, atMost(BLOCK_SECONDS), "s"),
+    timed("heights decided in their first round", 100 * blocks.inFirstRound, undefined, "%"),
+    timed("payments final each second", blocks.txPerSec, atLeast(0.95 * request.txPerSec)),
+    await restarts(network),
+    timed("mean memory of a pod", total(memory) / memory.length, undefined, "MiB"),
+    timed("largest memory of a pod", Math.max(...memory), undefined, "MiB"),
+  ];
+}
+
+/** Kills as many validators at once as the chain tolerates. */
+async function killTolerated(trial: Trial): Promise<Figure[]> {
+  const { network, gateway, request, say } = trial;
+  const tolerated = Math.floor((request.validators - 1) / 3);
   const validators = (await network.pods()).filter(
     ({ metadata }) => metadata.labels?.["timecoin.dev/role"] === "Validator",
   );
-  const victims = validators.slice(0, Math.floor((asked.validators - 1) / 3));
+  const victims = validators.slice(0, tolerated);
   const height = await gateway.rpc<number>("getblockcount");
   const killedMs = performance.now();
   await killAllProcesses(network.kube, victims);
@@ -200,7 +165,10 @@ async function survives(
     1_000,
   );
   const backMs = performance.now() - killedMs;
-  const blocksMeanwhile = await blocksSince(scene, height);
-  say(`all sign again after ${seconds(backMs)}; ${blocksMeanwhile.count - 1} blocks meanwhile`);
-  return { killed: victims.length, backMs, blocksMeanwhile };
+  const { longestMs } = await blocksSince(trial, height);
+  return [
+    figure("validators killed at once", victims.length, exactly(tolerated)),
+    timed("until all of them sign again", backMs / 1_000, atMost(90), "s"),
+    timed("longest time without a block meanwhile", longestMs / 1_000, atMost(10), "s"),
+  ];
 }

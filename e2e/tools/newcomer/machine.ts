@@ -1,8 +1,7 @@
 // A newcomer's machine as a container. It has its own engine, which pulls from a registry on its loopback, and a
 // checkout of the committed files. On the host's engine it creates only this one container.
-import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { scratchFolder } from "../cluster/cache.ts";
+import { disposableFolder } from "../cluster/cache.ts";
 import { docker, dockerBuild } from "../cluster/docker.ts";
 import { mirrored } from "../cluster/download.ts";
 import { lacksSysResource } from "../cluster/packages/capability.ts";
@@ -29,14 +28,14 @@ export interface Replacement {
 /** Where the engine keeps its images. Each has a configuration file of its name. */
 export type ImageStore = "overlay2" | "containerd";
 
-export class NewcomerMachine {
+export class NewcomerMachine implements AsyncDisposable {
   readonly #name: string;
 
   private constructor(name: string) {
     this.#name = name;
   }
 
-  /** A machine with an empty registry; call `remove` when done. */
+  /** A machine with an empty registry. */
   static async start(progress: Progress, store: ImageStore): Promise<NewcomerMachine> {
     await progress.step("newcomer", "building the machine", async () => {
       await dockerBuild(["--network", "host", "-t", image, import.meta.dirname], limit);
@@ -57,14 +56,10 @@ export class NewcomerMachine {
 
   /** Puts a local image into the machine's registry as `official`. Returns the digest that it has there. */
   async offer(local: string, official: string): Promise<string> {
-    const scratch = scratchFolder("newcomer");
-    try {
-      const archive = join(scratch, "image.tar");
-      await docker(["save", "-o", archive, local], limit);
-      await this.#send("docker load --quiet", archive, "root");
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("newcomer");
+    const archive = join(scratch.path, "image.tar");
+    await docker(["save", "-o", archive, local], limit);
+    await this.#send("docker load --quiet", archive, "root");
     const pushed = `${registry}/${official}`;
     await this.root(`docker tag ${local} ${pushed} && docker push --quiet ${pushed}`);
     const digests = await this.root(`docker inspect -f '{{join .RepoDigests " "}}' ${pushed}`);
@@ -94,14 +89,10 @@ export class NewcomerMachine {
     await this.root(
       "docker system prune --all --force --volumes && find /home/node -mindepth 1 -delete",
     );
-    const scratch = scratchFolder("newcomer");
-    try {
-      const archive = join(scratch, "checkout.tar");
-      await run("git", ["-C", root, "archive", "-o", archive, "HEAD"], limit);
-      await this.#send(`mkdir -p ${home} && tar -x -C ${home}`, archive, "node");
-    } finally {
-      rmSync(scratch, { recursive: true, force: true });
-    }
+    using scratch = disposableFolder("newcomer");
+    const archive = join(scratch.path, "checkout.tar");
+    await run("git", ["-C", root, "archive", "-o", archive, "HEAD"], limit);
+    await this.#send(`mkdir -p ${home} && tar -x -C ${home}`, archive, "node");
     for (const { file, from, to } of replacements)
       await this.newcomer(`sed -i 's|${from}|${to}|' ${file} && grep -q '${to}' ${file}`);
   }
@@ -122,7 +113,7 @@ export class NewcomerMachine {
   }
 
   /** Removes the machine with all that it made. */
-  async remove(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     await docker(["rm", "-f", "-v", this.#name], limit);
   }
 }
