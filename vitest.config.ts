@@ -2,6 +2,8 @@ import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { BUNDLES } from "./scripts/bundle-for-tests.ts";
+import { PROJECTS, type Project, TIERS } from "./scripts/test-runner/projects.ts";
+import { testFiles } from "./scripts/test-runner/tiers.ts";
 
 // One project for each level (docs/adr/0002), so that what a level needs is known before it runs. A timeout detects a
 // hang, not a slow machine: each is many times what its slowest test takes.
@@ -17,39 +19,22 @@ const SHARED = {
 };
 const ALONE = { fileParallelism: false, maxWorkers: 1 };
 
-const project = (
-  name: string,
-  include: string[],
-  testTimeout: number,
-  options: object = ALONE,
-) => ({
+/** The runner sets it. Without it, Vitest finds the files of both tiers. */
+const TIER = TIERS.find((tier) => tier === process.env["TIMECOIN_TEST_TIER"]) ?? "both";
+
+const project = (name: Project, testTimeout: number, options: object) => ({
   extends: true as const,
-  test: { name, include, testTimeout, hookTimeout: testTimeout, ...options },
+  test: {
+    name,
+    ...(TIER === "both" ? PROJECTS[name] : { include: testFiles(name, TIER) }),
+    testTimeout,
+    hookTimeout: testTimeout,
+    ...options,
+  },
 });
 
-/** Tests that run networks of nodes, the operator on a fake API server, real disks and sockets, or long random histories. */
-const INTEGRATION = [
-  "node/sim/**/*.test.ts",
-  "node/src/{adapters,cli,devnet,driver,faults}/**/*.test.ts",
-  "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
-  "operator/src/operator.test.ts",
-  "operator/src/plan/**/{rollout,upgrade}.test.ts",
-  "operator/test/{build,node-package}.test.ts",
-  "packages/protocol/src/**/{two-ledgers,verify-differential}.test.ts",
-  "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
-];
-
-/** Its verdicts depend on how long blocks take. */
-const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
-/**
- * So do those of the cluster's chaos test, which also kills the operator. One light file at a time runs beside it.
- * A file that keeps cores busy outside the cluster, as admission.test.ts does, would starve its members.
- */
-const CLUSTER_CHAOS = ["e2e/cluster/{chaos,deletion,kube-conformance,network-life}.test.ts"];
 /** The files of a worker share the cluster's setup. A poll costs a request, or even a kubectl process. */
 const ON_CLUSTER = { isolate: false, expect: { poll: { timeout: 60_000, interval: 500 } } };
-/** These tests mostly wait for blocks and for Kubernetes, so some run side by side. */
-const beside = (maxWorkers: number, exclude: string[]) => ({ maxWorkers, exclude });
 
 const BUNDLED = {
   globalSetup: "scripts/bundle-for-tests.ts",
@@ -58,10 +43,12 @@ const BUNDLED = {
 
 /** The longest tests, from the longest down. Some are among the smallest files. */
 const LONGEST = [
-  /process\/(npm-install|snapshot|withheld-blocks|surface|validators-guide)\.test/,
+  /process\/(npm-install|alerts)\.test/,
+  /process\/(exactly-once|sdk-guide|console|wallet-guide|backup|snapshot|surface|damaged-store)\.test/,
+  /process\/(four-daemons|migrating-guide|rules-guide|withheld-blocks|validators-guide)\.test/,
   /cluster\/(chaos|upgrading|tasks|groups)\.test/,
   /cluster\/(keys|recovery|network-life)\.test/,
-  /cluster\/(scaling|drift|deletion)\.test/,
+  /cluster\/(restore|admission|drift|scaling|deletion)\.test/,
 ];
 
 /** A long file that starts last leaves the other workers idle. In a fresh clone, Vitest orders files by size. */
@@ -81,35 +68,24 @@ export default defineConfig({
     maxWorkers: "100%",
     // Node runs the sources itself, as in production. Vite's runner costs a getter call for each use of an import.
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    // For the programs that tests start.
-    env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/tests") },
+    // For the programs that tests start. kubectl would spend a fifth of its CPU time collecting garbage.
+    env: {
+      GOGC: "400",
+      NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/tests"),
+    },
     sequence: { sequencer: LongestFirst },
     expect: { poll: { timeout: 60_000 } },
+    // Process and cluster tests mostly wait for blocks and for Kubernetes, so some run side by side.
     projects: [
-      project(
-        "unit",
-        [
-          "scripts/**/*.test.ts",
-          "packages/*/src/**/*.test.ts",
-          "node/{src,test,mutation}/**/*.test.ts",
-          "operator/{gen,src,test}/**/*.test.ts",
-          "e2e/{bench,scenarios,tools}/**/*.test.ts",
-        ],
-        180_000,
-        { ...SHARED, exclude: INTEGRATION },
-      ),
-      project("integration", INTEGRATION, 180_000, SHARED),
-      project("process-alone", PROCESS_ALONE, 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
-      project("process", ["e2e/process/**/*.test.ts"], 300_000, {
-        ...beside(4, PROCESS_ALONE),
-        ...BUNDLED,
-      }),
-      project("image", ["e2e/image/**/*.test.ts"], 600_000),
-      project("cluster-chaos", CLUSTER_CHAOS, 900_000, { ...ON_CLUSTER, maxWorkers: 2 }),
-      project("cluster", ["e2e/cluster/**/*.test.ts"], 900_000, {
-        ...ON_CLUSTER,
-        ...beside(3, CLUSTER_CHAOS),
-      }),
+      project("unit", 180_000, SHARED),
+      // In the background they may get a twentieth of a core.
+      project("integration-simulated", 1_800_000, SHARED),
+      project("integration", 180_000, SHARED),
+      project("process-alone", 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
+      project("process", 300_000, { ...BUNDLED, maxWorkers: 4 }),
+      project("image", 600_000, ALONE),
+      project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 2 }),
+      project("cluster", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
     ],
   },
 });

@@ -11,8 +11,17 @@ permissions:
 
 jobs:
   test:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { name: first-tier, script: test, levels: "tools,unit,integration,process,image,cluster" }
+          - { name: second-tier-integration, script: "test:slow", levels: integration }
+          - { name: second-tier-process, script: "test:slow", levels: process }
+          - { name: second-tier-cluster, script: "test:slow", levels: "image,cluster" }
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,10 +36,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - run: npm run ${{ matrix.script }} -- --levels ${{ matrix.levels }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: logs
+          name: logs-${{ matrix.name }}
           path: ~/.cache/timecoin/logs
           include-hidden-files: true

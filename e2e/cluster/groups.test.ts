@@ -82,15 +82,16 @@ describe("a network with groups", () => {
   });
 
   it("starts a new full node from a snapshot of the new image, in one pod", async () => {
-    await waitFor("a snapshot below the trusted block", WAIT_MS, async () => {
-      const made = /"height":(\d+),.*snapshot for joining/.exec(
-        await kubectl("logs", "demo-val-0-0"),
-      );
+    const blocksAboveSnapshot = async () => {
+      const log = await kubectl("logs", "demo-val-0-0");
+      const [, made] = /"height":(\d+),.*snapshot for joining/.exec(log) ?? [];
       const trusted = await kubectl("get", "tcn/demo", "-o=jsonpath={.status.chain.trustedBlock}");
-      return Number.parseInt(trusted, 10) > Number(made?.[1])
-        ? { done: undefined }
-        : { waiting: `snapshot ${made?.[1]}, trusted ${trusted}` };
-    });
+      return Number.parseInt(trusted, 10) - Number(made);
+    };
+    // Each poll starts kubectl twice.
+    await expect
+      .poll(blocksAboveSnapshot, { timeout: WAIT_MS, interval: 3_000 })
+      .toBeGreaterThan(0);
     const others = await network().lives();
     const fast = { name: "fast", replicas: 1, startFrom: "Snapshot" };
     await kubectl(...patch({ fullNodes: [{ name: "rpc", replicas: 1 }, fast] }));

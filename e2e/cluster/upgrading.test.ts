@@ -58,15 +58,15 @@ describe("a network of four validators", () => {
   it("changes log levels without a restart, and the members return by themselves", async () => {
     const { kube } = fixture();
     const logs = async () => [...(await memberLogs(kube, "demo")).values()];
-    const patience = { timeout: WAIT_MS, interval: 500 };
+    const polling = { timeout: WAIT_MS, interval: 2_000 };
     const { output, touched } = await follow("plugin", "Change the log level");
     expect(touched).toEqual([]);
     expect(output).toMatch(/^val-2 +debug +info +in .*\nval-3 +info +info +-$/m);
     expect(output).toMatch(/^timecoin-operator-\S+ +debug +info +in /m);
     const verbose = async () => (await logs()).filter((lines) => lines.some(isDebug));
-    await expect.poll(verbose, patience).toHaveLength(1);
+    await expect.poll(verbose, polling).toHaveLength(1);
     await runLogLevel(kube, ["demo", "debug", "--for=1s"]);
-    await expect.poll(async () => (await logs()).filter(sinceReturn), patience).toHaveLength(4);
+    await expect.poll(async () => (await logs()).filter(sinceReturn), polling).toHaveLength(4);
   });
 
   it("votes for rules version 2 without a restart", async () => {

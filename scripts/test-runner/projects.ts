@@ -1,0 +1,89 @@
+// Which test files belong to which Vitest project and tier (docs/development/testing.md). A project is one level, or
+// the part of a level that needs other settings.
+
+export const TIERS = ["first", "second", "both"] as const;
+export type Tier = (typeof TIERS)[number];
+
+export interface Files {
+  readonly include: readonly string[];
+  readonly exclude: readonly string[];
+}
+
+/** They run on a virtual clock, so they give the same result however little CPU time they get. */
+const SIMULATED = [
+  "node/sim/**/*.test.ts",
+  "node/src/driver/**/*.test.ts",
+  "operator/src/plan/**/{rollout,upgrade}.test.ts",
+  "packages/protocol/src/**/{two-ledgers,verify-differential}.test.ts",
+];
+
+/** They use real disks and sockets, or run the operator on a fake API server. */
+const INTEGRATION = [
+  "node/src/{adapters,cli,devnet,faults}/**/*.test.ts",
+  "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
+  "operator/src/operator.test.ts",
+  "operator/test/{build,node-package}.test.ts",
+  "e2e/tools/{run-command,release/main,cluster/download,processes/link-relay}.test.ts",
+];
+
+/** Its verdicts depend on how long blocks take. */
+const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
+/**
+ * So do those of the cluster's chaos test, which also kills the operator. One light file at a time runs beside it.
+ * A file that keeps cores busy outside the cluster, as admission.test.ts does, would starve its members.
+ */
+const CLUSTER_CHAOS = [
+  "e2e/cluster/{chaos,deletion,kube-conformance,network-life,scaling}.test.ts",
+];
+
+export const PROJECTS = {
+  unit: {
+    include: [
+      "scripts/**/*.test.ts",
+      "packages/*/src/**/*.test.ts",
+      "node/{src,test,mutation}/**/*.test.ts",
+      "operator/{gen,src,test}/**/*.test.ts",
+      "e2e/{bench,scenarios,tools}/**/*.test.ts",
+    ],
+    exclude: [...SIMULATED, ...INTEGRATION],
+  },
+  "integration-simulated": { include: SIMULATED, exclude: [] },
+  integration: { include: INTEGRATION, exclude: [] },
+  "process-alone": { include: PROCESS_ALONE, exclude: [] },
+  process: { include: ["e2e/process/**/*.test.ts"], exclude: PROCESS_ALONE },
+  image: { include: ["e2e/image/**/*.test.ts"], exclude: [] },
+  "cluster-chaos": { include: CLUSTER_CHAOS, exclude: [] },
+  cluster: { include: ["e2e/cluster/**/*.test.ts"], exclude: CLUSTER_CHAOS },
+} satisfies Record<string, Files>;
+
+export type Project = keyof typeof PROJECTS;
+
+/** Files of e2e/{process,image,cluster} are in the second tier, except for these. So a new one adds no time to the first. */
+export const FIRST_TIER_E2E = [
+  "e2e/process/{bad-input,devnet,faucet,four-daemons,rpc-methods,sdk,stored-devnet,surface}.test.ts",
+  "e2e/image/four-containers.test.ts",
+  "e2e/cluster/{kube-conformance,network-life,scaling}.test.ts",
+];
+
+/** All other files are in the first tier, except for these, which take about ten seconds or more. */
+export const SECOND_TIER_OTHERS = [
+  "node/sim/command/{cli,shrink}.test.ts",
+  "node/sim/modes/{crash-points,fair,members,simulation,twins}.test.ts",
+  "node/sim/planted/planted-bugs.test.ts",
+  "node/src/adapters/level-store/damage.test.ts",
+  "node/src/adapters/ws-transport/ws-transport.test.ts",
+  "node/src/cli/load.test.ts",
+  "node/src/driver/{crash,large-sets,members,rules}.test.ts",
+  "node/src/driver/gossip/forwarding.test.ts",
+  "node/src/driver/inbound/untrusted-peers.test.ts",
+  "node/src/driver/peers/heartbeat.test.ts",
+  "node/src/driver/safety/{first-start,fresh-validator}.test.ts",
+  "node/src/driver/timing/slow-links.test.ts",
+  "operator/src/{operator,client/client,plugin/plugin}.test.ts",
+  "operator/src/controllers/chaos/changes.test.ts",
+  "operator/src/controllers/network/{drain/drain,drift/repairs,failures/crashes}.test.ts",
+  "operator/src/controllers/network/upgrade/upgrade-at-height.test.ts",
+  "operator/src/controllers/serving/two-operators.test.ts",
+  "operator/src/controllers/task/{rotation,successor,task}.test.ts",
+  "operator/src/plan/upgrade/upgrade.test.ts",
+];

@@ -1,0 +1,116 @@
+// The results of steps, and the summary at the end of a run. Each failed test is named again in the summary, so that
+// the end of a log is enough.
+
+import { readFileSync } from "node:fs";
+import { relative } from "node:path";
+
+export interface Result {
+  readonly passed: number;
+  readonly failed: number;
+  readonly skipped: number;
+  /** Each failed test with the first line of its reason. */
+  readonly failures: readonly string[];
+  readonly files: readonly { readonly file: string; readonly durationMs: number }[];
+}
+
+export interface StepResult extends Result {
+  readonly name: string;
+  readonly durationMs: number;
+  readonly isBackground: boolean;
+}
+
+const SLOWEST_FILES = 10;
+
+/** The result of a step that is one test. */
+export const oneTest = (isFine: boolean, failure: string): Result => ({
+  passed: isFine ? 1 : 0,
+  failed: isFine ? 0 : 1,
+  skipped: 0,
+  failures: isFine ? [] : [failure],
+  files: [],
+});
+
+interface TestReport {
+  readonly numPassedTests: number;
+  readonly numFailedTests: number;
+  readonly numPendingTests: number;
+  readonly numTodoTests: number;
+  readonly testResults: readonly FileReport[];
+}
+
+interface FileReport {
+  readonly name: string;
+  readonly status: string;
+  readonly startTime: number;
+  readonly endTime: number;
+  /** Why the file itself failed, outside any test. */
+  readonly message: string;
+  readonly assertionResults: readonly {
+    readonly status: string;
+    readonly fullName: string;
+    readonly failureMessages: readonly string[] | null;
+  }[];
+}
+
+/** Reads the JSON report of a Vitest run that ended with this exit code. */
+export function readReport(outputFile: string, code: number): Result {
+  try {
+    const report = JSON.parse(readFileSync(outputFile, "utf8")) as TestReport;
+    const failures = report.testResults.flatMap(failuresOf);
+    if (code !== 0 && failures.length === 0) failures.push(`the test runner ended with ${code}`);
+    return {
+      passed: report.numPassedTests,
+      failed: Math.max(report.numFailedTests, failures.length),
+      skipped: report.numPendingTests + report.numTodoTests,
+      failures,
+      files: report.testResults.map(({ name, startTime, endTime }) => ({
+        file: relative(process.cwd(), name),
+        durationMs: endTime - startTime,
+      })),
+    };
+  } catch (error) {
+    const failure = `the test runner left no report (exit code ${code}): ${String(error)}`;
+    return oneTest(false, failure);
+  }
+}
+
+/** Of one test file: its failed tests, or that it could not be run. */
+function failuresOf({ name, status, message, assertionResults }: FileReport): string[] {
+  const file = relative(process.cwd(), name);
+  const failed = assertionResults.filter((test) => test.status === "failed");
+  if (failed.length === 0 && status === "failed") return [`${file}: ${reasonIn(message)}`];
+  return failed.map(
+    ({ fullName, failureMessages }) =>
+      `${file} > ${fullName}: ${reasonIn(failureMessages?.[0] ?? "no reason given")}`,
+  );
+}
+
+/** The first line of a failure. A failed property also gives its seed, without which nobody can repeat it. */
+function reasonIn(message: string): string {
+  const [first = "", second = ""] = message.split("\n", 2);
+  return second.startsWith("{ seed:") ? `${first} ${second}` : first;
+}
+
+const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1).padStart(7)} s`;
+
+/** The slowest files, each step, each failure, and last the line "N passed, N failed, N skipped". */
+export function summary(steps: readonly StepResult[], totalMs: number): string {
+  // In the background, a file's time is mostly spent waiting for a core.
+  const slowest = steps
+    .flatMap(({ files, isBackground }) => (isBackground ? [] : files))
+    .toSorted((a, b) => b.durationMs - a.durationMs)
+    .slice(0, SLOWEST_FILES)
+    .map(({ file, durationMs }) => `${seconds(durationMs)}  ${file}`);
+  const count = (key: "passed" | "failed" | "skipped"): string =>
+    `${steps.reduce((sum, step) => sum + step[key], 0)} ${key}`;
+  return [
+    ...(slowest.length === 0 ? [] : ["The slowest files:", ...slowest, ""]),
+    ...steps.map(
+      ({ name, failed, durationMs, isBackground }) =>
+        `${failed === 0 ? "ok  " : "FAIL"} ${name.padEnd(28)} ${seconds(durationMs)}${isBackground ? "  in the background" : ""}`,
+    ),
+    `     ${"all".padEnd(28)} ${seconds(totalMs)}`,
+    ...steps.flatMap(({ failures }) => failures.map((failure) => `FAIL ${failure}`)),
+    [count("passed"), count("failed"), count("skipped")].join(", "),
+  ].join("\n");
+}

@@ -1,0 +1,35 @@
+// Lists the test files of a project and a tier.
+
+import { globSync } from "node:fs";
+import { join } from "node:path";
+import {
+  FIRST_TIER_E2E,
+  PROJECTS,
+  type Project,
+  SECOND_TIER_OTHERS,
+  type Tier,
+} from "./projects.ts";
+
+const ROOT = join(import.meta.dirname, "../..");
+const found = new Map<readonly string[], ReadonlySet<string>>();
+
+function matching(patterns: readonly string[]): ReadonlySet<string> {
+  const files = found.get(patterns) ?? new Set(globSync(patterns, { cwd: ROOT }));
+  found.set(patterns, files);
+  return files;
+}
+
+function tierOf(file: string): Tier {
+  const isFirst = /^e2e\/(process|image|cluster)\//.test(file)
+    ? matching(FIRST_TIER_E2E).has(file)
+    : !matching(SECOND_TIER_OTHERS).has(file);
+  return isFirst ? "first" : "second";
+}
+
+/** Paths from the project's root. */
+export function testFiles(project: Project, tier: Tier): string[] {
+  const { include, exclude } = PROJECTS[project];
+  return [...matching(include)].filter(
+    (file) => !matching(exclude).has(file) && (tier === "both" || tierOf(file) === tier),
+  );
+}
