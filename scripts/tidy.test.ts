@@ -1,5 +1,6 @@
 // Style rules that a machine can check (docs/adr/0002).
-// This file checks module comments, marks of unfinished work, commit subjects, file names and names of releases.
+// This file checks module comments and READMEs, marks of unfinished work, commit subjects, file names, names of
+// releases, and words.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -87,5 +88,61 @@ describe("tidy", () => {
   it("gives no file a catch-all name", () => {
     const catchAll = /(^|[/-])(utils?|helpers?|manager|misc|common)(\.|\/|-)/;
     expect(files.filter((path) => catchAll.test(path))).toEqual([]);
+  });
+});
+
+describe("a module's README", () => {
+  const readmes = files.filter((path) => /^(?!docs\/|e2e\/bench\/).+\/README\.md$/.test(path));
+  const blocksOf = (path: string): string[] => read(path).split("\n\n");
+
+  it("says first what the module is", () => {
+    // A table, a list, a heading or a pointer to a file does not describe a module.
+    const noDescription = /^([|#-]|Start at|`[\w./-]+\.ts`|$)/;
+    expect(readmes.filter((path) => noDescription.test(blocksOf(path)[1] ?? ""))).toEqual([]);
+  });
+
+  it('lists its invariants under the heading "Invariants"', () => {
+    const isMisplaced = (block: string, i: number, blocks: readonly string[]): boolean =>
+      /^\| [^|]+ \| test \|\n/.test(block) &&
+      !(block.startsWith("| invariant |") && blocks[i - 1] === "## Invariants");
+    expect(readmes.filter((path) => blocksOf(path).some(isMisplaced))).toEqual([]);
+  });
+});
+
+describe("words", () => {
+  /** A pattern of private words, and the plain ones. Names that programs or users rely on go in backticks. */
+  const PLAIN_WORDS = {
+    "mishaps?": "fault, failure",
+    "strangers?": "untrusted peer",
+    "liars?": "Byzantine validator",
+    "mend(s|ed|ing)?": "fix",
+    anew: "again",
+    "for good": "permanently",
+    "in vain": "without success",
+    "punish(es|ed|ment)?": "penalize",
+    "accus(es?|ed|ing|ations?)": "report, evidence against",
+    patience: "timeout, debounce",
+    "so many": "this many",
+    told: "reported, instructed",
+    "(stands?|stood) still": "is halted",
+    news: "new input",
+  };
+  const EXEMPT = /^(docs\/benchmarks\/|e2e\/bench\/|e2e\/tools\/(?!surface\/)\w+\/|scripts\/tidy)/;
+  const COMMENT_OR_TITLE = /^\s*(\/\/|\/?\*)|\b(it|describe)(\.\w+)?\(["`]|\)\("/;
+
+  /** Pages, comments, test titles and the names of source files, without code spans and link targets. */
+  const prose = files
+    .filter((path) => /\.(md|tsx?)$/.test(path) && !EXEMPT.test(path))
+    .flatMap((path) => {
+      const lines = read(path).split("\n");
+      const texts = path.endsWith(".md")
+        ? lines
+        : [path, ...lines.filter((line) => COMMENT_OR_TITLE.test(line))];
+      return texts.map((text) => ({ path, text: text.replaceAll(/`[^`]*`|\]\([^)]*\)/g, "") }));
+    });
+
+  it.each(Object.entries(PLAIN_WORDS))("never %s, but: %s", (pattern) => {
+    const word = new RegExp(`\\b(${pattern})\\b`, "i");
+    expect(prose.filter(({ text }) => word.test(text))).toEqual([]);
   });
 });

@@ -127,7 +127,7 @@ describe("experiments on a network of four validators", () => {
     await expect.poll(faultsOf, { timeout: WAIT_MS }).toBe(0);
   });
 
-  /** Sets spec.latency, and waits until each validator has so many faults. */
+  /** Sets spec.latency, and waits until each validator has this many faults. */
   async function setLatency(latency: object | null, faults: number): Promise<void> {
     await kubectl("patch", "tcn/demo", "--type=merge", "-p", JSON.stringify({ spec: { latency } }));
     await waitFor(`each validator has ${faults} faults`, WAIT_MS, async () => {

@@ -124,7 +124,7 @@ it("may drop a forged copy of a certificate that it read before the height began
     found.receives(machine, { message: early, peerId: "other", nowMs: 0 });
     found.enters(machine, { height: HEIGHT, round: 0 });
     for (const nowMs of [1, 2])
-      found.receives(machine, { message: certificate([0, 1]), peerId: "liar", nowMs });
+      found.receives(machine, { message: certificate([0, 1]), peerId: "forger", nowMs });
     return reported.length;
   };
   expect(reportsAfter(certificate([0, 1, 2]))).toBe(0);
@@ -138,7 +138,7 @@ it("bans a peer that sends an invalid certificate, and enters the round of a val
     const report = (what: string) => reported.push(what);
     const found = new Forgeries({ genuine: genuine(), votes: () => true, report });
     found.enters(machine, { height: HEIGHT, round: 0 });
-    found.receives(machine, { message: forgery, peerId: "liar", nowMs: 0 });
+    found.receives(machine, { message: forgery, peerId: "forger", nowMs: 0 });
     act(found);
     found.receives(machine, {
       message: { type: "getPeers" } as unknown as Message,
@@ -150,12 +150,12 @@ it("bans a peer that sends an invalid certificate, and enters the round of a val
   const TAKEN = ["taken: validator 0 takes a certificate with power 2"];
   expect(taken(certificate([0, 1, 2]))).toEqual([]);
   expect(taken(certificate([0, 1]))).toEqual(TAKEN);
-  expect(taken(certificate([0, 1]), (found) => found.bans(machine, "liar"))).toEqual([]);
+  expect(taken(certificate([0, 1]), (found) => found.bans(machine, "forger"))).toEqual([]);
   // A node may drop a certificate of another height, or one that it already has, without verifying it.
   expect(taken(certificate([0, 1], { height: HEIGHT - 1 }))).toEqual([]);
   expect(
     taken(certificate([0, 1, 2]), (found) =>
-      found.receives(machine, { message: certificate([0, 1]), peerId: "liar", nowMs: 1 }),
+      found.receives(machine, { message: certificate([0, 1]), peerId: "forger", nowMs: 1 }),
     ),
   ).toEqual([]);
 

@@ -11,7 +11,7 @@ import { errorCodeOf, replaceDurably, systemDisk } from "../adapters/disk.ts";
 
 export const SENT_PAYMENTS_FILE = "sent-payments.json";
 const MAX_PAYMENTS = 1_000;
-/** More than so many transactions of the largest size. */
+/** More than this many transactions of the largest size. */
 const MAX_BYTES = 160 * 1024 * 1024;
 
 const satoshi = z.string().regex(/^\d{1,20}$/);

@@ -99,7 +99,7 @@ it("duplicates and reorders only if asked to", () => {
   expect([...twice.acts, ...mixed.acts]).toEqual(["duplicatePermille", "reorderPermille"]);
 });
 
-it("carries so many bytes a second, and votes before blocks", () => {
+it("limits the bytes per second, and sends votes before blocks", () => {
   const { clock, numbers, came, lane, send } = openLane({ bytesPerSecond: 100_000 });
   for (const number of upTo(10)) send(number, BULK, 10_000);
   expect(lane.waitingBytes).toBeGreaterThan(80_000);

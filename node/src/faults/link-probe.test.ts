@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import { VirtualClock } from "../../test/memory/virtual-clock.ts";
 import { LinkProbe } from "./link-probe.ts";
 
-/** Measures so many links on virtual time, which goes on in steps of `stepMs`. */
+/** Measures this many links on virtual time, which goes on in steps of `stepMs`. */
 async function measure(links: number, tookMs: (ping: number) => number, stepMs = 1) {
   const clock = new VirtualClock();
   const sentAtMs: number[] = [];

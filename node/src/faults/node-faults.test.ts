@@ -43,7 +43,7 @@ const hits = (): number => faults.active.list()[0]?.hits ?? 0;
 const others = () => network.nodes.filter((node) => node !== victim);
 const ejected = (): number => ejectedOf(honest.node.chain.head.validatorState).length;
 
-/** The others make so many blocks more. */
+/** The others make this many more blocks. */
 function goOn(blocks: number): void {
   network.untilHeight(honest.height + blocks, ...others());
 }

@@ -156,7 +156,7 @@ const BUSY_MESSAGES: Readonly<Record<BusyReason, string>> = {
   buffer: "too many response bytes are waiting to be read by clients",
 };
 
-/** Counts so many refused payments, and returns their error. It takes no turn, and creates no Error. */
+/** Counts this many refused payments, and returns their error. It takes no turn, and creates no Error. */
 function refusePayments(
   calls: number,
   reason: BusyReason,

@@ -82,7 +82,7 @@ function connect(client: string, hasSpace = (): boolean => true) {
 
 const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Commits what is pending, and opens the window for so many payments. */
+/** Commits what is pending, and opens the window for this many payments. */
 async function block(windowTxs: number): Promise<void> {
   await settle();
   node.windowTxs = windowTxs;

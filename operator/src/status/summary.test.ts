@@ -47,7 +47,7 @@ const UNSTARTED = answering(
   NO_BLOCK,
 );
 
-/** So many blocks were decided in the minute since the last status. */
+/** This many blocks were decided in the minute since the last status. */
 function afterMinute(blocks: number): Facts {
   const observedAt = rfc3339(NOW_MS - 60_000);
   const chain = { genesisHash: GENESIS_HASH, height: HEIGHT - blocks, observedAt };

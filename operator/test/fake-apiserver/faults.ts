@@ -21,7 +21,7 @@ export type Fault =
       readonly retryAfterSeconds?: number;
       readonly details?: { readonly [field: string]: unknown };
     }
-  /** TCP reset before anything is done; a watch: after so many events. */
+  /** TCP reset before anything is done; a watch: after this many events. */
   | { readonly type: "reset"; readonly afterEvents?: number }
   /** The write succeeds, but its response is lost in a TCP reset. */
   | { readonly type: "resetAfterWrite" }

@@ -172,13 +172,13 @@ describe("an experiment", () => {
     expect(verdict.reasons[0]).toBe("step crash could not be run: it does not answer");
   });
 
-  it("is failed where the chain stands still although a quorum is there", async () => {
+  it("fails if the chain halts although it has a quorum", async () => {
     const { verdict } = await run({}, { isFragile: true });
     expect(verdict.outcome).toBe("Failed");
     expect(verdict.reasons[0]).toBe("Progress during crash: 0 blocks, allowed 1 block or more");
   });
 
-  it("lets the chain stand still where the quorum is gone, and no longer", async () => {
+  it("allows a halt while the quorum is lost, and no longer", async () => {
     const target = { size: "MinBreaking" } as const;
     const steps = [{ ...CRASH, for: "40s", faults: [{ ...CRASH.faults[0], target }] }];
     const { seen, verdict } = await run({ steps, allowQuorumLoss: true });
@@ -263,7 +263,7 @@ describe("the view change", () => {
     expect(check).toMatchObject({ result: "Fail", observed: expect.stringMatching(/^9s/) });
   });
 
-  it("proves nothing where a validator does not tell its rounds", async () => {
+  it("proves nothing if a validator does not report its rounds", async () => {
     const steps = ["node-4", "node-1"].map((name) => ({
       ...CRASH,
       name,

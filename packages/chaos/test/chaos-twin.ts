@@ -32,25 +32,25 @@ export interface Mischief {
   readonly isInert?: boolean;
   /** Whoever was hit stays away. */
   readonly staysAway?: boolean;
-  /** Each fault is told, and then refused; its members need five seconds to come back. */
+  /** Each fault is sent, and then refused; its members need five seconds to come back. */
   readonly isRefused?: boolean;
   /** A member that should lose its data is only killed. */
   readonly keepsData?: boolean;
   /** Whoever was hit comes back without its blocks at first. */
   readonly forgets?: boolean;
-  /** A change gets no further than so many of its two steps. */
+  /** A change gets no further than this many of its two steps. */
   readonly changeStopsAt?: number;
   /** The last member never answers. */
   readonly lacksOne?: boolean;
   /** The latest round has been open for so long. */
   readonly hangsMs?: number;
-  /** The last member does not tell its rounds. */
+  /** The last member does not report its rounds. */
   readonly hidesRounds?: boolean;
   /** A view change takes 5 s, and at this time all members forget it. */
   readonly restartsAtMs?: number;
   /** The member of this name says that all is well, and nobody else gets its votes. */
   readonly muteOne?: string;
-  /** So many of the first measurements get no answer. */
+  /** This many of the first measurements get no response. */
   readonly missesReadings?: number;
   /** The measurements with these numbers fail, counted from 1. */
   readonly failsReadings?: readonly number[];
@@ -62,7 +62,7 @@ export interface Mischief {
   readonly ejects?: boolean;
   /** Whoever comes back lacks a link for so long. */
   readonly linksAfterMs?: number;
-  /** The chain stands still while anybody is away. */
+  /** The chain is halted while any member is down. */
   readonly isFragile?: boolean;
 }
 
@@ -71,7 +71,7 @@ export class ChaosTwin implements ChaosNetwork {
   members: readonly Member[];
   /** Each fault that began or ended. */
   readonly log: string[] = [];
-  /** What a change was told each time. */
+  /** The arguments of each call of a change. */
   readonly leftMs: number[] = [];
   readonly #mischief: Mischief;
   readonly #away = new Set<Member>();

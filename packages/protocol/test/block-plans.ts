@@ -89,7 +89,7 @@ export interface RequestPlan {
   readonly who: number;
   /** Of "register"; Bronze by default. */
   readonly tier?: Tier;
-  /** The block that "ready" names lies so many before the head. */
+  /** The block that "ready" names lies this many blocks before the head. */
   readonly back: number;
   /** Of "approve". */
   readonly change?: ChangePlan;

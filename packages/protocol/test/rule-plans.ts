@@ -35,7 +35,7 @@ export interface ChangePlan {
   readonly settings: keyof typeof SETTINGS;
   /** "same": the active one. */
   readonly version: "same" | 1 | 2;
-  /** The activation is so many blocks after the approval; 0 leaves it open. "even": at a multiple of 6. */
+  /** The activation is this many blocks after the approval; 0 leaves it open. "even": at a multiple of 6. */
   readonly ahead: number | "even";
 }
 

@@ -84,7 +84,7 @@ function isIntact({ txid, hex }: PaymentRecord["transfer"]): boolean {
   }
 }
 
-/** So many entries are asked for at once. */
+/** This many entries are asked for at once. */
 const READ_AHEAD = 4;
 
 const claimName = (txid: string): string => `transaction/${txid}`;

@@ -234,7 +234,7 @@ describe("LevelStore under SIGKILL", () => {
   }, async () => {
     const directory = newDirectory();
     let height = 0;
-    // So many blocks, and so many ms into the writing of the next ones.
+    // The blocks to wait for, and the time into the writing of the next ones.
     for (const [blocks, delayMs] of [
       [1, 0],
       [3, 7],

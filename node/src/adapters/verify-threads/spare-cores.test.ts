@@ -11,7 +11,7 @@ it.each([
   expect(limitIn(text)).toBe(cores);
 });
 
-/** Lets time pass with so many cores available, and counts the spare ones. */
+/** Lets time pass with this many cores available, and counts the spare ones. */
 function machine(allowed: number) {
   let cores = { allowed, availableMs: 0, atMs: 0 };
   const spare = new SpareCores(() => cores);

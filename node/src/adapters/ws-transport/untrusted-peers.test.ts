@@ -88,7 +88,7 @@ describe("untrusted peers", () => {
     expect(ids).toHaveLength(6);
   });
 
-  it("have at most so many links with one network", async () => {
+  it("have a limited number of links with one network", async () => {
     const a = await nodes.listening({ limits: { maxPerNetwork: 3 } });
     for (let i = 0; i < 3; i++) await untrusted(a, `127.1.0.${i + 1}`);
     await expect(untrusted(a, "127.1.0.9")).rejects.toThrow();

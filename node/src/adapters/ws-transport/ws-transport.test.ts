@@ -458,7 +458,7 @@ describe("ws transport against what the network brings", () => {
     });
   });
 
-  it("lets one address begin only so many handshakes in a second, however short they are", async () => {
+  it("lets one address begin only a limited number of handshakes per second, however short they are", async () => {
     const a = await nodes.listening({ limits: { maxHandshakesPerSecPerIp: 3 } });
     // Within one second, or the loop goes on until a second holds four of them.
     await until(() => {

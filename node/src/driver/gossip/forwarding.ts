@@ -25,7 +25,7 @@ export interface ForwardingOptions {
   readonly outbound: Pick<Outbound, "to">;
   readonly metrics: Metrics;
   readonly reach: Reachability;
-  /** Proposals with so many bytes of transactions are sent compact. */
+  /** Proposals with at least this many bytes of transactions are sent compact. */
   readonly compactFromBytes: number;
 }
 

@@ -75,8 +75,8 @@ describe("relayed votes", () => {
 
 describe("a commit certificate in a mesh", () => {
   /**
-   * Certificates that one of seven nodes sends per block, while so many others are linked and silent. With `strayHash`
-   * they prevote that hash in each height.
+   * Certificates that one of seven nodes sends per block, while this many others are linked and silent. With
+   * `strayHash` they prevote that hash in each height.
    */
   function shownBeside(silent: number, strayHash?: Uint8Array): number {
     const network = started("mesh", 7);

@@ -21,7 +21,7 @@ const RECENT_TURNS = 2;
 const FORWARDED_TURNS = 256;
 /** A validator is distant if T_propose lasts fewer of its round trips than this. */
 const ROUND_TRIPS_PER_PROPOSE = 6;
-/** A distant validator that fetches a block is late for a turn that is up to so many heights later. */
+/** A distant validator that fetches a block is late for a turn that is up to this many heights later. */
 const LATE_HEIGHTS = 4;
 
 export interface WithheldBlocksOptions {

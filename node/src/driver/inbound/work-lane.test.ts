@@ -56,7 +56,7 @@ function world(workOf: (peer: Peer) => Work | undefined = () => undefined) {
   return { clock, handled, lane, run, workedMs: () => workedMs };
 }
 
-/** Work of so many pieces, each of which costs so much. */
+/** Work of this many pieces, each with this cost. */
 function pieces(count: number, costMs: number, done: () => void = () => undefined): Work {
   let left = count;
   return () => {

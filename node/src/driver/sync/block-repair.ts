@@ -19,7 +19,7 @@ import type { PeerBook } from "../peers/peer-book.ts";
 
 const SLICE_BLOCKS = 32;
 const SLICE_TXS = 256;
-/** The walk pauses at so many lost blocks: the store remembers only a bounded number. */
+/** The walk pauses at this many lost blocks: the store remembers only a bounded number. */
 const MAX_WALKED_HOLES = 1_000;
 /** It doubles with each response that is late, so that a large block can cross a slow link. */
 const RESPONSE_MS = 10_000;

@@ -10,7 +10,7 @@ import type { Feed, Pulled } from "./feed.ts";
 
 /** Enough for subscribers that resume after a short outage. */
 const KEPT_EVENTS = 256;
-/** So many of the newest blocks are read at once, without a turn among the reads of old ones. */
+/** This many of the newest blocks are read at once, without a turn among the reads of old ones. */
 const LIVE_BLOCKS = 4;
 /** A load ends at either bound. */
 const LOAD_BLOCKS = 32;

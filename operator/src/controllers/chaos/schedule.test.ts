@@ -26,7 +26,7 @@ const apply = (schedule: JsonObject = {}, name = "s") =>
     spec: { schedule: { cron: "*/10 * * * *", ...schedule }, steps },
   });
 
-/** Two reconciles at so many minutes after the hour; the minutes of the runs that are there then. */
+/** Two reconciles at this many minutes after the hour; the minutes of the runs that are there then. */
 async function at(minute: number): Promise<readonly number[]> {
   chaos.nowMs = (HOUR + minute) * 60_000;
   await chaos.reconcile("s");

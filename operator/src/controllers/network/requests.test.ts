@@ -37,7 +37,7 @@ function takeRequests(): Record<string, number> {
   return counts;
 }
 
-/** The status of a pod so many seconds after its kubelet has begun with it. */
+/** The status of a pod this many seconds after its kubelet has begun with it. */
 function podStatusAfter(seconds: number, index: number): JsonObject {
   if (seconds < 4)
     return { containerStatuses: [{ state: { waiting: { reason: "ContainerCreating" } } }] };

@@ -40,7 +40,7 @@ class StarvedNetwork {
   #committedAtMs = this.clock.epochMs();
   #nextBlockMs = 0;
   isHalted = false;
-  /** So many members do not respond. */
+  /** This many members do not respond. */
   silent = 0;
   status: NetworkStatus = {};
   readonly turns: string[] = [];

@@ -1,6 +1,6 @@
 /**
  * The health of the chain: who signs, whether blocks are decided, and whether a fault is tolerated. It is derived from
- * the members' own responses. A report of fresh blocks counts once so many members make it that one of them must be
+ * the members' own responses. A report of fresh blocks counts once enough members make it that one of them must be
  * honest.
  */
 

@@ -67,7 +67,7 @@ it("stops the run where the cluster does not remove a pod", async () => {
   expect(stop.reason).toContain("was not removed");
 });
 
-it("holds down a member that was told to crash, once it has", async () => {
+it("holds down a member that was instructed to crash, once it has", async () => {
   const { members, later } = world();
   const away = members.takeAway("a", "Crash", 1);
   await later();

@@ -65,7 +65,7 @@ const bounded = ([name, text]: readonly [string, string]) =>
     ? [name, text]
     : [`${name}.omitted`, "It is too large for a ConfigMap. Shorten the run.\n"];
 
-/** A status has only so many rows. Passed checks give way first, and the report has them all. */
+/** A status has a limited number of rows. Passed checks give way first, and the report has them all. */
 function shownChecks(checks: readonly Check[]): readonly Check[] {
   const isPassed = ({ result }: Check): number => Number(result === "Pass");
   const kept = new Set(checks.toSorted((a, b) => isPassed(a) - isPassed(b)).slice(0, MAX_ROWS));

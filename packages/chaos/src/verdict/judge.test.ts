@@ -222,7 +222,7 @@ describe("the verdict", () => {
     ]);
   });
 
-  it("blames no member for what a fault told it to sign", () => {
+  it("blames no member for what a fault made it sign", () => {
     const [step] = good.steps;
     const [crash] = step?.injections ?? [];
     if (step === undefined || crash === undefined) throw new Error("no fault was injected");
@@ -237,7 +237,7 @@ describe("the verdict", () => {
       byzantineMembers,
     });
     expect(judge(SPEC, told(["node-3"])).outcome).toBe("Passed");
-    // It was only told to be silent, for example.
+    // It was only instructed to be silent, for example.
     expect(judge(SPEC, told([])).reasons[0]).toMatch(/^NoDoubleSign/);
   });
 

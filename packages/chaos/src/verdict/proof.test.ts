@@ -10,7 +10,7 @@ type FaultInput = Omit<ExperimentInput["steps"][number]["faults"][number], "targ
 
 const MEMBERS = twinMembers(7);
 
-/** A fault that hits so many of seven members. */
+/** A fault that hits this many of seven members. */
 function hit(fault: FaultInput, count: number): Hit {
   const faults = [{ target: { count }, ...fault }];
   const spec = ExperimentSpec.parse({ steps: [{ name: "a", for: "1s", faults }] });
@@ -19,7 +19,7 @@ function hit(fault: FaultInput, count: number): Hit {
   return { fault: parsed, members: MEMBERS.slice(0, count) };
 }
 
-/** What the first target is told. */
+/** The fault that the first target receives. */
 const told = (one: Hit) => one.members.flatMap((target) => nodeFaultsOf(one, target, MEMBERS))[0];
 
 const reading = (change: Partial<Reading>): Reading => ({
@@ -86,7 +86,7 @@ describe("a fault", () => {
     });
   });
 
-  it("is told to the members in milliseconds, with the peers named", () => {
+  it("is sent to the members in milliseconds, with the peers named", () => {
     const delay = { network: { delay: "2s", jitter: "5ms", direction: "Egress" } } as const;
     expect(told(hit(delay, 1))).toEqual({
       network: { delayMs: 2_000, jitterMs: 5, direction: "Egress" },

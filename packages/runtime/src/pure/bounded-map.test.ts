@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { BoundedMap } from "./bounded-map.ts";
 
 describe("BoundedMap", () => {
-  it("holds the entries that were added last, at most so many, with their last values", () => {
+  it("holds the entries that were added last, up to its limit, with their last values", () => {
     const op = fc.record({ key: fc.nat(9), value: fc.nat(), removes: fc.boolean() });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 5 }), fc.array(op), (most, ops) => {

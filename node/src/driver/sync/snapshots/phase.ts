@@ -61,5 +61,5 @@ export interface Phase {
   onChunkLost?(asked: ChunkPeerRequest): void;
 }
 
-/** No further request is asked while so many writes are under way. */
+/** No further request is asked while this many writes are under way. */
 export const MAX_WRITES = 4;

@@ -92,9 +92,9 @@ describe("an image of one validator", () => {
         bench.remove("Pod", "demo-val-0-0");
       },
     ],
-  ])("that has failed is not written when the pod %s", async (_, mishap) => {
+  ])("that has failed is not written when the pod %s", async (_, injectFault) => {
     await give("missing");
-    mishap();
+    injectFault();
     await bench.reconcile();
     await bench.converge();
     expect(JSON.stringify(bench.object("StatefulSet", "demo-val-0"))).not.toContain(":missing");

@@ -18,7 +18,7 @@ export type Scale = (value: number) => number;
 
 export const tenths = (value: number): number => Math.round(value * 10) / 10;
 
-/** The smallest of 1, 2, 5, 10, 20 and so on that divides a range into at most so many steps. */
+/** The smallest of 1, 2, 5, 10, 20 and so on that divides a range into at most this many steps. */
 export function roundStep(range: number, maxSteps: number): number {
   const least = Math.max(1, range / maxSteps);
   const power = 10 ** Math.floor(Math.log10(least));

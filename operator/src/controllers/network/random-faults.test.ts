@@ -1,4 +1,4 @@
-// Mishaps in any order, while specs change and operators come and go: the operator itself never loses what
+// Faults in any order, while specs change and operators come and go: the operator itself never loses what
 // cannot be recreated, and never makes another in its place.
 
 import * as fc from "fast-check";
@@ -9,19 +9,19 @@ import { KINDS } from "../../kube/kinds.ts";
 
 const MEMBERS = 4;
 
-type Mishap = (bench: OperatorBench, member: string) => unknown;
+type Fault = (bench: OperatorBench, member: string) => unknown;
 
 const isThere = (bench: OperatorBench, kind: keyof typeof KINDS, name: string): boolean =>
   bench.object(kind, name) !== undefined;
 
 const removing =
-  (kind: keyof typeof KINDS, nameOf: (member: string) => string): Mishap =>
+  (kind: keyof typeof KINDS, nameOf: (member: string) => string): Fault =>
   (bench, member) => {
     const name = nameOf(member);
     if (isThere(bench, kind, name)) bench.remove(kind, name);
   };
 
-const MISHAPS: Readonly<Record<string, Mishap>> = {
+const FAULTS: Readonly<Record<string, Fault>> = {
   "a new image": (bench) => {
     const tag = `1.${bench.writes}.0`;
     bench.applyNetwork({
@@ -48,9 +48,9 @@ const MISHAPS: Readonly<Record<string, Mishap>> = {
   "time passes": (bench) => bench.later(30_000),
 };
 
-const mishaps = fc.array(
+const faultLists = fc.array(
   fc.record({
-    name: fc.constantFrom(...Object.keys(MISHAPS)),
+    name: fc.constantFrom(...Object.keys(FAULTS)),
     member: fc.nat(MEMBERS - 1).map((i) => `val-${i}`),
     reconciles: fc.integer({ min: 0, max: 4 }),
   }),
@@ -78,9 +78,9 @@ function harmDone(bench: OperatorBench, since: number): readonly string[] {
     .map(({ url }) => url);
 }
 
-describe("mishaps", () => {
+describe("random faults", () => {
   it("cost no claim, no key and no genesis that the operator could have kept", async () => {
-    const property = fc.asyncProperty(mishaps, async (list) => {
+    const property = fc.asyncProperty(faultLists, async (list) => {
       const bench = await OperatorBench.start();
       try {
         bench.applyNetwork();
@@ -88,7 +88,7 @@ describe("mishaps", () => {
         const first = treasures(bench);
         const genesis = bench.object("ConfigMap", "demo-genesis")?.data;
         for (const { name, member, reconciles } of list) {
-          await MISHAPS[name]?.(bench, member);
+          await FAULTS[name]?.(bench, member);
           for (let i = 0; i < reconciles; i++) {
             const since = bench.fake.seen.length;
             await bench.reconcile();

@@ -49,10 +49,10 @@ it.each([
     "loses its status",
     () => bench.change("TimeCoinNetwork", "demo", (network) => ({ ...network, status: {} })),
   ],
-])("no member starts beside its worker if the network %s", async (_, mishap) => {
+])("no member starts beside its worker if the network %s", async (_, injectFault) => {
   const name = await restoring();
   const uid = bench.object("TimeCoinNetwork", "demo")?.metadata.uid ?? "";
-  mishap();
+  injectFault();
   if (bench.object("TimeCoinNetwork", "demo")?.metadata.uid !== uid) {
     bench.remove("StatefulSet", "demo-val-2");
     await bench.collect(uid);
@@ -118,9 +118,9 @@ describe("a backup", () => {
     ["did not start", neverStarts],
     ["the chain needs val-2", () => tasks.stopWorker(RUNS).then(stopChain)],
     ["403 Forbidden", isRefusedOnce],
-  ])("gives up, and its member starts again: %s", async (text, mishap) => {
+  ])("gives up, and its member starts again: %s", async (text, injectFault) => {
     tasks.apply(SNAPSHOT);
-    await mishap();
+    await injectFault();
     await tasks.reach("Refused");
     expect(tasks.state()).toContain(text);
     await tasks.until(hasPod);
@@ -139,8 +139,8 @@ describe("a restore", () => {
     ["its own damage stops the chain", () => [stopChain(), bench.cluster.halt("demo-val-2-0")]],
     ["the network is suspended", () => bench.applyNetwork({ spec: { suspend: true } })],
     ["only one other member is ready with all blocks", notReady],
-  ])("runs, and sets the old chain aside, if %s", async (_, mishap) => {
-    mishap();
+  ])("runs, and sets the old chain aside, if %s", async (_, injectFault) => {
+    injectFault();
     await tasks.turns(4);
     await approve(RESTORE);
     expect(tasks.status().plan?.risks[0]).toContain("set aside");
