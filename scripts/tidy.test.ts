@@ -82,7 +82,9 @@ describe("tidy", () => {
     const exempt = /^docs\/adr\/0004-/;
     const pages = files.filter((path) => path.endsWith(".md") && !exempt.test(path));
     const others = pages.filter((path) => path !== RELEASES_PAGE && path !== FIGURES_PAGE);
-    expect(linesMatching(others, commit)).toEqual([]);
+    // An ADR names the commit that has the probe behind its figure.
+    const namesProbe = /^docs\/adr\/.*\bprobes?\b.* of commit /;
+    expect(linesMatching(others, commit).filter((line) => !namesProbe.test(line))).toEqual([]);
   });
 
   it("gives no file a catch-all name", () => {
