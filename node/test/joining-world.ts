@@ -171,10 +171,10 @@ export class JoiningWorld {
     };
     this.#events?.connected(peer);
     const status = { ...claim, blockHash: new Uint8Array(32) };
-    this.say(id, { type: "status", status });
+    this.deliver(id, { type: "status", status });
   }
 
-  say(id: string, message: Message): void {
+  deliver(id: string, message: Message): void {
     const peer = { id } as Peer;
     if (this.#responses.has(id)) this.#events?.frame(peer, encodeFrame(message));
   }
@@ -203,7 +203,8 @@ export class JoiningWorld {
         const message = decodeFrame(frame);
         const response = this.#responses.get(id)?.(message);
         this.asked.push({ peer: id, message });
-        if (response !== undefined) this.clock.startTimer(DELAY_MS, () => this.say(id, response));
+        if (response !== undefined)
+          this.clock.startTimer(DELAY_MS, () => this.deliver(id, response));
         return this.#responses.has(id);
       },
       penalize: (id: string, { points }: { points: number }) => {

@@ -84,14 +84,14 @@ describe("a node among dishonest peers", () => {
         message.request.index === other;
       // The response is on its way when the other snapshot is chosen.
       if (isLate && ++asked === 1 && response !== undefined)
-        world.clock.startTimer(14_900, () => world.say("validator", response));
+        world.clock.startTimer(14_900, () => world.deliver("validator", response));
       return isLate ? undefined : response;
     });
     world.join("a", (message) => {
       if (message.type === "getSnapshot") return honest({ ...message, maxHeight: 20 });
       const response = honest(message);
       if (message.type !== "getSnapshotChunk" || response === undefined) return response;
-      world.clock.startTimer(1_500, () => world.say("a", response));
+      world.clock.startTimer(1_500, () => world.deliver("a", response));
       return undefined;
     });
     world.run(300_000);
@@ -218,7 +218,7 @@ describe("a node among dishonest peers", () => {
     world.join("slow", (asked) => {
       const response = honest(asked);
       if (response === undefined || asked.type !== "getSnapshotChunk") return response;
-      world.clock.startTimer(20_000, () => world.say("slow", response));
+      world.clock.startTimer(20_000, () => world.deliver("slow", response));
       return undefined;
     });
     world.run(600_000);
@@ -232,7 +232,7 @@ describe("a node among dishonest peers", () => {
       if (response === undefined || asked.type === "getSnapshot") return response;
       const first =
         response.type === "blocks" ? { ...response, blocks: response.blocks.slice(-1) } : response;
-      world.clock.startTimer(4_900, () => world.say("slow", first));
+      world.clock.startTimer(4_900, () => world.deliver("slow", first));
       return undefined;
     };
     world.join("slow", slowly);
@@ -326,8 +326,8 @@ describe("a node among dishonest peers", () => {
   it("heeds no response that it did not ask for, and charges its sender", () => {
     world.join("a", honest);
     for (let requestId = 0; requestId < 20; requestId++) {
-      world.say("a", { type: "snapshotChunk", requestId, records: new Uint8Array(72) });
-      world.say("a", { type: "blocks", requestId, blocks: [] });
+      world.deliver("a", { type: "snapshotChunk", requestId, records: new Uint8Array(72) });
+      world.deliver("a", { type: "blocks", requestId, blocks: [] });
     }
     expect(world.points.get("a")).toBeGreaterThanOrEqual(100);
     world.run();

@@ -139,7 +139,7 @@ describe("a node that joins from a manifest in parts", () => {
       (asked) => {
         const response = serving(SNAPSHOT)(asked);
         if (response?.type !== "snapshotChunk") return response;
-        world.clock.startTimer(delayMs, () => world.say(id, response));
+        world.clock.startTimer(delayMs, () => world.deliver(id, response));
         return undefined;
       };
     world.join("validator", delayed("validator", 3_000));
