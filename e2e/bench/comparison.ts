@@ -1,8 +1,7 @@
 // `npm run bench`: the perf benchmarks by single rows, with more options than `npm run benchmarks` has. It exits with
 // 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
 
-import { formatFailure, ToolingError } from "../tools/coded-error.ts";
-import { parseOptions, usageFailure } from "../tools/command-line.ts";
+import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
 import { DEFAULT_REPEATS, DEFAULT_SECONDS, TrialRunner } from "./comparison/trial-runner.ts";
 import { describeFigure } from "./figure.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
@@ -38,25 +37,16 @@ const HELP = `${USAGE}
 
 Results go to docs/benchmarks/figures.json and its page. Exit code 0 if every target is met, 1 if not.`;
 
-const readOptions = () => parseOptions({ options: OPTIONS }, USAGE).values;
+const wholeOf = (option: string, text: string): number => wholeNumber(option, text, USAGE);
 
-process.exitCode = await main();
+process.exitCode = await compare().catch(reportFailure);
 
-async function main(): Promise<number> {
-  try {
-    const values = readOptions();
-    if (values.help) {
-      console.log(HELP);
-      return 0;
-    }
-    return await compare(values);
-  } catch (error) {
-    console.error(formatFailure(error));
-    return error instanceof ToolingError && error.code === "CLUSTER_USAGE" ? 2 : 1;
+async function compare(): Promise<number> {
+  const choice = parseOptions({ options: OPTIONS }, USAGE).values;
+  if (choice.help) {
+    console.log(HELP);
+    return 0;
   }
-}
-
-async function compare(choice: ReturnType<typeof readOptions>): Promise<number> {
   const rows = choice.rows?.split(",") ?? ROWS;
   const unknown = rows.find((row) => !ROWS.includes(row));
   if (unknown !== undefined) {
@@ -97,10 +87,4 @@ async function compare(choice: ReturnType<typeof readOptions>): Promise<number> 
     }
   }
   return holds ? 0 : 1;
-}
-
-function wholeOf(option: string, text: string): number {
-  const value = Number(text);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw usageFailure(`${option} takes whole numbers above 0, not "${text}"`, USAGE);
 }

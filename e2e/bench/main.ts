@@ -1,10 +1,11 @@
 // `npm run benchmarks -- NAME [--json] [--scale 0.01]` measures one benchmark and ends with its verdict, or several
-// in turn; `-- list` names them all. A scale below 1 is a quick try of a long benchmark, and never passes.
+// in turn; `-- list` names them all. It is the one place that judges figures. A part of a benchmark never passes.
 // With --json the last line is {"name", "figure", "bar", "pass", "detail", "tables", "figures"} on standard output, and
-// what it does goes to standard error. Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong name.
+// progress goes to standard error. Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong name.
 
 import { parseArgs } from "node:util";
-import { formatFailure, ToolingError } from "../tools/coded-error.ts";
+import { ToolingError } from "../tools/coded-error.ts";
+import { reportFailure } from "../tools/command-line.ts";
 import { ALL_BENCHMARKS } from "./all-benchmarks.ts";
 import type { Benchmark, Measurement, Say, Selection } from "./benchmark.ts";
 import { describeFigure } from "./figure.ts";
@@ -55,7 +56,7 @@ Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
 const say: Say = (line) => console.error(line);
 
-process.exitCode = await main().catch(failed);
+process.exitCode = await main().catch(reportFailure);
 
 async function main(): Promise<number> {
   const { values, positionals } = readOptions();
@@ -74,7 +75,7 @@ async function main(): Promise<number> {
   const isWhole = scale === 1 && (validators ?? repeats) === undefined && part?.count === 1;
   const request = { scale, selection, isWhole, isTry: values.try, isJson: values.json };
   const codes: number[] = [];
-  for (const name of names) codes.push(await measure(name, request).catch(failed));
+  for (const name of names) codes.push(await measure(name, request).catch(reportFailure));
   return Math.max(...codes);
 }
 
@@ -172,11 +173,6 @@ async function measure(name: string, request: Request): Promise<number> {
   if (name === chosen.name) record({ benchmark: name, ...conditions, isWhole }, measured);
   else say(`An alias may run only a part, so it records nothing. ${chosen.name} does.`);
   return code;
-}
-
-function failed(error: unknown): number {
-  console.error(formatFailure(error));
-  return error instanceof ToolingError && error.code === "BENCHMARK_USAGE" ? 2 : 1;
 }
 
 function readOptions() {

@@ -4,8 +4,7 @@
 import { resolve } from "node:path";
 import { metricSumsBy } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { formatFailure, ToolingError } from "../tools/coded-error.ts";
-import { parseOptions, usageFailure } from "../tools/command-line.ts";
+import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
 import { compiledDaemon } from "../tools/processes/compiled-daemon.ts";
 import { Progress } from "../tools/progress.ts";
 import { BLOCK_MS } from "./comparison/capacities.ts";
@@ -55,10 +54,7 @@ type Choice = ReturnType<typeof readOptions>;
 
 const readOptions = () => parseOptions({ options: OPTIONS }, USAGE).values;
 
-function wholeOf(option: string, text: string): number {
-  if (/^[1-9]\d*$/.test(text)) return Number(text);
-  throw usageFailure(`${option} takes a whole number above 0, not "${text}"`, USAGE);
-}
+const wholeOf = (option: string, text: string): number => wholeNumber(option, text, USAGE);
 
 function paceOf({ mode, rate }: Choice): Pace {
   if (mode === "window") return { mode, size: wholeOf("--rate", rate) };
@@ -160,6 +156,5 @@ try {
   if (choice.help) console.log(HELP);
   else await probe(choice);
 } catch (error) {
-  console.error(formatFailure(error));
-  process.exitCode = error instanceof ToolingError && error.code === "CLUSTER_USAGE" ? 2 : 1;
+  process.exitCode = reportFailure(error);
 }

@@ -1,6 +1,6 @@
 // Option parsing for the entry points. An invalid option gives a coded error with the usage.
 import { type ParseArgsConfig, parseArgs } from "node:util";
-import { reasonOf, ToolingError } from "./coded-error.ts";
+import { formatFailure, reasonOf, ToolingError } from "./coded-error.ts";
 
 export function usageFailure(reason: string, usage: string): ToolingError {
   return new ToolingError({
@@ -22,4 +22,15 @@ export function parseOptions<T extends ParseArgsConfig>(
   } catch (error) {
     throw usageFailure(reasonOf(error), usage);
   }
+}
+
+export function wholeNumber(option: string, text: string, usage: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw usageFailure(`${option} takes whole numbers above 0, not "${text}"`, usage);
+}
+
+/** Prints a failure. Returns the exit code: 2 for a wrong command line, and otherwise 1. */
+export function reportFailure(error: unknown): number {
+  console.error(formatFailure(error));
+  return error instanceof ToolingError && error.code.endsWith("_USAGE") ? 2 : 1;
 }

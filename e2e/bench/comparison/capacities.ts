@@ -17,7 +17,7 @@ const FIRST_WINDOW = 16_000;
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
 /** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
 const WINDOWS_IN_STEP = 3;
-/** A step with fewer blocks says little, and is repeated for longer. */
+/** A step with fewer blocks is unreliable, and is repeated for longer. */
 const MIN_BLOCKS = 3;
 const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 

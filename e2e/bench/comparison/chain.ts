@@ -1,7 +1,7 @@
 // What the trials may know of a network, ours or CometBFT's, so that both are measured by the same code.
 
 import { availableParallelism } from "node:os";
-import { setTimeout as sleep } from "node:timers/promises";
+import { waitFor } from "../../tools/wait-for.ts";
 import type { Transactions } from "./transactions.ts";
 
 export interface DecidedBlock {
@@ -47,7 +47,7 @@ export interface Conditions {
   readonly blockMs?: number;
   /** CometBFT only: its pause after each block, instead of the one that makes `blockMs` the whole interval. */
   readonly pauseMs?: number;
-  /** A leader is waited for as long by both, as ours does by default. */
+  /** Both programs wait for a leader as long as ours does by default. */
   readonly areTimeoutsAlike?: boolean;
   /** Ours only: its genesis allows faults. */
   readonly faultInjection?: boolean;
@@ -61,7 +61,7 @@ export type Application = "kvstore" | "ledger";
 /** One of the two programs. */
 export interface Contender {
   readonly name: "ours" | "cometbft";
-  /** More than it can finalize: so many transactions are made for each second of a load. */
+  /** More than it can finalize: the transactions to make for each second of a load. */
   mostTxPerSec(validators: number): number;
   create(conditions: Conditions): Promise<Chain>;
 }
@@ -74,20 +74,25 @@ export const chainsFor = (validators: number): number =>
 export const mostPaymentsPerSec = (validators: number): number =>
   Math.ceil(12_000 * Math.min(2, availableParallelism() / validators));
 
-const POLL_MS = 25;
+const POLL_MS = 10;
 const ASKED_AT_ONCE = 8;
 
-/** Waits until the first node has this block; throws if that takes too long. */
-export async function reach(chain: Chain, height: number, timeoutMs: number): Promise<void> {
-  const endMs = performance.now() + timeoutMs;
-  // A node that starts does not respond yet.
-  while ((await chain.height().catch(() => 0)) < height) {
-    if (performance.now() > endMs) {
-      throw new Error(`height ${height} was not reached in ${timeoutMs / 1_000} s`);
-    }
-    await sleep(POLL_MS);
-  }
-}
+/** Polls often enough to time what it waits for. A node that starts does not respond yet, so errors are retried. */
+export const until = (
+  what: string,
+  timeoutMs: number,
+  holds: () => Promise<boolean>,
+): Promise<true> =>
+  waitFor(
+    what,
+    timeoutMs,
+    async () => ((await holds()) ? { done: true } : { waiting: "not yet" }),
+    POLL_MS,
+  );
+
+/** Waits until the first node has this block. */
+export const reach = (chain: Chain, height: number, timeoutMs: number): Promise<true> =>
+  until(`height ${height}`, timeoutMs, async () => (await chain.height()) >= height);
 
 /** The blocks from one height to another, both included. */
 export async function blocksOf(

@@ -122,16 +122,13 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
 /** Heights whose interval shows how long CometBFT takes besides its pause. */
 const CALIBRATED = { from: 3, to: 10 };
 
-/**
- * From so many nodes on, few links for each are cheaper and faster: 16 validators took two thirds of the time and half
- * of the CPU for a block.
- */
+/** From this number of nodes on, few links for each are cheaper and faster. */
 const SPARSE_VALIDATORS = 10;
 const DIALLED = 3;
 /** Fewer than these still gain from the shortest waits. */
 const CALM_VALIDATORS = 30;
 
-/** As it was cheapest and fastest here. */
+/** The links and waits with which it is cheapest and fastest. */
 function tuned(validators: number, settings: Settings): CometbftPlan {
   if (validators < SPARSE_VALIDATORS) return { validators, settings };
   const waits = settings === FASTEST && validators < CALM_VALIDATORS ? {} : CALM;

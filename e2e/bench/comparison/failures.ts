@@ -1,18 +1,15 @@
 // The trials with failures: what a dead leader costs, how soon a killed validator signs again, and how long many
 // processes take from their start to a running chain.
 
-import { setTimeout as sleep } from "node:timers/promises";
-import { blocksOf, type Chain, type ChainNode, type Conditions, reach } from "./chain.ts";
+import { blocksOf, type Chain, type Conditions, reach, until } from "./chain.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Quantity, Trial, TrialRun } from "./trial.ts";
-import { watched } from "./watch.ts";
 import { withChain } from "./with-chain.ts";
 
 const SETTLE_MS = 5_000;
 const WAIT_MS = 120_000;
 const START_MS = 600_000;
-const POLL_MS = 20;
 /** Blocks that a validator misses before it is started again. */
 const MISSED = 10;
 const TX_PER_SEC = 200;
@@ -23,28 +20,29 @@ const CHAINS = 5_000;
  * takes than the others.
  */
 async function extraOf(chain: Chain, validators: number): Promise<number> {
-  const from = await chain.height();
-  const { blocksMs } = await watched(chain, async () => {
-    // The first node is the observer.
-    for (const node of chain.nodes.slice(1)) {
-      const height = await chain.height();
-      node.signal("SIGSTOP");
-      // By then each of them has led.
-      await reach(chain, height + validators + 1, WAIT_MS);
-      node.signal("SIGCONT");
-      await reach(chain, height + 2 * validators, WAIT_MS);
+  const from = (await chain.height()) + 1;
+  /** When the first node had each block, from the height `from` on. */
+  const seenMs: number[] = [];
+  const advance = async (blocks: number): Promise<void> => {
+    for (let block = 0; block < blocks; block++) {
+      await reach(chain, from + seenMs.length, WAIT_MS);
+      seenMs.push(performance.now());
     }
-  });
-  const blocks = await blocksOf(chain, from + 1, from + blocksMs.size);
-  const intervals = blocks.map(({ round }, index) => {
-    const height = from + 1 + index;
-    const ms = (blocksMs.get(height) ?? Number.NaN) - (blocksMs.get(height - 1) ?? Number.NaN);
-    return { isLate: round > 0, ms };
-  });
-  const timed = intervals.filter(({ ms }) => Number.isFinite(ms));
-  const late = timed.filter(({ isLate }) => isLate).map(({ ms }) => ms);
-  if (late.length === 0) throw new Error("no leader was missing");
-  return median(late) - median(timed.filter(({ isLate }) => !isLate).map(({ ms }) => ms));
+  };
+  for (const node of chain.nodes.slice(1)) {
+    node.signal("SIGSTOP");
+    // By then each validator has led.
+    await advance(validators + 1);
+    node.signal("SIGCONT");
+    await advance(validators - 1);
+  }
+  const blocks = await blocksOf(chain, from + 1, from + seenMs.length - 1);
+  const intervalsMs = (isLate: boolean): readonly number[] =>
+    blocks.flatMap(({ round }, index) =>
+      round > 0 === isLate ? (seenMs[index + 1] ?? 0) - (seenMs[index] ?? 0) : [],
+    );
+  if (intervalsMs(true).length === 0) throw new Error("no leader was missing");
+  return median(intervalsMs(true)) - median(intervalsMs(false));
 }
 
 const deadLeader = async (
@@ -54,15 +52,6 @@ const deadLeader = async (
   await withChain(contender, { validators, ...conditions }, SETTLE_MS, (chain) =>
     extraOf(chain, validators),
   );
-
-/** @param above it may have signed one height above the others' head before it was killed. */
-async function signs(node: ChainNode, above: number): Promise<void> {
-  const endMs = performance.now() + WAIT_MS;
-  while (!(await node.hasSigned(above))) {
-    if (performance.now() > endMs) throw new Error(`it did not sign in ${WAIT_MS / 1_000} s`);
-    await sleep(POLL_MS);
-  }
-}
 
 /** Each validator but the first is killed once; returns the median of their times. */
 async function restartSeconds(run: TrialRun): Promise<number> {
@@ -80,7 +69,8 @@ async function restartSeconds(run: TrialRun): Promise<number> {
       await reach(chain, killedAt + MISSED, WAIT_MS);
       const startMs = performance.now();
       node.start();
-      await signs(node, killedAt + 1);
+      // It may have signed one height above the others' head before it was killed.
+      await until("its signature", WAIT_MS, () => node.hasSigned(killedAt + 1));
       tookSec.push((performance.now() - startMs) / 1_000);
     }
     load.stop();

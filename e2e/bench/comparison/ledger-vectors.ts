@@ -27,7 +27,7 @@ const coinAt = (index: number): OwnedCoin => ({
   owner: accountAt(index),
 });
 
-/** A genesis with so many coins, and the first of them. */
+/** A genesis with this number of coins, and the first of them. */
 export function ledgerGenesis(coins: number) {
   const outputs = Array.from({ length: coins }, (_, index) => ({
     value: `${VALUE}`,

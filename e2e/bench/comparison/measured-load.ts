@@ -5,7 +5,7 @@ import { total } from "./counters.ts";
 import { type LoadFigures, loadFiguresOf } from "./load-figures.ts";
 import type { Offer, OfferedLoad, Outcome } from "./offered-load.ts";
 
-/** What is pending when a load ends has so long to become final. */
+/** What is pending when a load ends has this long to become final. */
 const DRAIN_MS = 60_000;
 const BYTES_IN_MIB = 2 ** 20;
 

@@ -19,6 +19,15 @@ export const appendSamples = (earlier: Samples, later: Samples): Samples =>
     Object.entries(later).map(([key, values]) => [key, [...(earlier[key] ?? []), ...values]]),
   );
 
+/** The samples as the rows of `--json`. */
+export const resultsOf = (samples: Samples): readonly object[] =>
+  Object.entries(samples).flatMap(([key, ours]) => {
+    const [name = "", size, program] = key.split("/");
+    const validators = Number(size);
+    const cometbft = samples[sampleKey(name, validators, "cometbft")] ?? [];
+    return program === "ours" ? { figure: name, validators, ours, cometbft } : [];
+  });
+
 const targetAt = (targets: Targets | undefined, validators: number): Target | undefined =>
   targets === undefined || "holds" in targets ? targets : targets[validators];
 

@@ -16,7 +16,7 @@ const ADDRESSES = 1_000;
 const PAID = 1_000n;
 /** Outputs of a transaction that splits a coin. */
 const SPLIT = 250;
-/** The splits are spread over so many blocks: hashing all their outputs in one would outlast a round. */
+/** The splits are spread over this many blocks: hashing all their outputs in one would outlast a round. */
 const SPLIT_BLOCKS = 8;
 const SPLIT_SECONDS = 300;
 

@@ -9,7 +9,7 @@ import { Capacities } from "./capacities.ts";
 import { type Application, type Contender, chainsFor } from "./chain.ts";
 import { cometbft } from "./cometbft.ts";
 import { programOf } from "./cometbft-program.ts";
-import { appendSamples, completionOf, figuresOf, sampleKey } from "./samples.ts";
+import { appendSamples, completionOf, figuresOf, resultsOf, sampleKey } from "./samples.ts";
 import { timecoin } from "./timecoin.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
 
@@ -96,7 +96,11 @@ export class TrialRunner {
     const figures = trials.flatMap((trial) =>
       (extent.validators ?? trial.validators).flatMap((size) => figuresOf(trial, size, all)),
     );
-    const results = Object.entries(samples).map(([name, values]) => ({ name, values }));
+    const results = resultsOf(samples).map((one) => ({
+      ...one,
+      failures,
+      seconds: extent.seconds,
+    }));
     return { figures, samples, tables: { results }, detail: failures.join("; ") };
   }
 
