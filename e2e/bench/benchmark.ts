@@ -1,4 +1,4 @@
-// A benchmark is a target and the code that measures it. To add one, write a file and add a row to all-benchmarks.ts.
+// A benchmark is a target and the code that measures it. README.md describes how to add one.
 
 import type { Figure } from "./figure.ts";
 
@@ -7,11 +7,7 @@ export type Samples = Readonly<Record<string, readonly number[]>>;
 
 export interface Measurement {
   /** One of them counts the benchmark's subject, such as replaced pods, so that a run without it fails. */
-  readonly figures?: readonly Figure[];
-  /** Without `figures`: the result as text. */
-  readonly figure?: string;
-  /** Without `figures`: the verdict. */
-  readonly pass?: boolean | undefined;
+  readonly figures: readonly Figure[];
   /** What a reader needs to follow up a missed target. It is printed, and not recorded. */
   readonly detail?: string;
   /** Recorded with the figures, so that `npm run bench -- --append` can add runs to them. */
@@ -55,8 +51,8 @@ export interface Benchmark {
   /** At a scale below 1, a benchmark may do only that share of its work. */
   readonly measure: (say: Say, scale: number, selection?: Selection) => Promise<Measurement>;
   /** Proves that it still runs and can fail. small-form.ts judges the result. */
-  readonly small?: (say: Say) => Promise<SmallRun>;
-  /** Other names that run it. */
+  readonly small: (say: Say) => Promise<SmallRun>;
+  /** Other names that run it, or a part of it. They record nothing. */
   readonly aliases?: readonly string[];
 }
 

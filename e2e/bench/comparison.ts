@@ -71,7 +71,7 @@ async function compare(): Promise<number> {
     const chosen = trials.filter(({ name }) => rows.includes(name));
     if (chosen.length === 0) continue;
     const measured = await runner.run(chosen, extent);
-    const { figures = [] } = measured;
+    const { figures } = measured;
     const onRecord = last.flatMap((run) => (run.benchmark === benchmark ? run.figures : []));
     for (const one of figures) {
       const old = onRecord.find(({ name }) => name === one.name);

@@ -6,8 +6,8 @@ import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
 import type { LocalNetwork, LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { type Benchmark, NO_TARGET } from "./benchmark.ts";
-import { total } from "./comparison/counters.ts";
 import { median } from "./comparison/median.ts";
+import { total } from "./comparison/total.ts";
 import { exactly, type Figure, figure, timed } from "./figure.ts";
 
 const NO_BLOCKS = { validators: 4, emptyBlockIntervalMs: 3_600_000 };

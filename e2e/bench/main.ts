@@ -44,14 +44,14 @@ npm run benchmarks -- list                              name them all
   --scale N         a quick try with a part of the work, above 0 and at most 1; it never passes
   --json            the result as one line of JSON on standard output
   --consensus       without a NAME: the benchmarks of consensus
-  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, and stress.fifty with 50 or 100
-  --repeats N       perf.* and sync.thousand: N runs instead of 3
+  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, cluster.response-times, stress.fifty
+  --repeats N       N runs: perf.*, sync.thousand, cluster.response-times
   --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
                     chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;
                     cluster.restore: 1/4 with volumes, 2/4 from files, 3/4 without volumes, 4/4 version 0.1.0
 
-A whole run, or one of some sizes, updates docs/benchmarks/figures.json and its page.
+A whole run updates docs/benchmarks/figures.json and its page. --validators updates the figures that name those sizes.
 Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
 const say: Say = (line) => console.error(line);
@@ -144,9 +144,9 @@ function report(
   measured: Measurement,
   { isJson, isWhole }: Request,
 ): number {
-  const { figures = [], detail = "", tables } = measured;
-  const figure = measured.figure ?? figures.map(describeFigure).join("; ");
-  const isMet = measured.pass ?? (figures.length > 0 && figures.every((one) => one.isMet));
+  const { figures, detail = "", tables } = measured;
+  const figure = figures.map(describeFigure).join("; ");
+  const isMet = figures.length > 0 && figures.every((one) => one.isMet);
   const pass = isMet && isWhole;
   const notes = [detail, isWhole ? "" : "a part of a benchmark never passes"].filter(
     (note) => note !== "",
@@ -167,10 +167,13 @@ async function measure(name: string, request: Request): Promise<number> {
   const conditions = await currentConditions();
   const measured = await chosen.measure(say, scale, { ...selection, name });
   const code = report(name, chosen.target, measured, request);
-  // The figures of some sizes are as good as those of a whole run. Those of less work are not.
   const isFullWork = scale === 1 && selection.repeats === undefined && selection.part?.count === 1;
   if (isTry || !isFullWork) return code;
-  if (name === chosen.name) record({ benchmark: name, ...conditions, isWhole }, measured);
+  // Of a run of some sizes, the figures that name their size are as good as those of a whole run.
+  const ofSizes = new RegExp(`\\b(${selection.validators?.join("|")}) validators`);
+  const figures = measured.figures.filter((one) => isWhole || ofSizes.test(one.name));
+  const run = { benchmark: name, ...conditions, isWhole };
+  if (name === chosen.name) record(run, { ...measured, figures });
   else say(`An alias may run only a part, so it records nothing. ${chosen.name} does.`);
   return code;
 }

@@ -16,5 +16,5 @@ export const CONSENSUS_NAMES: readonly string[] = [
   "chain.crash-points",
   "sim.speed",
   "consensus.mutation",
-  "consensus.processes",
+  "net.faults",
 ];

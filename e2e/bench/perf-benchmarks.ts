@@ -47,7 +47,7 @@ async function small(trials: readonly Trial[], planted: PlantedFault): Promise<S
   const theirs = Object.entries(run.samples ?? {}).filter(([key]) => key.endsWith("/cometbft"));
   const earlier = { ...Object.fromEntries(theirs), ...planted.earlier };
   const faultyRunner = new TrialRunner({ ...planted, earlier, isOursAlone: true });
-  const { figures = [] } = await faultyRunner.run(trials.slice(0, 1), SMALL);
+  const { figures } = await faultyRunner.run(trials.slice(0, 1), SMALL);
   const figure = figures.find(({ name }) => name === `4 validators: ${planted.figure}`);
   if (figure === undefined) throw new Error(`there is no figure "${planted.figure}"`);
   return { ...run, control: { fault: planted.fault, figure } };

@@ -11,10 +11,10 @@ import { BLOCK_MS } from "./comparison/capacities.ts";
 import { blocksOf, type Chain, type Contender, chainsFor } from "./comparison/chain.ts";
 import { cometbft } from "./comparison/cometbft.ts";
 import { programOf } from "./comparison/cometbft-program.ts";
-import { total } from "./comparison/counters.ts";
 import { type MeasuredLoad, measureLoad } from "./comparison/measured-load.ts";
 import { OfferedLoad, type Pace } from "./comparison/offered-load.ts";
 import { timecoin } from "./comparison/timecoin.ts";
+import { total } from "./comparison/total.ts";
 import { withChain } from "./comparison/with-chain.ts";
 import { signatureCheckUs } from "./signature-check.ts";
 

@@ -6,7 +6,7 @@ import type { Benchmark, Say, SmallRun } from "./benchmark.ts";
 import { describeFigure } from "./figure.ts";
 
 /** What is wrong with the result of a small form. */
-export function problemsOf({ figures = [], control }: SmallRun): readonly string[] {
+export function problemsOf({ figures, control }: SmallRun): readonly string[] {
   const problems = figures
     .filter(({ isMeasured, isMet, isTimed }) => !isMeasured || !(isMet || isTimed))
     .map(describeFigure);
@@ -19,10 +19,9 @@ export function problemsOf({ figures = [], control }: SmallRun): readonly string
 }
 
 async function runSmallForm({ small }: Benchmark, say: Say): Promise<readonly string[]> {
-  if (small === undefined) return ["it has no small form"];
   try {
     const run = await small(say);
-    for (const one of run.figures ?? []) say(describeFigure(one));
+    for (const one of run.figures) say(describeFigure(one));
     if (run.detail !== undefined) say(run.detail);
     say(`with ${run.control.fault}, ${describeFigure(run.control.figure)}`);
     return problemsOf(run);

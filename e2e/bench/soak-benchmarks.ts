@@ -8,7 +8,7 @@ import { INSPECT_FLAGS, retainedMiB } from "../tools/processes/inspected-heap.ts
 import type { LocalNetwork } from "../tools/processes/local-network.ts";
 import { Payments } from "../tools/processes/payments.ts";
 import type { Benchmark, Say } from "./benchmark.ts";
-import { total } from "./comparison/counters.ts";
+import { total } from "./comparison/total.ts";
 import { atLeast, below, describeFigure, type Figure, figure, timed } from "./figure.ts";
 
 const PLAN = { validators: 4, emptyBlockIntervalMs: 10, minBlockMs: 10, nodeFlags: INSPECT_FLAGS };

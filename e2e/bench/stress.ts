@@ -40,7 +40,7 @@ async function main(): Promise<number> {
       minutes: wholeOf("--minutes", values.minutes, [1, 1_440]),
       txPerSec: wholeOf("--rate", values.rate, [1, 1_000]),
     };
-    const { figures = [], detail } = await stress(request, (line) => console.error(line));
+    const { figures, detail } = await stress(request, (line) => console.error(line));
     console.log(`\n${tableOf(figures)}\n\n${detail}`);
     return figures.every(({ isMet }) => isMet) ? 0 : 1;
   } catch (error) {

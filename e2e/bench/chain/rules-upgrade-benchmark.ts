@@ -130,7 +130,8 @@ export const RULES_UPGRADE_BENCHMARK: Benchmark = {
     "on kind no payment lost, no gap above 3 s, and new nodes sync; 5,000 simulated runs without a violation; every planted bug found",
   what: "a running network gets a new image and rules version 2, under 20 payments a second; simulated votes with faults",
   async measure(say, scale, { part } = {}) {
-    const { figures = [], detail = "" } = part?.number === 2 ? {} : await onKind(say, false);
+    const { figures, detail = "" } =
+      part?.number === 2 ? { figures: [] } : await onKind(say, false);
     const isKindOnly = part?.number === 1 && part.count > 1;
     const simulated = isKindOnly ? [] : await measureSimulatedUpgrades(say, scale);
     return { figures: [...figures, ...simulated], detail };
@@ -138,6 +139,6 @@ export const RULES_UPGRADE_BENCHMARK: Benchmark = {
   async small(say) {
     const simulated = await measureSimulatedUpgrades(say, 0.002);
     const run = await onKind(say, true);
-    return { ...run, figures: [...(run.figures ?? []), ...simulated] };
+    return { ...run, figures: [...run.figures, ...simulated] };
   },
 };

@@ -7,10 +7,10 @@
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import type { Chain, Contender } from "../comparison/chain.ts";
-import { total } from "../comparison/counters.ts";
 import { median } from "../comparison/median.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { timecoin } from "../comparison/timecoin.ts";
+import { total } from "../comparison/total.ts";
 import type { Transactions } from "../comparison/transactions.ts";
 import { withChain } from "../comparison/with-chain.ts";
 import { atLeast, exactly, figure, timed } from "../figure.ts";

@@ -30,10 +30,10 @@ import {
   reach,
 } from "./chain.ts";
 import { cometbftApi } from "./cometbft-api.ts";
-import { total } from "./counters.ts";
 import { observerOf } from "./json-post.ts";
 import { ledgerGenesis } from "./ledger-vectors.ts";
 import { fundedPayments } from "./signed-payments.ts";
+import { total } from "./total.ts";
 import { type Encoded, Transactions } from "./transactions.ts";
 
 const START_MS = 300_000;

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { atMost } from "../figure.ts";
 import { blocksOf, type Chain, type DecidedBlock, intervalMsOf } from "./chain.ts";
-import { total } from "./counters.ts";
 import { median } from "./median.ts";
+import { total } from "./total.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
 import { withChain } from "./with-chain.ts";
 

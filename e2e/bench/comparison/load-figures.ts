@@ -2,8 +2,8 @@
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import type { SeenBlock } from "./block-follower.ts";
-import { total } from "./counters.ts";
 import type { Outcome } from "./offered-load.ts";
+import { total } from "./total.ts";
 
 export interface LoadFigures {
   readonly finalPerSec: number;

@@ -1,9 +1,9 @@
 // One load on a running network, with what it cost: CPU time and memory of the nodes, and CPU time of the client.
 
 import type { ChainNode } from "./chain.ts";
-import { total } from "./counters.ts";
 import { type LoadFigures, loadFiguresOf } from "./load-figures.ts";
 import type { Offer, OfferedLoad, Outcome } from "./offered-load.ts";
+import { total } from "./total.ts";
 
 /** What is pending when a load ends has this long to become final. */
 const DRAIN_MS = 60_000;

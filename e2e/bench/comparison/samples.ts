@@ -3,8 +3,8 @@
 import type { Samples } from "../benchmark.ts";
 import { exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import type { Contender } from "./chain.ts";
-import { total } from "./counters.ts";
 import { median } from "./median.ts";
+import { total } from "./total.ts";
 import type { Quantity, Targets, Trial } from "./trial.ts";
 
 export const sampleKey = (name: string, validators: number, program: Contender["name"]): string =>

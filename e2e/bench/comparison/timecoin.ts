@@ -10,9 +10,9 @@ import {
   type DecidedBlock,
   mostPaymentsPerSec,
 } from "./chain.ts";
-import { total } from "./counters.ts";
 import { observerOf } from "./json-post.ts";
 import { paymentsOn } from "./timecoin-api.ts";
+import { total } from "./total.ts";
 
 /** Not the first, which also serves the blocks to the client. */
 const PROFILED = 1;

@@ -3,7 +3,7 @@
 
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, exactly, type Figure, figure } from "../figure.ts";
 import { missedBugsFigure, searchBugs } from "./plants-benchmark.ts";
 import {

@@ -4,7 +4,7 @@
 import { availableParallelism } from "node:os";
 import { type RunResult, runProgram } from "../../tools/run-command.ts";
 import type { Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { inParallel } from "../in-parallel.ts";
 
 /** A range of seeds for one size of network. */

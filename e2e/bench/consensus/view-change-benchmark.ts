@@ -6,7 +6,7 @@ import type { Cell } from "@timecoin/node/sim/timed/view-change";
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { resultOf } from "../../tools/run-command.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, type Figure, figure } from "../figure.ts";
 
 interface Tables {

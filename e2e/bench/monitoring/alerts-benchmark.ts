@@ -39,7 +39,7 @@ async function scrape(validators: number, fromHeight: number): Promise<Figure[]>
 
 const withScrapes = (scrapes: readonly Figure[], run: SmallRun): SmallRun => ({
   ...run,
-  figures: [...(run.figures ?? []), ...scrapes],
+  figures: [...run.figures, ...scrapes],
 });
 
 export const ALERTS_BENCHMARK: Benchmark = {

@@ -15,7 +15,7 @@ import {
 import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
 import type { LocalNetwork } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, below, exactly, figure, timed } from "../figure.ts";
 
 interface Size {

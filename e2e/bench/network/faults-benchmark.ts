@@ -16,7 +16,7 @@ import {
 } from "../../tools/processes/faults/trial.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, exactly, type Figure, figure, timed } from "../figure.ts";
 import { inParallel } from "../in-parallel.ts";
 import { FAULT_ROWS, type FaultRow } from "./fault-plans.ts";

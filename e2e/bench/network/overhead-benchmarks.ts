@@ -5,9 +5,9 @@ import { metricSumsBy } from "@timecoin/runtime/pure/prometheus-text";
 import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
 import type { LocalNode } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, below, figure, timed } from "../figure.ts";
 
 const LOADS = [

@@ -9,8 +9,8 @@ import { type LocalNetwork, withNetwork } from "../../tools/processes/local-netw
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Say } from "../benchmark.ts";
 import { startOnMadeChain } from "../chain/write-chain.ts";
-import { total } from "../comparison/counters.ts";
 import { median } from "../comparison/median.ts";
+import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, check, exactly, figure, timed } from "../figure.ts";
 import { signatureCheckUs } from "../signature-check.ts";
 

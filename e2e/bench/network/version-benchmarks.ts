@@ -16,9 +16,9 @@ import {
 import { Payments } from "../../tools/processes/payments.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
-import { total } from "../comparison/counters.ts";
 import { OfferedLoad, type Outcome } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { total } from "../comparison/total.ts";
 import { checkOut, checkOutBefore, linkDependencies, RELEASE } from "../earlier-checkout.ts";
 import { atLeast, exactly, figure } from "../figure.ts";
 

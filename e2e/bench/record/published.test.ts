@@ -91,18 +91,9 @@ describe("docs/benchmarks", () => {
     );
     const all: readonly RecordedRun[] = [
       ...runs,
-      ...missing
-        .slice(0, 65 - runs.length)
-        .map(({ name }) => ({ benchmark: name, ...conditions, hardware, figures })),
+      ...missing.map(({ name }) => ({ benchmark: name, ...conditions, hardware, figures })),
     ];
-    const texts = [
-      ...handWritten,
-      recordText(all),
-      figuresPage(
-        ALL_BENCHMARKS.filter(({ name }) => all.some((run) => run.benchmark === name)),
-        all,
-      ),
-    ];
+    const texts = [...handWritten, recordText(all), figuresPage(ALL_BENCHMARKS, all)];
     expect(wordsIn(texts.join("\n"))).toBeLessThan(MAX_WORDS);
   });
 });

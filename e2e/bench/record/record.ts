@@ -17,7 +17,7 @@ export const currentPage = (): string => figuresPage(ALL_BENCHMARKS, readRecord(
 
 export function record(
   run: Omit<RecordedRun, "figures" | "samples">,
-  { figures = [], samples }: Measurement,
+  { figures, samples }: Measurement,
 ): void {
   writeFileSync(RECORD_FILE, recordText(withRun(readRecord(), { ...run, samples, figures })));
   writeFileSync(PAGE_FILE, currentPage());

@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LocalNode } from "../../tools/processes/local-network.ts";
 import { commitsOf } from "../../tools/processes/round-log.ts";
-import { total } from "../comparison/counters.ts";
+import { total } from "../comparison/total.ts";
 import { below, type Figure, timed } from "../figure.ts";
 
 export const WAIT_MS = 60_000;

@@ -6,11 +6,11 @@ import { compiledDaemon, withRunningDaemons } from "../../tools/processes/compil
 import { withNetwork } from "../../tools/processes/local-network.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
 import { mostPaymentsPerSec } from "../comparison/chain.ts";
-import { total } from "../comparison/counters.ts";
 import { observerOf } from "../comparison/json-post.ts";
 import { measureLoad } from "../comparison/measured-load.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
+import { total } from "../comparison/total.ts";
 import { atMost, below, exactly, figure, timed } from "../figure.ts";
 import { measurePages } from "./history-pages.ts";
 

@@ -13,12 +13,12 @@ import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { LocalNetwork } from "../../tools/processes/local-network.ts";
 import { SpreadCoins } from "../../tools/processes/spread-coins.ts";
-import { total } from "../comparison/counters.ts";
 import { observerOf, type Rpc } from "../comparison/json-post.ts";
 import { median } from "../comparison/median.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { accountAt, accountOf } from "../comparison/signed-payments.ts";
 import { timecoinApi } from "../comparison/timecoin-api.ts";
+import { total } from "../comparison/total.ts";
 import { Transactions } from "../comparison/transactions.ts";
 
 const CHAINS = 2_000;
