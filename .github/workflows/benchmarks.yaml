@@ -35,6 +35,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # For release.rehearsal, which can install them only as root.
+      - run: sudo apt-get update && sudo apt-get install -y docker-registry skopeo
       - run: npm run benchmarks:small -- --part ${{ matrix.part }}/${{ strategy.job-total }}
       - uses: actions/upload-artifact@v4
         if: failure()

@@ -34,7 +34,7 @@ deletionGuard: true
 # in the watched namespaces. It does not install Chaos Mesh.
 chaosMesh: false
 
-# The operator uses 107 MB with 50 members, and 174 MB with 1,000.
+# The operator's memory grows with the number of members. The default is meant for up to 1,000.
 resources:
   requests: {cpu: 50m, memory: 192Mi}
   limits: {memory: 384Mi}

@@ -22,7 +22,7 @@ async function runSmallForm({ small }: Benchmark, say: Say): Promise<readonly st
   try {
     const run = await small(say);
     for (const one of run.figures) say(describeFigure(one));
-    if (run.detail !== undefined) say(run.detail);
+    if (run.detail) say(run.detail);
     say(`with ${run.control.fault}, ${describeFigure(run.control.figure)}`);
     return problemsOf(run);
   } catch (error) {
