@@ -193,7 +193,7 @@ describe("behind a URL that changes its node", () => {
     const network = await connect(proxy.url);
     const mismatch = { code: "CLI_CHAIN_MISMATCH" };
     // Only requests for the identity alone still reach the right network.
-    proxy.mishapOf = (method) => {
+    proxy.faultOf = (method) => {
       proxy.target = urlOf(method === "getblockchaininfo" ? devnet : other);
       return undefined;
     };
@@ -245,7 +245,7 @@ describe("behind a URL that changes its node", () => {
       id: 1,
       error: { code: -32602, message: "", data },
     });
-    proxy.mishapOf = (method) => (response) =>
+    proxy.faultOf = (method) => (response) =>
       method === "listpayments" && !response.startsWith("[") ? refusal : response;
     const list = () => cli({}, "list-payments", address, "1", "--after", after);
     expect(JSON.parse((await list()).stdout).payments).toEqual([second]);
@@ -275,7 +275,7 @@ describe("behind a URL that changes its node", () => {
       let stale: string | undefined;
       let staleResponses = Infinity;
       const replay = (response: string) => (staleResponses-- > 0 ? (stale ??= response) : response);
-      proxy.mishapOf = (method) => (method === "getbalance" ? replay : undefined);
+      proxy.faultOf = (method) => (method === "getbalance" ? replay : undefined);
       const before = await network.balance(to);
       await pay();
       if (pay === payments[0])

@@ -26,15 +26,15 @@ import {
 } from "@timecoin/sdk";
 import { startDevnet, type TestDevnet } from "@timecoin/sdk/testing";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { type Mishap, UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
+import { type ProxyFault, UnreliableProxy } from "../tools/processes/unreliable-proxy.ts";
 import { programPath } from "../tools/program-path.ts";
 
 let devnet: TestDevnet;
 let proxies: UnreliableProxy[];
 let network: Network;
 
-const misbehave = (mishapOf: (method: string) => Mishap): void => {
-  for (const proxy of proxies) proxy.mishapOf = mishapOf;
+const misbehave = (faultOf: (method: string) => ProxyFault): void => {
+  for (const proxy of proxies) proxy.faultOf = faultOf;
 };
 const newAddress = (): string => network.addressOf(generateKey());
 
@@ -77,10 +77,16 @@ afterAll(async () => {
 it("pays each of many equal payments once, and reports each once, while calls and connections fail", async () => {
   const [from, to] = [await keyWith("100"), newAddress()];
   const count = 12;
-  const mishaps: Mishap[] = ["lose response", undefined, "lose request", "bad gateway", undefined];
+  const faults: ProxyFault[] = [
+    "lose response",
+    undefined,
+    "lose request",
+    "bad gateway",
+    undefined,
+  ];
   let submissions = 0;
   misbehave((method) =>
-    method === "sendrawtransaction" ? mishaps[submissions++ % mishaps.length] : undefined,
+    method === "sendrawtransaction" ? faults[submissions++ % faults.length] : undefined,
   );
   const cut = (): void => proxies[submissions % 2]?.cut();
   const seen = take(network.payments(to), count, cut);
@@ -288,7 +294,7 @@ it("uses no node of another network", async () => {
   const [otherNetwork, honest] = proxies;
   if (otherNetwork === undefined || honest === undefined) throw new Error("two proxies are needed");
   const methods: string[] = [];
-  otherNetwork.mishapOf = (method) => (
+  otherNetwork.faultOf = (method) => (
     methods.push(method), (text) => text.replace(network.genesisHash, "ab".repeat(32))
   );
   const genesis = `\uFEFF${readFileSync(devnet.genesisFile, "utf8")}`;

@@ -11,10 +11,10 @@ const SETTLE_MS = 2_000;
 
 /** Resolves in the page after the first frame in which the condition holds, with the time since its navigation began. */
 const paintedScript = (condition: string): string => `new Promise((resolve) => {
-  const look = () => ${condition}
+  const poll = () => ${condition}
     ? requestAnimationFrame(() => resolve(performance.now()))
-    : requestAnimationFrame(look);
-  look();
+    : requestAnimationFrame(poll);
+  poll();
 })`;
 
 /** Each load has an empty cache. The first is also the first request that the server gets. */

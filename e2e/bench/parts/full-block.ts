@@ -1,8 +1,9 @@
 // A full block of payments with two inputs and two outputs, and a store on disk that holds their coins.
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempDisposableSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import type { Store } from "@timecoin/node/internal/ports";
 import { close, commit } from "@timecoin/node/test/store-commits";
@@ -35,19 +36,12 @@ export function payments(): readonly Transaction[] {
 
 /** A store of its own that holds the genesis. */
 export async function withStore<T>(use: (store: Store) => Promise<T>): Promise<T> {
-  const directory = mkdtempSync(join(tmpdir(), "timecoin-parts-"));
-  try {
-    const store = await openLevelStore({ directory });
-    const { utxos, head } = world;
-    await new Promise<void>((resolve, reject) => {
-      store.initialise(GENESIS_HASH, utxos, head, (error) => (error ? reject(error) : resolve()));
-    });
-    const result = await use(store);
-    await close(store);
-    return result;
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), "timecoin-parts-"));
+  const store = await openLevelStore({ directory: directory.path });
+  await promisify(store.initialise.bind(store))(GENESIS_HASH, world.utxos, world.head);
+  const result = await use(store);
+  await close(store);
+  return result;
 }
 
 /** CPU time of writing the block to a new store, in microseconds: the least of some rounds. */

@@ -5,11 +5,12 @@
 
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { DevnetPlan, devnetPaths } from "@timecoin/node/devnet/devnet-plan";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import { readSeedFile } from "@timecoin/node/internal/adapters/signer/seed-file";
 import type { Store } from "@timecoin/node/internal/ports";
+import { close, commit } from "@timecoin/node/test/store-commits";
 import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { sha256 } from "@timecoin/protocol/crypto/hash";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
@@ -27,8 +28,8 @@ import {
   type TxRules,
 } from "@timecoin/protocol/ledger/validate-transaction";
 import { type Certificate, PRECOMMIT, type ValidatorSet } from "@timecoin/protocol/types/chain";
-import { invariant } from "@timecoin/protocol/types/errors";
-import type { BlockCommit, ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
+import { invariant, orThrow } from "@timecoin/protocol/types/errors";
+import type { ChainHead, Utxo } from "@timecoin/protocol/types/ledger";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -39,25 +40,19 @@ const { values, positionals } = parseArgs({
     nodes: { type: "string", default: "3" },
   },
 });
-const [blocks, payments, outputs, nodes] = [
-  values.blocks,
-  values.payments,
-  values.outputs,
-  values.nodes,
-].map(Number) as [number, number, number, number];
+const [blocks, payments] = [Number(values.blocks), Number(values.payments)];
+const [outputs, nodes] = [Number(values.outputs), Number(values.nodes)];
 const INTERVAL_MS = 1;
 /** Of each payment; the change goes back. */
 const PAID = 1_000n;
-/** Of each block, until there are as many as `--outputs` says. */
+/** Of each block, until there are `--outputs`. */
 const OUTPUTS_A_BLOCK = 500;
 const FEE_PERMILLE = 1n;
 const MIN_FEE = 1_000n;
 
 const paths = devnetPaths(positionals[0] ?? ".");
 const plan = DevnetPlan.parse(JSON.parse(readFileSync(paths.plan, "utf8")));
-const parsed = parseGenesis(readFileSync(paths.genesis, "utf8"));
-if (!parsed.ok) throw new Error(parsed.reason);
-const genesis = parsed.value;
+const genesis = orThrow(parseGenesis(readFileSync(paths.genesis, "utf8")));
 const genesisHash = genesisHashOf(genesis);
 const start = genesisState(genesis, genesisHash);
 const rules: TxRules = { params: ledgerParamsOf(genesis, genesisHash), verify: () => true };
@@ -65,7 +60,7 @@ const validatorKeys = plan.nodes.map(({ name }) => keyIn(paths.validatorKey(name
 const payer = keyIn(paths.accountKey("account-1"));
 const payee = keyHashOf(keyIn(paths.accountKey("account-2")).publicKey);
 
-/** Payments go to so many addresses. */
+/** Payments go to this many addresses. */
 const PAYEES = 1_000;
 const payeeAt = (index: number): Uint8Array => keyHashOf(sha256(Buffer.from(`${index % PAYEES}`)));
 
@@ -82,11 +77,8 @@ function pay(
   const body = { version: 1, inputs: [coin.outPoint], outputs, payload: new Uint8Array() };
   const signature = payer.sign(txSignBytes(genesisHash, txidOf(body)));
   const tx = { body, witnesses: [{ publicKey: payer.publicKey, signature }] };
-  const priced = checkSpend(identify(tx), view, rules.params);
-  if (!priced.ok) throw new Error(`${priced.code}: ${priced.reason}`);
-  const checked = checkWitnesses(priced.value, rules);
-  invariant(checked.ok, "the payer signs");
-  return checked.value;
+  const priced = orThrow(checkSpend(identify(tx), view, rules.params));
+  return orThrow(checkWitnesses(priced, rules));
 }
 
 const feeOf = (value: bigint): bigint => {
@@ -134,7 +126,7 @@ function split([coin]: readonly Utxo[], view: Pick<Store, "utxo">) {
   };
 }
 
-/** One payment that makes so many equal coins. */
+/** One payment that makes `count` equal coins. */
 function divide(coin: Utxo, count: number, view: Pick<Store, "utxo">) {
   const value = (coin.value - feeOf(coin.value)) / BigInt(count);
   const outputs = Array.from({ length: count }, () => ({ value, address }));
@@ -160,13 +152,8 @@ function certificateOf(validators: ValidatorSet, height: number, hash: Uint8Arra
   return { ...vote, signers: validators.map(() => true), signatures };
 }
 
-const written = (write: (done: (error?: Error) => void) => void): Promise<void> =>
-  new Promise((resolve, reject) => {
-    write((error) => (error === undefined ? resolve() : reject(error)));
-  });
-
 async function fill(store: Store): Promise<void> {
-  await written((done) => store.initialise(genesisHash, start.utxos, start.head, done));
+  await promisify(store.initialise.bind(store))(genesisHash, start.utxos, start.head);
   let head: ChainHead = start.head;
   let lastCommit: Certificate | undefined;
   const mine = start.utxos.filter((utxo) => Buffer.compare(utxo.address, address) === 0);
@@ -192,8 +179,7 @@ async function fill(store: Store): Promise<void> {
     const { blockHash, created, spent, txids } = applied;
     const certified = { block, certificate: lastCommit };
     head = applied.head;
-    const commit: BlockCommit = { certified, blockHash, created, spent, txids, head };
-    await written((done) => store.commit([commit], done));
+    await commit(store, { certified, blockHash, created, spent, txids, head });
     coins = next.coins;
   }
 }
@@ -203,5 +189,5 @@ invariant(first !== undefined, "a node gets the chain");
 const directory = join(first, "chain");
 const store = await openLevelStore({ directory, genesisHash });
 await fill(store);
-await written((done) => store.close(done));
+await close(store);
 for (const other of others) cpSync(directory, join(other, "chain"), { recursive: true });

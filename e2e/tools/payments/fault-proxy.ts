@@ -41,7 +41,7 @@ const REJECTIONS = [
 ];
 const STATUSES = [401, 403, 429, 500, 502, 503, 504];
 const MAX_DELAY_MS = 600;
-/** A submission meets a fault so many times more often than another request. */
+/** A submission meets a fault this many times more often than another request. */
 const SUBMISSION_WEIGHT = 7;
 
 export const pick = <T>(random: SeededRandom, choices: readonly T[]): T =>
@@ -219,7 +219,7 @@ export class FaultProxy implements Disposable {
     return new Route(random, urls, forward, log);
   }
 
-  /** @param killAt the client is killed when so many requests have been passed on, before it gets the last response. */
+  /** @param killAt the client is killed when this many requests have been passed on, before it gets the last response. */
   connection(route: Route, killAt = Infinity): Connection {
     const path = `/run/${this.#connections++}`;
     const killing = new AbortController();

@@ -1,4 +1,4 @@
-// The programs that make the payments of the trials. Each makes one call, and reports what it was told.
+// The programs that make the payments of the trials. Each makes one call, and reports its result.
 
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ export interface Call {
   readonly requestTimeoutMs: number;
   /** The signal is aborted while this request is under way. */
   readonly abortAtRequest: number | undefined;
-  /** The client is killed before or after so many uses of its store. */
+  /** The client is killed before or after this many uses of its store. */
   readonly killAtStoreStep: number | undefined;
 }
 

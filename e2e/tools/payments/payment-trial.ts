@@ -1,4 +1,4 @@
-// One payment under faults. The client does what the guide says after each result, until the payment is final or
+// One payment under faults. The client follows the guide after each result, until the payment is final or
 // cancelled. Then the chain must agree with every result that the client got.
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -53,7 +53,7 @@ class Trial {
   readonly #log: string[] = [];
   readonly #events: string[] = [];
   readonly #reports: Report[] = [];
-  /** Transactions that had left the client when it was told that nothing is paid. */
+  /** Transactions that had left the client when a result reported that nothing is paid. */
   readonly #declaredUnpaid = new Set<string>();
   readonly #rivals: Promise<unknown>[] = [];
   #open: OpenPayment | undefined;

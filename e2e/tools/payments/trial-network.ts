@@ -43,7 +43,7 @@ class FullNode extends DaemonProcess {
 }
 
 export interface TrialNetwork extends AsyncDisposable {
-  /** A place for files, which is removed with the network. */
+  /** A folder for files, which is removed with the network. */
   readonly directory: string;
   readonly genesisFile: string;
   readonly genesisText: string;
@@ -82,12 +82,9 @@ async function startLagging(main: LocalNetwork, relay: LinkRelay, node: FullNode
 }
 
 const connectWhenReady = (url: string): Promise<Network> =>
-  waitFor(`${url} has caught up`, START_MS, () =>
-    connect(url, { timeoutMs: START_MS, fetch: plainFetch }).then(
-      (network) => ({ done: network }),
-      (error: unknown) => ({ waiting: String(error) }),
-    ),
-  );
+  waitFor(`${url} has caught up`, START_MS, async () => ({
+    done: await connect(url, { timeoutMs: START_MS, fetch: plainFetch }),
+  }));
 
 export async function startTrialNetwork(): Promise<TrialNetwork> {
   await using started = new AsyncDisposableStack();

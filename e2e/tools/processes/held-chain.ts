@@ -19,7 +19,6 @@ import { readKeyFile } from "@timecoin/runtime/local-files";
 import { callAdmin } from "@timecoin/sdk/admin-client";
 import { createRpcClient, requestOf, resultOf } from "@timecoin/sdk/rpc-client";
 import { signTransfer } from "@timecoin/sdk/sign-transfer";
-import { parse, stringify } from "yaml";
 import { waitFor } from "../wait-for.ts";
 import { freePort } from "./free-port.ts";
 import { type LocalNetwork, LocalNode, TIMED } from "./local-network.ts";
@@ -115,14 +114,8 @@ async function adminEndpoint(
   const port = await freePort();
   const tokenFile = join(network.directory, "admin-token");
   writeFileSync(tokenFile, "t".repeat(40), { mode: 0o600 });
-  const path = network.paths.config(node.plan.name);
-  const admin = {
-    tokenFile,
-    port,
-    walletKeyFile: network.paths.accountKey(account),
-    allowPayments: true,
-  };
-  writeFileSync(path, stringify({ ...(parse(readFileSync(path, "utf8")) as object), admin }));
+  const walletKeyFile = network.paths.accountKey(account);
+  node.editConfig("admin", () => ({ tokenFile, port, walletKeyFile, allowPayments: true }));
   const url = `https://127.0.0.1:${port}`;
   const env = {
     TIME_RPC_URL: rpcUrlOf(node.plan),

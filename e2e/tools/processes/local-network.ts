@@ -2,7 +2,7 @@
 // command lines, but each node is started and killed individually.
 
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeDevnet } from "@timecoin/node/devnet/devnet-files";
@@ -23,6 +23,7 @@ import { type Fetch, send } from "@timecoin/sdk/http";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { readStatus } from "@timecoin/sdk/ops-client";
 import { createRpcClient } from "@timecoin/sdk/rpc-client";
+import { parse, stringify } from "yaml";
 import { programPath } from "../program-path.ts";
 import { waitFor } from "../wait-for.ts";
 import { DaemonProcess } from "./daemon-process.ts";
@@ -59,6 +60,13 @@ export class LocalNode extends DaemonProcess {
 
   get dataDirectory(): string {
     return devnetPaths(this.#directory).dataDirectory(this.plan.name);
+  }
+
+  /** Changes one section of its configuration file, from the next start on. */
+  editConfig<T extends object>(section: string, edit: (settings: T) => object): void {
+    const path = devnetPaths(this.#directory).config(this.plan.name);
+    const config = parse(readFileSync(path, "utf8")) as Record<string, T>;
+    writeFileSync(path, stringify({ ...config, [section]: edit(config[section] ?? ({} as T)) }));
   }
 
   /** Flags for Node.js itself, from the next start on. */

@@ -1,4 +1,4 @@
-// A proxy in front of a node's RPC that fails as a test says. It passes WebSockets on.
+// A proxy in front of a node's RPC whose faults a test chooses. It forwards WebSockets.
 
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
@@ -6,7 +6,7 @@ import { type AddressInfo, connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 
 /** "lose request": the node does not get the call. "lose response": it runs it. A function changes the response. */
-export type Mishap =
+export type ProxyFault =
   | "lose request"
   | "lose response"
   | "bad gateway"
@@ -27,7 +27,7 @@ export class UnreliableProxy {
   /** Sees every request and handshake first. */
   refusalOf: (request: IncomingMessage) => Refusal | undefined = () => undefined;
   /** Decides about each call. */
-  mishapOf: (method: string) => Mishap = () => undefined;
+  faultOf: (method: string) => ProxyFault = () => undefined;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
 
@@ -41,12 +41,12 @@ export class UnreliableProxy {
       const pass = async (): Promise<void> => {
         const body = await text(request);
         const calls = [JSON.parse(body)].flat() as { method: string }[];
-        const mishap = this.mishapOf(calls.at(-1)?.method ?? "");
-        if (mishap === "lose request") return void response.destroy();
+        const fault = this.faultOf(calls.at(-1)?.method ?? "");
+        if (fault === "lose request") return void response.destroy();
         const result = await (await fetch(this.target, { method: "POST", body })).text();
-        if (mishap === "lose response") response.destroy();
-        else if (mishap === "bad gateway") response.writeHead(502).end("<h1>Bad Gateway</h1>");
-        else response.end(mishap?.(result) ?? result);
+        if (fault === "lose response") response.destroy();
+        else if (fault === "bad gateway") response.writeHead(502).end("<h1>Bad Gateway</h1>");
+        else response.end(fault?.(result) ?? result);
       };
       pass().catch(() => response.destroy());
     });

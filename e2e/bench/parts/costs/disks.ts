@@ -2,6 +2,7 @@
 // under the given directory.
 
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { openFileWal } from "@timecoin/node/internal/adapters/file-wal";
 import { openLevelStore } from "@timecoin/node/internal/adapters/level-store/open";
 import { guardKey } from "@timecoin/node/internal/adapters/signer/file-signer";
@@ -9,6 +10,7 @@ import type { Store } from "@timecoin/node/internal/ports";
 import type { Costs } from "@timecoin/node/sim/timed/costs";
 import { devnetChain } from "@timecoin/node/sim/timed/devnet";
 import { historyOf } from "@timecoin/node/sim/world/history";
+import { close, commit as commitBlock } from "@timecoin/node/test/store-commits";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
 import { cpuAndWaitOf, rounded } from "./stopwatch.ts";
@@ -55,17 +57,17 @@ async function measureStore(directory: string): Promise<Costs["store"]> {
   const commits = historyOf(chain, EMPTY_BLOCKS + 1, END_MS);
   const store = await openLevelStore({ directory });
   const { utxos, head } = chain.state;
-  await finished((done) => store.initialise(chain.genesisHash, utxos, head, done));
+  await promisify(store.initialise.bind(store))(chain.genesisHash, utxos, head);
   const empty = await cpuAndWaitOf(BLOCKS, (i) => write(store, commits[i]));
   const last = commits[EMPTY_BLOCKS];
   const full = await cpuAndWaitOf({ count: 1 }, () => write(store, last && withOutputs(last)));
-  await finished((done) => store.close(done));
+  await close(store);
   return { ...empty, perTxUs: rounded(Math.max(0, full.us - empty.us) / OUTPUTS) };
 }
 
 function write(store: Store, commit: BlockCommit | undefined): Promise<void> {
   if (commit === undefined) throw new RangeError("fewer blocks than asked for");
-  return finished((done) => store.commit([commit], done));
+  return commitBlock(store, commit);
 }
 
 function withOutputs(commit: BlockCommit): BlockCommit {
@@ -74,11 +76,6 @@ function withOutputs(commit: BlockCommit): BlockCommit {
   const supply = head.supply + BigInt(created.length);
   return { ...commit, created, head: { ...head, supply } };
 }
-
-const finished = (start: (done: (error?: Error) => void) => void): Promise<void> =>
-  new Promise((resolve, reject) => {
-    start((error) => (error === undefined ? resolve() : reject(error)));
-  });
 
 function outputOf(number: number, height: number): Utxo {
   const txid = new Uint8Array(32);

@@ -9,7 +9,7 @@ import { simulate } from "@timecoin/node/sim/modes/simulation";
 import { type CostLine, type Costs, costOf, HANDLED } from "@timecoin/node/sim/timed/costs";
 import { devnetRun } from "@timecoin/node/sim/timed/devnet";
 import { decodeFrame } from "@timecoin/protocol/codec/frames";
-import { type Deed, Meter, type Sample } from "./meter.ts";
+import { type Action, Meter, type Sample } from "./meter.ts";
 import { rounded } from "./stopwatch.ts";
 
 const SIZES = [
@@ -70,8 +70,8 @@ export function measureHandling(sendUs: number, say: (line: string) => void): Ha
   lines.set("proposal", lineOf(without(ownVote, votedFor)));
   const built = beyond(lines, empty.filter(of("timer", "several")));
   const ownProposal = lineOf(without(ownVote, built));
-  const perTx = (type: Sample["type"], deed: Deed): number =>
-    perTxOf(points.filter(of(type, deed)));
+  const perTx = (type: Sample["type"], action: Action): number =>
+    perTxOf(points.filter(of(type, action)));
   const handle = Object.fromEntries(
     [...lines].map(([type, line]) => {
       const perTxUs = perTx(type, type === "proposal" || type === "blockTxs" ? "vote" : "nothing");
@@ -139,10 +139,10 @@ function run(size: RunSize, sendUs: number): readonly Measured[] {
     .map((sample) => ({ ...sample, us: sample.us - sample.sends * sendUs, peers: nodes - 1 }));
 }
 
-/** One figure: a type and deed at one size of the network and of frames. */
+/** One figure: a type and action at one size of the network and of frames. */
 interface Point {
   readonly type: Sample["type"];
-  readonly deed: Deed;
+  readonly action: Action;
   readonly peers: number;
   readonly bytes: number;
   readonly txs: number;
@@ -150,15 +150,15 @@ interface Point {
   readonly count: number;
 }
 
-const of = (type: Sample["type"], deed: Deed) => (point: Point) =>
-  point.type === type && point.deed === deed;
+const of = (type: Sample["type"], action: Action) => (point: Point) =>
+  point.type === type && point.action === action;
 
 /** Frames of about one size together; of each, the least of the rounds. */
 function pointsOf(rounds: readonly (readonly Measured[])[]): readonly Point[] {
   const best = new Map<string, Point>();
   for (const samples of rounds) {
-    const groups = Map.groupBy(samples, ({ type, deed, peers, bytes, txs }) =>
-      [type, deed, peers, sizeClass(bytes), sizeClass(txs)].join("/"),
+    const groups = Map.groupBy(samples, ({ type, action, peers, bytes, txs }) =>
+      [type, action, peers, sizeClass(bytes), sizeClass(txs)].join("/"),
     );
     for (const [key, group] of groups) {
       const point = pointOf(group);
@@ -177,10 +177,10 @@ function pointOf(group: readonly Measured[]): Point {
   const kept = times.slice(0, Math.max(1, Math.floor(times.length * (1 - TRIMMED_SHARE))));
   const [first] = group;
   if (first === undefined) throw new RangeError("an empty group");
-  const { type, deed, peers } = first;
+  const { type, action, peers } = first;
   return {
     type,
-    deed,
+    action,
     peers,
     bytes: mean(group.map(({ bytes }) => bytes)),
     txs: mean(group.map(({ txs }) => txs)),

@@ -3,12 +3,14 @@
 // frames, as a daemon does. `fork`ed with an address, this file is the second process.
 
 import { fork } from "node:child_process";
+import { once } from "node:events";
+import { setTimeout as sleep } from "node:timers/promises";
 import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
 import { systemRandom } from "@timecoin/node/internal/adapters/system-random";
 import { openNodeIdentity } from "@timecoin/node/peer-links/handshake/node-identity";
 import { openWsTransport, type WsTransport } from "@timecoin/node/peer-links/ws-transport";
 import type { CostLine, Costs } from "@timecoin/node/sim/timed/costs";
-import { rounded } from "./stopwatch.ts";
+import { cpuUs, rounded } from "./stopwatch.ts";
 
 const RECEIVERS = 8;
 const ROUNDS = 6;
@@ -37,14 +39,6 @@ async function open(seed: number, peers: readonly string[]) {
   return { transport, address: `${identity.nodeId}@127.0.0.1:${transport.port}` };
 }
 
-const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** CPU time of this process in µs. */
-const cpuUs = (): number => {
-  const { user, system } = process.cpuUsage();
-  return user + system;
-};
-
 /** The second process: replies to "cpu" with its CPU time and the frames received. */
 async function receive(address: string): Promise<void> {
   let frames = 0;
@@ -62,13 +56,12 @@ export async function measureLinks(): Promise<Pick<Costs, "send" | "receive" | "
   const { transport, address } = await open(1, []);
   transport.start({ connected: nothing, disconnected: nothing, frame: nothing });
   const child = fork(import.meta.filename, [address]);
-  const ask = (): Promise<Reply> =>
-    new Promise((resolve) => {
-      child.once("message", (response) => resolve(response as Reply));
-      child.send("cpu");
-    });
+  const ask = async (): Promise<Reply> => {
+    child.send("cpu");
+    return (await once(child, "message"))[0] as Reply;
+  };
   const before = cpuUs();
-  while (transport.peers().length < RECEIVERS) await pause(20);
+  while (transport.peers().length < RECEIVERS) await sleep(20);
   const handshakeUs = rounded((cpuUs() - before) / RECEIVERS);
   const small = await leastOf({ transport, sizeBytes: SMALL_BYTES, ask });
   const large = await leastOf({ transport, sizeBytes: LARGE_BYTES, ask });
@@ -112,17 +105,16 @@ async function broadcast(to: Broadcast): Promise<FrameCost> {
   const fromUs = cpuUs();
   for (let i = 0; i < BROADCASTS; i++) {
     for (const { id } of transport.peers()) transport.send(id, frame);
-    await pause(PAUSE_MS);
+    await sleep(PAUSE_MS);
   }
   const sentUs = cpuUs() - fromUs;
   let last = await ask();
   while (last.frames - first.frames < BROADCASTS * RECEIVERS) {
-    await pause(PAUSE_MS);
+    await sleep(PAUSE_MS);
     last = await ask();
   }
   const count = BROADCASTS * RECEIVERS;
   return { sendUs: sentUs / count, receiveUs: (last.cpuUs - first.cpuUs) / count };
 }
 
-const [, script, address] = process.argv;
-if (script === import.meta.filename && address !== undefined) await receive(address);
+if (import.meta.main) await receive(process.argv[2] ?? "");

@@ -9,12 +9,12 @@ import { type TaskType, transactionsOf } from "@timecoin/node/sim/timed/costs";
 import type { Message } from "@timecoin/protocol/codec/frames";
 
 /** What a task did besides handling its input. */
-export type Deed = "nothing" | "vote" | "proposal" | "decide" | "several";
+export type Action = "nothing" | "vote" | "proposal" | "decide" | "several";
 
 export interface Sample {
   readonly type: Message["type"] | TaskType;
   readonly bytes: number;
-  readonly deed: Deed;
+  readonly action: Action;
   readonly us: number;
   /** Transactions of the frame, or of the block that was proposed or decided. */
   readonly txs: number;
@@ -27,8 +27,8 @@ const nowUs = (): number => performance.now() * 1_000;
 export class Meter {
   readonly samples: Sample[] = [];
   readonly #decode: (frame: Uint8Array) => Message;
-  #awayUs = 0;
-  #deed: Deed = "nothing";
+  #portsUs = 0;
+  #action: Action = "nothing";
   #txs = 0;
   #sends = 0;
   #inside = false;
@@ -57,12 +57,12 @@ export class Meter {
           this.#did("decide");
           this.#txs = Math.max(this.#txs, ...blocks.map(({ txids }) => txids.length));
           const written = (error?: Error) => this.#task("written", 0, () => done(error));
-          this.#away(() => store.commit(blocks, written));
+          this.#inPort(() => store.commit(blocks, written));
         },
       }),
-      wal: around(wal, { sync: () => this.#away(() => wal.sync()) }),
+      wal: around(wal, { sync: () => this.#inPort(() => wal.sync()) }),
       signer: signer === undefined ? undefined : this.#signer(signer),
-      ...(verify === undefined ? {} : { verify: (a, b, c) => this.#away(() => verify(a, b, c)) }),
+      ...(verify === undefined ? {} : { verify: (a, b, c) => this.#inPort(() => verify(a, b, c)) }),
       decode: (frame) => {
         const message = this.#decode(frame);
         this.#type = message.type;
@@ -76,7 +76,7 @@ export class Meter {
     return around(signer, {
       sign: (request) => {
         this.#did(request.step === 1 ? "proposal" : "vote");
-        return this.#away(() => signer.sign(request));
+        return this.#inPort(() => signer.sign(request));
       },
     });
   }
@@ -92,8 +92,8 @@ export class Meter {
         }),
       send: (peerId, frame) => {
         this.#sends++;
-        return this.#away(() => {
-          if (this.#deed === "several") {
+        return this.#inPort(() => {
+          if (this.#action === "several") {
             this.#txs = Math.max(this.#txs, transactionsOf(this.#decode(frame)));
           }
           return transport.send(peerId, frame);
@@ -103,31 +103,31 @@ export class Meter {
   }
 
   #task(type: TaskType | undefined, bytes: number, work: () => void): void {
-    this.#awayUs = 0;
-    this.#deed = "nothing";
+    this.#portsUs = 0;
+    this.#action = "nothing";
     this.#txs = 0;
     this.#sends = 0;
     this.#inside = true;
     const fromUs = nowUs();
     work();
-    const us = nowUs() - fromUs - this.#awayUs;
+    const us = nowUs() - fromUs - this.#portsUs;
     this.#inside = false;
     const kind = type ?? this.#type;
     if (kind !== undefined) {
-      const [deed, txs, sends] = [this.#deed, this.#txs, this.#sends];
-      this.samples.push({ type: kind, bytes, deed, us, txs, sends });
+      const [action, txs, sends] = [this.#action, this.#txs, this.#sends];
+      this.samples.push({ type: kind, bytes, action, us, txs, sends });
     }
   }
 
-  #away<T>(work: () => T): T {
+  #inPort<T>(work: () => T): T {
     const fromUs = nowUs();
     const result = work();
-    this.#awayUs += nowUs() - fromUs;
+    this.#portsUs += nowUs() - fromUs;
     return result;
   }
 
-  #did(deed: Deed): void {
+  #did(action: Action): void {
     if (!this.#inside) return;
-    this.#deed = this.#deed === "nothing" ? deed : "several";
+    this.#action = this.#action === "nothing" ? action : "several";
   }
 }

@@ -1,7 +1,7 @@
 // How the measuring tools take a figure on a machine that others use too: CPU time of this process, or the best of
 // several rounds.
 
-const cpuUs = (): number => {
+export const cpuUs = (): number => {
   const { user, system } = process.cpuUsage();
   return user + system;
 };

@@ -31,7 +31,7 @@ export interface Behaviour {
   readonly name: string;
   /** Attackers that are linked, or try to be, at one time. */
   readonly atOnce: number;
-  /** Once; it is called again until the link ends. */
+  /** It is called repeatedly until the link ends. */
   readonly act: (one: AttackerLink, victim: Victim) => Promise<void>;
   /** What it does with the node's requests for transactions; without it, nothing is read. */
   readonly onRequest?: (one: AttackerLink, message: Message) => void;
@@ -55,27 +55,27 @@ export async function atOnce(count: number, one: () => Promise<never>): Promise<
 /** An attack by linked attackers. */
 export function linked(behaviour: Behaviour): Attack {
   const { name } = behaviour;
-  return { name, run: (victim) => atOnce(behaviour.atOnce, () => again(behaviour, victim)) };
+  return {
+    name,
+    run: (victim) => atOnce(behaviour.atOnce, () => keepAttacking(behaviour, victim)),
+  };
 }
 
-async function again({ act, onRequest }: Behaviour, victim: Victim): Promise<never> {
+async function keepAttacking({ act, onRequest }: Behaviour, victim: Victim): Promise<never> {
   for (;;) {
     const attacker = await link(newIdentity(), anyTarget(victim.targets), anyAddress());
     if (attacker === undefined) {
       await sleep(RETRY_MS);
       continue;
     }
-    if (onRequest !== undefined) listen(attacker, onRequest);
+    if (onRequest !== undefined)
+      attacker.ws.on("message", (data: Buffer) => {
+        if (frameTypeOf(data) === "getTxs") onRequest(attacker, decodeFrame(new Uint8Array(data)));
+      });
     while (attacker.ws.readyState === attacker.ws.OPEN) {
       await act(attacker, victim);
       await sleep(1);
     }
     attacker.socket.destroy();
   }
-}
-
-function listen(attacker: AttackerLink, onRequest: NonNullable<Behaviour["onRequest"]>): void {
-  attacker.ws.on("message", (data: Buffer) => {
-    if (frameTypeOf(data) === "getTxs") onRequest(attacker, decodeFrame(new Uint8Array(data)));
-  });
 }

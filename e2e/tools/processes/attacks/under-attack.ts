@@ -77,7 +77,10 @@ async function observe(network: LocalNetwork, forMs: number): Promise<Observatio
   });
   await Promise.all(probing);
   const cpuMsPerSec = (network.node(0).cpuMs() - cpuBeforeMs) / (forMs / 1_000);
-  const times = await blockTimes(network.node(0), from, await topHeight(network.nodes));
+  const times: number[] = [];
+  const to = await network.node(0).height();
+  for (let height = from; height <= to; height++)
+    times.push((await network.node(0).rpc<{ timeMs: number }>("getblock", [height])).timeMs);
   const intervals = times.slice(1).map((timeMs, i) => timeMs - (times[i] ?? 0));
   const intervalP99Ms = intervals.length === 0 ? forMs : quantile(intervals, 0.99);
   return { intervalP99Ms, blocks: intervals.length, slowestProbeMs, residentMiB, cpuMsPerSec };
@@ -153,13 +156,4 @@ async function probeMs(node: LocalNode): Promise<number> {
     if (!(error instanceof DOMException)) return 0;
   }
   return performance.now() - startMs;
-}
-
-/** The timestamps in the blocks' headers. */
-async function blockTimes(node: LocalNode, from: number, to: number): Promise<readonly number[]> {
-  const times: number[] = [];
-  for (let height = Math.max(1, from); height <= to; height++) {
-    times.push((await node.rpc<{ timeMs: number }>("getblock", [height])).timeMs);
-  }
-  return times;
 }

@@ -1,10 +1,8 @@
 // The faults of a trial that cut TCP links. After each cut it measures how soon the halted nodes commit a new block,
 // and how soon all links are back.
 
-import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
-import { parse, stringify } from "yaml";
 import { waitFor } from "../../wait-for.ts";
 import { allReach, type LocalNetwork } from "../local-network.ts";
 import { commitsOf } from "../round-log.ts";
@@ -103,15 +101,15 @@ export const cutAndHealed = (shape: Shape, cutMs: number, flaps = 1): Fault => (
  */
 export function linkNeighboursOnly(network: LocalNetwork, reach: number): void {
   const ids = network.nodes.map((node) => network.nodeIdOf(node));
-  for (const [index, { plan }] of network.nodes.entries()) {
+  for (const [index, node] of network.nodes.entries()) {
     const refuse = ids.filter((_, other) => {
       const apart = Math.abs(index - other);
       return Math.min(apart, ids.length - apart) > reach;
     });
-    const path = network.paths.config(plan.name);
-    const { p2p, ...rest } = parse(readFileSync(path, "utf8")) as { p2p: { peers: string[] } };
-    // A configuration that refuses one of its own peers is invalid.
-    const peers = p2p.peers.filter((peer) => !refuse.some((id) => peer.startsWith(id)));
-    writeFileSync(path, stringify({ ...rest, p2p: { ...p2p, peers, refuse } }));
+    node.editConfig<{ peers: string[] }>("p2p", (p2p) => {
+      // A configuration that refuses one of its own peers is invalid.
+      const peers = p2p.peers.filter((peer) => !refuse.some((id) => peer.startsWith(id)));
+      return { ...p2p, peers, refuse };
+    });
   }
 }
