@@ -3,7 +3,7 @@
 
 import { type ClusterRequest, ensureCluster } from "../tools/cluster/cluster.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
-import { type InstalledProduct, installOperator } from "../tools/network/operator-release.ts";
+import { ensureOperator, type InstalledProduct } from "../tools/network/operator-release.ts";
 import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
 import { Progress } from "../tools/progress.ts";
 
@@ -16,7 +16,7 @@ export async function onCluster<T>(
   const images = [nodeImage().spec, operatorImage().spec];
   const name = process.env["TIMECOIN_CLUSTER_NAME"];
   const cluster = await ensureCluster({ name, ...request, yes: true, progress, images });
-  const product = await installOperator(cluster, progress);
+  const product = await ensureOperator(cluster, progress);
   const kube = new KubeAccess(cluster, namespace);
   await kube.ensureNamespace();
   try {
