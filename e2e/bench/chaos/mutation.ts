@@ -145,15 +145,20 @@ async function readFalsified(
   }
 }
 
-/** It has every check that there is. */
+const WIDE = "5m";
+const LEVELS = "blockIntervalP99 finalityP50 finalityP99 viewChange noProgress catchUp".split(" ");
+
+/** It has every check. Its limits are so wide that a busy machine meets them, and only a mutation does not. */
 const GOOD: ExperimentInput = {
   load: { ratePerSecond: 20, conflictingPermille: 50, invalidPermille: 50 },
   steps: [
     { name: "crash", for: "5s", faults: [{ target: { leader: "Current" }, ...KILL }] },
-    { name: "roll", for: "2m", change: "Rollout", faults: at(1, [SLOW_DISK]) },
+    { name: "roll", for: "10m", change: "Rollout", faults: at(1, [SLOW_DISK]) },
     { name: "halt", for: "2s", faults: [{ target: { size: "MinBreaking" }, ...KILL }] },
   ],
-  slo: { blockIntervalP99: "15s", finalityP50: "15s", finalityP99: "30s", viewChange: "15s" },
+  deadline: "40m",
+  recovery: { within: WIDE },
+  slo: Object.fromEntries(LEVELS.map((level) => [level, WIDE])),
 };
 
 async function alteredRecords(say: Say, list: Checklist): Promise<number> {

@@ -44,7 +44,8 @@ export const FALSE_RESPONSES: readonly FalseResponse[] = [
   ],
 ];
 
-const LATE_MS = 600_000;
+/** Longer than the run and each of its limits. */
+const LATE_MS = 3_600_000;
 
 const inSteps = (change: (step: StepFacts) => Partial<StepFacts>) => (seen: Observations) => ({
   steps: seen.steps.map((step) => ({ ...step, ...change(step) })),
