@@ -129,12 +129,11 @@ describe("words", () => {
     "(stands?|stood) still": "is halted",
     news: "new input",
   };
-  const EXEMPT = /^(docs\/benchmarks\/|e2e\/bench\/|e2e\/tools\/(?!surface\/)\w+\/|scripts\/tidy)/;
   const COMMENT_OR_TITLE = /^\s*(\/\/|\/?\*)|\b(it|describe)(\.\w+)?\(["`]|\)\("/;
 
   /** Pages, comments, test titles and the names of source files, without code spans and link targets. */
   const prose = files
-    .filter((path) => /\.(md|tsx?)$/.test(path) && !EXEMPT.test(path))
+    .filter((path) => /\.(md|tsx?)$/.test(path) && path !== "scripts/tidy.test.ts")
     .flatMap((path) => {
       const lines = read(path).split("\n");
       const texts = path.endsWith(".md")

@@ -1,4 +1,4 @@
-// net.strangers: what untrusted peers with fresh keys and a /16 of loopback addresses do to four daemons, each attack
+// `net.strangers`: what untrusted peers with fresh keys and a /16 of loopback addresses do to four daemons, each attack
 // alone and all at once, compared with the same network left alone. In each round a validator is killed and restarted,
 // and payments continue. At last a thousand peers compete for the links of a validator that has just restarted.
 
