@@ -16,7 +16,8 @@ export function post(url: URL, agent: Agent, body: string): Promise<string> {
     const sent = request(url, { method: "POST", agent, headers, timeout: TIMEOUT_MS });
     sent.on("timeout", () => sent.destroy(new Error(`${url.href} did not respond`)));
     sent.on("error", (error: NodeJS.ErrnoException) => {
-      if (sent.reusedSocket && error.code === "ECONNRESET") resolve(post(url, agent, body));
+      const isClosed = error.code === "ECONNRESET" || error.code === "EPIPE";
+      if (sent.reusedSocket && isClosed) resolve(post(url, agent, body));
       else reject(error);
     });
     sent.on("response", (response) => {
