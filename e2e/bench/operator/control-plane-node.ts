@@ -50,7 +50,7 @@ export async function withoutParts<T>(
 
 /**
  * Puts the state of etcd back to what it was before `meanwhile`. All parts of Kubernetes start again with it, as its
- * guide for a restore says. The operator does not.
+ * guide for a restore requires. The operator does not.
  */
 export async function restoreAfter(
   kube: KubeAccess,

@@ -5,10 +5,10 @@ import { basename, join } from "node:path";
 import { logPath } from "../cluster/cache.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { contentKey, keyOfFiles } from "../cluster/content-key.ts";
+import { helm } from "../cluster/helm.ts";
 import { inputFiles } from "../cluster/images/build-image.ts";
 import { kubectl } from "../cluster/kubectl.ts";
 import type { Progress } from "../progress.ts";
-import { run } from "../run-command.ts";
 import { fromRoot, nodeImage, operatorImage, type ProductImage } from "./product-images.ts";
 
 export const OPERATOR_NAMESPACE = "timecoin-system";
@@ -25,12 +25,12 @@ export async function installOperator(
   progress: Progress,
   checkout: string = fromRoot(),
 ): Promise<InstalledProduct> {
-  const helm = async (chart: string, args: readonly string[]) =>
+  const install = async (chart: string, args: readonly string[]) =>
     await installChart({ cluster, progress }, join(checkout, "charts", chart), args);
   const provideBoth = async () =>
     [await provide(cluster, nodeImage()), await provide(cluster, operatorImage(checkout))] as const;
-  const [, [product, image]] = await Promise.all([helm("timecoin-crds", []), provideBoth()]);
-  await helm("timecoin-operator", [
+  const [, [product, image]] = await Promise.all([install("timecoin-crds", []), provideBoth()]);
+  await install("timecoin-operator", [
     "--set-string",
     `image.repository=${image.repository},image.tag=${image.tag},watchNamespace=*`,
     "--wait",
@@ -135,32 +135,14 @@ async function installChart(
   const chart = basename(folder);
   const log = logPath(`helm-${chart}`);
   await forgetKilled(cluster, chart);
+  const action = `Read ${log} and \`kubectl -n ${OPERATOR_NAMESPACE} get pods,events\`, then run the same command again.`;
+  const install = ["upgrade", "--install", chart, folder, "--create-namespace", ...args];
   await progress.step("helm", `installing ${chart}`, async () => {
-    await run(
-      cluster.helmPath,
-      [
-        "upgrade",
-        "--install",
-        chart,
-        folder,
-        "--kubeconfig",
-        cluster.kubeconfigPath,
-        "--kube-context",
-        cluster.context,
-        "--namespace",
-        OPERATOR_NAMESPACE,
-        "--create-namespace",
-        ...args,
-      ],
-      {
-        timeoutMs: 240_000,
-        logFile: log,
-        failure: {
-          code: "NETWORK_HELM",
-          action: `Read ${log} and \`kubectl -n ${OPERATOR_NAMESPACE} get pods,events\`, then run the same command again.`,
-        },
-      },
-    );
+    await helm({ cluster, namespace: OPERATOR_NAMESPACE }, install, {
+      timeoutMs: 240_000,
+      logFile: log,
+      failure: { code: "NETWORK_HELM", action },
+    });
   });
 }
 
