@@ -144,17 +144,17 @@ const violations = (failure = "") => figure("violations", Number(failure !== "")
 
 /** The first planted fault is also the control. */
 async function explore(
-  { program, unit, faults, noticed }: Model,
+  { program, unit, count: wholeCount, faults, noticed }: Model,
   count: number,
   say: Say,
   names = Object.keys(faults),
 ): Promise<SmallRun> {
-  const trial = (changes: readonly string[]) =>
-    resultOf<Trial>([program, `${count}`, ...changes], say);
-  const { failure, ...counts } = await trial([]);
+  const trial = (...args: readonly string[]) => resultOf<Trial>([program, ...args], say);
+  const { failure, ...counts } = await trial(`${count}`);
   const failures: string[] = [];
   for (const name of failure === "" ? names : []) {
-    const planted = await trial(faults[name]?.flat() ?? []);
+    // It ends at its first failure.
+    const planted = await trial(`${wholeCount}`, ...(faults[name]?.flat() ?? []));
     say(`"${name}": ${planted.failure || "not noticed"} (${planted[unit]} ${unit})`);
     failures.push(planted.failure);
   }
