@@ -1,5 +1,5 @@
 // What every benchmark on a cluster starts from: the cluster of npm start or one of its own, the operator of this
-// checkout on it, and a namespace that is removed at the end.
+// checkout on it, and an empty namespace that is removed at the end.
 
 import { type ClusterRequest, ensureCluster } from "../tools/cluster/cluster.ts";
 import { KubeAccess } from "../tools/network/kube-access.ts";
@@ -18,12 +18,14 @@ export async function onCluster<T>(
   const cluster = await ensureCluster({ name, ...request, yes: true, progress, images });
   const product = await ensureOperator(cluster, progress);
   const kube = new KubeAccess(cluster, namespace);
+  const remove = () =>
+    kube.run(["delete", "namespace", namespace, "--ignore-not-found"], { timeoutMs: 600_000 });
+  // An interrupted run may have left it.
+  await remove();
   await kube.ensureNamespace();
   try {
     return await measure(kube, product);
   } finally {
-    await kube.run(["delete", "namespace", namespace, "--ignore-not-found"], {
-      timeoutMs: 600_000,
-    });
+    await remove();
   }
 }

@@ -59,7 +59,8 @@ async function preemption(network: SpreadNetwork, product: InstalledProduct): Pr
   const { kube } = network;
   const [{ worker, pod }] = await network.workersWith(1);
   const cpu = `${await cpuBeside(kube, worker, pod)}m`;
-  await kube.run(["create", "priorityclass", "first", "--value=1000000"]);
+  await kube.run(["delete", "priorityclass/figures-first", "--ignore-not-found"]);
+  await kube.run(["create", "priorityclass", "figures-first", "--value=1000000"]);
   const image = `${product.repository}:${product.tag}`;
   const container = {
     name: "first",
@@ -72,7 +73,7 @@ async function preemption(network: SpreadNetwork, product: InstalledProduct): Pr
     kind: "Pod",
     metadata: { name: "first" },
     spec: {
-      priorityClassName: "first",
+      priorityClassName: "figures-first",
       nodeSelector: { "kubernetes.io/hostname": worker },
       terminationGracePeriodSeconds: 0,
       containers: [container],
@@ -81,7 +82,7 @@ async function preemption(network: SpreadNetwork, product: InstalledProduct): Pr
   try {
     await untilGone(kube, pod);
   } finally {
-    await kube.run(["delete", "pod/first", "priorityclass/first"]);
+    await kube.run(["delete", "pod/first", "priorityclass/figures-first"]);
   }
 }
 
