@@ -24,7 +24,7 @@ export const STRESS_BENCHMARK: Benchmark = {
         minutes: Math.max(1, Math.round(MINUTES * scale)),
         txPerSec: TX_PER_SEC,
       };
-      const { figures: measured = [], detail = "" } = await stress(request, say);
+      const { figures: measured, detail = "" } = await stress(request, say);
       const prefix = members === VALIDATORS ? "" : `${members} members: `;
       figures.push(...measured.map((one) => ({ ...one, name: prefix + one.name })));
       say(detail);

@@ -2,8 +2,7 @@
 // removed at the end, the cluster stays. It exits with 0 if every figure holds, 1 if one does not, 2 for a
 // wrong command line.
 
-import { formatFailure, ToolingError } from "../tools/coded-error.ts";
-import { parseOptions, usageFailure } from "../tools/command-line.ts";
+import { parseOptions, reportFailure, usageFailure } from "../tools/command-line.ts";
 import type { Figure } from "./figure.ts";
 import { type StressRequest, stress } from "./stress/stress-run.ts";
 
@@ -44,8 +43,7 @@ async function main(): Promise<number> {
     console.log(`\n${tableOf(figures)}\n\n${detail}`);
     return figures.every(({ isMet }) => isMet) ? 0 : 1;
   } catch (error) {
-    console.error(formatFailure(error));
-    return error instanceof ToolingError && error.code === "CLUSTER_USAGE" ? 2 : 1;
+    return reportFailure(error);
   }
 }
 
