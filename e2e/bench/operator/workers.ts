@@ -119,6 +119,8 @@ export class SpreadNetwork extends NetworkHandle {
     const height = await this.waitForHeight(1, SETTLED_MS);
     await act();
     await this.waitUntilHealthy();
+    // A gap shows only in the time of a block that was proposed after it.
+    await this.waitForHeight((await this.height()) + 2, SETTLED_MS);
     const gateway = await KubeGateway.open(this);
     const blocks = await gateway.blocksFrom<BlockFacts>(height).finally(() => gateway.close());
     return blockFigures(blocks).longestMs / 1_000;
