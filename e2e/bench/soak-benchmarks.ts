@@ -77,15 +77,14 @@ export const SOAK_BENCHMARK: Benchmark = {
     withRunningDaemons(PLAN, 1, async (network) => {
       const measured = await soak(network, say, 5, (height) => height >= 5 * (WARM_SAMPLES + 2));
       const before = await sampleAt(network, await network.node(0).height());
-      const after = await sampleAt(
+      const { mib } = await sampleAt(
         network,
-        before.height + 5,
+        before.height,
         "globalThis.leak = Buffer.alloc(32 << 20)",
       );
-      return {
-        ...measured,
-        control: { fault: "a leak of 32 MiB", figure: growthFigure([before, after]) },
-      };
+      // Spread over a whole run. Over a few blocks, mere warming up would miss the target too.
+      const leaking = growthFigure([before, { height: before.height + BLOCKS, mib }]);
+      return { ...measured, control: { fault: "a leak of 32 MiB", figure: leaking } };
     }),
 };
 

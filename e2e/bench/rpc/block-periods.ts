@@ -7,7 +7,7 @@ import { commitsOf } from "../../tools/processes/round-log.ts";
 import { total } from "../comparison/total.ts";
 import { below, type Figure, timed } from "../figure.ts";
 
-export const WAIT_MS = 60_000;
+export const WAIT_MS = 180_000;
 
 export interface Period {
   readonly from: number;

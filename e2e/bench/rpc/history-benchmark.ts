@@ -21,7 +21,7 @@ const RAMP_SECONDS = 3;
 const SECONDS = 12;
 /** Whether each run has the index. In this order, a steady drift of the machine favours neither. */
 const RUNS = [true, false, false, true, true, false];
-const WAIT_MS = 60_000;
+const WAIT_MS = 180_000;
 
 const throughput = (hasIndex: boolean, scale: number) =>
   withNetwork({ validators: VALIDATORS, entry: compiledDaemon() }, async (network) => {
@@ -32,9 +32,9 @@ const throughput = (hasIndex: boolean, scale: number) =>
     const paying = { genesisText, payerKeyText, node: () => ({ rpc }) };
     const size = Math.ceil(WINDOW * scale);
     const load = new OfferedLoad(rpcUrls, await paymentsOn(paying, rpcUrls, 2 * size));
-    const [rampSeconds, seconds] = [RAMP_SECONDS * scale, Math.max(3, SECONDS * scale)];
-    load.prepare(size + Math.ceil(mostPaymentsPerSec(VALIDATORS) * (rampSeconds + seconds)));
-    const offer = { mode: "window", size, seconds, rampSeconds } as const;
+    // Only the window is scaled: a shorter time might have no block on a busy machine.
+    load.prepare(size + mostPaymentsPerSec(VALIDATORS) * (RAMP_SECONDS + SECONDS));
+    const offer = { mode: "window", size, seconds: SECONDS, rampSeconds: RAMP_SECONDS } as const;
     const { finalPerSec, cpuUsPerTx, peakMB, lost } = await measureLoad(network, load, offer);
     if (lost > 0) throw new Error(`${lost} accepted payments did not become final`);
     // An index that falls behind would look cheap.

@@ -63,7 +63,7 @@ export function victimOf(network: LocalNetwork, fullBlocks: Victim["fullBlocks"]
 
 /** Observes the network for a while. */
 async function observe(network: LocalNetwork, forMs: number): Promise<Observation> {
-  const from = await topHeight(network.nodes);
+  const from = await network.node(0).height();
   const endMs = performance.now() + forMs;
   const cpuBeforeMs = network.node(0).cpuMs();
   let slowestProbeMs = 0;
