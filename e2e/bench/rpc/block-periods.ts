@@ -2,12 +2,18 @@
 // and restarts of the node.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { connect, type Network } from "@timecoin/sdk";
 import type { LocalNode } from "../../tools/processes/local-network.ts";
 import { commitsOf } from "../../tools/processes/round-log.ts";
 import { total } from "../comparison/total.ts";
 import { below, type Figure, timed } from "../figure.ts";
 
 export const WAIT_MS = 180_000;
+
+/** An iterator gives up if its node is down for longer than the SDK's timeout. Only a whole run has the default. */
+export const sdkAt = ({ plan }: LocalNode, scale: number): Promise<Network> =>
+  connect(rpcUrlOf(plan), scale === 1 ? {} : { timeoutMs: WAIT_MS });
 
 export interface Period {
   readonly from: number;

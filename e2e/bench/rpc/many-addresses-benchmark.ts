@@ -4,10 +4,9 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { encodeAddress } from "@timecoin/protocol/crypto/address";
 import { KEY_HASH_BYTES } from "@timecoin/protocol/crypto/pure-keys";
-import { connect, type ListedPayment, type Network } from "@timecoin/sdk";
+import type { ListedPayment, Network } from "@timecoin/sdk";
 import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
 import type { LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
 import { Payments, type Receivers } from "../../tools/processes/payments.ts";
@@ -18,6 +17,7 @@ import {
   type Period,
   periodOf,
   restartTwice,
+  sdkAt,
   whileBehind,
 } from "./block-periods.ts";
 
@@ -91,7 +91,7 @@ async function measureOn(network: LocalNetwork, say: Say, scale: number): Promis
   let turn = 0;
   const next = (): Uint8Array => hashes[turn++ % length] ?? new Uint8Array();
   const receivers = (): Receivers => [next(), ...Array.from({ length: RECEIVERS - 1 }, next)];
-  const shop = new Shop(await connect(rpcUrlOf(node.plan)), addresses);
+  const shop = new Shop(await sdkAt(node, scale), addresses);
   const [plain, subscribed] = [[] as Period[], [] as Period[]];
   await using payments = new Payments(network, () => [other], PAUSE_MS, receivers);
   await sleep(WARM_UP_MS * scale);

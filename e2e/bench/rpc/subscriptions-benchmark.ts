@@ -4,7 +4,6 @@
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { quantile } from "@timecoin/runtime/pure/quantile";
-import { connect } from "@timecoin/sdk";
 import { withRunningDaemons } from "../../tools/processes/compiled-daemon.ts";
 import type { LocalNetwork, LocalNode } from "../../tools/processes/local-network.ts";
 import { Payments } from "../../tools/processes/payments.ts";
@@ -16,6 +15,7 @@ import {
   type Period,
   periodOf,
   restartTwice,
+  sdkAt,
   WAIT_MS,
   whileBehind,
 } from "./block-periods.ts";
@@ -55,10 +55,10 @@ async function subscribedPeriod(node: LocalNode, count: number, durationMs: numb
 }
 
 /** The SDK knows only the node that restarts. Returns whether its iterators gave exactly what the chain has. */
-async function acrossRestarts(network: LocalNetwork): Promise<boolean> {
+async function acrossRestarts(network: LocalNetwork, scale: number): Promise<boolean> {
   const [node, other] = [network.node(0), network.node(1)];
   const address = network.plan.accounts[0]?.address ?? "";
-  const sdk = await connect(rpcUrlOf(node.plan));
+  const sdk = await sdkAt(node, scale);
   const stop = new AbortController();
   const options = { fromHeight: await node.height(), signal: stop.signal };
   const [heights, paid] = [[] as number[], [] as { cursor: string; height: number }[]];
@@ -124,7 +124,7 @@ async function measureOn(network: LocalNetwork, say: Say, scale: number): Promis
         plain,
         runs.map(({ period }) => period),
       ),
-      check("the SDK loses no event at restarts", await acrossRestarts(network)),
+      check("the SDK loses no event at restarts", await acrossRestarts(network, scale)),
     ],
     detail,
     control: { fault: "subscribers that never read", figure: missedFigure(all) },
