@@ -3,7 +3,7 @@
 
 import type { ExperimentInput } from "@timecoin/chaos/plan/experiment";
 import { experiment as randomExperiment } from "../../scenarios/random.ts";
-import type { Benchmark, Say, Selection, SmallRun } from "../benchmark.ts";
+import type { Benchmark, Selection, SmallRun } from "../benchmark.ts";
 import { atLeast, atMost, exactly, type Figure, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { chaosNetworks, type Result, type Run, type WithNetwork } from "./networks.ts";
@@ -218,19 +218,12 @@ async function measure(withNetwork: WithNetwork, scale: number, chosen = SERIES)
 }
 
 /** One network serves all series. */
-const small = (say: Say): Promise<SmallRun> =>
-  onCluster(NAMESPACE, (kube, product) =>
-    chaosNetworks(
-      kube,
-      product,
-      say,
-    )(4, async (run) => {
-      const killAll = crash({ for: "5s", faults: [{ target: { all: true }, ...KILL }] });
-      const refused = provenExperiments([await run("refused", killAll)]);
-      const control = { fault: "an experiment that the operator refuses", figure: refused };
-      return { ...(await measure((_, use) => use(run), 0.01)), control };
-    }),
-  );
+async function small(run: Run): Promise<SmallRun> {
+  const killAll = crash({ for: "5s", faults: [{ target: { all: true }, ...KILL }] });
+  const refused = provenExperiments([await run("refused", killAll)]);
+  const control = { fault: "an experiment that the operator refuses", figure: refused };
+  return { ...(await measure((_, use) => use(run), 0.01)), control };
+}
 
 export const CHAOS_EXPERIMENTS_BENCHMARK: Benchmark = {
   name: "chaos.experiments",
@@ -241,5 +234,5 @@ export const CHAOS_EXPERIMENTS_BENCHMARK: Benchmark = {
     onCluster(NAMESPACE, (kube, product) =>
       measure(chaosNetworks(kube, product, say), scale, seriesOf(selection)),
     ),
-  small,
+  small: (say) => onCluster(NAMESPACE, (...on) => chaosNetworks(...on, say)(4, small)),
 };

@@ -50,10 +50,7 @@ export function stressNetwork(
   const { spec, ...object } = parse(text) as NetworkFile;
   const { chain, template } = spec;
   const create = { ...chain.genesis.create, allocations: payer.allocations };
-  const storage = {
-    ...template.storage,
-    ...(isPrepared ? { className: PREPARED_CLASS } : {}),
-  };
+  const storage = { ...template.storage, ...(isPrepared ? { className: PREPARED_CLASS } : {}) };
   return {
     ...object,
     spec: {
