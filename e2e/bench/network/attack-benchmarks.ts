@@ -111,5 +111,9 @@ export const ATTACK_BENCHMARK: Benchmark = {
       forMs: 60_000 * scale,
       priority: 19,
     }),
-  small: (say) => measure(say, { rounds: [ATTACKS], forMs: 10_000, priority: 0 }),
+  small(say) {
+    // All at once, the attacks compete for the links of one /16, and none is certain to be banned.
+    const provable = ATTACKS.filter(({ name }) => name === "forged certificates");
+    return measure(say, { rounds: [provable, ATTACKS], forMs: 10_000, priority: 0 });
+  },
 };
