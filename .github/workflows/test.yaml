@@ -16,7 +16,11 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: first-tier, script: test, levels: "tools,unit,integration,process,image,cluster" }
+          - {
+              name: first-tier,
+              script: test,
+              levels: "tools,unit,integration,process,image,cluster",
+            }
           - { name: second-tier-integration, script: "test:slow", levels: integration }
           - { name: second-tier-process, script: "test:slow", levels: process }
           - { name: second-tier-cluster, script: "test:slow", levels: "image,cluster" }

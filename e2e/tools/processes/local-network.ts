@@ -63,10 +63,10 @@ export class LocalNode extends DaemonProcess {
   }
 
   /** Changes one section of its configuration file, from the next start on. */
-  editConfig<T extends object>(section: string, edit: (settings: T) => object): void {
+  editConfig(section: string, edit: (settings: { readonly peers?: string[] }) => object): void {
     const path = devnetPaths(this.#directory).config(this.plan.name);
-    const config = parse(readFileSync(path, "utf8")) as Record<string, T>;
-    writeFileSync(path, stringify({ ...config, [section]: edit(config[section] ?? ({} as T)) }));
+    const config = parse(readFileSync(path, "utf8")) as Record<string, object>;
+    writeFileSync(path, stringify({ ...config, [section]: edit(config[section] ?? {}) }));
   }
 
   /** Flags for Node.js itself, from the next start on. */

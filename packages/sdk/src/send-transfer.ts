@@ -27,7 +27,10 @@ export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
 export const refundAmount = ({ locked }: ValidatorRequest): Satoshi =>
   locked > 0n ? 1_000_000n : 10_000n;
 
-/** @deprecated Use refundAmount. */
+/**
+ * @deprecated Use refundAmount.
+ * @public
+ */
 export { refundAmount as backOf };
 
 export interface SendRequest extends DraftTerms {

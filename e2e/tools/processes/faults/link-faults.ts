@@ -106,9 +106,9 @@ export function linkNeighboursOnly(network: LocalNetwork, reach: number): void {
       const apart = Math.abs(index - other);
       return Math.min(apart, ids.length - apart) > reach;
     });
-    node.editConfig<{ peers: string[] }>("p2p", (p2p) => {
+    node.editConfig("p2p", (p2p) => {
       // A configuration that refuses one of its own peers is invalid.
-      const peers = p2p.peers.filter((peer) => !refuse.some((id) => peer.startsWith(id)));
+      const peers = (p2p.peers ?? []).filter((peer) => !refuse.some((id) => peer.startsWith(id)));
       return { ...p2p, peers, refuse };
     });
   }
