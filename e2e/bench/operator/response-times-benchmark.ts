@@ -84,9 +84,15 @@ async function killEarly(network: NetworkHandle, seed: number): Promise<void> {
   const running = async () =>
     (await network.pods()).filter(({ status }) => status?.["phase"] === "Running");
   await waitUntil("a validator runs", async () => (await running()).length > 0);
+  const due = delay(rng.int(KILLED_WITHIN_MS));
+  // A paused network grants no first start, and a validator does not sign without one.
+  await waitUntil("all validators have had their first start", async () => {
+    const statuses = [...(await network.nodeStatuses()).values()];
+    return statuses.filter(({ self }) => self.signState !== "lost").length === 4;
+  });
   // Otherwise the operator would start the victim again, and a network that needs it would pass.
   await network.patch({ paused: true });
-  await delay(rng.int(KILLED_WITHIN_MS));
+  await due;
   const victim = rng.pick(await running());
   const { name } = victim.metadata;
   await killPodProcesses(kube, victim);
