@@ -19,8 +19,8 @@ const SHARED = {
 };
 const ALONE = { fileParallelism: false, maxWorkers: 1 };
 
-/** The runner sets it. Without it, Vitest finds the files of both tiers. */
-const TIER = TIERS.find((tier) => tier === process.env["TIMECOIN_TEST_TIER"]) ?? "both";
+/** The runner sets it; without it, both tiers run. A node would refuse a variable that begins with TIMECOIN_. */
+const TIER = TIERS.find((tier) => tier === process.env["TEST_TIER"]) ?? "both";
 
 const project = (name: Project, testTimeout: number, options: object) => ({
   extends: true as const,

@@ -50,7 +50,7 @@ export async function runLongTest(
   const args = ["run", file, ...reporters, ...(tests === undefined ? [] : ["-t", tests])];
   const options = { cwd: fromRoot(), preferLocal: true, reject: false, all: true } as const;
   try {
-    const vitest = execa("vitest", args, { ...options, env: { TIMECOIN_LONG_FORM: `${scale}` } });
+    const vitest = execa("vitest", args, { ...options, env: { TEST_LONG_FORM: `${scale}` } });
     for await (const line of vitest.iterable({ from: "all" })) say(line);
     const { exitCode = 1 } = await vitest;
     const counts = JSON.parse(readFileSync(report, "utf8")) as Record<string, number>;

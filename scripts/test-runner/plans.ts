@@ -60,7 +60,7 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
           name: `${project} tests`,
           command: ["vitest", "run", "--project", project] as const,
           env: {
-            TIMECOIN_TEST_TIER: tier,
+            TEST_TIER: tier,
             ...(level === "image" || level === "cluster" ? CLUSTER_ENV : {}),
           },
           project,

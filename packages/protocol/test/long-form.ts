@@ -1,6 +1,6 @@
 // Some tests have a long form, which `npm run benchmarks -- NAME` runs (e2e/bench/long-tests.ts).
 
-const SCALE = Number(process.env["TIMECOIN_LONG_FORM"] ?? 0);
+const SCALE = Number(process.env["TEST_LONG_FORM"] ?? 0);
 
 export const IS_LONG_FORM = SCALE > 0;
 
