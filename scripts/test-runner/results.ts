@@ -41,8 +41,6 @@ interface TestReport {
 interface FileReport {
   readonly name: string;
   readonly status: string;
-  readonly startTime: number;
-  readonly endTime: number;
   /** Why the file itself failed, outside any test. */
   readonly message: string;
   readonly assertionResults: readonly {
@@ -52,8 +50,8 @@ interface FileReport {
   }[];
 }
 
-/** Reads the JSON report of a Vitest run that ended with this exit code. */
-export function readReport(outputFile: string, code: number): Result {
+/** Reads the JSON report and the file times of a Vitest run that ended with this exit code. */
+export function readReport(outputFile: string, timesFile: string, code: number): Result {
   try {
     const report = JSON.parse(readFileSync(outputFile, "utf8")) as TestReport;
     const failures = report.testResults.flatMap(failuresOf);
@@ -63,10 +61,7 @@ export function readReport(outputFile: string, code: number): Result {
       failed: Math.max(report.numFailedTests, failures.length),
       skipped: report.numPendingTests + report.numTodoTests,
       failures,
-      files: report.testResults.map(({ name, startTime, endTime }) => ({
-        file: relative(process.cwd(), name),
-        durationMs: endTime - startTime,
-      })),
+      files: JSON.parse(readFileSync(timesFile, "utf8")) as Result["files"],
     };
   } catch (error) {
     const failure = `the test runner left no report (exit code ${code}): ${String(error)}`;

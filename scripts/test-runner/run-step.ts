@@ -68,14 +68,27 @@ async function execute(
 export async function runStep(step: Step, isBackground: boolean): Promise<StepResult> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-tests-"));
   const report = join(scratch.path, "report.json");
+  const times = join(scratch.path, "times.json");
   const isVitest = step.project !== undefined;
   const reporters = isVitest
-    ? ["--reporter=default", "--reporter=json", `--outputFile.json=${report}`]
+    ? [
+        "--reporter=default",
+        "--reporter=json",
+        `--reporter=${join(import.meta.dirname, "file-times.ts")}`,
+        `--outputFile.json=${report}`,
+      ]
     : [];
   const startedAtMs = performance.now();
-  const code = await execute({ ...step, command: [...step.command, ...reporters] }, isBackground);
+  const code = await execute(
+    {
+      ...step,
+      command: [...step.command, ...reporters],
+      env: { ...step.env, TEST_FILE_TIMES: times },
+    },
+    isBackground,
+  );
   const result = isVitest
-    ? readReport(report, code)
+    ? readReport(report, times, code)
     : oneTest(code === 0, `${step.command.join(" ")} failed: see its output above`);
   return { ...result, name: step.name, durationMs: performance.now() - startedAtMs, isBackground };
 }
