@@ -19,12 +19,14 @@ import { type AlertCase, CASES, HEALTHY, type State } from "./alert-cases.ts";
 const STEP_SECONDS = 30;
 /** The network is healthy for this long before each case. */
 const START_SECONDS = 600;
+/** The cases take minutes of CPU time, beside other test files. */
+const PROMTOOL_MS = 1_200_000;
 const folder = mkdtempSync(join(tmpdir(), "timecoin-alerts-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function errorsOf(name: MonitoringProgram, args: string[], input?: string) {
   // By default, promtool spends two fifths of its time collecting garbage.
-  const options = { input, env: { GOGC: "1000" }, timeoutMs: 240_000, allowFailure: true };
+  const options = { input, env: { GOGC: "1000" }, timeoutMs: PROMTOOL_MS, allowFailure: true };
   const { exitCode, stdout, stderr } = await run(await monitoringProgram(name), args, options);
   return exitCode === 0 ? "" : `exit code ${exitCode}\n${stdout}${stderr}`;
 }
@@ -52,30 +54,34 @@ function inputSeries({ minutes, firing, after = {}, ...change }: AlertCase) {
   });
 }
 
-it("fires and clears each alert with its default times, and no other alert", async () => {
-  const tests = CASES.map((each) => ({
-    name: each.name,
-    interval: `${STEP_SECONDS}s`,
-    input_series: inputSeries(each),
-    promql_expr_test: Object.entries(each.firing).map(([minute, names]) => ({
-      // promtool names a failed check only by its expression.
-      expr: `group by (alertname) (ALERTS{alertstate="firing", case!="${each.name}"})`,
-      eval_time: `${START_SECONDS + 60 * Number(minute)}s`,
-      exp_samples: names.map((name) => ({ labels: `{alertname="TimeCoin${name}"}`, value: 1 })),
-    })),
-  }));
-  const file = join(folder, "cases.yaml");
-  const rules = [integrationPath("rules.yaml")];
-  writeFileSync(
-    file,
-    stringify({ rule_files: rules, evaluation_interval: `${STEP_SECONDS}s`, tests }),
-  );
-  expect(await errorsOf("promtool", ["test", "rules", file])).toBe("");
-  const fired = CASES.flatMap(({ firing }) => Object.values(firing).flat());
-  expect(new Set(fired.map((name) => `TimeCoin${name}`))).toEqual(
-    new Set(plainRules().map(({ alert }) => alert)),
-  );
-});
+it(
+  "fires and clears each alert with its default times, and no other alert",
+  async () => {
+    const tests = CASES.map((each) => ({
+      name: each.name,
+      interval: `${STEP_SECONDS}s`,
+      input_series: inputSeries(each),
+      promql_expr_test: Object.entries(each.firing).map(([minute, names]) => ({
+        // promtool names a failed check only by its expression.
+        expr: `group by (alertname) (ALERTS{alertstate="firing", case!="${each.name}"})`,
+        eval_time: `${START_SECONDS + 60 * Number(minute)}s`,
+        exp_samples: names.map((name) => ({ labels: `{alertname="TimeCoin${name}"}`, value: 1 })),
+      })),
+    }));
+    const file = join(folder, "cases.yaml");
+    const rules = [integrationPath("rules.yaml")];
+    writeFileSync(
+      file,
+      stringify({ rule_files: rules, evaluation_interval: `${STEP_SECONDS}s`, tests }),
+    );
+    expect(await errorsOf("promtool", ["test", "rules", file])).toBe("");
+    const fired = CASES.flatMap(({ firing }) => Object.values(firing).flat());
+    expect(new Set(fired.map((name) => `TimeCoin${name}`))).toEqual(
+      new Set(plainRules().map(({ alert }) => alert)),
+    );
+  },
+  PROMTOOL_MS,
+);
 
 it("has a runbook in four parts for each alert, and a symptom that leads to it", () => {
   const index = readFileSync("docs/operations/troubleshooting.md", "utf8");
