@@ -71,7 +71,7 @@ async function damageBlock(directory: string): Promise<void> {
   const db = await openDatabase(directory);
   try {
     const key = KEYS.block(Math.max(0, (readRecord(db, KEYS.head, HeadRecord)?.height ?? 0) - 1));
-    const value = await db.get(key);
+    const value = db.getSync(key);
     if (value !== undefined) await db.put(key, flipped(value, value.length >> 1), { sync: true });
   } finally {
     await db.close();

@@ -6,6 +6,7 @@ import type { Height, OutPoint } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { ClassicLevel } from "classic-level";
+import { Database } from "../adapters/level-store/database.ts";
 import { endedWithinMerge, mergeEndsProcess } from "../adapters/level-store/merge-trial.ts";
 import { PrunedSpace } from "../adapters/level-store/pruned-space.ts";
 import { type LevelDatabase, readPayload, readRecord } from "../adapters/level-store/reads.ts";
@@ -104,7 +105,7 @@ export class HistoryDatabase {
     if (isEmptied) await ClassicLevel.destroy(directory);
     else if (endedWithinMerge(directory) && (await mergeEndsProcess(directory)))
       throw unusable("a damaged table cannot be compacted");
-    const db: LevelDatabase = new ClassicLevel(directory, LEVEL_OPTIONS);
+    const db = new Database(directory, LEVEL_OPTIONS);
     await db.open();
     return new HistoryDatabase(db);
   }

@@ -11,10 +11,11 @@ import { blockHashOf } from "@timecoin/protocol/crypto/ids";
 import { LtHash } from "@timecoin/protocol/crypto/lthash";
 import { utxoElement } from "@timecoin/protocol/ledger/state-root";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import { certifiedBytes } from "./block-records.ts";
+import type { LevelIterator } from "./database.ts";
 import { storeError } from "./errors.ts";
-import { type LevelDatabase, readPayload, StoreView } from "./reads.ts";
+import { type LevelDatabase, readPayload } from "./reads.ts";
 import {
   ADDRESS_RANGE,
   BALANCE_RANGE,
@@ -70,23 +71,20 @@ export async function eachBatch(db: LevelDatabase, range: Range, take: Take): Pr
 const SLICE_RECORDS = 200;
 const PAUSE_FACTOR = 9;
 
-/** Reads a past state in the background, in slices with pauses. Stops early once `isOver`. */
-export const inSlices =
-  (db: LevelDatabase, { options }: StoreView, isOver: () => boolean): ReadRange =>
-  async (range, take) => {
-    const iterator = db.iterator({ ...range, ...options, fillCache: false });
-    try {
-      while (!isOver()) {
-        const records = await iterator.nextv(SLICE_RECORDS);
-        if (records.length === 0) return;
-        const startedAtMs = performance.now();
-        await take(records);
-        await pause(Math.ceil(PAUSE_FACTOR * (performance.now() - startedAtMs)));
-      }
-    } finally {
-      await iterator.close();
-    }
-  };
+/** Reads in the background, in slices with pauses. Stops early once `isOver`. The caller closes the iterator. */
+export async function inSlices(
+  iterator: LevelIterator,
+  isOver: () => boolean,
+  take: Take,
+): Promise<void> {
+  while (!isOver()) {
+    const records = await iterator.nextv(SLICE_RECORDS);
+    if (records.length === 0) return;
+    const startedAtMs = performance.now();
+    const taken = take(records);
+    await Promise.all([taken, pause(Math.ceil(PAUSE_FACTOR * (performance.now() - startedAtMs)))]);
+  }
+}
 
 /** Checks that the head's block exists and matches the head. */
 export function checkTip(db: LevelDatabase, { head }: StoredHead): void {
@@ -189,10 +187,21 @@ export class StateAudit {
   readonly #ended: Promise<void>;
   #damage: CodedError | undefined;
   #isClosed = false;
+  #isReading = true;
 
   constructor(db: LevelDatabase, state: StoredHead) {
-    const view = new StoreView(db.snapshot());
-    const read = inSlices(db, view, () => this.#isClosed);
+    // Created together, so that they show the same state.
+    const iterators = new Map<Range, LevelIterator>(
+      [UTXO_RANGE, ADDRESS_RANGE, BALANCE_RANGE].map((range) => [
+        range,
+        db.iterator({ ...range, fillCache: false }),
+      ]),
+    );
+    const read: ReadRange = (range, take) => {
+      const iterator = iterators.get(range);
+      invariant(iterator !== undefined, "the audit reads only the ranges of the state");
+      return inSlices(iterator, () => this.#isClosed, take);
+    };
     const audit = async (): Promise<void> => {
       await checkUtxos(read, state, "quick");
       if (!(await areListsWhole(read, state)))
@@ -203,7 +212,14 @@ export class StateAudit {
         // An interrupted audit proves nothing.
         if (!this.#isClosed) this.#damage = storeError(error, db.location);
       })
-      .then(() => view.release());
+      .then(async () => {
+        await Promise.all([...iterators.values()].map((iterator) => iterator.close()));
+        this.#isReading = false;
+      });
+  }
+
+  get isReading(): boolean {
+    return this.#isReading;
   }
 
   /** STORE_CORRUPT, once it is found. */

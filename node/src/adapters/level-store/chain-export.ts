@@ -1,10 +1,10 @@
-// The chain as of one height, readable while the store commits later ones. The outputs come from a
-// LevelDB view. Blocks never change, so they need none: the store prunes no block that is still to be
+// The chain as of one height, readable while the store commits later ones. The outputs come from an
+// iterator of that moment. Blocks never change, so they need none: the store prunes no block that is still to be
 // read.
 
 import { concatBytes } from "@timecoin/protocol/codec/bytes";
 import type { Height } from "@timecoin/protocol/types/chain";
-import type { LevelDatabase, StoreView } from "./reads.ts";
+import type { LevelDatabase, LevelIterator } from "./database.ts";
 import { corrupt, type StoredHead, UTXO_RANGE, unseal } from "./records.ts";
 
 /** About a millisecond of work. */
@@ -12,8 +12,7 @@ const OUTPUTS_AT_ONCE = 200;
 
 export interface ChainExportOptions {
   readonly db: LevelDatabase;
-  /** Of `state`. The export releases it. */
-  readonly view: StoreView;
+  /** That of the database now. No commit may be in progress. */
   readonly state: StoredHead;
   readonly base: Height;
   readonly encodedBlock: (height: Height) => Uint8Array | undefined;
@@ -23,14 +22,15 @@ export class ChainExport {
   readonly state: StoredHead;
   readonly base: Height;
   readonly #options: ChainExportOptions;
-  #view: StoreView | undefined;
+  readonly #outputs: LevelIterator;
+  #isReading = true;
   #neededFrom: Height;
 
   constructor(options: ChainExportOptions) {
     this.#options = options;
     this.state = options.state;
     this.base = options.base;
-    this.#view = options.view;
+    this.#outputs = options.db.iterator({ ...UTXO_RANGE, fillCache: false });
     this.#neededFrom = options.base;
   }
 
@@ -39,21 +39,23 @@ export class ChainExport {
     return this.#neededFrom;
   }
 
+  /** Whether its iterator is open. */
+  get isReading(): boolean {
+    return this.#isReading;
+  }
+
   /** All outputs in order, as the records of a snapshot's chunks. @throws if one is unreadable. */
   async *outputs(): AsyncGenerator<Uint8Array> {
-    const { db, view } = this.#options;
-    const iterator = db.iterator({ ...UTXO_RANGE, ...view.options, fillCache: false });
     try {
       for (;;) {
-        const records = await iterator.nextv(OUTPUTS_AT_ONCE);
+        const records = await this.#outputs.nextv(OUTPUTS_AT_ONCE);
         if (records.length === 0) return;
         yield concatBytes(
           ...records.flatMap(([key, value]) => [key.subarray(1), unseal(key, value)]),
         );
       }
     } finally {
-      await iterator.close();
-      await this.#releaseView();
+      await this.#closeOutputs();
     }
   }
 
@@ -68,12 +70,11 @@ export class ChainExport {
 
   async close(): Promise<void> {
     this.#neededFrom = Number.POSITIVE_INFINITY;
-    await this.#releaseView();
+    await this.#closeOutputs();
   }
 
-  async #releaseView(): Promise<void> {
-    const view = this.#view;
-    this.#view = undefined;
-    await view?.release();
+  async #closeOutputs(): Promise<void> {
+    await this.#outputs.close();
+    this.#isReading = false;
   }
 }

@@ -6,6 +6,8 @@
 // - An unreadable block is a hole. Only peers and RPC read old blocks, and a hole can be refetched
 //   from peers (docs/adr/0020).
 // - Reads see the state before a commit until its `done` is called, and the new state from then on.
+// - Iterators are created between commits, and background writes run one at a time. So no record can reach a table
+//   while the snapshot of a new iterator exists (database.ts).
 
 import { promisify } from "node:util";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
@@ -25,16 +27,10 @@ import type { CertifiedHeader, SnapshotSums, Snapshots, Store } from "../../port
 import type { StateAudit } from "./audit.ts";
 import { ChainExport } from "./chain-export.ts";
 import { storeError } from "./errors.ts";
+import { type OutputChange, PendingChange } from "./pending-change.ts";
 import { PrunedSpace } from "./pruned-space.ts";
 import { type Bases, dropLowest, isBelow } from "./pruning.ts";
-import {
-  isDamage,
-  type LevelDatabase,
-  readBlock,
-  readBlockAs,
-  readPayload,
-  StoreView,
-} from "./reads.ts";
+import { isDamage, type LevelDatabase, readBlock, readBlockAs, readPayload } from "./reads.ts";
 import {
   ABOVE_BLOCKS_RANGE,
   ADDRESS_RANGE,
@@ -51,9 +47,8 @@ import {
   unseal,
 } from "./records.ts";
 import { StoreSnapshots } from "./snapshots.ts";
-import { rewriteSplitKeys } from "./split-keys.ts";
 import { checkSuccession } from "./succession.ts";
-import { netChange, type OutputChange, UnspentOutputs } from "./unspent-outputs.ts";
+import { netChange, UnspentOutputs } from "./unspent-outputs.ts";
 import { flushWriteBuffer, WriteBuffer } from "./write-buffer.ts";
 import { Batch, put, putBase, putHead } from "./writes.ts";
 
@@ -95,9 +90,11 @@ export class LevelStore implements Store {
   readonly #holes: Set<Height>;
   #state: StoredState | undefined;
   #writing: Promise<void> | undefined;
-  /** The state that reads see while a write is in progress. */
-  #before: StoreView | undefined;
-  /** The tail of the queue of background writes: restored and pruned blocks, and flushes. */
+  /** What the write in progress changes. */
+  #pending: PendingChange | undefined;
+  /** Called when it ends. */
+  #afterWrite: (() => void)[] = [];
+  /** The tail of the queue of background writes: restored and pruned blocks, flushes and compactions. */
   #background: Promise<void> = Promise.resolve();
   #onCommitted: ((blocks: readonly BlockCommit[]) => void) | undefined;
   /** The last one, which may be closed. */
@@ -106,6 +103,10 @@ export class LevelStore implements Store {
   #pruning = false;
   /** Separate from the state, because they can advance during a commit. */
   #bases: Bases;
+  /** The same, once the database has them. */
+  #written: Bases;
+  /** The next commit reports it. */
+  #compactionFailure: unknown;
   /** The size of the batches that pruning has written. */
   #prunedBytes = 0;
   #hasSingle: boolean;
@@ -124,7 +125,7 @@ export class LevelStore implements Store {
     this.#stateAudit = options.stateAudit;
     this.#onClosed = options.onClosed;
     this.#onCorrupt = options.onCorrupt;
-    this.#bases = options.bases;
+    this.#bases = this.#written = options.bases;
     this.#hasSingle = options.hasSingle;
     this.#singleCertificate = options.singleCertificate;
     this.#space = new PrunedSpace({
@@ -132,6 +133,9 @@ export class LevelStore implements Store {
       keyOf: KEYS.block,
       hashed: [ABOVE_BLOCKS_RANGE, ADDRESS_RANGE],
       base: options.bases.base,
+      isReading: () =>
+        [this.#stateAudit, this.#snapshots, this.#export].some((one) => one?.isReading),
+      inTurn: (slice) => this.#inTurn(slice),
     });
     this.#snapshots = new StoreSnapshots(options.db);
   }
@@ -170,19 +174,28 @@ export class LevelStore implements Store {
     done: (error: Error | undefined, manifest: SnapshotManifest | undefined) => void,
   ): void {
     invariant(this.#writing === undefined, "a snapshot is of the state between two writes");
-    this.#snapshots.make(sums).then(
+    this.#snapshots.make(sums, this.utxoCount()).then(
       (manifest) => done(undefined, manifest),
       (error: unknown) => done(storeError(error, this.#db.location), undefined),
     );
   }
 
   /**
-   * Prunes some of the blocks below `height` per call. `done` gets an error only if the disk failed. It leaves their
-   * space to LevelDB's own compactions, because a store in use has open views (split-keys.ts).
+   * Prunes some of the blocks below `height` per call, and gives their space back in the background. `done` gets an
+   * error only if the disk failed.
    * @param headerHeight headers and certificates stay from this height on.
    */
   prune(height: Height, done: (error?: Error) => void, headerHeight = height): void {
-    this.#dropLowest({ base: height, headerBase: headerHeight }, done);
+    this.#dropLowest({ base: height, headerBase: headerHeight }, (error) => {
+      if (error === undefined)
+        this.#space.pruned(
+          () => this.#written,
+          (cause) => {
+            this.#compactionFailure = cause;
+          },
+        );
+      done(error);
+    });
   }
 
   /**
@@ -191,13 +204,10 @@ export class LevelStore implements Store {
    * @throws CodedError STORE_*.
    */
   async pruneNow(wanted: Bases, isEnough: () => boolean = () => false): Promise<void> {
-    const isUnused = this.#snapshots.isEmpty && this.#export === undefined && !this.isWriting;
-    invariant(isUnused, "a store is compacted only while it has no view");
     const drop = promisify((done: (error?: Error) => void) => this.#dropLowest(wanted, done));
     try {
-      // It has a view.
+      // Its iterators would keep every pruned record on the disk.
       await this.#stateAudit?.close();
-      await rewriteSplitKeys(this.#db);
       while (!isEnough() && isBelow(this.#bases, this.#reachable(wanted))) {
         const untilBytes = this.#prunedBytes + PRUNE_STEP_BYTES;
         while (this.#prunedBytes < untilBytes && isBelow(this.#bases, this.#reachable(wanted)))
@@ -212,15 +222,15 @@ export class LevelStore implements Store {
     }
   }
 
-  /** The chain as it is now, for a backup. The caller closes it before it begins another. */
-  beginExport(): ChainExport {
-    const state = this.#state;
-    invariant(state !== undefined, "only an initialised store is exported");
-    this.#before?.hold();
-    const view = this.#before ?? new StoreView(this.#db.snapshot());
+  /** The chain after the commit in progress, for a backup. The caller closes it before it begins another. */
+  beginExport(): Promise<ChainExport> {
     const encodedBlock = (height: Height): Uint8Array | undefined => this.encodedBlock(height);
-    this.#export = new ChainExport({ db: this.#db, view, state, base: this.base(), encodedBlock });
-    return this.#export;
+    return this.#betweenWrites(() => {
+      const state = this.#state;
+      invariant(state !== undefined, "only an initialised store is exported");
+      this.#export = new ChainExport({ db: this.#db, state, base: this.base(), encodedBlock });
+      return this.#export;
+    });
   }
 
   head(): ChainHead | undefined {
@@ -354,7 +364,12 @@ export class LevelStore implements Store {
   }
 
   close(done: (error?: Error) => void): void {
-    Promise.all([this.#writing, this.#stateAudit?.close(), this.#snapshots.close()])
+    Promise.all([
+      this.#writing,
+      this.#stateAudit?.close(),
+      this.#snapshots.close(),
+      this.#space.close(),
+    ])
       // After the write, which may queue a flush.
       .then(() => this.#background)
       .then(() => this.#db.close())
@@ -373,20 +388,31 @@ export class LevelStore implements Store {
     return block;
   }
 
+  /** As of the call. */
   async #listOf(address: Uint8Array, limit: number): Promise<Utxo[]> {
+    const pending = this.#pending;
+    const range = {
+      ...addressRange(address),
+      limit: limit + (pending?.countCreatedFor(address) ?? 0),
+    };
     const utxos: Utxo[] = [];
-    const view = this.#before;
-    // The write may end before the last record is read.
-    view?.hold();
-    try {
-      const range = { ...addressRange(address), limit, ...view?.options };
-      for await (const [key, value] of this.#db.iterator(range)) {
-        utxos.push({ outPoint: outPointOfKey(key), ...UtxoRecord.deserialize(unseal(key, value)) });
-      }
-    } finally {
-      await view?.release();
-    }
-    return utxos;
+    for await (const [key, value] of await this.#betweenWrites(() => this.#db.iterator(range)))
+      utxos.push({ outPoint: outPointOfKey(key), ...UtxoRecord.deserialize(unseal(key, value)) });
+    return pending?.listBefore(address, utxos, limit) ?? utxos;
+  }
+
+  /** Calls `begin` at once, or when the write in progress ends and before the next one begins. */
+  #betweenWrites<T>(begin: () => T): Promise<T> {
+    // An async function runs at once, and turns an exception into a rejection.
+    const run = async (): Promise<T> => {
+      if (this.#failed)
+        throw new CodedError("STORE_IO", "the database is not read after a failed write");
+      return begin();
+    };
+    if (this.#writing === undefined) return run();
+    return new Promise((resolve) => {
+      this.#afterWrite.push(() => resolve(run()));
+    });
   }
 
   /** The head's block always stays, and so do those that an export has yet to read. */
@@ -408,6 +434,7 @@ export class LevelStore implements Store {
         this.#prunedBytes += batch.sizeBytes;
         // Not synced: a crash may bring back the blocks, together with the old base.
         await batch.write({ sync: false });
+        this.#written = bases;
       },
       (error) => {
         this.#pruning = false;
@@ -424,9 +451,17 @@ export class LevelStore implements Store {
     );
   }
 
-  /** Ignores index entries that point to pruned blocks. */
+  /** The same, for work whose failure the caller handles. */
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const running = this.#background.then(work);
+    this.#background = running.catch(() => undefined);
+    return running;
+  }
+
+  /** Ignores index entries that point to pruned blocks, or to those of the commit in progress. */
   #kept<T extends { readonly height: Height }>(found: T | undefined): T | undefined {
-    return found !== undefined && found.height < this.base() ? undefined : found;
+    if (found === undefined || found.height < this.base()) return undefined;
+    return found.height > (this.#state?.head.height ?? 0) ? undefined : found;
   }
 
   /**
@@ -441,15 +476,15 @@ export class LevelStore implements Store {
   ): void {
     invariant(this.#writing === undefined, "one write at a time");
     invariant(!this.#failed, "nothing is written after a failed write: the node must stop");
-    // The database exposes a batch before this process learns that it is written.
-    const before = new StoreView(this.#db.snapshot());
-    this.#before = before;
+    const pending = new PendingChange(change);
+    this.#pending = pending;
     this.#writing = Promise.resolve()
       .then(async () => {
         if (this.#stateAudit?.damage !== undefined) throw this.#stateAudit.damage;
+        if (this.#compactionFailure !== undefined) throw this.#compactionFailure;
         const batch = new Batch(this.#db);
         addRecords(batch);
-        const staged = this.#outputs.stage(batch, change);
+        const staged = this.#outputs.stage(batch, pending);
         for (const write of putHead(state, this.#hasSingle)) batch.add(write);
         await batch.write({ sync: true });
         if (this.#writeBuffer.isDueAfter(batch.sizeBytes)) this.#flushWriteBuffer();
@@ -459,17 +494,20 @@ export class LevelStore implements Store {
         (staged) => {
           this.#outputs.written(staged);
           this.#state = state;
-          this.#writing = undefined;
-          this.#before = undefined;
+          this.#endWrite();
           done();
         },
         (error: unknown) => {
-          this.#writing = undefined;
-          this.#before = undefined;
-          done(this.#fail(error));
+          const failure = this.#fail(error);
+          this.#endWrite();
+          done(failure);
         },
-      )
-      .then(() => before.release());
+      );
+  }
+
+  #endWrite(): void {
+    this.#writing = this.#pending = undefined;
+    for (const begin of this.#afterWrite.splice(0)) begin();
   }
 
   #flushWriteBuffer(): void {
@@ -491,7 +529,7 @@ export class LevelStore implements Store {
 
   #payload(key: Uint8Array): Uint8Array | undefined {
     try {
-      return readPayload(this.#db, key, this.#before);
+      return readPayload(this.#db, key);
     } catch (error) {
       throw storeError(error, this.#db.location);
     }

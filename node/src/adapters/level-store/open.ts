@@ -47,6 +47,7 @@ import {
   VersionRecord,
 } from "./records.ts";
 import { removeUnfinished } from "./restored-database.ts";
+import { rewriteSplitKeys } from "./split-keys.ts";
 
 /**
  * The quick audit reads up to this many outputs before opening (half a second); more, in the
@@ -143,6 +144,7 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
       await rebuild(db, found);
       db = await openDatabase(path);
     }
+    await rewriteSplitKeys(db);
     return new LevelStore({
       db,
       state,

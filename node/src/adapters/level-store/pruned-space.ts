@@ -17,6 +17,7 @@ import type { LevelDatabase } from "./reads.ts";
 
 /** The pause after a slice, as a multiple of its duration. LevelDB's own compactions run in it. */
 const PAUSE_FACTOR = 2;
+const WAIT_MS = 250;
 
 export interface PrunedSpaceOptions {
   readonly db: LevelDatabase;
@@ -26,6 +27,10 @@ export interface PrunedSpaceOptions {
   readonly hashed: readonly Record<"gte" | "lt", Uint8Array>[];
   /** As the database was opened. */
   readonly base: number;
+  /** Whether a long read is in progress. It keeps the input of a compaction on the disk, so slices wait for its end. */
+  readonly isReading?: () => boolean;
+  /** Runs a slice of the background when its turn comes. Default: at once. */
+  readonly inTurn?: (slice: () => Promise<void>) => Promise<void>;
 }
 
 export class PrunedSpace {
@@ -33,6 +38,8 @@ export class PrunedSpace {
   readonly #keyOf: KeySpan["keyOf"];
   readonly #hashed: readonly KeySpan[];
   readonly #sweeps: readonly Sweep[];
+  readonly #isReading: () => boolean;
+  readonly #inTurn: (slice: () => Promise<void>) => Promise<void>;
   readonly #closing = new AbortController();
   /** The blocks below this height were compacted after they lost their transactions. */
   #compactedBase: number;
@@ -40,7 +47,9 @@ export class PrunedSpace {
   #running: Promise<void> = Promise.resolve();
   #isRunning = false;
 
-  constructor({ db, keyOf, hashed, base }: PrunedSpaceOptions) {
+  constructor({ db, keyOf, hashed, base, isReading, inTurn }: PrunedSpaceOptions) {
+    this.#isReading = isReading ?? (() => false);
+    this.#inTurn = inTurn ?? ((slice) => slice());
     this.#db = db;
     this.#keyOf = keyOf;
     this.#hashed = hashed.map(spanOfTables);
@@ -49,9 +58,8 @@ export class PrunedSpace {
   }
 
   /**
-   * Compacts in the background, if enough was pruned. Only for a database in which a deleted record may come back
-   * (split-keys.ts): the history ignores a pruned payment, and notices a second checkpoint.
-   * @param freed the bases below which no open view of the database can read.
+   * Compacts in the background, if enough was pruned.
+   * @param freed the bases that the database has.
    */
   pruned(freed: () => Bases, onError: (error: unknown) => void): void {
     if (this.#isRunning || this.#closing.signal.aborted) return;
@@ -96,7 +104,7 @@ export class PrunedSpace {
 
   /**
    * The deleted headers, and the blocks that have lost their transactions. The first span begins at 0, because an
-   * earlier process, or the view of a backup, may have left deleted records anywhere in it.
+   * earlier process may have left deleted records anywhere in it.
    */
   #spans({ base, headerBase }: Bases): KeySpan[] {
     const stripped = this.#heights(Math.max(this.#compactedBase, headerBase), base);
@@ -120,13 +128,15 @@ export class PrunedSpace {
 
   async #paced(slice: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
+    // It rejects only when the store closes.
+    const pause = (ms: number): Promise<void> =>
+      delay(ms, undefined, { signal }).catch(() => undefined);
     for (const work of [slice, ...this.#sweeps.map((sweep) => () => sweep.step(this.#db))]) {
+      while (this.#isReading() && !signal.aborted) await pause(WAIT_MS);
       if (signal.aborted) return;
       const startedAtMs = performance.now();
-      await work();
-      const pauseMs = PAUSE_FACTOR * (performance.now() - startedAtMs);
-      // It rejects only when the store closes.
-      await delay(pauseMs, undefined, { signal }).catch(() => undefined);
+      await this.#inTurn(work);
+      await pause(PAUSE_FACTOR * (performance.now() - startedAtMs));
     }
   }
 }

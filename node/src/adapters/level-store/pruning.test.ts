@@ -152,28 +152,33 @@ describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => 
     expect(store.holes().size).toBe(0);
   });
 
-  it("starts no compaction while a snapshot is open", async () => {
-    await begin(isSingle, TOP - 2);
-    await reopen();
-    using compactRange = vi.spyOn(ClassicLevel.prototype, "compactRange");
-    await pruneTo(300, 300);
-    await snapshot();
-    for (const height of [TOP - 1, TOP]) await append(height, height);
-    await pruneTo(301, 301);
-    await expect(store.pruneNow({ base: 302, headerBase: 302 })).rejects.toThrow("no view");
-    await reopen();
-    expect(compactRange).not.toHaveBeenCalled();
-  });
-
-  it("gives back in a stopped node what the running one has pruned", async () => {
+  it("gives the space back while it runs and offers a snapshot", async () => {
     await begin(isSingle);
-    await snapshot();
     await reopen();
     const before = tableBytes();
+    await snapshot();
     await pruneTo(300, 300);
+    const signatures = 64 * 50 * 250 * (isSingle ? 1 : 2);
+    await vi.waitFor(() => expect(tableBytes()).toBeLessThan(before - signatures), 60_000);
+  });
+
+  it("compacts only once a backup has read its outputs, and holds no snapshot of LevelDB", async () => {
+    await begin(isSingle, TOP - 1);
     await reopen();
-    await store.pruneNow({ base: 300, headerBase: 300 });
-    expect(tableBytes()).toBeLessThan(before - 64 * 50 * 290 * (isSingle ? 1 : 2));
+    const before = tableBytes();
+    using snapshots = vi.spyOn(ClassicLevel.prototype, "snapshot");
+    using compactRange = vi.spyOn(ClassicLevel.prototype, "compactRange");
+    const backup = await store.beginExport();
+    expect([...backup.blocks()]).toHaveLength(TOP - 1);
+    await pruneTo(300, 300);
+    await Promise.all([snapshot(), append(TOP, TOP)]);
+    expect(compactRange).not.toHaveBeenCalled();
+    expect(snapshots).toHaveBeenCalledTimes(2);
+    for (const { value } of snapshots.mock.results)
+      expect(() => Object.getPrototypeOf(value).ref.call(value)).toThrow("not open");
+    await backup.close();
+    const signatures = 64 * 50 * 250 * (isSingle ? 1 : 2);
+    await vi.waitFor(() => expect(tableBytes()).toBeLessThan(before - signatures), 60_000);
   });
 
   it("gives it back at once in a stopped node, and stops when that is enough", async () => {

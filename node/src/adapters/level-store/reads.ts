@@ -4,12 +4,12 @@
 import { decodeCertifiedBlock } from "@timecoin/protocol/codec/chain";
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { CodedError } from "@timecoin/protocol/types/errors";
-import { ClassicLevel } from "classic-level";
 import { certifiedBytes } from "./block-records.ts";
+import { Database, type LevelDatabase } from "./database.ts";
 import { storeError } from "./errors.ts";
 import { type Schema, unseal } from "./records.ts";
 
-export type LevelDatabase = ClassicLevel<Uint8Array, Uint8Array>;
+export type { LevelDatabase };
 
 /**
  * LevelDB collects writes in memory up to this size, and then writes a table. Keys are hashes, so
@@ -22,7 +22,7 @@ const CACHE_BYTES = 8 * 1024 * 1024;
 
 /** Opens the database in a directory, creating it if necessary. */
 export async function openDatabase(path: string): Promise<LevelDatabase> {
-  const db: LevelDatabase = new ClassicLevel(path, {
+  const db = new Database(path, {
     keyEncoding: "view",
     valueEncoding: "view",
     cacheSize: CACHE_BYTES,
@@ -33,12 +33,8 @@ export async function openDatabase(path: string): Promise<LevelDatabase> {
 }
 
 /** The payload under `key`, or undefined. @throws CodedError STORE_CORRUPT if it is damaged. */
-export function readPayload(
-  db: LevelDatabase,
-  key: Uint8Array,
-  view?: StoreView,
-): Uint8Array | undefined {
-  const value = view === undefined ? db.getSync(key) : db.getSync(key, view.options);
+export function readPayload(db: LevelDatabase, key: Uint8Array): Uint8Array | undefined {
+  const value = db.getSync(key);
   return value === undefined ? undefined : unseal(key, value);
 }
 
@@ -61,11 +57,8 @@ export function readBlockAs<T>(
   db: LevelDatabase,
   height: Height,
   decode: (bytes: Uint8Array) => T,
-  view?: StoreView,
 ): T | undefined {
-  const bytes = certifiedBytes(height, (key) =>
-    unlessDamaged(db, () => readPayload(db, key, view)),
-  );
+  const bytes = certifiedBytes(height, (key) => unlessDamaged(db, () => readPayload(db, key)));
   return bytes && unlessDamaged(db, () => decode(bytes));
 }
 
@@ -82,29 +75,3 @@ export function unlessDamaged<T>(db: LevelDatabase, read: () => T): T | undefine
 /** Whether the disk failed to return the data, or returned it corrupted. */
 export const isDamage = ({ code }: CodedError): boolean =>
   code === "STORE_CORRUPT" || code === "STORE_IO";
-
-type Snapshot = ReturnType<ClassicLevel<Uint8Array, Uint8Array>["snapshot"]>;
-
-/**
- * A state of the database that stays readable while later ones are written. It is reference
- * counted, and closed when its last holder releases it.
- */
-export class StoreView {
-  /** The options for every read of this state. */
-  readonly options: { readonly snapshot: Snapshot };
-  #holders = 1;
-
-  /** The creator is the first holder. */
-  constructor(snapshot: Snapshot) {
-    this.options = { snapshot };
-  }
-
-  hold(): void {
-    this.#holders++;
-  }
-
-  async release(): Promise<void> {
-    this.#holders--;
-    if (this.#holders === 0) await this.options.snapshot.close();
-  }
-}

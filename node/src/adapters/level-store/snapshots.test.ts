@@ -1,4 +1,12 @@
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeOutputs } from "@timecoin/protocol/codec/output-records";
@@ -13,7 +21,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { ClassicLevel } from "classic-level";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { close, commit, initialise, nextCommit, utxosOf } from "../../../test/store-commits.ts";
 import { SnapshotProgress } from "../../driver/sync/snapshots/snapshot-progress.ts";
 import { type LevelStore } from "./level-store.ts";
@@ -143,6 +151,14 @@ describe("snapshots of a store", () => {
     expect((await first)?.height).toBe(2);
     await expect(made(store, world.head)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
     expect(store.snapshots.newest(9)?.height).toBe(2);
+  });
+
+  it("are not made if they would fill the disk", async () => {
+    const { store, directory } = await chain(2);
+    vi.spyOn(store, "utxoCount").mockReturnValueOnce(2 ** 45);
+    await expect(made(store)).rejects.toMatchObject({ code: "STORE_DISK_FULL" });
+    expect((await made(store))?.height).toBe(2);
+    expect(readdirSync(directory).filter((name) => name.includes("snapshot"))).toEqual([]);
   });
 
   it("end with the store, also while one is made and one is read", async () => {

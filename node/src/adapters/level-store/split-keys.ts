@@ -1,12 +1,8 @@
-// LevelDB 1.20 may end a table between two versions of a key. If a compaction then takes only the first table, the
-// older version comes back (https://github.com/google/leveldb/issues/320). No choice of a range prevents that: a
-// compaction takes whole tables, and makes and moves new ones within one call.
-//
-// A compaction keeps two versions only for an open view. So without views no key is newly split, and it is enough to
-// write those again that are split already. The new version hides both, and a compaction that brings it to their level
-// takes both tables, because both overlap its key.
+// Repairs a database that was written with open snapshots, as by earlier releases. A key that is split between two
+// tables can lose its newer version in a compaction (database.ts), so it is written again. The new version hides both,
+// and a compaction that brings it to their level takes both tables, because both overlap its key.
 
-import type { LevelDatabase } from "./reads.ts";
+import { type LevelDatabase, unlessDamaged } from "./reads.ts";
 
 /** A line of `leveldb.sstables`, with the first and the last key of a table. */
 const TABLE = /\['(.*)' @ \d+ : \d \.\. '(.*)' @ \d+ : \d\]$/gm;
@@ -27,13 +23,16 @@ export function splitKeys(db: LevelDatabase): Uint8Array[] {
   );
 }
 
-/** Makes compactions safe until the next view is opened. No view may be open, and nothing else may write. */
+/** Nothing else may write meanwhile. */
 export async function rewriteSplitKeys(db: LevelDatabase): Promise<void> {
+  const keys = splitKeys(db);
+  if (keys.length === 0) return;
   const batch = db.batch();
-  for (const key of splitKeys(db)) {
-    const value = db.getSync(key);
-    if (value === undefined) batch.del(key);
-    else batch.put(key, value);
+  for (const key of keys) {
+    unlessDamaged(db, () => {
+      const value = db.getSync(key);
+      return value === undefined ? batch.del(key) : batch.put(key, value);
+    });
   }
   await batch.write({ sync: true });
 }

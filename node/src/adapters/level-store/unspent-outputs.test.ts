@@ -3,9 +3,10 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Utxo } from "@timecoin/protocol/types/ledger";
 import { describe, expect, it } from "vitest";
+import { type OutputChange, PendingChange } from "./pending-change.ts";
 import type { LevelDatabase } from "./reads.ts";
 import { unseal } from "./records.ts";
-import { type OutputChange, UnspentOutputs } from "./unspent-outputs.ts";
+import { UnspentOutputs } from "./unspent-outputs.ts";
 import { Batch } from "./writes.ts";
 
 /** Only a byte in the middle differs, so all outputs share one bucket, and all addresses too. */
@@ -25,18 +26,16 @@ function world(...stored: Utxo[]) {
     reads.push(String.fromCharCode(key[0] ?? 0));
     return records.get(toHex(key));
   };
-  /** Returns the function that completes the write. */
+  /** Returns the function that reports the write. The database has it at once. */
   const stage = (outputs: UnspentOutputs, change: OutputChange): (() => void) => {
     const changed = new Map<string, Uint8Array | undefined>();
     const put = (key: Uint8Array, value: Uint8Array) =>
       changed.set(toHex(key), unseal(key, value).slice());
     const del = (key: Uint8Array) => changed.set(toHex(key), undefined);
     const batch = new Batch({ batch: () => ({ put, del }) } as unknown as LevelDatabase);
-    const staged = outputs.stage(batch, change);
-    return () => {
-      for (const [key, payload] of changed) records.set(key, payload);
-      outputs.written(staged);
-    };
+    const staged = outputs.stage(batch, new PendingChange(change));
+    for (const [key, payload] of changed) records.set(key, payload);
+    return () => outputs.written(staged);
   };
   stage(new UnspentOutputs(read), { created: stored, spent: [] })();
   reads.length = 0;
@@ -56,14 +55,16 @@ describe("UnspentOutputs", () => {
     expect(reads).toEqual(["u", "s"]);
   });
 
-  it("shows a change only once it is written, also for what was read meanwhile", () => {
+  it("shows a change only once it is written, also for what has left the cache or was read meanwhile", () => {
     const [spent, created] = [coin(1), coin(2)];
-    const { outputs, stage } = world(spent);
+    const others = [3, 4, 5, 6, 7, 8, 9, 10].map((i) => coin(i));
+    const { outputs, stage } = world(spent, ...others);
     const seen = (utxo: Utxo) => [
       outputs.utxo(utxo.outPoint),
       outputs.balanceOf(utxo.address).balance,
     ];
     const complete = stage({ spent: [spent], created: [created] });
+    for (const utxo of others) expect(seen(utxo)).toEqual([utxo, utxo.value]);
     expect([...seen(created), ...seen(spent)]).toEqual([undefined, 0n, spent, spent.value]);
     complete();
     expect([...seen(spent), ...seen(created)]).toEqual([undefined, 0n, created, created.value]);

@@ -1,12 +1,12 @@
 // Reads unspent outputs and balances through a cache, and computes how a commit changes them. The
-// cache always agrees with `read`: it takes a change at the moment at which reads begin to see it.
+// reads show the state before a staged change until `written` is called, whatever the database has.
 // An output that is created and spent within one commit is never written.
 //
 // Bounds: CACHED_OUTPUTS and CACHED_BALANCES, 12.5 MiB together.
 
 import { outPointKey } from "@timecoin/protocol/codec/out-point";
 import type { OutPoint, Satoshi } from "@timecoin/protocol/types/chain";
-import type { BlockCommit, Utxo } from "@timecoin/protocol/types/ledger";
+import type { Utxo } from "@timecoin/protocol/types/ledger";
 import {
   BALANCE,
   type Balance,
@@ -18,6 +18,7 @@ import {
   outputKey,
   outputRecord,
 } from "./fixed-records.ts";
+import type { OutputChange, PendingChange } from "./pending-change.ts";
 import { RecordCache } from "./record-cache.ts";
 import { corrupt, keyName } from "./records.ts";
 import type { Batch } from "./writes.ts";
@@ -28,10 +29,9 @@ const CACHED_BALANCES = 16_384;
 
 const NO_BALANCE: Balance = { balance: 0n, count: 0 };
 
-export type OutputChange = Pick<BlockCommit, "created" | "spent">;
-
 interface AddressBalance {
   readonly address: Uint8Array;
+  readonly before: Balance;
   balance: Satoshi;
   count: number;
 }
@@ -65,6 +65,9 @@ export class UnspentOutputs {
   readonly #read: ReadPayload;
   readonly #outputs = new RecordCache(OUTPUT, CACHED_OUTPUTS);
   readonly #balances = new RecordCache(BALANCE, CACHED_BALANCES);
+  /** The change that is being written. */
+  #pending: PendingChange | undefined;
+  #pendingBalances: ReadonlyMap<string, AddressBalance> | undefined;
 
   constructor(read: ReadPayload) {
     this.#read = read;
@@ -77,8 +80,9 @@ export class UnspentOutputs {
   balanceOf(address: Uint8Array): Balance {
     const record = balanceKey(address);
     if (!this.#balances.load()) {
-      const payload = this.#read(record.key);
-      if (payload === undefined) balanceRecord(address, NO_BALANCE);
+      const before = this.#pendingBalances?.get(nameOf(address))?.before;
+      const payload = before === undefined ? this.#read(record.key) : undefined;
+      if (payload === undefined) balanceRecord(address, before ?? NO_BALANCE);
       else record.payload.set(payload);
       this.#balances.save();
     }
@@ -89,7 +93,8 @@ export class UnspentOutputs {
    * Adds the change of the outputs, their index by address and the balances to a batch.
    * @throws CodedError STORE_CORRUPT if a spent output is missing, or a balance cannot be right.
    */
-  stage(batch: Batch, { created, spent }: OutputChange): StagedChange {
+  stage(batch: Batch, change: PendingChange): StagedChange {
+    const { created, spent } = change;
     const balances = new Map<string, AddressBalance>();
     for (const utxo of spent) {
       if (!this.#loadOutput(utxo.outPoint))
@@ -110,11 +115,14 @@ export class UnspentOutputs {
     batch.deleteOutputs(spent);
     batch.putOutputs(created);
     batch.setBalances(sums);
+    this.#pending = change;
+    this.#pendingBalances = balances;
     return { created, spent, balances: sums };
   }
 
   /** The batch is written, and reads see it from now on. */
   written({ created, spent, balances }: StagedChange): void {
+    this.#pending = this.#pendingBalances = undefined;
     for (const { outPoint } of spent) {
       outputKey(outPoint);
       this.#outputs.delete();
@@ -133,7 +141,9 @@ export class UnspentOutputs {
   #loadOutput(outPoint: OutPoint): boolean {
     const record = outputKey(outPoint);
     if (this.#outputs.load()) return true;
-    const payload = this.#read(record.key);
+    const before = this.#pending?.before(outPoint);
+    if (before === "absent") return false;
+    const payload = before === undefined ? this.#read(record.key) : outputRecord(before).payload;
     if (payload === undefined) return false;
     record.payload.set(payload);
     this.#outputs.save();
@@ -144,8 +154,8 @@ export class UnspentOutputs {
     const name = nameOf(address);
     let sum = balances.get(name);
     if (sum === undefined) {
-      const { balance, count } = this.balanceOf(address);
-      sum = { address, balance, count };
+      const before = this.balanceOf(address);
+      sum = { address, before, balance: before.balance, count: before.count };
       balances.set(name, sum);
     }
     return sum;

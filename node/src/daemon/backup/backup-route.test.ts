@@ -72,13 +72,14 @@ const framesIn = ({ bytes }: SentChain) => Array.fromAsync(framesOf(bytes));
 const inflate = ({ store }: Awaited<ReturnType<typeof startNode>>) =>
   vi.spyOn(store, "encodedBlock").mockReturnValue(new Uint8Array(8 * 1024 * 1024));
 
-it("exports the height at which it began, during a write and while the store commits and prunes", async () => {
+it("exports the height after the write in progress, while the store commits and prunes", async () => {
   const { store, next, coin } = await startNode(5);
-  const [head, unspent] = [store.head(), coin()];
   const writing = next();
-  const chain = store.beginExport();
+  const beginning = store.beginExport();
   await writing;
+  const [head, unspent] = [store.head(), coin()];
   await next();
+  const chain = await beginning;
   const prune = () => finished((done) => store.prune(7, done));
   await prune();
   const outputs = (await Array.fromAsync(chain.outputs())).flatMap(decodeOutputs);
@@ -89,7 +90,7 @@ it("exports the height at which it began, during a write and while the store com
     await prune();
     bases.push([decodeCertifiedBlock(block).block.header.height, store.base()]);
   }
-  expect(bases).toEqual([1, 2, 3, 4, 5].map((height) => [height, height]));
+  expect(bases).toEqual([1, 2, 3, 4, 5, 6].map((height) => [height, height]));
   await chain.close();
   await prune();
   expect(store.base()).toBe(7);

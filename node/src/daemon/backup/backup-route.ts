@@ -84,7 +84,7 @@ class BackupRoute {
     this.#isBusy = true;
     const fields = { to: request.socket.remoteAddress, height: held.store.head()?.height };
     try {
-      await this.#send(held.store.beginExport(), response);
+      await this.#send(await held.store.beginExport(), response);
       log.info(fields, "sent the chain to a backup");
     } catch (error) {
       response.destroy();

@@ -37,6 +37,8 @@ const BELOW_SNAPSHOT = 100;
 /** The pause between two batches of pruning, as a multiple of the time that the first took. */
 const PAUSE_FACTOR = 3;
 const MAX_PAUSE_MS = 250;
+/** The node can go on without a snapshot. */
+const SKIPS_SNAPSHOT: readonly string[] = ["SNAPSHOT_TOO_LARGE", "STORE_DISK_FULL"];
 
 export class ChainUpkeep {
   readonly #options: ChainUpkeepOptions;
@@ -131,7 +133,7 @@ export class ChainUpkeep {
     store.prune(wanted.base, done, wanted.headerBase);
   }
 
-  /** The first snapshot comes after pruning, because its view keeps LevelDB from freeing what is pruned later. */
+  /** The first snapshot comes after pruning, because it takes space. */
   #pruned(): void {
     if (this.#needsSnapshot && !this.#options.store.isWriting) this.#snapshot();
   }
@@ -145,7 +147,7 @@ export class ChainUpkeep {
     this.#making = head.height;
     store.makeSnapshot(new ManifestSums(head), (error, manifest) => {
       this.#making = undefined;
-      if (error instanceof CodedError && error.code === "SNAPSHOT_TOO_LARGE") {
+      if (error instanceof CodedError && SKIPS_SNAPSHOT.includes(error.code)) {
         log.warn({ code: error.code, height: head.height }, error.message);
       } else if (error !== undefined) {
         onFatal(error);

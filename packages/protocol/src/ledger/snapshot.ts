@@ -79,17 +79,17 @@ export class ManifestSums {
   finish(): Result<Snapshot, SnapshotFault> {
     this.#endChunk();
     const { height, blockHash, feePot, supply, validatorState, utxoAccumulator } = this.#head;
-    const chunks = this.#chunks;
+    const [chunks, { chunkOutputs }] = [this.#chunks, this.#limits];
     if (!equalBytes(sumOf({ chunks }).toBytes(), utxoAccumulator))
       return fail("STORE_CORRUPT", `the unspent outputs on disk are not those of block ${height}`);
     const state = { height, blockHash, feePot, supply, validatorState };
     if (chunks.length <= this.#limits.manifestChunks && fitsFrame({ ...state, chunks }))
-      return ok({ manifest: { ...state, chunks }, pieces: rangesOf({ chunks }) });
+      return ok({ manifest: { ...state, chunks }, pieces: rangesOf({ chunks }), chunkOutputs });
     // The manifest then lists no chunk itself, which leaves the frame to the validators' state.
     const { rest, pieces } = inParts(chunks, this.#limits.partChunks);
     const manifest = { ...state, chunks: [], rest };
     return fitsFrame(manifest)
-      ? ok({ manifest, pieces })
+      ? ok({ manifest, pieces, chunkOutputs })
       : fail(
           "SNAPSHOT_TOO_LARGE",
           `the validators' state of block ${height} does not fit into a frame`,

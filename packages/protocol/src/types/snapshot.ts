@@ -44,6 +44,8 @@ export interface Snapshot {
   readonly manifest: SnapshotManifest;
   /** By the index of a request: the range of a chunk, or an encoded part. A part precedes the chunks that it lists. */
   readonly pieces: readonly (ChunkRange | Uint8Array)[];
+  /** The number of outputs in each chunk but the last. */
+  readonly chunkOutputs: number;
 }
 
 /** The chunks of a list and of all parts after it. */
