@@ -11,6 +11,7 @@ import { endedWithinMerge, mergeEndsProcess } from "../adapters/level-store/merg
 import { PrunedSpace } from "../adapters/level-store/pruned-space.ts";
 import { type LevelDatabase, readPayload, readRecord } from "../adapters/level-store/reads.ts";
 import { seal, UtxoRecord, unseal } from "../adapters/level-store/records.ts";
+import { rewriteSplitKeys } from "../adapters/level-store/split-keys.ts";
 import {
   addressName,
   type ChainPosition,
@@ -107,6 +108,10 @@ export class HistoryDatabase {
       throw unusable("a damaged table cannot be compacted");
     const db = new Database(directory, LEVEL_OPTIONS);
     await db.open();
+    await rewriteSplitKeys(db).catch(async (error: unknown) => {
+      await db.close();
+      throw error;
+    });
     return new HistoryDatabase(db);
   }
 

@@ -73,7 +73,7 @@ const PAUSE_FACTOR = 9;
 
 /** Reads in the background, in slices with pauses. Stops early once `isOver`. The caller closes the iterator. */
 export async function inSlices(
-  iterator: LevelIterator,
+  iterator: { nextv(count: number): Promise<readonly Record[]> },
   isOver: () => boolean,
   take: Take,
 ): Promise<void> {

@@ -136,6 +136,8 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
   let db = await openDatabase(path);
   try {
     const state = await readState(db, options);
+    // Before the audit, whose reads can start a compaction. A rebuild leaves no split key.
+    if (!existsSync(markName(path))) await rewriteSplitKeys(db);
     const base = baseOf(db);
     const found = state && { ...state, base };
     const { holes, summary, isStateUnread } = await findDamage(db, found, options);
@@ -144,7 +146,6 @@ async function openHeld(path: string, options: OpenStoreOptions): Promise<LevelS
       await rebuild(db, found);
       db = await openDatabase(path);
     }
-    await rewriteSplitKeys(db);
     return new LevelStore({
       db,
       state,

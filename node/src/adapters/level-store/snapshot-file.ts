@@ -14,6 +14,8 @@ const RECORD_BYTES = OUTPUT.bytes.length + CRC_BYTES;
 /** Records that are read and checked at once. */
 const SLICE_RECORDS = 1_000;
 
+type OutputRecord = readonly [key: Uint8Array, value: Uint8Array];
+
 export class SnapshotFile {
   readonly #file: FileHandle;
   #count = 0;
@@ -42,24 +44,37 @@ export class SnapshotFile {
   }
 
   /** One call at a time. */
-  async append(records: readonly (readonly [Uint8Array, Uint8Array])[]): Promise<void> {
+  async append(records: readonly OutputRecord[]): Promise<void> {
     await this.#file.appendFile(Buffer.concat(records.flat()));
     this.#count += records.length;
   }
 
+  /** Reads the records from position `first` on, as an iterator of the database does. */
+  from(first: number): { nextv(count: number): Promise<OutputRecord[]> } {
+    let next = first;
+    const nextv = async (most: number): Promise<OutputRecord[]> => {
+      const count = Math.min(most, this.#count - next);
+      const bytes = new Uint8Array(count * RECORD_BYTES);
+      await this.#file.read(bytes, 0, bytes.length, next * RECORD_BYTES);
+      next += count;
+      return Array.from({ length: count }, (_, at) => {
+        const record = bytes.subarray(at * RECORD_BYTES, (at + 1) * RECORD_BYTES);
+        return [record.subarray(0, KEY_BYTES), record.subarray(KEY_BYTES)];
+      });
+    };
+    return { nextv };
+  }
+
   /** At most `count` outputs from position `first` on, as the records of a chunk. @throws if one is unreadable. */
-  async read(first: number, count: number): Promise<Uint8Array> {
+  async chunk(first: number, count: number): Promise<Uint8Array> {
     const outputs = Math.min(count, this.#count - first);
-    const chunk = new Uint8Array(outputs * OUTPUT_RECORD_BYTES);
-    for (let start = 0; start < outputs; start += SLICE_RECORDS) {
-      const slice = new Uint8Array(Math.min(SLICE_RECORDS, outputs - start) * RECORD_BYTES);
-      await this.#file.read(slice, 0, slice.length, (first + start) * RECORD_BYTES);
-      for (let at = 0; at * RECORD_BYTES < slice.length; at++) {
-        const record = slice.subarray(at * RECORD_BYTES, (at + 1) * RECORD_BYTES);
-        const [key, to] = [record.subarray(0, KEY_BYTES), (start + at) * OUTPUT_RECORD_BYTES];
+    const [chunk, records] = [new Uint8Array(outputs * OUTPUT_RECORD_BYTES), this.from(first)];
+    for (let at = 0; at < outputs; ) {
+      for (const [key, value] of await records.nextv(Math.min(SLICE_RECORDS, outputs - at))) {
         // The key's outpoint and the payload are the record, byte for byte.
-        chunk.set(key.subarray(1), to);
-        chunk.set(unseal(key, record.subarray(KEY_BYTES)), to + KEY_BYTES - 1);
+        chunk.set(key.subarray(1), at * OUTPUT_RECORD_BYTES);
+        chunk.set(unseal(key, value), at * OUTPUT_RECORD_BYTES + KEY_BYTES - 1);
+        at++;
       }
     }
     return chunk;

@@ -149,14 +149,17 @@ describe("snapshots of a store", () => {
     const [first, second] = [made(store), made(store)];
     expect(await second).toBeUndefined();
     expect((await first)?.height).toBe(2);
+    await made(store);
     await expect(made(store, world.head)).rejects.toMatchObject({ code: "STORE_CORRUPT" });
     expect(store.snapshots.newest(9)?.height).toBe(2);
   });
 
-  it("are not made if they would fill the disk", async () => {
+  it("are not made if they would fill the disk, and an old one then holds up no pruning", async () => {
     const { store, directory } = await chain(2);
+    await made(store);
     vi.spyOn(store, "utxoCount").mockReturnValueOnce(2 ** 45);
     await expect(made(store)).rejects.toMatchObject({ code: "STORE_DISK_FULL" });
+    expect(store.snapshots.oldestHeight).toBeUndefined();
     expect((await made(store))?.height).toBe(2);
     expect(readdirSync(directory).filter((name) => name.includes("snapshot"))).toEqual([]);
   });

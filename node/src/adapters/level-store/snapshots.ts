@@ -1,6 +1,6 @@
 // The snapshots that a store offers to joining nodes (docs/adr/0025). Each is a copy of the unspent outputs of a past
-// state, with a manifest. They end with the process. Creating one reads, hashes and writes all unspent outputs once, in
-// slices with pauses.
+// state, with a manifest. They end with the process. Creating one first copies the outputs, because an open
+// iterator takes disk space, and then hashes them. Both run in slices with pauses.
 //
 // Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads. A snapshot holds
 // about 2 kB in memory for each chunk.
@@ -27,6 +27,7 @@ export class StoreSnapshots implements Snapshots {
   #kept: readonly KeptSnapshot[] = [];
   #making: Promise<SnapshotManifest | undefined> | undefined;
   readonly #reads = new Set<Promise<void>>();
+  #isReading = false;
   #closed = false;
 
   constructor(db: LevelDatabase) {
@@ -42,9 +43,9 @@ export class StoreSnapshots implements Snapshots {
     return this.#kept.at(-1)?.manifest.height;
   }
 
-  /** Whether one is in progress, with an open iterator. */
+  /** Whether an iterator is open. */
   get isReading(): boolean {
-    return this.#making !== undefined;
+    return this.#isReading;
   }
 
   chunk(height: Height, index: number, done: (records: Uint8Array | undefined) => void): void {
@@ -55,7 +56,7 @@ export class StoreSnapshots implements Snapshots {
       return done(undefined);
     const { pieces, chunkOutputs, file } = kept;
     const earlier = pieces.slice(0, index).filter((one) => !(one instanceof Uint8Array)).length;
-    const read: Promise<void> = file.read(earlier * chunkOutputs, chunkOutputs).then(
+    const read: Promise<void> = file.chunk(earlier * chunkOutputs, chunkOutputs).then(
       (records) => {
         this.#reads.delete(read);
         done(this.#closed ? undefined : records);
@@ -92,14 +93,12 @@ export class StoreSnapshots implements Snapshots {
   }
 
   async #make(sums: SnapshotSums, outputs: number): Promise<SnapshotManifest | undefined> {
-    // Before anything is awaited, so that it shows the current state.
-    const iterator = this.#db.iterator({ ...UTXO_RANGE, fillCache: false });
     let unused: readonly SnapshotFile[] = [];
     try {
-      const file = await SnapshotFile.create(this.#db.location, outputs);
+      const file = await this.#copyOutputs(outputs);
       unused = [file];
       await inSlices(
-        iterator,
+        file.from(0),
         () => this.#closed,
         (records) => {
           for (const [key, value] of records)
@@ -107,7 +106,6 @@ export class StoreSnapshots implements Snapshots {
               outPoint: outPointOfKey(key),
               ...UtxoRecord.deserialize(unseal(key, value)),
             });
-          return file.append(records);
         },
       );
       if (this.#closed) return undefined;
@@ -116,8 +114,36 @@ export class StoreSnapshots implements Snapshots {
       this.#kept = all.slice(0, KEPT);
       unused = all.slice(KEPT).map((old) => old.file);
       return snapshot.manifest;
+    } catch (error) {
+      // The oldest one holds up pruning, so it ends even without a successor.
+      unused = [...unused, ...this.#kept.slice(-1).map((old) => old.file)];
+      this.#kept = this.#kept.slice(0, -1);
+      throw error;
     } finally {
-      await Promise.all([iterator, ...unused].map((resource) => resource.close()));
+      await Promise.all(unused.map((file) => file.close()));
+    }
+  }
+
+  async #copyOutputs(outputs: number): Promise<SnapshotFile> {
+    // Before anything is awaited, so that it shows the current state.
+    const iterator = this.#db.iterator({ ...UTXO_RANGE, fillCache: false });
+    this.#isReading = true;
+    try {
+      const file = await SnapshotFile.create(this.#db.location, outputs);
+      try {
+        await inSlices(
+          iterator,
+          () => this.#closed,
+          (records) => file.append(records),
+        );
+      } catch (error) {
+        await file.close();
+        throw error;
+      }
+      return file;
+    } finally {
+      await iterator.close();
+      this.#isReading = false;
     }
   }
 }

@@ -82,13 +82,17 @@ class BackupRoute {
     // A connection whose request is unread counts as idle, and could lose its slot.
     request.resume();
     this.#isBusy = true;
-    const fields = { to: request.socket.remoteAddress, height: held.store.head()?.height };
+    const fields = { to: request.socket.remoteAddress };
     try {
-      await this.#send(await held.store.beginExport(), response);
-      log.info(fields, "sent the chain to a backup");
+      const chain = await held.store.beginExport();
+      await this.#send(chain, response);
+      log.info({ ...fields, height: chain.state.head.height }, "sent the chain to a backup");
     } catch (error) {
       response.destroy();
-      log.warn({ ...fields, reason: reasonOf(error) }, "could not send the chain to a backup");
+      log.warn(
+        { ...fields, height: held.store.head()?.height, reason: reasonOf(error) },
+        "could not send the chain to a backup",
+      );
     } finally {
       this.#isBusy = false;
     }
