@@ -6,7 +6,11 @@
 
 import { quantityBytes } from "../src/api/quantity.ts";
 import { rfc3339 } from "../src/api/rfc3339.ts";
-import { CONFIG_ANNOTATION, MEMBER_LABEL } from "../src/desired/labels.ts";
+import {
+  ARCHIVED_HEIGHT_ANNOTATION,
+  CONFIG_ANNOTATION,
+  MEMBER_LABEL,
+} from "../src/desired/labels.ts";
 import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import { sizedClaimFactsOf } from "../src/observe/claim-facts.ts";
@@ -37,6 +41,11 @@ export const retentionOf = (pod: KubeObject | undefined): number =>
   Number(
     /retainBlocks: (\d+)/.exec(pod?.metadata.annotations?.[CONFIG_ANNOTATION] ?? "")?.[1] ?? 0,
   );
+
+const archivedHeightOf = ({ spec, metadata }: KubeObject): number =>
+  JSON.stringify(spec).includes(ARCHIVED_HEIGHT_ANNOTATION)
+    ? Number(metadata.annotations?.[ARCHIVED_HEIGHT_ANNOTATION] ?? 0)
+    : Number.POSITIVE_INFINITY;
 
 export class FakeDisks {
   readonly #bench: OperatorBench;
@@ -137,8 +146,9 @@ export class FakeDisks {
     this.#volumes.set(claimUid, volume);
     volume.lowestBlock ||= Number(trusted ?? 1);
     const retained = retentionOf(pod);
-    if (retained > 0 && this.skippedBlocks > retained) {
-      volume.lowestBlock = Math.max(volume.lowestBlock, this.skippedBlocks - retained + 1);
+    const pruned = Math.min(this.skippedBlocks - retained, archivedHeightOf(pod));
+    if (retained > 0 && pruned > 0) {
+      volume.lowestBlock = Math.max(volume.lowestBlock, pruned + 1);
       volume.usedBytes = PRUNED_BYTES;
     }
     if (volume.movedTo !== undefined) this.#crash(name, "DATA_DIR_MOVED");

@@ -45,6 +45,7 @@ import { backupRoute } from "./backup/backup-route.ts";
 import { buildVersion } from "./build-version.ts";
 import { buildNode, type ConsensusNode, type NodeOptions } from "./consensus-node.ts";
 import { checkDataFormats } from "./data-formats.ts";
+import { ArchivedHeight } from "./disk/archived-height.ts";
 import { DiskWatch } from "./disk/disk-watch.ts";
 import { freeSpaceForStart } from "./disk/free-space.ts";
 import { handOver, takeOver } from "./hand-over.ts";
@@ -301,7 +302,8 @@ function assemble(
   { env, onFatal }: DaemonOptions,
 ) {
   const { config, log, metrics, genesis, genesisHash, identity, store, transport } = opened;
-  const upkeep = new ChainUpkeep({ ...opened, clock: systemClock, onFatal });
+  const archived = new ArchivedHeight(config.genesisFile);
+  const upkeep = new ChainUpkeep({ ...opened, archived, clock: systemClock, onFatal });
   const commits = new CommitListeners();
   const catchUp = new CatchUpMeter({ metrics, clock: systemClock, ...genesis.parameters });
   const ports = {

@@ -41,6 +41,8 @@ export const INTENT_ANNOTATION = "timecoin.dev/intent";
 export const TEMPLATE_ANNOTATION = "timecoin.dev/template";
 /** On the pod: its member's configuration file, which the pod mounts from here. */
 export const CONFIG_ANNOTATION = "timecoin.dev/config";
+/** On the pod of a member that prunes: the height up to which an archive has every block. The pod mounts it. */
+export const ARCHIVED_HEIGHT_ANNOTATION = "timecoin.dev/archived-height";
 /** On the pod of a member that has template.settings: their hash. */
 export const SETTINGS_ANNOTATION = "timecoin.dev/settings";
 /** On the pod of a validator whose key was rotated: the number of its key. */

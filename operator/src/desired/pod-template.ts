@@ -7,6 +7,7 @@
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
+import { ARCHIVED_HEIGHT_FILE } from "@timecoin/sdk/node/archived-height";
 import { isFenced } from "../api/lifecycle-spec.ts";
 import type { JsonObject } from "../api/manifest.ts";
 import { GRACE_PERIOD_SECONDS } from "../api/node-settings.ts";
@@ -19,6 +20,7 @@ import { GENESIS_KEY } from "./genesis-config-map.ts";
 import { intentHash } from "./intent-hash.ts";
 import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "./keys-secret.ts";
 import {
+  ARCHIVED_HEIGHT_ANNOTATION,
   CONFIG_ANNOTATION,
   GENESIS_HASH_ANNOTATION,
   KEY_LABEL,
@@ -44,6 +46,7 @@ import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER, NEXT_KEY_PATH } f
 import { NODE_CONTAINER } from "./pod-part-rules.ts";
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
+import { followsArchive } from "./retention.ts";
 import { rpcLabels } from "./rpc-servers.ts";
 import { schedulingOf } from "./scheduling.ts";
 import { defaultContainerOf, type NodeContainer, withParts } from "./with-parts.ts";
@@ -177,6 +180,11 @@ const CONFIG_FIELD = { fieldPath: `metadata.annotations['${CONFIG_ANNOTATION}']`
 export const CONFIG_SOURCE = {
   downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
 };
+/** The file is empty until the operator annotates the pod, and changes without a restart. */
+const ARCHIVED_FIELD = { fieldPath: `metadata.annotations['${ARCHIVED_HEIGHT_ANNOTATION}']` };
+const ARCHIVED_SOURCE = {
+  downwardAPI: { items: [{ path: ARCHIVED_HEIGHT_FILE, fieldRef: ARCHIVED_FIELD }] },
+};
 
 function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonObject {
   const { member } = input;
@@ -275,6 +283,7 @@ export function memberVolumes(
     },
     ...(keyNumber === undefined ? [] : [{ secret: nextKey }]),
     ...(hasToken ? [{ secret: { name: chaosSecretName(network), items: [token] } }] : []),
+    ...(followsArchive(owner.spec, member) && owner.holdsPruning !== true ? [ARCHIVED_SOURCE] : []),
   ];
   return [
     { name: "etc", projected: { defaultMode: 0o440, sources } },

@@ -31,6 +31,10 @@ export function retentionsOf(spec: NetworkSpec): readonly number[] {
 export const discardsOldBlocks = (spec: NetworkSpec): boolean =>
   spec.discardOldBlocksOf === spec.chain.id;
 
+/** Whether the member prunes only the blocks that an archive has. */
+export const followsArchive = (spec: NetworkSpec, member: InGroup): boolean =>
+  retainBlocksOf(spec, member) > 0 && !discardsOldBlocks(spec);
+
 export const discardAdvice = (spec: NetworkSpec): string =>
   `To give up the old blocks permanently, set spec.discardOldBlocksOf to ${spec.chain.id}`;
 

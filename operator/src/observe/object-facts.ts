@@ -8,6 +8,7 @@ import { parseNode } from "../api/node.ts";
 import { RELEASE_GATE } from "../desired/bound-pod.ts";
 import { intentOf } from "../desired/intent-hash.ts";
 import {
+  ARCHIVED_HEIGHT_ANNOTATION,
   CHECK_LABEL,
   FIRST_START_ANNOTATION,
   KEY_NUMBER_ANNOTATION,
@@ -58,6 +59,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const keyNumber = annotations[KEY_NUMBER_ANNOTATION];
   const next = annotations[NEXT_KEY_ANNOTATION];
   const settingsHash = annotations[SETTINGS_ANNOTATION];
+  const archived = annotations[ARCHIVED_HEIGHT_ANNOTATION];
   const suspects = [...stuckInitContainers(pod), ...own, ...containers];
   return {
     name: pod.metadata.name ?? "",
@@ -68,6 +70,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     running: own.some(isRunning),
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
     ...(settingsHash === undefined ? {} : { settingsHash }),
+    ...(archived === undefined ? {} : { archivedHeight: Number(archived) || 0 }),
     ...initIn(pod.spec),
     nodeName: textIn(pod.spec, "nodeName"),
     waiting: waitingReason(suspects, conditions),

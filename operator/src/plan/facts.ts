@@ -100,6 +100,8 @@ export interface PodFacts {
   readonly templateHash: string;
   /** The hash of its template.settings, if it has any. */
   readonly settingsHash?: string;
+  /** Its node prunes no block above this height. */
+  readonly archivedHeight?: number;
   /** The container other than the node's that `waiting` is about, or that alone keeps the pod from being ready. */
   readonly culprit?: string;
   /** It has `--init`, from an operator before 0.2.0. */

@@ -18,6 +18,7 @@ import type { Bases } from "../../adapters/level-store/pruning.ts";
 import type { Log } from "../../ports.ts";
 import { type GenesisReadings, hashesOf, readGenesis } from "../genesis-file.ts";
 import { chainDirectory, finished, historyDirectory } from "../open-chain.ts";
+import { ArchivedHeight } from "./archived-height.ts";
 import { basesToKeep, type Retention } from "./retention.ts";
 
 /** With less free space than this, or than its reserve, a node prunes before it starts. */
@@ -27,6 +28,8 @@ export interface PruneRequest {
   readonly dataDir: string;
   readonly readings: GenesisReadings;
   readonly retention: Retention;
+  /** No block above it is pruned. */
+  readonly archivedHeight?: number;
   /** It stops early once so much is free besides the reserve. */
   readonly enoughBytes?: number;
   /** Deletes the history of payments once the chain is checked, or if there is no space to check it. */
@@ -54,7 +57,7 @@ export async function pruneStopped(request: PruneRequest): Promise<Pruned> {
 }
 
 async function prune(
-  { dataDir, readings, retention, dropHistory = false }: PruneRequest,
+  { dataDir, readings, retention, archivedHeight, dropHistory = false }: PruneRequest,
   isEnough: () => boolean,
 ): Promise<Pruned> {
   const open = (): Promise<LevelStore> =>
@@ -75,7 +78,7 @@ async function prune(
     const head = store.head();
     const { parameters } = readings.choose(store.genesisHash()).genesis;
     if (head !== undefined)
-      await store.pruneNow(basesToKeep(head, retention, parameters), isEnough);
+      await store.pruneNow(basesToKeep(head, retention, parameters, archivedHeight), isEnough);
     return { base: store.base(), headerBase: store.headerBase(), height: head?.height ?? 0 };
   } finally {
     await finished((done) => store.close(done));
@@ -92,10 +95,17 @@ export async function freeSpaceForStart(config: NodeConfig, log: Log): Promise<v
   const lowBytes = Math.max(LOW_BYTES, reserveBytesIn(dataDir));
   const { freeBytes } = diskSpaceAt(dataDir);
   if (freeBytes >= lowBytes) return;
+  const archivedHeight = new ArchivedHeight(config.genesisFile).read();
   log.warn({ freeBytes }, "the disk is nearly full: pruning before the start");
   const readings = readGenesis(config.genesisFile, config.genesisHash);
   try {
-    const pruned = await pruneStopped({ dataDir, readings, retention, enoughBytes: 2 * lowBytes });
+    const pruned = await pruneStopped({
+      dataDir,
+      readings,
+      retention,
+      archivedHeight,
+      enoughBytes: 2 * lowBytes,
+    });
     log.info({ ...pruned, freeBytes: diskSpaceAt(dataDir).freeBytes }, "pruned before the start");
   } catch (error) {
     // The start itself repairs or migrates the database, or refuses it.

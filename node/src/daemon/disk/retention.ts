@@ -10,13 +10,17 @@ import type { Bases } from "../../adapters/level-store/pruning.ts";
 
 export type Retention = Pick<NodeConfig["store"], "retainBlocks" | "keepHeaders">;
 
-/** The lowest heights to keep. Those below 1 keep all. */
+/**
+ * The lowest heights to keep. Those below 1 keep all.
+ * @param archivedHeight no block above it is pruned.
+ */
 export function basesToKeep(
   { height, validatorState }: ChainHead,
   { retainBlocks, keepHeaders }: Retention,
   parameters: Pick<LedgerParams, "maxEvidenceAgeBlocks">,
+  archivedHeight = Number.POSITIVE_INFINITY,
 ): Bases {
-  const base = retainBlocks === 0 ? 1 : height - retainBlocks + 1;
+  const base = retainBlocks === 0 ? 1 : Math.min(height - retainBlocks, archivedHeight) + 1;
   const needed = keepHeaders ? oldestEvidenceHeight(validatorState, height, parameters) : base;
   return { base, headerBase: Math.min(base, needed) };
 }

@@ -1,5 +1,6 @@
 import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
 import type { Height } from "@timecoin/protocol/types/chain";
+import { CodedError } from "@timecoin/protocol/types/errors";
 import type { SnapshotManifest } from "@timecoin/protocol/types/snapshot";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
@@ -19,6 +20,7 @@ class World {
   #oldest: Height | undefined;
   #base = 1;
   headerBase = 1;
+  archivedHeight = Number.POSITIVE_INFINITY;
   readonly #upkeep = new ChainUpkeep({
     config: {
       store: { snapshotEveryBlocks: 200, retainBlocks: 600, keepHeaders: true },
@@ -38,6 +40,7 @@ class World {
       },
       snapshots: this.#shelf(),
     },
+    archived: { read: () => this.archivedHeight },
     clock: this.clock,
     log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     metrics: new RecordedMetrics(),
@@ -54,6 +57,7 @@ class World {
 
   /** Blocks up to this height, one in 100 ms. */
   grow(height: Height): void {
+    if (this.#head.height === 0) this.#upkeep.start();
     for (let next = this.#head.height + 1; next <= height; next++) {
       this.clock.advance(100);
       this.#head = { ...this.#head, height: next };
@@ -91,6 +95,28 @@ describe("ChainUpkeep", () => {
     expect(world.pruned).toHaveLength(Math.ceil(4_450 / BATCH_BLOCKS));
     expect([lastPruned(world), world.headerBase]).toEqual([4_451, 4_050]);
     expect(world.making.map(({ height }) => height)).toEqual([5_050]);
+  });
+
+  it("prunes no block above the archived height, and follows that without any commit", () => {
+    const world = new World();
+    world.archivedHeight = 0;
+    world.startAt(5_050);
+    const bases = [0, 700, 9_000].map((height) => {
+      world.archivedHeight = height;
+      world.clock.advance(10_000);
+      return lastPruned(world);
+    });
+    expect(bases).toEqual([1, 701, 4_451]);
+  });
+
+  it("tries again on a halted chain if the disk has no space for a snapshot", () => {
+    const world = new World();
+    world.startAt(300);
+    world.making.shift()?.done(new CodedError("STORE_DISK_FULL", "no space"), undefined);
+    world.clock.advance(25_000);
+    expect(world.making).toEqual([]);
+    world.clock.advance(10_000);
+    expect(world.making.map(({ height }) => height)).toEqual([300]);
   });
 
   it("keeps the blocks that a node needs to join by an offered snapshot", () => {

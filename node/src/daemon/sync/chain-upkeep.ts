@@ -11,6 +11,7 @@ import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { LevelStore } from "../../adapters/level-store/level-store.ts";
 import { type Bases, isBelow } from "../../adapters/level-store/pruning.ts";
 import type { Clock, Log, Metrics, Timer } from "../../ports.ts";
+import type { ArchivedHeight } from "../disk/archived-height.ts";
 import { basesToKeep, type Retention } from "../disk/retention.ts";
 
 export interface ChainUpkeepOptions {
@@ -20,6 +21,7 @@ export interface ChainUpkeepOptions {
     LevelStore,
     "head" | "base" | "headerBase" | "isWriting" | "makeSnapshot" | "prune" | "snapshots"
   >;
+  readonly archived: Pick<ArchivedHeight, "read">;
   readonly clock: Pick<Clock, "monotonicMs" | "startTimer">;
   readonly log: Log;
   readonly metrics: Metrics;
@@ -37,6 +39,7 @@ const BELOW_SNAPSHOT = 100;
 /** The pause between two batches of pruning, as a multiple of the time that the first took. */
 const PAUSE_FACTOR = 3;
 const MAX_PAUSE_MS = 250;
+const ARCHIVED_POLL_MS = 5_000;
 /** The node can go on without a snapshot. */
 const SKIPS_SNAPSHOT: readonly string[] = ["SNAPSHOT_TOO_LARGE", "STORE_DISK_FULL"];
 
@@ -45,11 +48,13 @@ export class ChainUpkeep {
   #madeAtMs = -LEAST_AGE_MS;
   /** The height of the snapshot in progress. */
   #making: Height | undefined;
-  /** Whether the snapshot of the start is still to be made. */
+  /** Whether a snapshot is to be made at any height, because none is on offer. */
   #needsSnapshot = false;
   /** A batch is being written. */
   #isPruning = false;
   #nextBatch: Timer | undefined;
+  #archivedHeight = 0;
+  #nextPoll: Timer | undefined;
   #isStopped = false;
 
   constructor(options: ChainUpkeepOptions) {
@@ -64,12 +69,13 @@ export class ChainUpkeep {
     const { snapshotEveryBlocks } = config.store;
     const isLong = store.base() > 1 || (store.head()?.height ?? 0) >= snapshotEveryBlocks;
     this.#needsSnapshot = snapshotEveryBlocks > 0 && isLong;
-    this.#prune();
+    this.#followArchive();
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#nextBatch?.cancel();
+    this.#nextPoll?.cancel();
   }
 
   /** What /status shows. */
@@ -90,10 +96,18 @@ export class ChainUpkeep {
     // If several blocks were written together, only the last one's state is readable.
     if (store.head()?.height !== height) return;
     const isDue = snapshotEveryBlocks > 0 && height % snapshotEveryBlocks === 0;
-    const isSpaced = clock.monotonicMs() - this.#madeAtMs >= LEAST_AGE_MS;
-    if (isDue && isSpaced && this.#making === undefined) {
+    if (isDue && this.#isSpaced() && this.#making === undefined) {
       this.#madeAtMs = clock.monotonicMs();
       this.#snapshot();
+    }
+    this.#prune();
+  }
+
+  #followArchive(): void {
+    const { archived, clock, config } = this.#options;
+    if (config.store.retainBlocks > 0) {
+      this.#archivedHeight = archived.read();
+      this.#nextPoll = clock.startTimer(ARCHIVED_POLL_MS, () => this.#followArchive());
     }
     this.#prune();
   }
@@ -101,7 +115,12 @@ export class ChainUpkeep {
   /** The lowest heights that must stay. */
   #wanted(head: ChainHead): Bases {
     const { config, genesis, store } = this.#options;
-    const { base, headerBase } = basesToKeep(head, config.store, genesis.parameters);
+    const { base, headerBase } = basesToKeep(
+      head,
+      config.store,
+      genesis.parameters,
+      this.#archivedHeight,
+    );
     // The snapshot in progress will be offered later, and needs its blocks then.
     const oldest = Math.min(store.snapshots.oldestHeight ?? Infinity, this.#making ?? Infinity);
     const needed = oldest - BELOW_SNAPSHOT;
@@ -135,7 +154,11 @@ export class ChainUpkeep {
 
   /** The first snapshot comes after pruning, because it takes space. */
   #pruned(): void {
-    if (this.#needsSnapshot && !this.#options.store.isWriting) this.#snapshot();
+    if (this.#needsSnapshot && this.#isSpaced() && !this.#options.store.isWriting) this.#snapshot();
+  }
+
+  #isSpaced(): boolean {
+    return this.#options.clock.monotonicMs() - this.#madeAtMs >= LEAST_AGE_MS;
   }
 
   #snapshot(): void {
@@ -149,6 +172,10 @@ export class ChainUpkeep {
       this.#making = undefined;
       if (error instanceof CodedError && SKIPS_SNAPSHOT.includes(error.code)) {
         log.warn({ code: error.code, height: head.height }, error.message);
+        // Pruning may make space, also while the chain is halted.
+        this.#needsSnapshot =
+          error.code === "STORE_DISK_FULL" && store.snapshots.oldestHeight === undefined;
+        this.#madeAtMs = clock.monotonicMs();
       } else if (error !== undefined) {
         onFatal(error);
       } else if (manifest !== undefined) {

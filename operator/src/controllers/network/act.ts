@@ -21,6 +21,7 @@ import { evictAsDecided } from "./permits/evict.ts";
 import { keepChaosSecret, restoreReplicas, takeDown } from "./permits/experiments.ts";
 import { prune } from "./prune.ts";
 import { approveRules } from "./rules/approve.ts";
+import { keepArchivedHeights } from "./storage/archived-height.ts";
 import { growClaims } from "./storage/grow-claims.ts";
 import { keepCheckPods } from "./upgrade/check-pods.ts";
 
@@ -36,8 +37,10 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const isIdle = spec.paused || awaitsCrd(facts.network);
   if (isIdle || decision.findings.accepted.status !== "True")
     await refusals.isDone(restoreReplicas(options, facts.network));
-  if (!isIdle)
+  if (!isIdle) {
     await attempt("remove restored pods", () => removeFirstStartPods(options, view, decision));
+    await attempt("limit pruning", () => keepArchivedHeights(options, view));
+  }
   if (decision.isHeld || isIdle || facts.leftovers.length > 0) return;
   const hasKeys = await attempt("make keys", () => createKeys(options, view, decision));
   if (!hasKeys && hasNeverStarted(facts)) return;

@@ -9,8 +9,13 @@ import {
   MAX_COMPLETE_COPIES,
   type StorageStatus,
 } from "../../api/storage-spec.ts";
-import { discardsOldBlocks, retainBlocksOf, retentionsOf } from "../../desired/retention.ts";
-import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
+import {
+  discardsOldBlocks,
+  followsArchive,
+  retainBlocksOf,
+  retentionsOf,
+} from "../../desired/retention.ts";
+import { type Facts, isValidator, type MemberFacts, type PodFacts } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { provenOf } from "../health/trusted-block.ts";
 import { genesisDecision } from "../keys/custody.ts";
@@ -22,6 +27,8 @@ import { hasNeverStarted } from "../validation/spec-checks.ts";
  */
 const NEAR_SHARE = 1 / 4;
 const HOLD_SHARE = 1 / 2;
+/** A pod's limit of pruning is raised in steps of this share of its retention, which bounds the writes. */
+const STEP_SHARE = 1 / 4;
 /** Takes the place of the retention if no member prunes. */
 const UNPRUNED_BLOCKS = 4_000;
 
@@ -79,6 +86,20 @@ function isArchived(facts: Facts, share: number, among = keepersOf(facts)): bool
   const blocks = asksToPrune(facts) ? Math.min(...pruningRetentions(facts)) : UNPRUNED_BLOCKS;
   const { decidedHeight = 0 } = provenOf(facts);
   return decidedHeight > 0 && archivedHeight(facts, among) + share * blocks >= decidedHeight;
+}
+
+/** The pods whose limit of pruning is above the archived height, or a step below it. */
+export function pruneLimitsOf(
+  facts: Facts,
+): readonly { readonly pod: PodFacts; readonly height: number }[] {
+  const { spec } = facts.network;
+  if (!asksToPrune(facts)) return [];
+  const height = archivedHeight(facts);
+  return facts.members.flatMap(({ member, pod }) => {
+    if (pod === undefined || pod.deleting || !followsArchive(spec, member)) return [];
+    const lag = height - (pod.archivedHeight ?? 0);
+    return lag < 0 || lag >= STEP_SHARE * retainBlocksOf(spec, member) ? [{ pod, height }] : [];
+  });
 }
 
 /** Whether the members that the spec asks to prune must keep their blocks for now. */

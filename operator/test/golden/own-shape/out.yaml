@@ -409,7 +409,7 @@ metadata:
       controller: true
       blockOwnerDeletion: true
   annotations:
-    timecoin.dev/intent: d08615651c7598c254acee9a05bb5ea1c051214bc9aae91a93c0721adcc4409d
+    timecoin.dev/intent: e9fb1a8b3b709f1e0b5a108e5d2e377d89f0dd5b1dc89060f93229d4274fe853
 spec:
   replicas: 1
   serviceName: shaped-p2p
@@ -470,7 +470,7 @@ spec:
             maxTxs: 50000
         timecoin.dev/settings: a8cde00de087e0c9
         timecoin.dev/genesis-hash: 9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f9f
-        timecoin.dev/template: 7c63868d32b3217efa1c8caeb5d71d75f397157a4545191a779dd0f2a32e02e1
+        timecoin.dev/template: 6a40025710ea7da68d8ad0ffdf0c2c4bd95e997c35f05876d3cdc83dc94a5f84
     spec:
       serviceAccountName: shaped-node
       automountServiceAccountToken: false
@@ -593,6 +593,11 @@ spec:
                       path: keys/validator.json
                     - key: node.json
                       path: keys/node.json
+              - downwardAPI:
+                  items:
+                    - path: archived-height
+                      fieldRef:
+                        fieldPath: metadata.annotations['timecoin.dev/archived-height']
         - name: data
           persistentVolumeClaim:
             claimName: shaped-val-0-data

@@ -76,6 +76,22 @@ it("an old network prunes only while its archive keeps up", async () => {
   expect([retentionOf(pod("val-0")), risk().reason]).toEqual([0, "LastCompleteCopy"]);
 });
 
+it("no block is lost while the archive is stuck and no member can be restarted", async () => {
+  await aged(PRUNED);
+  disks.syncedTo.set("old-0", 100_100);
+  bench.applyNetwork({ spec: { ...PRUNED, paused: true } });
+  await bench.settle();
+  disks.skippedBlocks += 50_000;
+  await new TaskBench(bench).turns(3);
+  expect([retentionOf(pod("val-0")), bench.cluster.evicted]).toEqual([4_000, []]);
+  expect(lowest("val-0")[0]).toBeGreaterThan(100_000);
+  expect(lowest("val-0")[0]).toBeLessThanOrEqual(100_101);
+  disks.syncedTo.clear();
+  await apply(PRUNED);
+  await new TaskBench(bench).turns(3);
+  expect(lowest("val-0")).toEqual([146_001]);
+});
+
 it("the last archive stays until the next has synced, or its blocks are given up by name", async () => {
   await aged(PRUNED);
   const remains = () =>
