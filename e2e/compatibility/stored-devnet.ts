@@ -69,13 +69,13 @@ export class StoredDevnet {
     );
   }
 
-  /** `entry` is the nodes' program. */
-  static async unpack(release: string, entry = TIMED): Promise<StoredDevnet> {
+  /** `entry` is the nodes' program. Without `basePort`, they get the first free ports of a devnet. */
+  static async unpack(release: string, entry = TIMED, basePort?: number): Promise<StoredDevnet> {
     const directory = mkdtempSync(join(tmpdir(), "timecoin-stored-"));
     await run("tar", ["-xzf", fixturePaths(release).devnet, "-C", directory], {
       timeoutMs: WAIT_MS,
     });
-    return new StoredDevnet(release, { directory, entry }, await choosePorts(MAX_NODES, undefined));
+    return new StoredDevnet(release, { directory, entry }, await choosePorts(MAX_NODES, basePort));
   }
 
   /** `number` counts from 1, as the nodes' names do. */

@@ -111,7 +111,8 @@ function moveToFreePorts(devnet: StoredDevnet): void {
 }
 
 it("`timed devnet --dir` migrates it by itself", async () => {
-  const devnet = await StoredDevnet.unpack(FIRST_RELEASE);
+  // Below the ranges that other tests choose from, because one of them would take a released range.
+  const devnet = await StoredDevnet.unpack(FIRST_RELEASE, TIMED, 20_000 + 100 * (process.pid % 20));
   const timed = new DevnetProcess(join(devnet.directory, "devnet.log"));
   onTestFinished(async () => {
     await timed.end("SIGTERM");
