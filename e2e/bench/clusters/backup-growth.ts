@@ -48,12 +48,10 @@ const backUpAndRestore = (store: Seaweed, size: GrowthSize, say: Say) =>
     const source = network.node(0);
     const chain = `--genesis-hash=${(await source.answer()).genesisHash}`;
     const key = `--node-key-file=${network.paths.nodeKey(source.plan.name)}`;
-    const create = await timedBackup(store, [
-      "create",
-      chain,
-      key,
-      `--from=${opsUrlOf(source.plan)}`,
-    ]);
+    const args = ["create", chain, key, `--from=${opsUrlOf(source.plan)}`];
+    // The server delays its first uploads, which would flatter the ratio.
+    await timedBackup(store, args);
+    const create = await timedBackup(store, args);
     const folder = `--data-dir=${join(network.directory, "restored")}`;
     const restore = await timedBackup(store, ["restore", chain, folder]);
     say(`${size.blocks} blocks: ${JSON.stringify({ create, restore })}`);
@@ -63,8 +61,6 @@ const backUpAndRestore = (store: Seaweed, size: GrowthSize, say: Say) =>
 export async function measureGrowth(weed: string, size: GrowthSize, say: Say): Promise<Figure[]> {
   await using store = await Seaweed.start({ weed });
   await store.createBucket(BUCKET);
-  // The server delays its first write, which would flatter the ratio.
-  await store.write(BUCKET, "first", Buffer.alloc(2 ** 20));
   const small = await backUpAndRestore(store, size, say);
   const large = await backUpAndRestore(store, { ...size, blocks: 10 * size.blocks }, say);
   const figuresOf = (what: string, command: "create" | "restore"): Figure[] => {
