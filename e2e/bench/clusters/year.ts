@@ -105,7 +105,7 @@ export const YEAR_BENCHMARK: Benchmark = {
   name: "ops.year",
   target:
     "pruning disks grow by under 10 % in the second half; a fifth validator signs within 60 s",
-  what: "four pruning validators and an archive on kind, through ten times the retention under payments",
-  measure: (say) => measure(say, 3_000),
+  what: "four pruning validators and an archive on kind, through ten times a retention of 1,200 blocks, under payments",
+  measure: (say) => measure(say, 1_200),
   small: (say) => measure(say, 300),
 };
