@@ -22,19 +22,24 @@ export interface Retention {
 
 /**
  * The ids to delete, the oldest first. What another release or chain wrote stays.
+ * While the newest verified backup has block 1, pruned ones take the place of no other that has it.
  * @param backups of one series, the newest first.
  */
 export function surplusOf(
-  backups: readonly Pick<ListedBackup, "id" | "state">[],
+  backups: readonly Pick<ListedBackup, "id" | "state" | "firstHeight">[],
   { keep, spared }: Retention,
 ): string[] {
-  let newerVerified = 0;
+  const keepsOldBlocks = backups.find(({ state }) => state === "Verified")?.firstHeight === 1;
+  const newer = { verified: 0, complete: 0 };
   const surplus: string[] = [];
-  for (const { id, state } of backups) {
+  for (const { id, state, firstHeight } of backups) {
     const needed = state === "Verified" ? Math.max(1, keep) : 1;
     const isOurs = state !== "Unsupported" && state !== "Foreign";
-    if (isOurs && newerVerified >= needed && id !== spared) surplus.push(id);
-    if (state === "Verified") newerVerified += 1;
+    const successors = keepsOldBlocks && firstHeight === 1 ? newer.complete : newer.verified;
+    if (isOurs && successors >= needed && id !== spared) surplus.push(id);
+    if (state !== "Verified") continue;
+    newer.verified += 1;
+    if (firstHeight === 1) newer.complete += 1;
   }
   return surplus.toReversed();
 }
