@@ -9,6 +9,7 @@ import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { validResponse } from "../../plan/health/health.ts";
 import { subjectsOf } from "../../plan/permits/tasks.ts";
+import { guardsOldBlocks, keepsAllBlocks } from "../../plan/storage/copies.ts";
 import { bucketOfTask } from "./bucket-findings.ts";
 import { aborted, refused, running, type TaskState, unsafe } from "./states.ts";
 import { claimStep, nextStep, type Step, type TaskInput } from "./steps.ts";
@@ -79,6 +80,12 @@ function checkingBucket({ facts, task, findings }: TaskInput, subject: MemberFac
     );
   const { backup } = checker.end;
   if (backup === undefined) return aborted(`pod ${name} has reported no backup`);
+  const { member, backupId } = task.spec;
+  const needsAll = member !== undefined && keepsAllBlocks(facts, subject) && guardsOldBlocks(facts);
+  if (needsAll && backupId === undefined && backup.firstHeight > 1)
+    return aborted(
+      `backup ${backup.id} begins at block ${backup.firstHeight}, and ${member} is to keep all blocks. Name a backup that has block 1 in backupId, or this one to go without the old blocks`,
+    );
   return running(`backup ${backup.id} is valid`, { step: "Stopping", backup });
 }
 

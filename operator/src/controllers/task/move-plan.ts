@@ -23,8 +23,10 @@ export function moveOf(input: MoveInput): Omit<TaskPlan, "genesisHash"> | TaskSt
   const { member, claim, transfer } = subject;
   const { name } = member;
   const own = templateOf(facts.network.spec, member).storage.size;
-  const size = spec.move?.size ?? transfer?.size ?? own;
-  const fault = moveFault(input, size, own);
+  const wanted = spec.move?.size ?? transfer?.size ?? own;
+  const made = newClaimSizeOf(subject);
+  const size = made ?? wanted;
+  const fault = moveFault(input, wanted, own);
   if (fault !== undefined) return refused(fault);
   const [data, carrier] = [claimName, transferName].map((of) => of(facts.network.name, name));
   if (transfer?.deleting === true) return waiting(`claim ${carrier} is being deleted`);
@@ -38,7 +40,9 @@ export function moveOf(input: MoveInput): Omit<TaskPlan, "genesisHash"> | TaskSt
     deletesClaim: transfer?.takenFrom ?? claim?.uid ?? "",
     steps: [
       ...(isInTransfer(subject) ? [`Claim ${carrier} holds the data of ${name} already.`] : there),
-      `Delete the old claim ${data}, and create it again with ${size}.`,
+      made === undefined
+        ? `Delete the old claim ${data}, and create it again with ${size}.`
+        : `Claim ${data} was created again already, with ${size}. For another size, move ${name} again afterwards.`,
       `Move the data there, delete claim ${carrier}, and start ${name}.`,
     ],
     risks: [
@@ -47,6 +51,14 @@ export function moveOf(input: MoveInput): Omit<TaskPlan, "genesisHash"> | TaskSt
       ...rpcWarnings(facts, [name]),
     ],
   };
+}
+
+/** Set if an earlier task has created the new claim. It stays, because it may hold the data already. */
+function newClaimSizeOf({ claim, transfer }: MemberFacts): string | undefined {
+  if (transfer?.takenFrom === undefined || claim?.sizeBytes === undefined) return undefined;
+  return claim.deleting || claim.uid === transfer.takenFrom
+    ? undefined
+    : quantityText(claim.sizeBytes);
 }
 
 function moveFault(

@@ -85,8 +85,9 @@ it("is finished by the next task, at whichever step one is deleted", async () =>
   tasks.apply({ action: "Restore", member: "val-2", source: "Peers", newClaim: true });
   await tasks.reach("Unsafe");
   deleteTask();
-  tasks.apply({ action: "Move", member: "val-2" });
+  tasks.apply({ action: "Move", member: "val-2", move: { size: "50Gi" } });
   await tasks.finish();
+  expect(tasks.state()).toContain("moved val-2 to a claim of 30Gi");
   expectMoved("val-2");
 });
 

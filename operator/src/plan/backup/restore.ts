@@ -175,7 +175,7 @@ function whyNotOlder(request: RestoreSpec, backup: StoredBackup, newest: string)
   const { backupId, giveUpBlocksUntil = "" } = request;
   const isOlder = backupId !== undefined && Date.parse(backup.blockTime) < Date.parse(newest);
   if (!isOlder || Date.parse(giveUpBlocksUntil) === Date.parse(newest)) return undefined;
-  return `backup ${backup.id} ends at ${backup.blockTime}, and the bucket has later blocks. To take the newest verified backup, remove spec.restore.backupId. To lose those blocks and their payments, set spec.restore.giveUpBlocksUntil to "${newest}"`;
+  return `backup ${backup.id} ends at ${backup.blockTime}, and the bucket has later blocks. If the newest verified backup is sound, remove spec.restore.backupId. To lose those blocks and their payments, set spec.restore.giveUpBlocksUntil to "${newest}"`;
 }
 
 export const genesisCommand = (name: string, backupId: string | undefined): RestoreCommand => ({
@@ -242,7 +242,10 @@ function followed(facts: Facts, task: TaskRun): RestoreStep {
   const { reason, message } = stateOfRun(task);
   const text = `task ${task.name}: ${message}`;
   if (reason === "Refused")
-    return failed(facts, `${text}. To try again, delete that task or change spec.restore`);
+    return failed(
+      facts,
+      `${text}. To try again, delete that task. If the backup is damaged, name an older one in spec.restore.backupId`,
+    );
   return { ...(reason === "Failed" ? failed : restoring)(facts, text), task: task.name };
 }
 

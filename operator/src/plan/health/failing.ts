@@ -6,6 +6,7 @@
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { isHeldByTask } from "../../api/task-permit.ts";
+import { retainBlocksOf } from "../../desired/retention.ts";
 import type { Causes } from "../decision.ts";
 import {
   type ChainState,
@@ -179,7 +180,9 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
   }
   if (hasNoPeers(facts, subject)) return `${member.name} has no peers`;
   if (subject.response?.lowestPeerBlock !== undefined)
-    return `${member.name} needs blocks that its peers have pruned: start an archive, or run a Restore task with source PeerSnapshot or Backup`;
+    return retainBlocksOf(facts.network.spec, member) === 0
+      ? `${member.name} needs blocks that its peers have pruned: start an archive that has them, or run a Restore task with source Bucket or Backup. With source PeerSnapshot it would lack the old blocks`
+      : `${member.name} needs blocks that its peers have pruned: start an archive, or run a Restore task with source PeerSnapshot, Bucket or Backup`;
   if (pod.ready) return `${member.name} is ready but does not sign`;
   if (pod.halted) return `${member.name} has halted permanently`;
   if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;

@@ -137,10 +137,13 @@ export function storageStatusOf(facts: Facts): StorageStatus | undefined {
   // A full node that keeps all blocks is the likeliest to stay an archive.
   const rank = (each: MemberFacts): number =>
     2 * Number(!keepsAllBlocks(facts, each)) + Number(isValidator(each));
-  const completeCopies = facts.members
+  const removed = (facts.network.status.storage?.completeCopies ?? []).filter(({ member }) =>
+    facts.removedFullNodes?.includes(member),
+  );
+  const present = facts.members
     .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap((each) => completeCopyOf(facts, each) ?? [])
-    .slice(0, MAX_COMPLETE_COPIES);
+    .flatMap((each) => completeCopyOf(facts, each) ?? []);
+  const completeCopies = [...removed, ...present].slice(0, MAX_COMPLETE_COPIES);
   if (!asksToPrune(facts)) return completeCopies.length === 0 ? undefined : { completeCopies };
   return { pruning: facts.network.holdsPruning === true ? "Held" : "Active", completeCopies };
 }

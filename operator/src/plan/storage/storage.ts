@@ -12,6 +12,7 @@ import { outdatedMembers } from "../permits/rollout.ts";
 import {
   archivedHeight,
   keepsAllBlocks,
+  lacksOldBlocks,
   mustKeepRemoved,
   stayingKeepersOf,
   storageStatusOf,
@@ -80,12 +81,21 @@ function copyRisk(facts: Facts, keepsRemoved: boolean): ConditionState | undefin
       "LastCompleteCopy",
       `${holdText(facts)}, because a Move task stops the last complete copy`,
     );
-  const cause =
-    height === 0
-      ? "no member that keeps all blocks is known to have block 1"
-      : `the members that keep all blocks have only ${height} of ${provenOf(facts).decidedHeight}`;
-  const message = `${effects.join(", and ")}, because ${cause}. Let an archive sync. ${discardAdvice(spec)}`;
+  const message = `${effects.join(", and ")}, because ${whyNoCopy(facts)}. ${discardAdvice(spec)}`;
   return atRisk("LastCompleteCopy", message);
+}
+
+/** The cause and the next step. */
+function whyNoCopy(facts: Facts): string {
+  const height = archivedHeight(facts);
+  if (height > 0)
+    return `the members that keep all blocks have only ${height} of ${provenOf(facts).decidedHeight}. Let an archive sync`;
+  const holders = (storageStatusOf(facts)?.completeCopies ?? []).map(({ member }) => member);
+  if (holders.length > 0)
+    return `${named(holders, "has", "have")} block 1, but no member that is to keep all blocks is known to have it. Let an archive sync`;
+  return facts.members.some((each) => lacksOldBlocks(facts, each))
+    ? "no member is known to have block 1. Restore an archive from a backup that has it (docs/operations/storage.md#if-the-last-archive-is-lost)"
+    : "no member that keeps all blocks is known to have block 1. Let an archive sync";
 }
 
 const LOW_SHARE = 0.1;

@@ -61,7 +61,7 @@ export async function genesisFromBucket(
     const metadata = { annotations: { [ROSTER_ANNOTATION]: genesis.rosterText } };
     await options.http.mergePatch({ ...ref, name: genesisName(network.name) }, { metadata });
   }
-  const message = `backup ${backup.id} is restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}`;
+  const message = `backup ${backup.id} is being restored. Its last block ${backup.height} is of ${backup.blockTime}, and has the hash ${backup.hash}`;
   const event = { type: "Normal", reason: "BackupChosen", action: "Restore" } as const;
   options.events.record({ regarding: object, ...event, note: message });
   return { state: "Restoring", message, backup, choice };

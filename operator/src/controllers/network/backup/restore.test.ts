@@ -303,3 +303,16 @@ it("restores one member after an approval, but not from a history that was given
   tasks.apply({ action: "Restore", source: "Bucket" });
   await world.until(() => tasks.state().startsWith("Unsafe"));
 });
+
+it("gives an archive a pruned backup only if the task names it", async () => {
+  const { bench, bucket, tasks } = world;
+  const fullNodes = [{ name: "old", replicas: 1, archive: true }];
+  await backUp({ template: { storage: { retainBlocks: 4_000 } }, fullNodes });
+  Object.assign(bucket.stored[0]?.backup ?? {}, { firstHeight: 2 });
+  tasks.apply({ action: "Restore", source: "Bucket", member: "old-0" });
+  await world.until(() => tasks.state().startsWith("AwaitingApproval"));
+  tasks.approve();
+  await world.until(() => tasks.state().startsWith("Refused"));
+  expect(tasks.state()).toContain("begins at block 2, and old-0 is to keep all blocks");
+  expect(bench.cluster.evicted).not.toContain("demo-old-0-0");
+});

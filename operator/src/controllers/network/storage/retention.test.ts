@@ -100,6 +100,7 @@ it("the last archive stays until the next has synced, or its blocks are given up
     await apply({ template, fullNodes });
     expect(bench.condition("Accepted").reason).toBe("InvalidSpec");
     expect([remains(), lowest("old-0")]).toEqual([[true, true], [1]]);
+    expect(risk().message).toContain("old-0 has block 1");
   }
   disks.syncedTo.set("new-0", 10);
   await apply({ fullNodes: [archive("new")], template: { storage: { deletionPolicy: "Delete" } } });
@@ -110,6 +111,13 @@ it("the last archive stays until the next has synced, or its blocks are given up
   expect(remains()).toEqual([false, false]);
   await apply(DISCARD);
   expect([pod("new-0"), retentionOf(pod("val-0"))]).toEqual([undefined, 4_000]);
+});
+
+it("a lost archive is to be restored from a backup", async () => {
+  await aged(PRUNED);
+  disks.volumeOf("old-0").lowestBlock = 99_000;
+  await new TaskBench(bench).turns(2);
+  expect(risk().message).toContain("Restore an archive from a backup");
 });
 
 it("the last validator with all blocks does not leave", async () => {
