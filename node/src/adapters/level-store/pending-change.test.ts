@@ -1,5 +1,5 @@
 import type { Utxo } from "@timecoin/protocol/types/ledger";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { listedKey } from "./fixed-records.ts";
 import { PendingChange } from "./pending-change.ts";

@@ -99,6 +99,10 @@ async function edit(change: (db: LevelDatabase) => Promise<void>): Promise<void>
   await db.close();
 }
 
+async function loseOutput(db: LevelDatabase): Promise<void> {
+  for (const key of await db.keys({ ...UTXO_RANGE, limit: 1 }).all()) await db.del(key);
+}
+
 const setFormat = (version: number) => () =>
   edit((db) => db.put(KEYS.version, seal(KEYS.version, VersionRecord.serialize({ version }))));
 
@@ -151,7 +155,7 @@ it.each([
   ["format 4", "STORE_VERSION", setFormat(4)],
   ["a later format", "STORE_VERSION", setFormat(8)],
   ["a lost block", "STORE_CORRUPT", () => edit((db) => db.del(KEYS.block(7)))],
-  ["a lost output", "STORE_CORRUPT", () => edit((db) => db.clear({ ...UTXO_RANGE, limit: 1 }))],
+  ["a lost output", "STORE_CORRUPT", () => edit(loseOutput)],
   [
     "a state that its root does not cover",
     "STORE_CORRUPT",

@@ -45,9 +45,9 @@ function withPart(
   };
 }
 
-const withRest = ({ manifest, pieces }: Snapshot, change: Partial<SnapshotRest>): Snapshot => ({
+const withRest = ({ manifest, ...others }: Snapshot, change: Partial<SnapshotRest>): Snapshot => ({
   manifest: { ...manifest, rest: { ...(manifest.rest as SnapshotRest), ...change } },
-  pieces,
+  ...others,
 });
 
 /** Keeps the sum and the order, but no chunk matches. */
