@@ -34,7 +34,10 @@ async function peaksUpTo({ gateway }: PayingNetwork, lastHeight: number, say: Sa
       }),
     );
     lowest = Math.min(...samples.map(({ height }) => height));
-    if (round % 10 === 0) say(`height ${lowest}: ${samples.map(({ text }) => text).join(", ")}`);
+    if (round % 10 !== 0) continue;
+    const { store } = (await gateway.status("demo-val-0-0")) ?? {};
+    const kept = `val-0 keeps blocks from ${store?.baseHeight}`;
+    say(`height ${lowest}: ${samples.map(({ text }) => text).join(", ")}; ${kept}`);
   }
   return peaks;
 }
@@ -53,12 +56,19 @@ function growthFigure(peaks: Peaks, members: readonly string[]): Figure {
 }
 
 /** From the change of the spec to the newcomer's first signature. */
-async function addValidator({ handle, gateway }: PayingNetwork) {
+async function addValidator({ handle, gateway }: PayingNetwork, say: Say) {
+  let lastStep = "";
   const startMs = performance.now();
   await handle.patch({ validators: { replicas: 5 } });
   await waitFor("val-4 signs", READY_MS, async () => {
     const now = await gateway.status("demo-val-4-0");
     const waiting = now?.sync.joining ?? `height ${now?.height}`;
+    const step = now?.self.validator
+      ? "it votes"
+      : (now?.sync.joining ?? now?.sync.state ?? "no response");
+    if (step !== lastStep)
+      say(`after ${Math.round((performance.now() - startMs) / 1_000)} s, val-4: ${step}`);
+    lastStep = step;
     return now !== undefined && now.self.lastSignedHeight > 0 ? { done: undefined } : { waiting };
   });
   const seconds = (performance.now() - startMs) / 1_000;
@@ -79,7 +89,7 @@ function measure(say: Say, retainBlocks: number): Promise<SmallRun> {
     const mostSeconds = (10 * retainBlocks) / LEAST_BLOCKS_PER_SEC + READY_MS / 1_000;
     const { result, payments } = await network.payDuring(mostSeconds, async () => ({
       peaks: await peaksUpTo(network, 10 * retainBlocks, say),
-      newcomer: await addValidator(network),
+      newcomer: await addValidator(network, say),
     }));
     const { peaks, newcomer } = result;
     const archive = await network.gateway.status(`demo-${ARCHIVE}-0`);
