@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ledgerWorld } from "@timecoin/protocol/test/ledger-fixtures";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
+import { measureDirectory } from "../daemon/disk/directory-size.ts";
 import { HistoryDatabase } from "./history-database.ts";
 
 it("deletes the spent payouts in rounds, and no other", async () => {
@@ -23,5 +24,18 @@ it("deletes the spent payouts in rounds, and no other", async () => {
       await db.sweepPayouts(({ txid, index }) => txid[31] === index % 256 && index % step !== 0);
     expect(left()).toEqual(payouts.filter((_, index) => index % step === 0));
   }
+  await db.close();
+});
+
+it("gives back the space of its checkpoints while it prunes blocks without payments", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "timecoin-history-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const db = await HistoryDatabase.open(directory, false);
+  const { head } = ledgerWorld();
+  for (let from = 1; from <= 500; from++) await db.add([], { from, head });
+  const sizeBytes = async () => (await measureDirectory(directory)).usedBytes;
+  const before = await sizeBytes();
+  await db.prune(0, { from: 500, head });
+  await vi.waitFor(async () => expect(await sizeBytes()).toBeLessThan(before / 10), 60_000);
   await db.close();
 });

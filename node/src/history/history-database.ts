@@ -152,15 +152,7 @@ export class HistoryDatabase {
   async prune(lowest: Height, checkpoint: Checkpoint): Promise<Height> {
     const range = { gte: KEYS.group(lowest, 0), lt: KEYS.group(checkpoint.from, 0) };
     const groups = await this.#db.iterator({ ...range, limit: PRUNED_GROUPS }).all();
-    if (groups.length === 0) return checkpoint.from;
-    const batch = this.#db.batch();
-    for (const [key, value] of groups) {
-      const [height, group] = [numberOfKey(key), unseal(key, value)];
-      for (const name of positionsByAddress(entriesIn(group)).keys())
-        batch.del(KEYS.address(name, height));
-      batch.del(key);
-    }
-    await this.#write(batch, checkpoint);
+    if (groups.length > 0) await this.#write(this.#deletionOf(groups), checkpoint);
     const last = groups[PRUNED_GROUPS - 1];
     this.#prunedBelow = last === undefined ? checkpoint.from : numberOfKey(last[0]);
     this.#space.pruned(
@@ -257,10 +249,23 @@ export class HistoryDatabase {
     await this.#db.close();
   }
 
+  #deletionOf(groups: readonly [Uint8Array, Uint8Array][]): Batch {
+    const batch = this.#db.batch();
+    for (const [key, value] of groups) {
+      const [height, group] = [numberOfKey(key), unseal(key, value)];
+      for (const name of positionsByAddress(entriesIn(group)).keys())
+        batch.del(KEYS.address(name, height));
+      batch.del(key);
+    }
+    return batch;
+  }
+
   #write(batch: Batch, checkpoint: Checkpoint): Promise<void> {
     if (this.#compactionFailure !== undefined) throw this.#compactionFailure;
     batch.del(KEYS.checkpoint(this.#checkpointNumber++));
-    put(batch, KEYS.checkpoint(this.#checkpointNumber), encodeCheckpoint(checkpoint));
+    const payload = encodeCheckpoint(checkpoint);
+    put(batch, KEYS.checkpoint(this.#checkpointNumber), payload);
+    this.#space.replaced(payload.length);
     return batch.write();
   }
 }

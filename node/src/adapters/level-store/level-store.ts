@@ -485,7 +485,10 @@ export class LevelStore implements Store {
         const batch = new Batch(this.#db);
         addRecords(batch);
         const staged = this.#outputs.stage(batch, pending);
-        for (const write of putHead(state, this.#hasSingle)) batch.add(write);
+        for (const write of putHead(state, this.#hasSingle)) {
+          batch.add(write);
+          this.#space.replaced(write.value.length);
+        }
         await batch.write({ sync: true });
         if (this.#writeBuffer.isDueAfter(batch.sizeBytes)) this.#flushWriteBuffer();
         return staged;

@@ -1,6 +1,7 @@
 // Gives the space of pruned records back to the disk (compaction.ts). The records of blocks are in the order of their
 // heights, so their range is compacted as it is pruned. Their index entries are spread over tables of hashes, of which
-// one slice is compacted with each slice of blocks.
+// one slice is compacted with each slice of blocks. The earlier versions of a record that each write replaces count as
+// pruned too: with small blocks they are most of a database's log and of its newest tables.
 
 import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
@@ -44,6 +45,8 @@ export class PrunedSpace {
   /** The blocks below this height were compacted after they lost their transactions. */
   #compactedBase: number;
   #checked: Bases | undefined;
+  /** Since the last compaction began. */
+  #replacedBytes = 0;
   #running: Promise<void> = Promise.resolve();
   #isRunning = false;
 
@@ -55,6 +58,11 @@ export class PrunedSpace {
     this.#hashed = hashed.map(spanOfTables);
     this.#sweeps = this.#hashed.map((span) => new Sweep(span));
     this.#compactedBase = base;
+  }
+
+  /** A write has replaced a record of this size. */
+  replaced(sizeBytes: number): void {
+    this.#replacedBytes += sizeBytes;
   }
 
   /**
@@ -92,7 +100,7 @@ export class PrunedSpace {
         const bases = freed();
         this.#checked = bases;
         const sizes = await Promise.all(this.#spans(bases).map((span) => sizeOf(this.#db, span)));
-        const sizeBytes = sizes.reduce((sum, size) => sum + size, 0);
+        const sizeBytes = sizes.reduce((sum, size) => sum + size, this.#replacedBytes);
         if (await isCompactionDue(this.#db, sizeBytes))
           await this.#compact(bases, (slice) => this.#paced(slice));
         if (this.#closing.signal.aborted) return;
@@ -116,6 +124,7 @@ export class PrunedSpace {
   }
 
   async #compact(bases: Bases, run: (slice: () => Promise<void>) => Promise<void>): Promise<void> {
+    this.#replacedBytes = 0;
     for (const span of this.#spans(bases)) {
       let { from } = span;
       const slice = async (): Promise<void> => {

@@ -134,6 +134,18 @@ describe("blocks with one certificate", () => {
   });
 });
 
+it("gives back the space of replaced heads, however few blocks are pruned", async () => {
+  await begin(true, 1);
+  for (let height = 2; height <= 200; height++) await append(height, height);
+  const logBytes = () =>
+    readdirSync(directory)
+      .filter((name) => name.endsWith(".log"))
+      .reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
+  const before = logBytes();
+  await pruneTo(2, 2);
+  await vi.waitFor(() => expect(logBytes()).toBeLessThan(before / 10), 60_000);
+});
+
 describe.each([false, true])("pruning, with one certificate: %s", (isSingle) => {
   it("keeps header and certificate from the header base on, and no transaction", async () => {
     await begin(isSingle);

@@ -143,7 +143,20 @@ describe("ChainUpkeep", () => {
     world.ready(200);
     world.grow(2_000);
     world.ready(600);
-    world.grow(2_001);
+    world.grow(2_010);
     expect(lastPruned(world)).toBe(500);
+  });
+
+  it("prunes the blocks of a second together, also the last ones before a halt", () => {
+    const world = new World();
+    world.grow(200);
+    world.ready(5_000);
+    world.grow(600);
+    world.ready(5_000);
+    world.pruned.length = 0;
+    world.grow(705);
+    world.clock.advance(1_000);
+    expect(lastPruned(world)).toBe(106);
+    expect(world.pruned.length).toBeLessThan(15);
   });
 });

@@ -36,6 +36,8 @@ export interface ChainUpkeepOptions {
 const LEAST_AGE_MS = 30_000;
 /** Blocks below a snapshot that a joining node may request. */
 const BELOW_SNAPSHOT = 100;
+/** Commits within this time are pruned together, because each batch is a write to the chain and to the history. */
+const GATHER_MS = 1_000;
 /** The pause between two batches of pruning, as a multiple of the time that the first took. */
 const PAUSE_FACTOR = 3;
 const MAX_PAUSE_MS = 250;
@@ -53,6 +55,7 @@ export class ChainUpkeep {
   /** A batch is being written. */
   #isPruning = false;
   #nextBatch: Timer | undefined;
+  #gathering: Timer | undefined;
   #archivedHeight = 0;
   #nextPoll: Timer | undefined;
   #isStopped = false;
@@ -75,6 +78,7 @@ export class ChainUpkeep {
   stop(): void {
     this.#isStopped = true;
     this.#nextBatch?.cancel();
+    this.#gathering?.cancel();
     this.#nextPoll?.cancel();
   }
 
@@ -100,7 +104,11 @@ export class ChainUpkeep {
       this.#madeAtMs = clock.monotonicMs();
       this.#snapshot();
     }
-    this.#prune();
+    if (config.store.retainBlocks === 0 || this.#isStopped) return this.#prune();
+    this.#gathering ??= clock.startTimer(GATHER_MS, () => {
+      this.#gathering = undefined;
+      this.#prune();
+    });
   }
 
   #followArchive(): void {
@@ -127,7 +135,7 @@ export class ChainUpkeep {
     return { base: Math.min(base, needed), headerBase: Math.min(headerBase, needed) };
   }
 
-  /** One batch at a time: after each commit, and after a pause while more is left. */
+  /** One batch at a time: soon after a commit, and after a pause while more is left. */
   #prune(): void {
     const { config, store, clock, metrics, onFatal } = this.#options;
     const head = store.head();
