@@ -15,3 +15,11 @@ export function collectGarbage(type: Kind): void {
   }
   collect({ type });
 }
+
+/**
+ * V8 doubles its young generation whenever enough objects have survived in total. So it grows with the length of a job,
+ * even if few objects are alive at a time. This keeps its present size for the rest of the process.
+ */
+export function stopYoungGrowth(): void {
+  setFlagsFromString("--semi-space-growth-factor=1");
+}

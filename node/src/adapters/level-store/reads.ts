@@ -20,13 +20,27 @@ const WRITE_BUFFER_BYTES = 24 * 1024 * 1024;
 /** LevelDB's block cache. Outputs and balances have their own (unspent-outputs.ts). */
 const CACHE_BYTES = 8 * 1024 * 1024;
 
+/**
+ * For a database that is written once, from start to end. No commit waits for its compactions, so small buffers do. Open
+ * tables are mapped into memory, so their number is LevelDB's minimum.
+ */
+export const BULK_SIZES = {
+  cacheSize: 1024 * 1024,
+  writeBufferSize: 2 * 1024 * 1024,
+  maxOpenFiles: 74,
+} as const;
+
 /** Opens the database in a directory, creating it if necessary. */
-export async function openDatabase(path: string): Promise<LevelDatabase> {
+export async function openDatabase(
+  path: string,
+  sizes?: typeof BULK_SIZES,
+): Promise<LevelDatabase> {
   const db = new Database(path, {
     keyEncoding: "view",
     valueEncoding: "view",
     cacheSize: CACHE_BYTES,
     writeBufferSize: WRITE_BUFFER_BYTES,
+    ...sizes,
   });
   await db.open();
   return db;

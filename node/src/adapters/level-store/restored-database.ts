@@ -7,7 +7,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { storeError } from "./errors.ts";
-import { type LevelDatabase, openDatabase } from "./reads.ts";
+import { BULK_SIZES, type LevelDatabase, openDatabase } from "./reads.ts";
 import { BatchWriter, markName, moveTo, writeBalances } from "./rebuild.ts";
 import { FORMAT_VERSION, GenesisRecord, KEYS, VersionRecord } from "./records.ts";
 import { put, putBase, putHead } from "./writes.ts";
@@ -49,7 +49,7 @@ export class RestoredDatabase {
     try {
       removeUnfinished(directory);
       mkdirSync(path, { recursive: true });
-      const db = await openDatabase(path);
+      const db = await openDatabase(path, BULK_SIZES);
       const restored = new RestoredDatabase(directory, db);
       await restored.#writer.add([
         put(KEYS.version, VersionRecord, { version: FORMAT_VERSION }),
