@@ -66,6 +66,15 @@ it("prefers an archive, waits for it, and lets a pruned backup replace no comple
   expect(choice(replaced, true)).toBe("it waits until val-1 has a pod");
 });
 
+it("prefers a pruning member that still has block 1, and then the validator with the most blocks", () => {
+  const from = (lowestBlock: number) => (each: MemberFacts) => ({
+    response: each.response && { ...each.response, lowestBlock },
+  });
+  const longer = changed(changed(PRUNING, "archive", pruned), "val-2", from(20));
+  expect(choice(longer, true)).toEqual(["val-2", true]);
+  expect(choice(changed(longer, "rpc", from(1)), true)).toEqual(["rpc-0", false]);
+});
+
 it("deletes no backup once every member has lost the old blocks, and says so", () => {
   const facts = changed(healthyFacts(), "val", pruned);
   expect(choice(facts, true)).toEqual(["val-0", true]);

@@ -40,10 +40,12 @@ export function sourceOf(facts: Facts, isPatient: boolean): Source | { readonly 
   // A pruned backup is proven by the node key of its source, and a validator's is the one that gets saved.
   const rank = (each: MemberFacts) =>
     (isComplete(each) ? Number(isValidator(each)) : 2 + Number(!isValidator(each))) +
+    (lacksOldBlocks(facts, each) ? 2 : 0) +
     (each.pod?.templateHash === each.wanted?.templateHash ? 0 : 0.5);
+  const lowest = (each: MemberFacts) => validResponse(facts, each, STALE_MS)?.lowestBlock ?? 1;
   const [subject] = members
     .filter((each) => mayServe(facts, each))
-    .toSorted((a, b) => rank(a) - rank(b));
+    .toSorted((a, b) => rank(a) - rank(b) || lowest(a) - lowest(b));
   if (subject === undefined) return { wait: "it waits for a member that is ready and has blocks" };
   const archive = isComplete(subject) ? undefined : members.find(isComplete);
   if (isPatient && archive !== undefined)
