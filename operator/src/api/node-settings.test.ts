@@ -52,6 +52,7 @@ describe("settings", () => {
     [{ "dataDir.x": 1 }, "unknown key"],
     [JSON.parse('{"__proto__": {"dataDir": "/"}}') as Values, "unknown key"],
     [{ "consensus.timeoutVoteMs": 20_000 }, `${BASE}: consensus.maxTimeoutMs: is less than`],
+    [{ consensus: { timeoutProposeMs: 1, timeoutVoteMs: 1, maxTimeoutMs: 1 } }, "a chain halts"],
     [{ shutdownTimeoutMs: "1m" }, "must be 1 to 25000"],
     [{ "store.snapshotEveryBlocks": 0 }, "must be 1 to 1000"],
     [{ keys: { signAboveHeight: 5 } }, "could make a validator sign twice"],

@@ -46,6 +46,12 @@ export const NARROWER = [
     because: "new members start from a snapshot, and members that prune keep three",
   },
   {
+    key: "consensus.maxTimeoutMs",
+    min: 100,
+    max: 600_000,
+    because: "a chain halts if its timeouts cannot grow to the time that a block takes",
+  },
+  {
     key: "rpc.maxBatch",
     min: 10,
     max: 1_000,
