@@ -113,7 +113,7 @@ export class Allowance {
     }
     const retryAfterMs = Math.ceil(longest.atMs + periodMs - nowMs);
     const wait = formatDuration(1_000 * Math.ceil(retryAfterMs / 1_000));
-    const reason = `${longest.text} in ${formatDuration(periodMs)}; ${formatTime(amount)} TIME can be paid in ${wait}`;
+    const reason = `${longest.text} in ${formatDuration(periodMs)}; for ${formatTime(amount)} TIME, wait ${wait}`;
     return { limit: longest.limit, reason, retryAfterMs };
   }
 

@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect, it } from "vitest";
 import { requestFunds } from "./faucet-client.ts";
 import { fetchThrough } from "./http-request.ts";
@@ -39,4 +42,14 @@ it.each([
   ["a proxy's lost connection", new Response("", { status: 502 }), "FAUCET_PENDING"],
 ])("does not repeat it after %s", async (_, response, code) => {
   expect(await exchange(response)).toEqual({ outcome: code, bodies: [expect.any(String)] });
+});
+
+it("reports a connection that breaks after the request as perhaps paid, and a refused one as not", async () => {
+  const server = createServer((request) => request.resume().on("end", () => request.socket.end()));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const ask = () => requestFunds(url, { address: "TIME0" }, { timeoutMs: 60_000 });
+  await expect(ask()).rejects.toMatchObject({ code: "FAUCET_PENDING" });
+  await once(server.close(), "close");
+  await expect(ask()).rejects.toMatchObject({ code: "FAUCET_UNREACHABLE" });
 });

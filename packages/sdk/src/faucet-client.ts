@@ -16,6 +16,13 @@ const MAX_RESPONSE_BYTES = 16 * 1024;
 const RATE_LIMIT_MS = 1_000;
 /** A repeated request with less time would turn a clear refusal into an unknown outcome. */
 const MIN_ATTEMPT_MS = 5_000;
+/** Node's codes for a connection that was made and then lost. A browser gives no cause. */
+const BROKEN_CONNECTION = [
+  "ECONNRESET",
+  "EPIPE",
+  "UND_ERR_SOCKET",
+  "UND_ERR_RES_CONTENT_LENGTH_MISMATCH",
+];
 
 const FundingSchema = z.object({
   txid: z.string().regex(/^[0-9a-f]{64}$/),
@@ -40,7 +47,7 @@ const Refusal = z.object({
  * Resolves when the faucet's payment is final.
  * @param request its amount is in TIME; without one, the faucet chooses.
  * @throws RemoteError if the faucet refuses; CodedError FAUCET_UNREACHABLE, FAUCET_BUSY from a proxy, or
- * FAUCET_PENDING after a timeout.
+ * FAUCET_PENDING after a timeout or a broken connection.
  */
 export async function requestFunds(
   target: Target,
@@ -91,16 +98,19 @@ function foreignError(name: string, response: HttpResponse): CodedError {
   return new CodedError("FAUCET_UNREACHABLE", reason, { details });
 }
 
+/** A faucet responds only when its payment is final, so it may have paid if the request ended this way. */
+function mayHaveArrived(error: unknown): boolean {
+  if (!(error instanceof Error)) return false;
+  const isBroken = "code" in error && BROKEN_CONNECTION.includes(String(error.code));
+  return error.name === "TimeoutError" || isBroken || mayHaveArrived(error.cause);
+}
+
 async function postOnce(faucet: Endpoint, request: object, options: HttpOptions): Promise<Funding> {
   const bounded = { maxAnswerBytes: MAX_RESPONSE_BYTES, ...options };
   const response = await faucet.post(JSON.stringify(request), bounded).catch((cause: unknown) => {
     if (!(cause instanceof CodedError)) throw cause;
-    // A faucet responds only when its payment is final.
-    const isLate = cause.cause instanceof Error && cause.cause.name === "TimeoutError";
-    throw new CodedError(isLate ? "FAUCET_PENDING" : "FAUCET_UNREACHABLE", cause.message, {
-      cause,
-      details: cause.details,
-    });
+    const code = mayHaveArrived(cause.cause) ? "FAUCET_PENDING" : "FAUCET_UNREACHABLE";
+    throw new CodedError(code, cause.message, { cause, details: cause.details });
   });
   const json = parseJson(response.text);
   const funding = FundingSchema.safeParse(json);

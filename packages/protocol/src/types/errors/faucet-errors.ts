@@ -5,7 +5,7 @@ import { entry } from "./error-entry.ts";
 export const FAUCET_ERRORS = {
   FAUCET_UNREACHABLE: entry(
     "No faucet responds at the address.",
-    "Use the faucet's URL that `timed devnet` printed, or that of the network's faucet Service.",
+    "Use the faucet's URL that `timed devnet` printed, or that of the network's faucet Service. In a browser this is also the error of a lost response, so look at the balance before you ask again.",
   ),
   FAUCET_MAINNET: entry(
     "A faucet gives coins away, so it does not run on a chain with the profile Mainnet.",
@@ -40,7 +40,7 @@ export const FAUCET_ERRORS = {
     "Check that the network runs, and ask again.",
   ),
   FAUCET_PENDING: entry(
-    "The faucet may have paid, but did not see the payment become final.",
+    "The faucet may have paid, but did not see the payment become final, or its response was lost.",
     "Check that the chain makes blocks, and look at the address's balance before you ask again.",
   ),
 } as const;
