@@ -66,8 +66,8 @@ async function addValidator({ handle, gateway }: PayingNetwork, say: Say) {
     const step = now?.self.validator
       ? "it votes"
       : (now?.sync.joining ?? now?.sync.state ?? "no response");
-    if (step !== lastStep)
-      say(`after ${Math.round((performance.now() - startMs) / 1_000)} s, val-4: ${step}`);
+    const seconds = Math.round((performance.now() - startMs) / 1_000);
+    if (step !== lastStep) say(`after ${seconds} s, val-4 at height ${now?.height ?? 0}: ${step}`);
     lastStep = step;
     return now !== undefined && now.self.lastSignedHeight > 0 ? { done: undefined } : { waiting };
   });
