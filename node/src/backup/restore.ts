@@ -9,6 +9,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import type { BackupChecked, BackupRestored } from "@timecoin/sdk/node/backup";
 import { systemDisk } from "../adapters/disk.ts";
+import { BULK_SIZES } from "../adapters/level-store/reads.ts";
 import { RestoredDatabase } from "../adapters/level-store/restored-database.ts";
 import { readSignState, signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { decodeWal } from "../adapters/wal-format.ts";
@@ -66,7 +67,7 @@ export async function restoreFromBucket(
       if (!existsSync(genesisFile)) writeNewFile(genesisFile, chosen.text, 0o644);
       readGenesis(genesisFile, repository.genesisHash);
     }
-    const database = await RestoredDatabase.begin(target, chosen.genesisHash);
+    const database = await RestoredDatabase.begin(target, chosen.genesisHash, BULK_SIZES);
     // As for any new database, so that the chain fits where it did before.
     const isSingle = (chosen.genesis.parameters.rulesVersion ?? 1) >= 2;
     const sink: ChainSink = {

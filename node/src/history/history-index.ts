@@ -346,7 +346,7 @@ export class HistoryIndex implements PaymentHistory {
     this.#sliceStartMs = performance.now();
   }
 
-  /** Until the next commit, and until what follows from that commit is done. */
+  /** Until the next commit, and until its listeners have run. */
   async #idle(): Promise<void> {
     this.#isIdle = true;
     await new Promise<void>((resolve) => {

@@ -21,7 +21,7 @@ const WRITE_BUFFER_BYTES = 24 * 1024 * 1024;
 const CACHE_BYTES = 8 * 1024 * 1024;
 
 /**
- * For a database that is written once, from start to end. No commit waits for its compactions, so small buffers do. Open
+ * For a restore, which has little memory and no deadline, unlike a join by snapshot. Small buffers cost compactions. Open
  * tables are mapped into memory, so their number is LevelDB's minimum.
  */
 export const BULK_SIZES = {

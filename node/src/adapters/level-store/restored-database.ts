@@ -7,7 +7,7 @@ import type { Height } from "@timecoin/protocol/types/chain";
 import { invariant } from "@timecoin/protocol/types/errors";
 import type { ChainHead, StoredBlock, Utxo } from "@timecoin/protocol/types/ledger";
 import { storeError } from "./errors.ts";
-import { BULK_SIZES, type LevelDatabase, openDatabase } from "./reads.ts";
+import { type BULK_SIZES, type LevelDatabase, openDatabase } from "./reads.ts";
 import { BatchWriter, markName, moveTo, writeBalances } from "./rebuild.ts";
 import { FORMAT_VERSION, GenesisRecord, KEYS, VersionRecord } from "./records.ts";
 import { put, putBase, putHead } from "./writes.ts";
@@ -44,12 +44,16 @@ export class RestoredDatabase {
    * Starts the database that will replace the one in `directory`, removing any earlier attempt.
    * @throws CodedError STORE_*, like the other methods.
    */
-  static async begin(directory: string, genesisHash: Uint8Array): Promise<RestoredDatabase> {
+  static async begin(
+    directory: string,
+    genesisHash: Uint8Array,
+    sizes?: typeof BULK_SIZES,
+  ): Promise<RestoredDatabase> {
     const path = restoringName(directory);
     try {
       removeUnfinished(directory);
       mkdirSync(path, { recursive: true });
-      const db = await openDatabase(path, BULK_SIZES);
+      const db = await openDatabase(path, sizes);
       const restored = new RestoredDatabase(directory, db);
       await restored.#writer.add([
         put(KEYS.version, VersionRecord, { version: FORMAT_VERSION }),
