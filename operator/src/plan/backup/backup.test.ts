@@ -66,12 +66,12 @@ it("prefers an archive, waits for it, and lets a pruned backup replace no comple
   expect(choice(replaced, true)).toBe("it waits until val-1 has a pod");
 });
 
-it("prefers a pruning member that still has block 1, and then the validator with the most blocks", () => {
+it("prefers a pruning member that still has block 1, and otherwise always the same validator", () => {
   const from = (lowestBlock: number) => (each: MemberFacts) => ({
     response: each.response && { ...each.response, lowestBlock },
   });
   const longer = changed(changed(PRUNING, "archive", pruned), "val-2", from(20));
-  expect(choice(longer, true)).toEqual(["val-2", true]);
+  expect(choice(longer, true)).toEqual(["val-0", true]);
   expect(choice(changed(longer, "rpc", from(1)), true)).toEqual(["rpc-0", false]);
 });
 

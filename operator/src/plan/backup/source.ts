@@ -37,15 +37,15 @@ export function sourceOf(facts: Facts, isPatient: boolean): Source | { readonly 
   const replaced = members.find(({ workload, pod }) => workload && (pod?.deleting ?? true));
   if (isPatient && replaced !== undefined)
     return { wait: `it waits until ${replaced.member.name} has a pod` };
-  // A pruned backup is proven by the node key of its source, and a validator's is the one that gets saved.
+  // A pruned backup is proven by the node key of its source, and a validator's is the one that gets saved. So the
+  // lowest block decides nothing among pruned members: their backups keep one signer.
   const rank = (each: MemberFacts) =>
     (isComplete(each) ? Number(isValidator(each)) : 2 + Number(!isValidator(each))) +
     (lacksOldBlocks(facts, each) ? 2 : 0) +
     (each.pod?.templateHash === each.wanted?.templateHash ? 0 : 0.5);
-  const lowest = (each: MemberFacts) => validResponse(facts, each, STALE_MS)?.lowestBlock ?? 1;
   const [subject] = members
     .filter((each) => mayServe(facts, each))
-    .toSorted((a, b) => rank(a) - rank(b) || lowest(a) - lowest(b));
+    .toSorted((a, b) => rank(a) - rank(b));
   if (subject === undefined) return { wait: "it waits for a member that is ready and has blocks" };
   const archive = isComplete(subject) ? undefined : members.find(isComplete);
   if (isPatient && archive !== undefined)
