@@ -12,7 +12,7 @@ import { Payer, payingNetwork } from "../stress/stress-network.ts";
 export const READY_MS = 600_000;
 /** Sent one by one, so that each starts a block. */
 const TX_PER_SEC = 40;
-/** The most payments that are pending at once. Each spends the output of an earlier one, so the state does not grow. */
+/** The most payments that are pending at once. Each spends the change of an earlier one, and adds an unspent output. */
 const CHAINS = 2_000;
 
 export interface PayingNetworkOptions {
