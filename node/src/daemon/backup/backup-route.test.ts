@@ -1,7 +1,8 @@
 // The route on a real store and a real listener, read by the real receiver.
 
+import { EventEmitter } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { get, type IncomingMessage } from "node:http";
+import { get, type IncomingMessage, type RequestListener } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -48,7 +49,12 @@ async function startNode(blocks: number, stallMs = 600_000) {
   const config = { genesisFile, keys: { nodeKeyFile } };
   const own = { identity: openNodeIdentity(seed()), genesisHash: GENESIS_HASH, held: { store } };
   const route = backupRoute({ ...own, config, log, stallMs }, stopping.signal);
-  const listener = await listenHttp(route, {
+  const requests = new EventEmitter();
+  const handle: RequestListener = (request, response) => {
+    route(request, response);
+    requests.emit("request");
+  };
+  const listener = await listenHttp(handle, {
     what: "operations",
     host: "127.0.0.1",
     port: 0,
@@ -63,7 +69,7 @@ async function startNode(blocks: number, stallMs = 600_000) {
     token: backupToken(seed()),
     signal: new AbortController().signal,
   };
-  return { store, next, stopping, log, source, coin: () => coin };
+  return { store, next, stopping, log, source, requests, coin: () => coin };
 }
 
 const framesIn = ({ bytes }: SentChain) => Array.fromAsync(framesOf(bytes));
@@ -126,6 +132,24 @@ it("refuses another token, a second receiver, and a node without a block", async
     code: "BACKUP_SOURCE_BUSY",
   });
   await expect.poll(() => node.log.warn.mock.calls).toHaveLength(1);
+  expect(await withChainOf(node.source, async ({ about }) => about.height)).toBe(8);
+});
+
+it("serves the next receiver once it has closed the export of one that left", async () => {
+  const node = await startNode(8);
+  inflate(node);
+  const chain = await node.store.beginExport();
+  const closeExport = chain.close.bind(chain);
+  const [closing, asked] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  vi.spyOn(node.store, "beginExport").mockResolvedValueOnce(chain);
+  vi.spyOn(chain, "close").mockImplementation(async () => {
+    closing.resolve();
+    await asked.promise;
+    await closeExport();
+  });
+  await withChainOf(node.source, async () => undefined);
+  await closing.promise;
+  node.requests.once("request", asked.resolve);
   expect(await withChainOf(node.source, async ({ about }) => about.height)).toBe(8);
 });
 

@@ -60,7 +60,8 @@ class BackupRoute {
   readonly #options: BackupRouteOptions;
   readonly #token: BearerToken;
   readonly #stopping: AbortSignal;
-  #isBusy = false;
+  /** The backup that holds the export. */
+  #current: { readonly response: ServerResponse; readonly ended: Promise<void> } | undefined;
 
   constructor(options: BackupRouteOptions, stopping: AbortSignal) {
     this.#options = options;
@@ -75,13 +76,17 @@ class BackupRoute {
     const { held, log } = this.#options;
     if (!this.#token.matchesHeader(request.headers.authorization))
       return refuse(response, 401, "the request lacks this node's backup token");
-    if (this.#isBusy) return refuse(response, 429, "another backup is reading the chain");
+    // A backup whose receiver is gone only has to close its export.
+    while (this.#current?.response.destroyed === true) await this.#current.ended;
+    if (this.#current !== undefined)
+      return refuse(response, 429, "another backup is reading the chain");
     if (this.#stopping.aborted) return refuse(response, 503, "the node is stopping");
     if ((held.store.head()?.height ?? 0) === 0)
       return refuse(response, 503, "the node has no block");
     // A connection whose request is unread counts as idle, and could lose its slot.
     request.resume();
-    this.#isBusy = true;
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    this.#current = { response, ended };
     const fields = { to: request.socket.remoteAddress };
     try {
       const chain = await held.store.beginExport();
@@ -94,7 +99,8 @@ class BackupRoute {
         "could not send the chain to a backup",
       );
     } finally {
-      this.#isBusy = false;
+      this.#current = undefined;
+      end();
     }
   }
 
