@@ -4945,6 +4945,57 @@ spec:
                     x-kubernetes-validations:
                       - rule: self.matches(r'^[0-9a-f]{40}@([a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\]):[1-9][0-9]{0,4}$')
                         message: must be NODEID@HOST:PORT, with a node id of 40 hex digits
+                consortium:
+                  description: Set if other parties run validators of this chain. Validators then stop only in their
+                    party's turn. Setting or removing it restarts the members, whose image must have
+                    the config key p2p.peersFile
+                  type: object
+                  properties:
+                    party:
+                      type: string
+                      maxLength: 24
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z]([a-z0-9-]*[a-z0-9])?$')
+                          message: must be lowercase letters, digits and dashes, e.g. north-bank
+                      description: Name of the party that runs this network
+                    partners:
+                      description: The other parties. A change restarts no member
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 24
+                            x-kubernetes-validations:
+                              - rule: self.matches(r'^[a-z]([a-z0-9-]*[a-z0-9])?$')
+                                message: must be lowercase letters, digits and dashes, e.g. north-bank
+                            description: Name of the party
+                          nodes:
+                            maxItems: 100
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 300
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[0-9a-f]{40}(@([a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\]):[1-9][0-9]{0,4})?$')
+                                  message: must be NODEID@HOST:PORT or NODEID, with a node id of 40 hex digits
+                            description: Its nodes, each as NODEID@HOST:PORT, or as NODEID if it cannot be dialed. The
+                              validators among them count as this party's
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - name
+                          - nodes
+                  required:
+                    - party
+                  x-kubernetes-validations:
+                    - rule: "!has(self.partners) || self.partners.all(each, each.name != self.party)"
+                      message: partners must not list this network's own party
+                      fieldPath: .partners
                 latency:
                   description: Simulated delays between the validators, as if they were in these regions or in those
                     of their groups. Requires faultInjection. A change restarts no member
@@ -5323,6 +5374,70 @@ spec:
                       maxLength: 300
                   required:
                     - rpc
+                consortium:
+                  description: The parties of the chain, if spec.consortium is set and the validators are known
+                  type: object
+                  properties:
+                    parties:
+                      maxItems: 64
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 64
+                            description: Its name. For validators that spec.consortium does not list, their owner's address
+                          kind:
+                            type: string
+                            enum:
+                              - Own
+                              - Partner
+                              - Unlisted
+                            description: Whether it is this network, one of spec.consortium.partners, or neither
+                          validators:
+                            type: integer
+                            minimum: 0
+                            description: Its validators that vote
+                          signing:
+                            type: integer
+                            minimum: 0
+                            description: Of these, the ones that sign
+                          approvals:
+                            type: integer
+                            minimum: 0
+                            description: Of these, the ones that approve status.rules.proposal
+                        required:
+                          - name
+                          - kind
+                          - validators
+                          - signing
+                      description: The parties that have validators, and all partners
+                      x-kubernetes-list-type: atomic
+                    turn:
+                      description: Who may stop a validator. Absent while no blocks are decided
+                      type: object
+                      properties:
+                        party:
+                          type: string
+                          maxLength: 64
+                          description: The party whose turn it is
+                        endsAt:
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                          description: When that turn ends
+                        ownAt:
+                          description: From when this party may stop a validator. In the past while it may, and absent if it
+                            has no validator
+                          type: string
+                          maxLength: 40
+                          format: date-time
+                      required:
+                        - party
+                        - endsAt
+                  required:
+                    - parties
                 httpRoute:
                   description: The HTTPRoute, if spec.expose.rpc.httpRoute is set. No condition depends on it
                   type: object

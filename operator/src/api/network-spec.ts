@@ -8,6 +8,7 @@ import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admission-spec.ts";
 import { BackupSpecSchema, RESTORE_RULES, RestoreSpecSchema } from "./backup-spec.ts";
+import { ConsortiumSchema } from "./consortium-spec.ts";
 import {
   EXTERNAL_RULES,
   ExternalPeersSchema,
@@ -288,6 +289,7 @@ export const NetworkSpecSchema = z
       ),
     platform: PlatformSchema,
     externalPeers: ExternalPeersSchema,
+    consortium: ConsortiumSchema,
     latency: LatencySchema,
     chaos: ChaosPolicySchema,
     logLevel: z

@@ -8,6 +8,7 @@ import { RouteStatusSchema, SharedAddressSchema } from "./access-status.ts";
 import { BackupStatusSchema, RestoreStatusSchema } from "./backup-spec.ts";
 import { ConditionsSchema } from "./condition.ts";
 import { conditionsHelp, NETWORK_CONDITIONS } from "./conditions.ts";
+import { ConsortiumStatusSchema } from "./consortium-status.ts";
 import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { RulesStatusSchema } from "./rules-spec.ts";
@@ -94,6 +95,7 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("Addresses for clients. The Ready condition says whether they are served"),
+  consortium: ConsortiumStatusSchema,
   httpRoute: RouteStatusSchema,
   sharedAddress: SharedAddressSchema,
   faucet: FaucetStatusSchema,

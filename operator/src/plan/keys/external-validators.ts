@@ -15,7 +15,8 @@ import { type Facts, isValidator } from "../facts.ts";
 /** Whether the spec says that others run validators of this chain. */
 export function isShared({ spec }: Pick<Facts["network"], "spec">): boolean {
   const { from, create } = spec.chain.genesis;
-  return from !== undefined || (create.externalValidators ?? []).length > 0;
+  const hasExternals = (create.externalValidators ?? []).length > 0;
+  return from !== undefined || hasExternals || spec.consortium !== undefined;
 }
 
 /** How many external validators vote. Taken from the genesis until the validator list has been read. */
