@@ -4201,7 +4201,91 @@ spec:
                         connections
                       type: object
                       properties:
+                        type:
+                          description: Gives each validator a Service NETWORK-MEMBER-peer of this type, and an outside
+                            address. Setting or removing it restarts the members, whose image must
+                            have the config key p2p.peersFile. A change of an address restarts none
+                          type: string
+                          enum:
+                            - NodePort
+                            - LoadBalancer
+                        host:
+                          description: Host at which outside peers reach a member. {member} stands for the member's name. The
+                            operator creates no DNS record
+                          type: string
+                          maxLength: 200
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(([a-z0-9]|[{]member[}])([a-z0-9.-]|[{]member[}])*|\[[0-9a-f:]+\])$')
+                              message: must be a lowercase DNS name or an IP address without a port, e.g.
+                                {member}.p2p.example.org, 192.0.2.7 or [2001:db8::7]
+                        firstPort:
+                          description: Port of val-0. Validator val-N has this port plus N. NodePort requires it. If unset,
+                            every load balancer listens on the profile's peer port
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                        members:
+                          description: Addresses of single members. A full node is exposed only if it is listed here
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          maxItems: 150
+                          type: array
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 19
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^[a-z][a-z0-9]{0,11}-(0|[1-9][0-9]{0,5})$')
+                                    message: must be the name of a member, e.g. val-0 or rpc-1
+                                description: Name of the member
+                              host:
+                                description: Its host, instead of the common one
+                                type: string
+                                maxLength: 200
+                                x-kubernetes-validations:
+                                  - rule: self.matches(r'^(([a-z0-9]|[{]member[}])([a-z0-9.-]|[{]member[}])*|\[[0-9a-f:]+\])$')
+                                    message: must be a lowercase DNS name or an IP address without a port, e.g.
+                                      {member}.p2p.example.org, 192.0.2.7 or [2001:db8::7]
+                              port:
+                                description: Its port, instead of the one from firstPort. A full node needs it if that is set
+                                type: integer
+                                minimum: 1
+                                maximum: 65535
+                              annotations:
+                                description: Further annotations of its Service, e.g. for a reserved IP address
+                                maxProperties: 32
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 8192
+                            required:
+                              - name
+                        annotations:
+                          description: Annotations of the Services, e.g. for external-dns. {member} in a value stands for the
+                            member's name
+                          maxProperties: 32
+                          x-kubernetes-validations:
+                            - rule: self.all(key, !key.startsWith('timecoin.dev/'))
+                              message: annotations under timecoin.dev/ are reserved for the operator
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 8192
+                        externalTrafficPolicy:
+                          description: External traffic policy of the Services. Defaults to Local, which keeps a peer's
+                            address, as from and the limits of a peer need. A node port then works
+                            only at the Kubernetes node that runs the member
+                          type: string
+                          enum:
+                            - Cluster
+                            - Local
                         from:
+                          description: Who may connect to the members, in addition to other members. If unset, everybody may
+                            connect to the members that type exposes
+                          x-kubernetes-list-type: atomic
                           maxItems: 32
                           type: array
                           items:
@@ -4317,10 +4401,18 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: a peer is either an ipBlock, or pods by podSelector and namespaceSelector
-                          description: Who may connect to the members, in addition to other members
-                          x-kubernetes-list-type: atomic
-                      required:
-                        - from
+                      x-kubernetes-validations:
+                        - rule: has(self.type) || (has(self.from) && !has(self.host) && !has(self.firstPort) &&
+                            !has(self.members) && !has(self.annotations) &&
+                            !has(self.externalTrafficPolicy))
+                          message: set type to NodePort or LoadBalancer; only from works without it
+                          fieldPath: .type
+                        - rule: "!has(self.type) || has(self.host)"
+                          message: type needs the host at which outside peers reach the members
+                          fieldPath: .host
+                        - rule: "!has(self.type) || self.type != 'NodePort' || has(self.firstPort)"
+                          message: NodePort needs firstPort, e.g. 30100, so that the ports are known in advance
+                          fieldPath: .firstPort
                     metrics:
                       description: Access to metrics
                       default:

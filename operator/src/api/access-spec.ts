@@ -1,11 +1,12 @@
 /**
- * External access to the members: the RPC Service, its Ingress or HTTPRoute, and the peers that the NetworkPolicies
- * allow. Only `rpc.idleTimeout`, `rpc.corsOrigins`, `rpc.trustedProxies` and `rpc.ipFamilyPolicy` can restart the members.
+ * External access to the members: the RPC Service, its Ingress or HTTPRoute, their outside peer addresses, and the peers
+ * that the NetworkPolicies allow. Only `rpc.idleTimeout`, `rpc.corsOrigins`, `rpc.trustedProxies`, `rpc.ipFamilyPolicy`
+ * and setting or removing `p2p.type` can restart the members.
  */
 import { MAX_PROXIES } from "@timecoin/sdk/node/trusted-proxies";
 import { z } from "zod";
 import { LabelSelector } from "./affinity.ts";
-import { atomic, duration, type Rule, rules, text } from "./schema-parts.ts";
+import { atomic, duration, mapByName, type Rule, rules, text } from "./schema-parts.ts";
 
 const PeerSchema = z
   .object({
@@ -54,18 +55,19 @@ export const corsOrigins = (what: string) =>
 export const trustedProxies = (what: string) =>
   z.array(z.string().max(64)).max(MAX_PROXIES).optional().describe(what).meta(atomic);
 
+export const RESERVED_ANNOTATIONS = "annotations under timecoin.dev/ are reserved for the operator";
+
+const annotationMap = () => z.record(z.string(), z.string().max(8192));
+const ANNOTATION_LIMITS = {
+  maxProperties: 32,
+  ...rules({
+    rule: "self.all(key, !key.startsWith('timecoin.dev/'))",
+    message: RESERVED_ANNOTATIONS,
+  }),
+};
+
 const annotations = (what: string) =>
-  z
-    .record(z.string(), z.string().max(8192))
-    .default({})
-    .describe(what)
-    .meta({
-      maxProperties: 32,
-      ...rules({
-        rule: "self.all(key, !key.startsWith('timecoin.dev/'))",
-        message: "annotations under timecoin.dev/ are reserved for the operator",
-      }),
-    });
+  annotationMap().default({}).describe(what).meta(ANNOTATION_LIMITS);
 
 const Host = text(
   253,
@@ -189,18 +191,100 @@ const MetricsSchema = z.object({
     .meta(atomic),
 });
 
+const peerHost = () =>
+  text(
+    200,
+    /^(([a-z0-9]|[{]member[}])([a-z0-9.-]|[{]member[}])*|\[[0-9a-f:]+\])$/,
+    "must be a lowercase DNS name or an IP address without a port, e.g. {member}.p2p.example.org, 192.0.2.7 or [2001:db8::7]",
+  );
+const peerPort = () => z.int().min(1).max(65_535);
+
+/** The operator checks the annotations, because a rule on a map inside a list exceeds CEL's cost limit. */
+const ExposedMemberSchema = z.object({
+  name: text(
+    19,
+    /^[a-z][a-z0-9]{0,11}-(0|[1-9][0-9]{0,5})$/,
+    "must be the name of a member, e.g. val-0 or rpc-1",
+  ).describe("Name of the member"),
+  host: peerHost().optional().describe("Its host, instead of the common one"),
+  port: peerPort()
+    .optional()
+    .describe("Its port, instead of the one from firstPort. A full node needs it if that is set"),
+  annotations: annotationMap()
+    .optional()
+    .describe("Further annotations of its Service, e.g. for a reserved IP address")
+    .meta({ maxProperties: 32 }),
+});
+
+/** The operator checks that the addresses differ and are in range (plan/validation/address-checks.ts). */
+const P2pSchema = z
+  .object({
+    type: z
+      .enum(["NodePort", "LoadBalancer"])
+      .optional()
+      .describe(
+        "Gives each validator a Service NETWORK-MEMBER-peer of this type, and an outside address. Setting or removing it restarts the members, whose image must have the config key p2p.peersFile. A change of an address restarts none",
+      ),
+    host: peerHost()
+      .optional()
+      .describe(
+        "Host at which outside peers reach a member. {member} stands for the member's name. The operator creates no DNS record",
+      ),
+    firstPort: peerPort()
+      .optional()
+      .describe(
+        "Port of val-0. Validator val-N has this port plus N. NodePort requires it. If unset, every load balancer listens on the profile's peer port",
+      ),
+    members: z
+      .array(ExposedMemberSchema)
+      .max(150)
+      .optional()
+      .describe("Addresses of single members. A full node is exposed only if it is listed here")
+      .meta(mapByName),
+    annotations: annotationMap()
+      .optional()
+      .describe(
+        "Annotations of the Services, e.g. for external-dns. {member} in a value stands for the member's name",
+      )
+      .meta(ANNOTATION_LIMITS),
+    externalTrafficPolicy: z
+      .enum(["Cluster", "Local"])
+      .optional()
+      .describe(
+        "External traffic policy of the Services. Defaults to Local, which keeps a peer's address, as from and the limits of a peer need. A node port then works only at the Kubernetes node that runs the member",
+      ),
+    from: peers
+      .optional()
+      .describe(
+        "Who may connect to the members, in addition to other members. If unset, everybody may connect to the members that type exposes",
+      )
+      .meta(atomic),
+  })
+  .meta(
+    rules(
+      {
+        rule: "has(self.type) || (has(self.from) && !has(self.host) && !has(self.firstPort) && !has(self.members) && !has(self.annotations) && !has(self.externalTrafficPolicy))",
+        message: "set type to NodePort or LoadBalancer; only from works without it",
+        fieldPath: ".type",
+      },
+      {
+        rule: "!has(self.type) || has(self.host)",
+        message: "type needs the host at which outside peers reach the members",
+        fieldPath: ".host",
+      },
+      {
+        rule: "!has(self.type) || self.type != 'NodePort' || has(self.firstPort)",
+        message: "NodePort needs firstPort, e.g. 30100, so that the ports are known in advance",
+        fieldPath: ".firstPort",
+      },
+    ),
+  );
+
 export const ExposeSchema = z.object({
   rpc: RpcSchema.prefault({}).describe("How clients reach RPC"),
-  p2p: z
-    .object({
-      from: peers
-        .describe("Who may connect to the members, in addition to other members")
-        .meta(atomic),
-    })
-    .optional()
-    .describe(
-      "How external nodes reach the members. If unset, the members accept no external connections",
-    ),
+  p2p: P2pSchema.optional().describe(
+    "How external nodes reach the members. If unset, the members accept no external connections",
+  ),
   metrics: MetricsSchema.prefault({}).describe("Access to metrics"),
 });
 
