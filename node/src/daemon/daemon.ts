@@ -59,6 +59,7 @@ import { openMigrated } from "./migration/migrate.ts";
 import { finished, logDamage, type OpenChain } from "./open-chain.ts";
 import { openHistory } from "./open-history.ts";
 import { followValidators, openTransport } from "./open-transport.ts";
+import { followPeersFile, type PeersFile } from "./peers-file.ts";
 import { rpcApi } from "./rpc-api.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { CatchUpMeter } from "./status/catch-up-meter.ts";
@@ -136,6 +137,7 @@ interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly transport: WsTransport;
   /** The transport as the node uses it: wrapped for fault injection, if that is enabled. */
   readonly links: Transport;
+  readonly peersFile: PeersFile | undefined;
   readonly faults: Faults | undefined;
   readonly verifier: Verifier;
   /** The store to close at shutdown; joining by snapshot replaces it. */
@@ -273,6 +275,8 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const links = faults?.transport(transport) ?? transport;
   steps.add("peers", () => finished((done) => links.stop(() => done())));
   steps.add("faults", () => faults?.close());
+  const peersFile = followPeersFile(config.p2p.peersFile, { log, transport, clock: systemClock });
+  steps.add("peers file", () => peersFile?.stop());
   const spareCores = new SpareCores();
   const threads = (): number => config.verifyThreads ?? spareCores.count();
   const verifier = new VerifyThreads({ ...chain, ...tools, threads, clock: systemClock });
@@ -287,6 +291,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
     firstStart: new FirstStart({ ...chain, ...tools, ...signers }),
     transport,
     links,
+    peersFile,
     faults,
     verifier,
     held,

@@ -24,6 +24,7 @@ import type { NodeApi } from "../rpc/node-api.ts";
 import type { Refusals } from "../rpc/refusals.ts";
 import { busyBody, createRpcApp } from "../rpc/rpc-app.ts";
 import { SubscriptionServer } from "../rpc/subscriptions/subscription-server.ts";
+import type { PeersFile } from "./peers-file.ts";
 import { ConfigReload } from "./reload.ts";
 import type { ShutdownSteps } from "./shutdown-steps.ts";
 
@@ -153,6 +154,7 @@ interface ControlOptions {
   readonly levels: LevelControl;
   readonly identity: NodeIdentity;
   readonly transport: WsTransport;
+  readonly peersFile: PeersFile | undefined;
   readonly driver: Driver;
   readonly rpc: RpcOptions;
   readonly faults: Faults | undefined;

@@ -29,7 +29,8 @@ export interface OpenTransportOptions extends Pick<OpenChain, "genesis" | "genes
 /** @throws CodedError P2P_PORT_IN_USE, P2P_LISTEN_FAILED, PEER_ADDRESS_INVALID, PEER_SELF. */
 export async function openTransport(options: OpenTransportOptions): Promise<WsTransport> {
   const { config, log, metrics, genesis, genesisHash, identity, isValidator, faults } = options;
-  const { host, port, advertise, peers, refuse, clusterRanges, ...limits } = config.p2p;
+  const { peersFile: _peersFile, ...p2p } = config.p2p;
+  const { host, port, advertise, peers, refuse, clusterRanges, ...limits } = p2p;
   return await openWsTransport({
     identity,
     chainId: genesis.chainId,

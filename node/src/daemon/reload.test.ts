@@ -42,6 +42,13 @@ beforeEach(() => {
 const started = (levels = new LevelControl({ configured: "info", log })): ConfigReload =>
   new ConfigReload({ config: configOf({}), readConfig: () => written, log, levels });
 
+it("reads the peers file, and names it if it has changed", () => {
+  const levels = new LevelControl({ configured: "info", log });
+  const options = { config: configOf({}), readConfig: () => written, log, levels };
+  const reload = new ConfigReload({ ...options, peersFile: { readNow: () => true } });
+  expect(reload.reload()).toEqual(ok({ applied: ["p2p.peersFile"], needRestart: [] }));
+});
+
 it("applies log level and token, to logs that exist already, and names the rest", () => {
   const part = log.child({ part: "rpc" });
   const reload = started();

@@ -1,6 +1,6 @@
-// Reloads the configuration of a running node, on SIGHUP or through the admin API. The log level
-// and admin token take effect at once; every other change is reported and waits for the next start.
-// An invalid configuration is logged and changes nothing.
+// Reloads the configuration of a running node, on SIGHUP or through the admin API. The log level,
+// the admin token and the contents of the peers file take effect at once; every other change is
+// reported and waits for the next start. An invalid configuration is logged and changes nothing.
 
 import { fail, ok, orThrow, type Result, reasonOf } from "@timecoin/protocol/types/errors";
 import { decodeText } from "@timecoin/protocol/types/user-text";
@@ -13,6 +13,7 @@ import type { NodeLog } from "../adapters/log.ts";
 import type { Reloaded } from "../ops/admin-controls.ts";
 import { BearerToken } from "../ops/bearer-token.ts";
 import { warnOfOpenFile } from "./keys/own-keys.ts";
+import type { PeersFile } from "./peers-file.ts";
 
 const MAX_TOKEN_FILE_BYTES = 1024;
 /**
@@ -28,6 +29,7 @@ export interface ReloadOptions {
   readonly readConfig: () => Result<NodeConfig>;
   readonly log: NodeLog;
   readonly levels: LevelControl;
+  readonly peersFile?: Pick<PeersFile, "readNow"> | undefined;
 }
 
 export class ConfigReload {
@@ -68,7 +70,7 @@ export class ConfigReload {
   }
 
   #apply(): Result<Reloaded> {
-    const { config, log, levels, readConfig } = this.#options;
+    const { config, log, levels, readConfig, peersFile } = this.#options;
     const next = readConfig();
     if (!next.ok) return next;
     const changed = changedLeaves(config, next.value);
@@ -82,6 +84,7 @@ export class ConfigReload {
     }
     if (next.value.log.level !== log.level()) applied.push(LEVEL);
     levels.configure(next.value.log.level);
+    if (peersFile?.readNow() === true) applied.push("p2p.peersFile");
     // Another file may hold the same token.
     const isAtOnce = (path: string): boolean =>
       path === LEVEL || (path === TOKEN && this.#token !== undefined && tokenFile !== undefined);

@@ -32,6 +32,7 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "p2p.port": PORT,
   "p2p.advertise": OPERATOR,
   "p2p.peers": field("spec.externalPeers"),
+  "p2p.peersFile": field("spec.consortium.partners"),
   "p2p.refuse": FREE,
   "p2p.clusterRanges": field("spec.platform.clusterRanges"),
   "p2p.maxInbound": FREE,

@@ -4,7 +4,7 @@
 import type { Ban } from "@timecoin/protocol/types/bans";
 import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import type { Clock, Log, Metrics, Peer } from "../../ports.ts";
-import type { AddressEntry } from "./addresses/address-entry.ts";
+import { type AddressEntry, isListedAt } from "./addresses/address-entry.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
 import type { LinkEnd } from "./close-code.ts";
 import type { InboundRefusal } from "./handshake/listener.ts";
@@ -63,7 +63,8 @@ export class PeerReports {
   ): void {
     const { code, reason: detail } = failure;
     this.#metrics.count("p2p_dials_total", { result: code });
-    const isNew = entry?.isConfigured === true && entry.lastReason !== code && !QUIET.has(code);
+    const isListed = entry !== undefined && isListedAt(entry, address);
+    const isNew = isListed && entry.lastReason !== code && !QUIET.has(code);
     if (isNew) entry.lastReason = code;
     const fields = { code, peer: address.text, detail };
     if (isNew) this.#log.warn(fields, "no link to the peer; trying again");

@@ -7,10 +7,12 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
 import type { Peer, ScoredPenalty, Timer, Transport, TransportEvents } from "../../ports.ts";
+import { isListedAt } from "./addresses/address-entry.ts";
 import { Dialler } from "./addresses/dialler.ts";
 import { DialNames } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
+import type { ListedPeer } from "./addresses/peer-list.ts";
 import { PendingHandshakes } from "./admission/pending-handshakes.ts";
 import { type CloseReason, type LinkEnd, wireCode } from "./close-code.ts";
 import { Gate } from "./gate.ts";
@@ -41,6 +43,7 @@ export class WsTransport implements Transport {
   readonly #options: WsTransportOptions;
   readonly #limits: PeerLimits;
   readonly #session: Uint8Array;
+  readonly #configuredIds: readonly string[];
   readonly #gate: Gate;
   readonly #addresses: KnownAddresses;
   readonly #dialler: Dialler;
@@ -49,6 +52,10 @@ export class WsTransport implements Transport {
   readonly #names: DialNames;
   readonly #dials = new Set<{ abort(): void }>();
   #comingLeaders: () => readonly Uint8Array[] = () => [];
+  /** This node's address in the peers file. */
+  #listedSelf: PeerAddress | undefined;
+  /** A link may have begun with another address in this node's hello. */
+  #hasMoved = false;
   #table: LinkTable | undefined;
   #sweep: Timer | undefined;
   #port = 0;
@@ -60,9 +67,10 @@ export class WsTransport implements Transport {
     this.#names = new DialNames(this.#limits, options.lookup);
     this.#session = options.random.bytes(SESSION_BYTES);
     const configured = configuredPeers(options);
+    this.#configuredIds = configured.map(({ id }) => id);
     this.#reports = new PeerReports(options);
     this.#gate = new Gate(options, {
-      configured: configured.map(({ id }) => id),
+      configured: this.#configuredIds,
       reports: this.#reports,
       bannedByOperator: () => this.#closeRefused(),
     });
@@ -80,7 +88,7 @@ export class WsTransport implements Transport {
       book: this.#addresses.book,
       limits: this.#limits,
       isValidator: options.role === "validator",
-      isProtected: (peerId) => protectedPeers.has(peerId),
+      isProtected: (peerId) => protectedPeers.isValidator(peerId),
       comingLeaders: () => protectedPeers.idsOf(this.#comingLeaders()),
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
@@ -114,6 +122,34 @@ export class WsTransport implements Transport {
   /** Sets the node keys of the current and upcoming validators, which always get a slot. */
   protect(nodeKeys: readonly Uint8Array[]): void {
     this.#gate.protectedPeers.follow(nodeKeys);
+  }
+
+  /**
+   * Replaces the peers of the peers file. A peer that moves keeps its link. One that loses its
+   * protection is disconnected, so that it returns within the limits of an untrusted peer.
+   */
+  setListedPeers(peers: readonly ListedPeer[]): void {
+    const { protectedPeers } = this.#gate;
+    const selfId = this.#options.identity.nodeId;
+    const before = this.#ownAddress();
+    const self = peers.find(({ id }) => id === selfId);
+    this.#listedSelf = self?.advertised ?? self?.address;
+    this.#hasMoved ||= this.#table !== undefined && this.#ownAddress() !== before;
+    const others = peers.filter((peer) => peer !== self);
+    const wereProtected = this.peers().filter(({ id }) => protectedPeers.has(id));
+    protectedPeers.configure([...this.#configuredIds, ...others.map(({ id }) => id)]);
+    this.#addresses.list(
+      others.flatMap(({ address, advertised }) =>
+        address === undefined ? [] : { address, advertised, followsPeer: advertised === undefined },
+      ),
+    );
+    for (const { id } of wereProtected.filter((peer) => !protectedPeers.has(peer.id)))
+      this.#table?.disconnect(id, "PEER_DISCONNECTED", "removed from p2p.peersFile");
+    for (const channel of this.#table?.channels() ?? []) {
+      if (this.#addresses.book.get(channel.peerId) === undefined) this.#recordLink(channel);
+      else this.#markLinked(channel);
+    }
+    this.#dialler.wake();
   }
 
   /** Sets where to read the node keys of the coming leaders, which are dialled before other peers. */
@@ -172,16 +208,22 @@ export class WsTransport implements Transport {
   }
 
   learn(addresses: readonly string[], fromPeerId: string): void {
-    const group = this.#table?.channel(fromPeerId)?.ip.group ?? "";
-    const outcome = this.#addresses.learn(addresses, fromPeerId, group);
-    if (outcome === "changed") this.#dialler.wake();
+    const channel = this.#table?.channel(fromPeerId);
+    const outcome = this.#addresses.learn(addresses, fromPeerId, channel?.ip.group ?? "");
+    if (outcome === "changed") {
+      // The peer may have given its first address.
+      if (channel !== undefined) this.#markLinked(channel);
+      this.#dialler.wake();
+    }
     if (outcome !== "tooFast") return;
     const reason = "addresses faster than they are taken";
     this.penalize(fromPeerId, { severity: "load", points: TOO_MANY_ADDRESSES_POINTS, reason });
   }
 
   known(): readonly string[] {
-    return this.#addresses.addressesToShare();
+    const own = this.#hasMoved ? this.#ownAddress() : undefined;
+    const others = this.#addresses.addressesToShare();
+    return own === undefined ? others : [`${this.#options.identity.nodeId}@${own}`, ...others];
   }
 
   penalize(peerId: string, { severity, points, reason }: ScoredPenalty): void {
@@ -214,9 +256,15 @@ export class WsTransport implements Transport {
     else table.stop(closed);
   }
 
+  /** The "host:port" that this node advertises. */
+  #ownAddress(): string | undefined {
+    const listed = this.#listedSelf;
+    return listed === undefined ? this.#options.advertise : listed.text.slice(listed.id.length + 1);
+  }
+
   /** The listener's hello, or a dialler's for the one version that it tries. */
   #hello(dialled?: number): OwnHello {
-    const { chainId, genesisHash, role, advertise } = this.#options;
+    const { chainId, genesisHash, role } = this.#options;
     return {
       protocolVersion: dialled ?? this.#newest,
       oldestVersion: dialled ?? this.#oldest,
@@ -225,7 +273,7 @@ export class WsTransport implements Transport {
       role,
       dialler: dialled !== undefined,
       session: this.#session,
-      listenAddress: advertise ?? "",
+      listenAddress: this.#ownAddress() ?? "",
     };
   }
 
@@ -242,7 +290,7 @@ export class WsTransport implements Transport {
         banOf: (ip) => this.#gate.isolation.addressBan(ip),
         dropped: (pending, reason, detail) => listener.dropped(pending, reason, detail),
       }),
-      hello: this.#hello(),
+      hello: () => this.#hello(),
       admit: (candidate) => this.#refusalOf(candidate),
       accepted: (channel) => this.#table?.add(channel),
       refused: (refusal) => this.#gate.refused(refusal),
@@ -268,7 +316,7 @@ export class WsTransport implements Transport {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
-    const isConfigured = protectedPeers.isConfigured(address.id);
+    const isConfigured = isListedAt(this.#addresses.book.get(address.id), address);
     const name = this.#names.begin(isConfigured, protectedPeers.has(address.id));
     const context = {
       identity,
@@ -280,8 +328,7 @@ export class WsTransport implements Transport {
       hello: this.#hello(version),
       isExpected: this.#gate.isExpected.bind(this.#gate),
       trying: (ip: string): void => {
-        if (protectedPeers.isConfigured(address.id))
-          protectedPeers.foundAt(address.id, groupsOf(ip));
+        if (isConfigured) protectedPeers.foundAt(address.id, groupsOf(ip));
       },
     };
     const dial = dialPeer(address, context, (reached) => {
@@ -333,8 +380,17 @@ export class WsTransport implements Transport {
       return;
     }
     this.#reports.connected(channel);
-    this.#gate.protectedPeers.foundAt(channel.peerId, channel.ip);
+    this.#recordLink(channel);
+  }
+
+  #recordLink(channel: Channel): void {
     this.#addresses.selfAdvertised(advertisedAddress(channel), channel.ip.group);
+    this.#markLinked(channel);
+  }
+
+  /** Also for an entry or a protection that is newer than the link. */
+  #markLinked(channel: Channel): void {
+    this.#gate.protectedPeers.foundAt(channel.peerId, channel.ip);
     this.#dialler.linked(channel.peerId, toHex(channel.hello.session));
   }
 

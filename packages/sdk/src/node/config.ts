@@ -110,6 +110,9 @@ const P2p = z.strictObject({
     .max(256)
     .default([])
     .describe("Persistent peers, each as nodeId@host:port"),
+  peersFile: filePath(
+    "Text file of further persistent peers, one nodeId@host:port or nodeId per line. It is read again every 2 seconds, and takes precedence over peers. A line with the node's own id replaces advertise",
+  ).optional(),
   refuse: z
     .array(z.string().regex(/^[0-9a-f]{40}$/, "is not a node id (40 hex digits, lower case)"))
     .max(256)

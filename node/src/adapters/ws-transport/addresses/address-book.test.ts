@@ -41,6 +41,32 @@ function openBook(limits: Partial<BookLimits> = {}) {
   return { book, validators, fail, prove, texts };
 }
 
+describe("a listed address", () => {
+  it("takes turns with the peer's own while it fails, and never with another peer's word", () => {
+    const { book, fail, texts } = openBook();
+    book.configure(addressOf(1), { followsPeer: true });
+    book.configure(addressOf(2));
+    for (const number of [1, 2]) {
+      book.selfAdvertised(addressOf(number, "own"), "", true);
+      book.learn(addressOf(number, "rumoured"), "other");
+      fail(number, 1);
+    }
+    expect(texts()).toEqual([addressOf(1, "own").text, addressOf(2).text]);
+    fail(1, 21);
+    expect(texts()).toEqual([addressOf(1).text, addressOf(2).text]);
+  });
+
+  it("loses its backoff when it moves, and only then", () => {
+    const { book, fail } = openBook();
+    book.configure(addressOf(1));
+    fail(1, 5);
+    book.configure(addressOf(1));
+    expect(book.get(idOf(1))?.failures).toBe(5);
+    book.configure(addressOf(1, "moved"));
+    expect(book.get(idOf(1))).toMatchObject({ failures: 0, address: { host: "moved" } });
+  });
+});
+
 describe("learned addresses", () => {
   it("fill at most a sixteenth of the book from one network", () => {
     const learned = fc.record({ id: fc.integer({ min: 1, max: 5_000 }), host: fc.ipV4() });

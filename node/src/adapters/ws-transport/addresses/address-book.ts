@@ -1,12 +1,13 @@
-// The addresses that this node may dial, by node id (docs/adr/0019). Configured ones are permanent.
-// Learned ones are limited per source, so that one attacker's network cannot push out the others.
+// The addresses that this node may dial, by node id (docs/adr/0019). Configured ones change only
+// with the configuration. Learned ones are limited per source, so that one attacker's network cannot
+// push out the others.
 // An address is "tried" once this node has dialled it and authenticated its id. Validators are
 // identified by key and few in number, so they are exempt from the limits. The book uses no clock
 // and no randomness; the dialler supplies both.
 
 import type { UnixMs } from "@timecoin/protocol/types/chain";
 import type { PeerLimits } from "../limits.ts";
-import { type AddressEntry, newEntry } from "./address-entry.ts";
+import { type AddressEntry, isConfigured, type Listing, newEntry } from "./address-entry.ts";
 import { Buckets } from "./buckets.ts";
 import type { PeerAddress } from "./peer-address.ts";
 
@@ -67,9 +68,19 @@ export class AddressBook {
     return this.#entries.get(peerId);
   }
 
-  configure(address: PeerAddress): void {
+  /** Adds or moves a configured peer. A new address is due at once; an open link or dial goes on. */
+  configure(address: PeerAddress, details: Omit<Listing, "address"> = {}): void {
     if (address.id === this.#options.selfId) return;
-    this.#entries.set(address.id, this.#entryOf(address, "", true));
+    const known = this.#entries.get(address.id);
+    const listing = { address, ...details };
+    if (known?.listing !== undefined && isSameListing(known.listing, listing)) return;
+    const entry = this.#entryOf(address, "", listing);
+    if (known !== undefined) {
+      this.#leaveBuckets(known);
+      const { linkedSinceMs, lastLinkedMs, session, isDialing } = known;
+      Object.assign(entry, { linkedSinceMs, lastLinkedMs, session, isDialing });
+    }
+    this.#entries.set(address.id, entry);
   }
 
   /**
@@ -85,12 +96,14 @@ export class AddressBook {
 
   /**
    * Records the address that a peer advertises for itself. It replaces the old one after a single
-   * failure.
+   * failure, or at once if the peer says that it has moved. It never replaces a configured one.
    */
-  selfAdvertised(address: PeerAddress, source: string): void {
+  selfAdvertised(address: PeerAddress, source: string, hasMoved = false): void {
     const known = this.#entries.get(address.id);
     if (known === undefined) this.learn(address, source);
-    else if (known.failures > 0 && known.address.text !== address.text) this.#move(known, address);
+    else if (known.listing?.followsPeer === true) known.ownAddress = address;
+    else if ((hasMoved || known.failures > 0) && known.address.text !== address.text)
+      this.#move(known, address);
     const entry = this.#entries.get(address.id);
     if (entry?.address.text === address.text) entry.isSelfAdvertised = true;
   }
@@ -99,7 +112,7 @@ export class AddressBook {
    * Marks the entry as tried: this node dialled it and authenticated its id, in this address group.
    */
   proved(entry: AddressEntry, group: string): void {
-    if (entry.isConfigured) return;
+    if (isConfigured(entry)) return;
     this.#leaveBuckets(entry);
     entry.others = [];
     entry.group = group;
@@ -114,7 +127,11 @@ export class AddressBook {
   /** Records a failed dial, then switches to another address for the id or forgets the entry. */
   failed(entry: AddressEntry, nowMs: UnixMs): void {
     entry.failures++;
-    if (entry.isConfigured) return;
+    if (entry.listing !== undefined) {
+      const { address: listed } = entry.listing;
+      entry.address = entry.address.text === listed.text ? (entry.ownAddress ?? listed) : listed;
+      return;
+    }
     const [next, ...rest] = entry.others;
     if (next !== undefined && (!entry.isTried || entry.failures >= FAILURES_TO_YIELD)) {
       const last = { address: entry.address, source: entry.source };
@@ -135,13 +152,13 @@ export class AddressBook {
   /** Restores a saved entry. */
   restore(address: PeerAddress, saved: SavedAddress): void {
     if (address.id === this.#options.selfId || this.#entries.has(address.id)) return;
-    const entry = { ...this.#entryOf(address, saved.source, false), ...saved };
+    const entry = { ...this.#entryOf(address, saved.source), ...saved };
     const bucket = saved.isTried ? this.#tried : this.#learned;
     if (this.#enterBucket(entry, bucket)) this.#entries.set(address.id, entry);
   }
 
   #add(address: PeerAddress, source: string): boolean {
-    const entry = this.#entryOf(address, source, false);
+    const entry = this.#entryOf(address, source);
     if (!this.#enterBucket(entry, this.#learned)) return false;
     this.#entries.set(address.id, entry);
     return true;
@@ -153,7 +170,7 @@ export class AddressBook {
    */
   #addOther(entry: AddressEntry, address: PeerAddress, source: string): boolean {
     const isKnown = [entry, ...entry.others].some((one) => one.address.text === address.text);
-    if (entry.isConfigured || isKnown) return false;
+    if (isConfigured(entry) || isKnown) return false;
     const isFailing = entry.failures >= FAILURES_TO_YIELD && entry.linkedSinceMs === undefined;
     if (isFailing && !entry.isDialing) {
       this.#move(entry, address);
@@ -168,15 +185,15 @@ export class AddressBook {
   }
 
   #move(entry: AddressEntry, address: PeerAddress): void {
-    if (entry.isConfigured || entry.isDialing) return;
+    if (isConfigured(entry) || entry.isDialing) return;
     entry.address = address;
     entry.isSelfAdvertised = false;
   }
 
-  #entryOf(address: PeerAddress, source: string, isConfigured: boolean): AddressEntry {
+  #entryOf(address: PeerAddress, source: string, listing?: Listing): AddressEntry {
     return newEntry(address, {
       source,
-      isConfigured,
+      listing,
       group: this.#options.groupOfHost(address.host),
     });
   }
@@ -203,6 +220,11 @@ export class AddressBook {
     this.#tried.delete(entry);
   }
 }
+
+const isSameListing = (a: Listing, b: Listing): boolean =>
+  a.address.text === b.address.text &&
+  a.advertised?.text === b.advertised?.text &&
+  a.followsPeer === b.followsPeer;
 
 /**
  * The entry to evict: not linked or being dialled, with the most failures, then the oldest last

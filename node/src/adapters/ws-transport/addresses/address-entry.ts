@@ -2,9 +2,22 @@
 
 import type { PeerAddress } from "./peer-address.ts";
 
+/** What the configuration says of a peer that is dialled. */
+export interface Listing {
+  readonly address: PeerAddress;
+  /** The address that is passed on to other nodes, if they cannot use the first. */
+  readonly advertised?: PeerAddress | undefined;
+  /** While the address fails, the one that the peer gives for itself is tried, too. */
+  readonly followsPeer?: boolean;
+}
+
 export interface AddressEntry {
+  /** The address of the next dial. */
   address: PeerAddress;
-  readonly isConfigured: boolean;
+  /** Set for a configured peer. */
+  readonly listing: Listing | undefined;
+  /** The address that a configured peer last gave for itself, if its listing follows that. */
+  ownAddress: PeerAddress | undefined;
   /** This node has dialled the address and authenticated the node id. */
   isTried: boolean;
   /** Linked when the previous process exited, so it is dialled at once, until a dial fails. */
@@ -36,13 +49,20 @@ export interface AddressEntry {
   lastReason: string | undefined;
 }
 
+export const isConfigured = ({ listing }: AddressEntry): boolean => listing !== undefined;
+
+/** Whether the configuration names this very address, and not only its node id. */
+export const isListedAt = (entry: AddressEntry | undefined, { text }: PeerAddress): boolean =>
+  entry?.listing?.address.text === text;
+
 export function newEntry(
   address: PeerAddress,
-  about: { isConfigured: boolean; source: string; group: string },
+  about: { listing: Listing | undefined; source: string; group: string },
 ): AddressEntry {
   return {
     address,
     ...about,
+    ownAddress: undefined,
     isTried: false,
     isAnchor: false,
     isSelfAdvertised: false,

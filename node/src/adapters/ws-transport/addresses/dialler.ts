@@ -19,7 +19,7 @@ import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Random, Timer } from "../../../ports.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { AddressBook } from "./address-book.ts";
-import type { AddressEntry } from "./address-entry.ts";
+import { type AddressEntry, isConfigured } from "./address-entry.ts";
 import type { PeerAddress } from "./peer-address.ts";
 
 export interface DiallerOptions {
@@ -43,7 +43,7 @@ export interface DiallerOptions {
   readonly isValidator: boolean;
   /** The number of open outbound links. */
   readonly outboundLinks: () => number;
-  /** A validator of the chain, or a configured peer. */
+  /** A validator of the chain. The book knows the configured peers. */
   readonly isProtected: (peerId: string) => boolean;
   /** The node ids of the validators, in the order in which they lead from now on. */
   readonly comingLeaders: () => readonly string[];
@@ -166,7 +166,7 @@ export class Dialler {
   }
 
   #isProtected(entry: AddressEntry): boolean {
-    return entry.isConfigured || this.#options.isProtected(entry.address.id);
+    return isConfigured(entry) || this.#options.isProtected(entry.address.id);
   }
 
   /** Dials what is due and sets the timer for what comes next. */
@@ -197,7 +197,7 @@ export class Dialler {
       (a, b) =>
         a.nextDialMs - b.nextDialMs ||
         turnOf(a) - turnOf(b) ||
-        Number(b.isConfigured) - Number(a.isConfigured),
+        Number(isConfigured(b)) - Number(isConfigured(a)),
     );
   }
 
@@ -274,7 +274,7 @@ export class Dialler {
   /** The number of outbound links at which this address is no longer dialled. */
   #targetFor(entry: AddressEntry): number {
     const { limits, isValidator } = this.#options;
-    const isNeeded = isValidator ? this.#isProtected(entry) : entry.isConfigured;
+    const isNeeded = isValidator ? this.#isProtected(entry) : isConfigured(entry);
     return isNeeded ? limits.maxOutbound : limits.targetPeers;
   }
 

@@ -10,7 +10,7 @@ import type { IpGrouping } from "../ip-groups.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { WsTransportOptions } from "../transport-options.ts";
 import { AddressBook } from "./address-book.ts";
-import type { AddressEntry } from "./address-entry.ts";
+import { type AddressEntry, isConfigured, type Listing } from "./address-entry.ts";
 import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
 
@@ -50,7 +50,20 @@ export class KnownAddresses {
     protectedPeers.remember(this.#saved?.restore() ?? []);
   }
 
-  /** Records addresses that a peer advertised. Returns "changed" if the book changed. */
+  /** Replaces the listings of the peers file. They take precedence over `configured`. */
+  list(listings: readonly Listing[]): void {
+    const fixed = this.#options.configured.map((address) => ({ address }));
+    const wanted = new Map([...fixed, ...listings].map((each) => [each.address.id, each]));
+    for (const entry of this.book.entries())
+      if (isConfigured(entry) && !wanted.has(entry.address.id)) this.book.forget(entry);
+    for (const { address, ...details } of wanted.values()) this.book.configure(address, details);
+    this.changed();
+  }
+
+  /**
+   * Records addresses that a peer advertised. A peer names itself only after it has moved. Returns
+   * "changed" if the book changed.
+   */
   learn(
     addresses: readonly string[],
     fromPeerId: string,
@@ -62,10 +75,13 @@ export class KnownAddresses {
     const source = protectedPeers.has(fromPeerId) || group === "" ? fromPeerId : group;
     let isChanged = false;
     for (const text of addresses) {
+      const id = text.slice(0, text.indexOf("@"));
       // In a connected network every new link brings the same list.
-      if (this.book.get(text.slice(0, text.indexOf("@")))?.address.text === text) continue;
+      if (this.book.get(id)?.address.text === text) continue;
       const parsed = parsePeerAddress(text);
-      if (parsed.ok) isChanged = this.book.learn(parsed.value, source) || isChanged;
+      if (!parsed.ok) continue;
+      if (id === fromPeerId) this.book.selfAdvertised(parsed.value, source, true);
+      isChanged = id === fromPeerId || this.book.learn(parsed.value, source) || isChanged;
     }
     if (isChanged) this.changed();
     return isChanged ? "changed" : "known";
@@ -162,10 +178,11 @@ export function addressesToShare(
   const sure: string[] = [];
   const untrusted: AddressEntry[] = [];
   for (const entry of entries) {
-    const isKnown = entry.isConfigured || entry.isTried || entry.isSelfAdvertised;
+    const isKnown = isConfigured(entry) || entry.isTried || entry.isSelfAdvertised;
     const isUp = entry.linkedSinceMs !== undefined || entry.failures < FAILURES_TO_HIDE;
     if (!isKnown || !isUp) continue;
-    if (entry.isConfigured || isProtected(entry.address.id)) sure.push(entry.address.text);
+    const { id, text } = entry.listing?.advertised ?? entry.address;
+    if (isConfigured(entry) || isProtected(id)) sure.push(text);
     else untrusted.push(entry);
   }
   const start = sure.length === 0 ? 0 : first % sure.length;

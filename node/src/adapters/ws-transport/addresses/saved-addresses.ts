@@ -9,7 +9,7 @@ import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
 import { SavedFile } from "../../saved-file.ts";
 import type { AddressBook } from "./address-book.ts";
-import type { AddressEntry } from "./address-entry.ts";
+import { type AddressEntry, isConfigured } from "./address-entry.ts";
 import { parsePeerAddress } from "./peer-address.ts";
 
 const FORMAT = STORED_FORMATS.peers;
@@ -87,7 +87,7 @@ export class SavedAddresses {
 
   #contents(): z.input<typeof AddressesSchema> {
     const { book, places, isOutbound } = this.#options;
-    const entries = [...book.entries()].filter(({ isConfigured }) => !isConfigured);
+    const entries = [...book.entries()].filter((entry) => !isConfigured(entry));
     const isLinked = ({ linkedSinceMs, isTried, address }: AddressEntry): boolean =>
       linkedSinceMs !== undefined && isTried && isOutbound(address.id);
     const anchors = new Set(entries.filter(isLinked).slice(0, MAX_ANCHORS));

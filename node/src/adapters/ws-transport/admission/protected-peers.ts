@@ -12,7 +12,7 @@ import type { IpGroups } from "../ip-groups.ts";
 const MAX_ADDRESSES = 2;
 
 export class ProtectedPeers {
-  readonly #configured: ReadonlySet<string>;
+  #configured: ReadonlySet<string>;
   #validators: ReadonlySet<string> = new Set();
   /** Caches node ids by key hex, because a set of 100 changes by one at a time. */
   #idOfKey: ReadonlyMap<string, string> = new Map();
@@ -21,6 +21,12 @@ export class ProtectedPeers {
 
   constructor(configured: Iterable<string>) {
     this.#configured = new Set(configured);
+  }
+
+  /** Replaces the configured peers. */
+  configure(ids: Iterable<string>): void {
+    this.#configured = new Set(ids);
+    this.#forgetOthers();
   }
 
   /** The validators of the heights to come, by node key. */
@@ -32,6 +38,10 @@ export class ProtectedPeers {
     }
     this.#idOfKey = idOfKey;
     this.#validators = new Set(idOfKey.values());
+    this.#forgetOthers();
+  }
+
+  #forgetOthers(): void {
     for (const id of this.#addresses.keys()) if (!this.has(id)) this.#addresses.delete(id);
   }
 
@@ -54,8 +64,8 @@ export class ProtectedPeers {
     return this.#validators.has(selfId) && reached < quorumPower(this.#validators.size);
   }
 
-  isConfigured(peerId: string): boolean {
-    return this.#configured.has(peerId);
+  isValidator(peerId: string): boolean {
+    return this.#validators.has(peerId);
   }
 
   /** Their last known IP addresses, by node id. */

@@ -28,7 +28,7 @@ export interface ListenerOptions {
   readonly identity: NodeIdentity;
   readonly pending: PendingHandshakes;
   /** This node's hello as the listener. */
-  readonly hello: OwnHello;
+  readonly hello: () => OwnHello;
   /** Decides whether to accept the link, once the peer's hello is verified. */
   readonly admit: (candidate: Omit<Channel, "ws" | "socket">) => CloseReason | undefined;
   readonly accepted: (channel: Channel) => void;
@@ -187,7 +187,7 @@ export class PeerListener {
         ws,
         socket,
         key,
-        own: this.#options.hello,
+        own: this.#options.hello(),
         sign: (message) => this.#options.identity.sign(message),
         admit: (hello) => this.#options.admit({ ...peer, hello }),
       },

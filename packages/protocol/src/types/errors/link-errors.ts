@@ -97,6 +97,14 @@ export const LINK_ERRORS = {
     "The bans or peer addresses cannot be saved. They stay in effect until the node stops.",
     "Check the data directory's free space and permissions.",
   ),
+  PEERS_FILE_UNREADABLE: entry(
+    "The file that p2p.peersFile names cannot be read. The node keeps the peers that it last read.",
+    "Check the path and its permissions. It must be a plain file of at most 1 MiB. The node reads it again by itself.",
+  ),
+  PEERS_FILE_LINE: entry(
+    "A line of p2p.peersFile is ignored. The other lines apply, and its peer keeps the address that it had.",
+    "Write one nodeId@host:port or nodeId per line, each node id once, and # before a comment.",
+  ),
   P2P_PORT_IN_USE: entry(
     "Another process is listening on the P2P port.",
     "Stop it (`ss -ltnp` shows which), or set another p2p.port.",
