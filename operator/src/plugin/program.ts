@@ -14,6 +14,7 @@ import { runChaos } from "./chaos-run.ts";
 import { type ChaosValidation, validateChaos } from "./chaos-validate.ts";
 import { completionsOf } from "./completion.ts";
 import { addConsole } from "./console/console-command.ts";
+import { addConsortium } from "./consortium/consortium-command.ts";
 import { diagnose } from "./diagnose.ts";
 import { PluginError } from "./errors.ts";
 import { fund } from "./fund.ts";
@@ -266,6 +267,7 @@ export function createPlugin(io: PluginIo, end = { exitCode: 0 }): Command {
     );
   addConsole(program, { connect: io.connect, print });
   addLogLevel(program, { connect: io.connect, print });
+  addConsortium(program, { connect: io.connect, print });
   const chaos = program.command("chaos").description("run fault injection experiments");
   addChaosRun(chaos, io, end);
   addChaosValidate(chaos, io, end);

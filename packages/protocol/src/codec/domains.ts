@@ -39,4 +39,5 @@ export const DOMAINS = {
   backup: domain("TIME/backup/1"),
   leaderOrder: domain("TIME/leader/1"),
   walletFile: domain("TIME/wallet/1"),
+  founding: domain("TIME/founding/1"),
 } as const;

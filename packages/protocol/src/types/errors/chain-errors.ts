@@ -56,6 +56,14 @@ export const CHAIN_ERRORS = {
     "The genesis file cannot be read, or is invalid. The message names the file or the field, and the reason.",
     "If it cannot be read, check its path and permissions. Otherwise correct that field and distribute the same file to every node. If the configuration has a different profile, correct the configuration.",
   ),
+  PARTY_INVALID: entry(
+    "A party's entry is invalid. The message names the field and the reason. Nothing was written.",
+    "Ask that party for the unchanged output of `kubectl timecoin consortium entry` or `time-cli genesis party`. If the entry is your own, correct the option that sets the field.",
+  ),
+  FOUNDING_REFUSED: entry(
+    "The entries cannot found one chain, or the founding file does not have this party's entry and admission key. The message names the difference. Nothing was changed.",
+    "Agree with the other parties on the entries and on who admits validators, and assemble the file again.",
+  ),
   AMOUNT_INVALID: entry(
     "The text is not an amount of TIME.",
     "Write a decimal number with at most 8 digits after the point, e.g. 12.5.",

@@ -1,0 +1,69 @@
+// What a party checks before it starts: that a founding has its own entry unchanged, and the admission key that it has
+// chosen. Addresses and claims may differ, because addresses move and a restore brings new claims.
+
+import { toHex } from "../codec/hex.ts";
+import { differenceOf } from "./difference.ts";
+import type { Founding } from "./founding.ts";
+import { ANYONE, type PartyEntry } from "./party-entry.ts";
+
+const OWN = "this party's entry";
+
+/** The chain's admission key as hex, or "anyone". */
+export const admissionKeyOf = ({ genesis: { parameters } }: Founding): string =>
+  parameters.admissionKey === undefined ? ANYONE : toHex(parameters.admissionKey);
+
+/** Who admits validators with this key, for people. */
+export function admitterOf({ parties }: Founding, key: string): string {
+  if (key === ANYONE) return "nobody (anyone may join)";
+  const names = parties.filter((each) => each.admissionKey === key).map(({ party }) => party);
+  return `${names.join(" or ") || "a key that no party offers"} (${key})`;
+}
+
+/** Undefined if the chain's admission key is the accepted one. */
+export function admissionFault(founding: Founding, accepted: string): string | undefined {
+  const key = admissionKeyOf(founding);
+  if (key === accepted) return undefined;
+  return `new validators are admitted by ${admitterOf(founding, key)}, and this party accepts ${admitterOf(founding, accepted)}`;
+}
+
+export const entryIn = ({ parties }: Founding, party: string): PartyEntry | undefined =>
+  parties.find((each) => each.party === party);
+
+/** How the founding changes this entry; undefined if it does not. */
+export function entryFault(founding: Founding, own: PartyEntry): string | undefined {
+  const { chainId, profile } = founding.genesis;
+  if (chainId !== own.chainId || profile !== own.profile)
+    return `the chain is ${chainId} (${profile}), and ${own.chainId} (${own.profile}) in ${OWN}`;
+  const found = entryIn(founding, own.party);
+  if (found === undefined) return `party ${own.party} is not among the founders`;
+  if (found.admissionKey !== own.admissionKey)
+    return `${own.party} offers the admission key ${found.admissionKey}, and ${own.admissionKey} in ${OWN}`;
+  return differenceOf(found, own, OWN);
+}
+
+/** The validators of `own` that the founding lists with the same key and claim. Only they may make a first start. */
+export function firstStartersOf(founding: Founding, own: PartyEntry): PartyEntry["validators"] {
+  const listed = entryIn(founding, own.party)?.validators ?? [];
+  return own.validators.filter(({ name, publicKey, claim }) =>
+    listed.some(
+      (each) => each.name === name && each.publicKey === publicKey && each.claim === claim,
+    ),
+  );
+}
+
+/** The differences from this entry that are no reason to refuse. */
+export function entryWarnings(founding: Founding, own: PartyEntry): readonly string[] {
+  const { peers = [] } = entryIn(founding, own.party) ?? {};
+  const starters = firstStartersOf(founding, own);
+  const late = own.validators.filter((each) => !starters.includes(each)).map(({ name }) => name);
+  const warnings: string[] = [];
+  if (peers.toSorted().join() !== own.peers.toSorted().join())
+    warnings.push(
+      `the partners get other addresses of ${own.party} than those in ${OWN}: ${peers.join(", ") || "none"}`,
+    );
+  if (late.length > 0)
+    warnings.push(
+      `the founding names other claims for ${late.join(", ")}. A validator on another claim signs only after the others have decided ten blocks. If the chain has not started, assemble it again from the current entry`,
+    );
+  return warnings;
+}

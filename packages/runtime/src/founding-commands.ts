@@ -1,0 +1,115 @@
+// What the commands that found a chain share: `assemble` of time-cli and of the plugin, and the checks of
+// `kubectl timecoin consortium accept` and `timed init --founding`.
+
+import {
+  admissionFault,
+  entryFault,
+  entryWarnings,
+} from "@timecoin/protocol/consortium/acceptance";
+import {
+  admissionKeyNamed,
+  assemble,
+  type Founding,
+  formatFounding,
+  parseFounding,
+} from "@timecoin/protocol/consortium/founding";
+import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import { termsOf, warningsOf } from "@timecoin/protocol/consortium/terms";
+import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { MAX_GENESIS_DURATION_MS } from "@timecoin/protocol/types/limits";
+import { type Command, Option } from "commander";
+import { millisecondsOption } from "./duration-option.ts";
+import { readText, writeNewFile } from "./local-files.ts";
+import { formatForPeople } from "./pure/print.ts";
+import { wholeNumber } from "./whole-number.ts";
+
+export const PUBLIC_FILE_MODE = 0o644;
+
+export const admittedByOption = (): Option =>
+  new Option(
+    "--admitted-by <who>",
+    "who admits later validators: the name of a party, a public key, or anyone",
+  );
+
+export interface AssembleOptions {
+  readonly admittedBy: string;
+  readonly maxSilentBlocks?: number;
+  /** In milliseconds, as is the next. */
+  readonly blockInterval?: number;
+  readonly emptyBlockInterval?: number;
+  readonly out: string;
+}
+
+export const addAssemble = (parent: Command): Command =>
+  parent
+    .command("assemble <entries...>")
+    .description("write founding.json, the genesis of a chain with the entries of its parties")
+    .addOption(admittedByOption().makeOptionMandatory())
+    .option(
+      "--max-silent-blocks <count>",
+      "remove a validator that signs none of this many blocks: at least 100, or 0 for never; defaults to the empty blocks of a day",
+      wholeNumber(0, 100_000_000),
+    )
+    .option(
+      "--block-interval <duration>",
+      "minimum time between blocks; defaults to 50ms for up to 31 validators, and 1s for more",
+      millisecondsOption(1, MAX_GENESIS_DURATION_MS),
+    )
+    .option(
+      "--empty-block-interval <duration>",
+      "time between blocks while no transaction is pending; defaults to 1s",
+      millisecondsOption(100, MAX_GENESIS_DURATION_MS),
+    )
+    .option("--out <file>", "a new file", "founding.json");
+
+/** @throws CodedError CLI_FILE, PARTY_INVALID. */
+export const readPartyEntry = (path: string): PartyEntry =>
+  orThrow(parsePartyEntry(readText(path)), `${path}: `);
+
+/** @throws CodedError CLI_FILE, FOUNDING_REFUSED. */
+export const readFounding = (path: string): Founding =>
+  orThrow(parseFounding(readText(path)), `${path}: `);
+
+/** The terms of a founding, for programs and for people. */
+export interface FoundingReport {
+  readonly value: ReturnType<typeof termsOf> & { readonly warnings: readonly string[] };
+  readonly lines: readonly string[];
+}
+
+function reportOf(founding: Founding, warnings: readonly string[]): FoundingReport {
+  const { genesisHash, ...terms } = termsOf(founding);
+  const lines = [
+    ...formatForPeople(terms).trimEnd().split("\n"),
+    ...warnings.map((warning) => `warning: ${warning}`),
+    `genesis hash ${genesisHash}`,
+  ];
+  return { value: { ...terms, genesisHash, warnings }, lines };
+}
+
+/** Writes the file of `--out`. @throws CodedError FOUNDING_REFUSED, CLI_FILE, CLI_FILE_EXISTS. */
+export function writeFounding(
+  entries: readonly PartyEntry[],
+  { out, blockInterval, emptyBlockInterval, ...choices }: AssembleOptions,
+  nowMs: number,
+): FoundingReport {
+  const intervals = { minBlockMs: blockInterval, emptyBlockIntervalMs: emptyBlockInterval };
+  const founding = orThrow(assemble(entries, { ...choices, ...intervals, timeMs: nowMs }));
+  writeNewFile(out, formatFounding(founding), PUBLIC_FILE_MODE);
+  const { value, lines } = reportOf(founding, warningsOf(founding, nowMs));
+  return { value, lines: [...lines, `wrote ${out}: send it to every party`] };
+}
+
+/** @throws CodedError FOUNDING_REFUSED unless the founding has the party's entry, and its choice of who admits. */
+export function checkFounding(
+  founding: Founding,
+  { entry, admittedBy }: { readonly entry: PartyEntry; readonly admittedBy: string },
+  nowMs: number,
+): FoundingReport {
+  const fault =
+    entryFault(founding, entry) ??
+    admissionFault(founding, orThrow(admissionKeyNamed(founding.parties, admittedBy)));
+  if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);
+  const warnings = [...warningsOf(founding, nowMs), ...entryWarnings(founding, entry)];
+  const { value, lines } = reportOf(founding, warnings);
+  return { value, lines: [...lines, "Compare this hash with every other party."] };
+}
