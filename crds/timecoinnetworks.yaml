@@ -4987,7 +4987,8 @@ spec:
                         - Never
                     clusterRanges:
                       description: Pod CIDR ranges outside the private ranges. Members apply no per-address limits or bans
-                        to them. A change restarts the members
+                        to them. Ignored if consortium or expose.p2p.type is set. A change restarts
+                        the members
                       x-kubernetes-list-type: atomic
                       maxItems: 16
                       type: array
@@ -5026,7 +5027,7 @@ spec:
                             maxLength: 8192
                 externalPeers:
                   description: External nodes that every member dials, each as NODEID@HOST:PORT. A change restarts the
-                    members
+                    members; one of consortium.partners does not
                   x-kubernetes-list-type: atomic
                   maxItems: 16
                   type: array
@@ -5452,7 +5453,7 @@ spec:
                     - since
                     - hasVotes
                 endpoints:
-                  description: Addresses for clients. The Ready condition says whether they are served
+                  description: Addresses for clients and peers. The Ready condition says whether they are served
                   type: object
                   properties:
                     rpc:
@@ -5463,6 +5464,16 @@ spec:
                       description: URL of JSON-RPC through the Ingress
                       type: string
                       maxLength: 300
+                    peers:
+                      description: "What a partner lists under nodes: NODEID@HOST:PORT of each exposed member, and NODEID
+                        of every other validator. Set with spec.consortium or spec.expose.p2p.type,
+                        also before the genesis"
+                      x-kubernetes-list-type: atomic
+                      maxItems: 300
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 300
                   required:
                     - rpc
                 consortium:

@@ -216,7 +216,7 @@ const ExposedMemberSchema = z.object({
     .meta({ maxProperties: 32 }),
 });
 
-/** The operator checks that the addresses differ and are in range (plan/validation/address-checks.ts). */
+/** The operator checks that the addresses differ and are in range (plan/peers/peers.ts). */
 const P2pSchema = z
   .object({
     type: z

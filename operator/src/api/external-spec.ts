@@ -74,7 +74,7 @@ export const ExternalPeersSchema = z
   .max(16)
   .optional()
   .describe(
-    "External nodes that every member dials, each as NODEID@HOST:PORT. A change restarts the members",
+    "External nodes that every member dials, each as NODEID@HOST:PORT. A change restarts the members; one of consortium.partners does not",
   )
   .meta(atomic);
 

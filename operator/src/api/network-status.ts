@@ -12,7 +12,7 @@ import { ConsortiumStatusSchema } from "./consortium-status.ts";
 import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { RulesStatusSchema } from "./rules-spec.ts";
-import { dateTime } from "./schema-parts.ts";
+import { atomic, dateTime } from "./schema-parts.ts";
 import { StorageStatusSchema } from "./storage-spec.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
@@ -92,9 +92,17 @@ export const NetworkStatusSchema = z.object({
     .object({
       rpc: z.string().max(200).describe("URL of JSON-RPC within the cluster"),
       ingress: z.string().max(300).optional().describe("URL of JSON-RPC through the Ingress"),
+      peers: z
+        .array(z.string().max(300))
+        .max(300)
+        .optional()
+        .describe(
+          "What a partner lists under nodes: NODEID@HOST:PORT of each exposed member, and NODEID of every other validator. Set with spec.consortium or spec.expose.p2p.type, also before the genesis",
+        )
+        .meta(atomic),
     })
     .optional()
-    .describe("Addresses for clients. The Ready condition says whether they are served"),
+    .describe("Addresses for clients and peers. The Ready condition says whether they are served"),
   consortium: ConsortiumStatusSchema,
   httpRoute: RouteStatusSchema,
   sharedAddress: SharedAddressSchema,

@@ -36,7 +36,7 @@ export const PlatformSchema = z
       .max(16)
       .optional()
       .describe(
-        "Pod CIDR ranges outside the private ranges. Members apply no per-address limits or bans to them. A change restarts the members",
+        "Pod CIDR ranges outside the private ranges. Members apply no per-address limits or bans to them. Ignored if consortium or expose.p2p.type is set. A change restarts the members",
       )
       .meta(atomic),
     jobMetadata: MetadataSchema.optional().describe(

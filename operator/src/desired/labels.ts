@@ -43,6 +43,8 @@ export const TEMPLATE_ANNOTATION = "timecoin.dev/template";
 export const CONFIG_ANNOTATION = "timecoin.dev/config";
 /** On the pod of a member that prunes: the height up to which an archive has every block. The pod mounts it. */
 export const ARCHIVED_HEIGHT_ANNOTATION = "timecoin.dev/archived-height";
+/** On a pod that mounts the peers file: the file's version. A change makes the kubelet refresh the mount. */
+export const PEERS_ANNOTATION = "timecoin.dev/peers";
 /** On the pod of a member that has template.settings: their hash. */
 export const SETTINGS_ANNOTATION = "timecoin.dev/settings";
 /** On the pod of a validator whose key was rotated: the number of its key. */

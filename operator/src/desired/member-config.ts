@@ -21,8 +21,10 @@ import {
   GENESIS_FILE,
   NEXT_KEY_PATH,
   NODE_KEY,
+  PEERS_FILE,
   VALIDATOR_KEY,
 } from "./paths.ts";
+import { hasPeersFile } from "./peers-file.ts";
 import { portsOf } from "./ports.ts";
 
 import { retainBlocksOf } from "./retention.ts";
@@ -36,6 +38,9 @@ const MAX_PEERS = 8;
  * The ranges of pod addresses, and of the addresses to which a cluster translates external clients. Per-address limits
  * and bans there would hit many members at once, so only those by node id apply. The node adds platform-dependent
  * ranges. Changing this list would restart every network.
+ *
+ * A network with a peers file exempts no range. Outside peers may come from any of them, over a private link or through
+ * source NAT, and the file protects the members by node id.
  */
 const CLUSTER_RANGES = [
   "10.0.0.0/8",
@@ -115,7 +120,9 @@ function nodeConfigOf(
           (peer) => !genesis.firstMembers?.some(({ nodeID }) => peer.startsWith(nodeID)),
         ),
       ],
-      clusterRanges: [...CLUSTER_RANGES, ...(platform?.clusterRanges ?? [])],
+      ...(hasPeersFile(network.spec)
+        ? { peersFile: PEERS_FILE }
+        : { clusterRanges: [...CLUSTER_RANGES, ...(platform?.clusterRanges ?? [])] }),
     },
     rpc: {
       host: listenHost,

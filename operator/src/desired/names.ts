@@ -33,6 +33,10 @@ export const genesisName = (network: string) => `${network}-genesis`;
 export const lastStateName = (network: string) => `${network}-last-state`;
 export const accountName = (network: string) => `${network}-node`;
 export const p2pServiceName = (network: string) => `${network}-p2p`;
+/** The Service through which outside peers reach a member. */
+export const peerServiceName = (network: string, member: string) => `${network}-${member}-peer`;
+/** The ConfigMap with the peers file, and the NetworkPolicy for outside peers. */
+export const peersName = (network: string) => `${network}-peers`;
 export const runnerServiceName = (network: string) => `${network}-runner`;
 /** The Service for clients, and its Ingress, HTTPRoute and NetworkPolicy. */
 export const rpcServiceName = (network: string) => `${network}-rpc`;

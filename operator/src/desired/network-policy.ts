@@ -22,6 +22,8 @@ import {
 } from "./labels.ts";
 import { templateOf } from "./member-template.ts";
 import { type Member, policyName } from "./names.ts";
+import { MAX_PORT } from "./outside-address.ts";
+import { hasPeersFile } from "./peers-file.ts";
 import { adminPortOf, portsOf } from "./ports.ts";
 import { hasRpcPolicy, outsideClients } from "./rpc-access.ts";
 import { withoutEmpty } from "./without-empty.ts";
@@ -118,16 +120,29 @@ function podLabelsOf({ name, spec }: BuildContext["network"], members: readonly 
   });
 }
 
-/** External peers are allowed by port only: a policy cannot name a host, and does not see a Service's address. */
+const UNPRIVILEGED_PORTS = { protocol: "TCP", port: 1024, endPort: MAX_PORT };
+
+/**
+ * External peers are allowed by port only: a policy cannot name a host, and does not see a Service's address. With a
+ * peers file, a member also learns addresses that the spec lacks, so all unprivileged ports are open. The known ports
+ * are listed too, because some network plugins ignore `endPort`.
+ */
 function egressRules({ name, spec }: BuildContext["network"]): readonly JsonObject[] {
   const members = { podSelector: { matchLabels: networkSelector(name) } };
-  const external = (spec.externalPeers ?? [])
+  const { p2p } = portsOf(spec.chain.profile);
+  const partners = (spec.consortium?.partners ?? []).flatMap(({ nodes }) => nodes);
+  const known = [...(spec.externalPeers ?? []), ...partners]
+    .filter((peer) => peer.includes("@"))
     .map((peer) => Number(peer.slice(peer.lastIndexOf(":") + 1)))
-    .filter((port) => port <= 65_535);
+    .filter((port) => port <= MAX_PORT);
+  // A policy sees the target port if the peer's Service is in this cluster.
+  const external = hasPeersFile(spec)
+    ? [...[...new Set([p2p, ...known])].flatMap(tcp), UNPRIVILEGED_PORTS]
+    : [...new Set(known)].flatMap(tcp);
   return [
-    { to: [members], ports: tcp(portsOf(spec.chain.profile).p2p) },
+    { to: [members], ports: tcp(p2p) },
     ...DNS_RULES,
-    ...(external.length === 0 ? [] : [{ ports: [...new Set(external)].flatMap(tcp) }]),
+    ...(external.length === 0 ? [] : [{ ports: external }]),
   ];
 }
 

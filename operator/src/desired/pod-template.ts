@@ -41,8 +41,17 @@ import {
   genesisName,
   keysName,
   type Member,
+  peersName,
 } from "./names.ts";
-import { CONFIG_FILE, CONFIG_FOLDER, CONFIG_NAME, DATA_FOLDER, NEXT_KEY_PATH } from "./paths.ts";
+import {
+  CONFIG_FILE,
+  CONFIG_FOLDER,
+  CONFIG_NAME,
+  DATA_FOLDER,
+  NEXT_KEY_PATH,
+  PEERS_NAME,
+} from "./paths.ts";
+import { hasPeersFile } from "./peers-file.ts";
 import { NODE_CONTAINER } from "./pod-part-rules.ts";
 import { portsOf } from "./ports.ts";
 import { type Restarts, restartAnnotations } from "./restarts.ts";
@@ -272,6 +281,7 @@ export function memberVolumes(
   const keyFiles =
     member.role === "Validator" ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE] : [NODE_KEY_FILE];
   const token = { key: RUNNER_FILES.token, path: RUNNER_FILES.token };
+  const peers = { name: peersName(network), items: [{ key: PEERS_NAME, path: PEERS_NAME }] };
   const sources = [
     CONFIG_SOURCE,
     { configMap: { name: genesisName(network), items: [{ key: GENESIS_KEY, path: GENESIS_KEY }] } },
@@ -284,6 +294,7 @@ export function memberVolumes(
     ...(keyNumber === undefined ? [] : [{ secret: nextKey }]),
     ...(hasToken ? [{ secret: { name: chaosSecretName(network), items: [token] } }] : []),
     ...(followsArchive(owner.spec, member) && owner.holdsPruning !== true ? [ARCHIVED_SOURCE] : []),
+    ...(hasPeersFile(owner.spec) ? [{ configMap: peers }] : []),
   ];
   return [
     { name: "etc", projected: { defaultMode: 0o440, sources } },

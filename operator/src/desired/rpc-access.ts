@@ -58,8 +58,10 @@ export function rpcPolicy(context: BuildContext): Manifest | undefined {
   };
 }
 
+type Exposure = Pick<Rpc, "type" | "from" | "externalTrafficPolicy" | "annotations">;
+
 /** With Cluster, kube-proxy replaces a client's address with that of a worker before any policy sees it. */
-export const trafficPolicyOf = ({ type, from, externalTrafficPolicy }: Rpc) =>
+export const trafficPolicyOf = ({ type, from, externalTrafficPolicy }: Exposure) =>
   type === "ClusterIP"
     ? undefined
     : (externalTrafficPolicy ?? (from === undefined ? undefined : "Local"));
@@ -71,10 +73,11 @@ function canonicalCidr(cidr: string): string {
 }
 
 /** The Service's fields that let `from` filter clients. Source ranges also work at a balancer that hides addresses. */
-export function clientFilter(rpc: Rpc): JsonObject {
-  const externalTrafficPolicy = trafficPolicyOf(rpc);
-  const hasRanges = rpc.type === "LoadBalancer" && !(SOURCE_RANGES_ANNOTATION in rpc.annotations);
-  const blocks = hasRanges ? (rpc.from ?? []).flatMap(({ ipBlock }) => ipBlock ?? []) : [];
+export function clientFilter(exposure: Exposure): JsonObject {
+  const { type, annotations, from = [] } = exposure;
+  const externalTrafficPolicy = trafficPolicyOf(exposure);
+  const hasRanges = type === "LoadBalancer" && !(SOURCE_RANGES_ANNOTATION in annotations);
+  const blocks = hasRanges ? from.flatMap(({ ipBlock }) => ipBlock ?? []) : [];
   const ranges = [...new Set(blocks.map(({ cidr }) => canonicalCidr(cidr)))];
   return {
     ...(externalTrafficPolicy === undefined ? {} : { externalTrafficPolicy }),

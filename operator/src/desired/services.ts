@@ -91,7 +91,7 @@ export function endpointsOf({
   name,
   namespace,
   spec,
-}: BuildContext["network"]): NetworkStatus["endpoints"] {
+}: BuildContext["network"]): NonNullable<NetworkStatus["endpoints"]> {
   const rpc = `http://${rpcServiceName(name)}.${namespace}.svc:${portsOf(spec.chain.profile).rpc}`;
   const { ingress } = spec.expose.rpc;
   if (ingress === undefined) return { rpc };

@@ -13,12 +13,16 @@ const POLICY =
   /violates PodSecurity|admission webhook|ValidatingAdmissionPolicy|security context constraint/;
 
 export function adviceOn({ code, message, action }: KubeError): string {
+  if (code === "Invalid" && message.includes(".nodePort"))
+    return "Choose a free port in the cluster's range for node ports, usually 30000 to 32767, in spec.expose.p2p.firstPort or members.";
   if (code !== "Forbidden") return action;
   const fields = fieldsDemandedIn(message);
   if (fields.length > 0)
     return `The ResourceQuota demands it of every pod: set ${fields.join(" and ")}.`;
   if (message.includes("must specify "))
     return "The ResourceQuota demands it of every container: set the resources of those that it names, in template.sidecars or template.initContainers, or where they are injected.";
+  if (/exceeded quota.*requested: [^ ]*services\.(nodeports|loadbalancers)/.test(message))
+    return "Raise the quota, or change the types in spec.expose.";
   if (message.includes("exceeded quota"))
     return `Raise the quota, or ask for less in ${RESOURCES} or spec.template.storage.size.`;
   if (/usage per (Container|Pod)|limit to request ratio/.test(message))

@@ -18,6 +18,7 @@ import { provenOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
 import { sharesOf } from "../plan/membership/shares.ts";
+import { entriesForPartners } from "../plan/peers/peers.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
 import { accessStatus } from "./access-status.ts";
@@ -59,7 +60,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     doing,
     ...chainStatus(facts, assessment),
     ...rulesStatus(assessment),
-    ...(facts.genesis.state === "Present" ? { endpoints: endpointsOf(network) } : {}),
+    ...endpointsStatus(facts),
     ...accessStatus(facts, assessment.httpRoute),
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
     ...bucket.fields,
@@ -116,6 +117,13 @@ export function unobservedStatus(
     doing: reason,
     conditions: [...conditions, ...derived],
   };
+}
+
+/** Partners need the peer addresses before the genesis exists. */
+function endpointsStatus(facts: Facts): Pick<NetworkStatus, "endpoints"> {
+  const peers = entriesForPartners(facts);
+  if (peers.length > 0) return { endpoints: { ...endpointsOf(facts.network), peers } };
+  return facts.genesis.state === "Present" ? { endpoints: endpointsOf(facts.network) } : {};
 }
 
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;

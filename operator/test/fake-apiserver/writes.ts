@@ -16,6 +16,7 @@ import {
   ownershipIn,
   updated,
 } from "./managed-fields.ts";
+import { checkNodePorts } from "./node-ports.ts";
 import type { ObjectTable, Row } from "./object-table.ts";
 import type { Route } from "./route.ts";
 
@@ -31,10 +32,11 @@ const WITH_STATUS = new Set([
 
 const NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-type Storage = Pick<ObjectTable, "row" | "put" | "remove">;
+type Storage = Pick<ObjectTable, "all" | "row" | "put" | "remove">;
 
 /** A table that stores nothing, for dry runs. */
 export const dryTable = (table: ObjectTable): Storage => ({
+  all: (kind) => table.all(kind),
   row: (kind, namespace, name) => table.row(kind, namespace, name),
   put: ({ object }) => object,
   remove: () => undefined,
@@ -123,6 +125,7 @@ export class Writes {
       managedFields: managedFieldsOf(ownership, object.apiVersion),
     };
     const insert = { ...object, metadata };
+    if (route.kind.kind === "Service") checkNodePorts(insert, this.#table.all(route.kind));
     return this.#table.put({ kind: route.kind, object: insert, ownership });
   }
 
@@ -147,6 +150,7 @@ export class Writes {
     const { uid, creationTimestamp, generation, resourceVersion, deletionTimestamp } =
       row.object.metadata;
     checkImmutable(row.object, next);
+    if (route.kind.kind === "Service") checkNodePorts(next, this.#table.all(route.kind));
     const specChanged = JSON.stringify(next.spec) !== JSON.stringify(row.object.spec);
     const metadata = {
       ...next.metadata,

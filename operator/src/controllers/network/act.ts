@@ -17,6 +17,7 @@ import { keepReservations } from "./keys/reserve.ts";
 import { followRotations } from "./keys/rotated-keys.ts";
 import { keepGroupObjects } from "./membership/group-objects.ts";
 import { takeScaleStep } from "./membership/scale.ts";
+import { keepPeers } from "./peers/peers.ts";
 import { evictAsDecided } from "./permits/evict.ts";
 import { keepChaosSecret, restoreReplicas, takeDown } from "./permits/experiments.ts";
 import { prune } from "./prune.ts";
@@ -54,7 +55,8 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   await attempt("record a rotated key", () => followRotations(options, view, object));
   await attempt("reserve keys", () => keepReservations(options, view));
   const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
-  const mayStop = (await applyShared(options, view, work)) && hasToken;
+  const hasShared = await applyShared(options, view, work);
+  const mayStop = (await keepPeers(options, view, work)) && hasShared && hasToken;
   if (mayStop) await refusals.isDone(takeDown(options, view, work));
   // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.
   const applyWorkloads = decision.applyWorkloads.filter(

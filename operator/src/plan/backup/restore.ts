@@ -261,7 +261,7 @@ export function restoreSpecFault(facts: Facts): string | undefined {
   const mayHaveData =
     status.restore?.backup !== undefined && facts.members.some(({ claim }) => claim !== undefined);
   if (!isRestoreOpen(status.restore) || !mayHaveData || !hasPeersOutside(facts)) return undefined;
-  return `the restored validators would get blocks from external nodes and then sign. Remove spec.externalPeers and spec.expose.p2p, or add spec.restore.statement if no other node runs with their keys (${GUIDE})`;
+  return `the restored validators would get blocks from external nodes and then sign. Remove spec.externalPeers, spec.consortium and spec.expose.p2p, or add spec.restore.statement if no other node runs with their keys (${GUIDE})`;
 }
 
 /** Why validators that could get blocks from outside must not start; undefined if they may. */

@@ -19,6 +19,7 @@ import { hasLostGenesis } from "../keys/custody.ts";
 import { externalsFault } from "../keys/external-validators.ts";
 import { latencyFault } from "../membership/regions.ts";
 import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
+import { ownPeersOf } from "../peers/peers.ts";
 import { storageFault } from "../storage/spec-faults.ts";
 import { settingsCheckFault } from "../upgrade/settings-check.ts";
 import { additionsFault } from "./addition-checks.ts";
@@ -78,6 +79,9 @@ export function specFault(facts: Facts): ConditionState | undefined {
       const fields = `spec.chain.genesis.create${isOfRules ? " or spec.rules" : ""}`;
       return refused("InvalidSpec", `${fields}: ${fault}; correct it in place`);
     }
+    // In a running network this holds up nothing else (controllers/network/peers).
+    const [ofAddresses] = ownPeersOf(facts).faults;
+    if (ofAddresses !== undefined) return refused("InvalidSpec", ofAddresses);
   }
   const { spec } = facts.network;
   const validators = facts.members.filter(isValidator).map(({ member }) => member);
