@@ -264,6 +264,37 @@ it("marks its data as stale without the server, reconnects, and escapes text fro
   expect(await ui.page.locator("main img, .loaded.stale").count()).toBe(0);
 });
 
+it("distinguishes this party's validator from its partners', and shows their names as text", async () => {
+  await ui.page.route("**/api/networks/local/devnet", async (route) => {
+    const json = await (await route.fetch()).json();
+    const [own, south] = json.members;
+    const one = { validators: 1, signing: 1, missingApprovals: 1, isTooLarge: false };
+    const consortium = {
+      party: "north",
+      partners: [{ name: "south", nodeIds: [south.nodeId] }],
+      parties: [
+        { ...one, name: "north", kind: "Own", missingApprovals: 0 },
+        { ...one, name: "south", kind: "Partner", signing: 0 },
+        { ...one, name: MARKUP, kind: "Unlisted" },
+      ],
+      turn: "south has the turn for another 12 s; this party's turn begins in 42 s",
+    };
+    await route.fulfill({ json: { ...json, members: [own], consortium } });
+  });
+  await ui.follow("Network");
+  await ui.shows("Parties with silent validators: south.");
+  await ui.shows("Silent", ui.row("Parties", "south"));
+  for (const text of [MARKUP, "begins in 42 s"]) await ui.shows(text, ui.panel("Parties"));
+  expect(await ui.offPhoneScreen(/\d/, ui.panel("Parties"))).toEqual([]);
+  await ui.search("north/node-1");
+  await ui.shows("this party", ui.row("Validators and bonds", "north/node-1"));
+  await ui.shows("partner", ui.row("Validators and bonds", "south"));
+  await ui.shows("not listed", ui.panel("Validators and bonds"));
+  // The proposal of an earlier test has only node-1's approval.
+  await ui.follow("Rules");
+  await ui.shows(/^Not approved by (?!.*north).*south/, ui.panel("Pending changes"));
+});
+
 it("works by keyboard", async () => {
   await ui.page.goto(url);
   await ui.shows("Members");

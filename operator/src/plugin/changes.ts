@@ -5,6 +5,7 @@ import { imageName, isPromoted } from "../desired/member-image.ts";
 import { workloadName } from "../desired/names.ts";
 import { PluginError } from "./errors.ts";
 import type { Output } from "./output.ts";
+import { turnText } from "./parties.ts";
 import { memberNamed, NETWORKS, type View } from "./view.ts";
 
 export const patchArgs = (name: string, patch: string) => [
@@ -24,6 +25,13 @@ function requested({ network: { name, spec } }: View, text: string): Output {
   const stopped = spec.suspend ? "; the network is suspended" : "";
   const message = `${text}${spec.paused ? "; nothing happens while it is paused" : stopped}`;
   return { value: { network: name, message }, lines: [`${name}: ${message}`] };
+}
+
+/** What a request that stops validators adds in a consortium. */
+function inTurn({ network: { spec, status } }: View): string {
+  if (spec.consortium === undefined) return "";
+  const turn = status.consortium?.turn === undefined ? "" : `: ${turnText(status, Date.now())}`;
+  return `. A validator that signs waits for this party's turn (AwaitingTurn)${turn}`;
 }
 
 export const hold = (view: View) =>
@@ -57,18 +65,20 @@ export function promote(view: View): Promise<Output> {
   return change(
     view,
     { spec: { upgrade: { promoted: imageName(spec.image) } } },
-    `${tag} is rolled out to all members once it has passed its check`,
+    `${tag} is rolled out to all members once it has passed its check${inTurn(view)}`,
   );
 }
 
 export async function restart(view: View, member: string | undefined): Promise<Output> {
   if (member === undefined) {
     const spec = { restartedAt: rfc3339(Date.now()) };
-    return await change(view, { spec }, "all members restart, one at a time");
+    return await change(view, { spec }, `all members restart, one at a time${inTurn(view)}`);
   }
-  const workload = workloadName(view.network.name, memberNamed(view, member).name);
+  const { name, role } = memberNamed(view, member);
+  const workload = workloadName(view.network.name, name);
   await view.kubectl.run(["rollout", "restart", `statefulset/${workload}`]);
-  return requested(view, `${member} restarts once the chain can spare it`);
+  const wait = role === "Validator" ? inTurn(view) : "";
+  return requested(view, `${member} restarts once the chain can spare it${wait}`);
 }
 
 /** Reads the raw list, because parsing the spec turns numeric quantities into strings. */
@@ -101,5 +111,6 @@ export async function fence(view: View, name: string, isLifted: boolean): Promis
     { op: "add", path, value: members },
   ]);
   await view.kubectl.run(["patch", NETWORKS, view.network.name, "--type=json", `--patch=${patch}`]);
-  return requested(view, `${name} ${isLifted ? "may run" : "stops once the chain can spare it"}`);
+  const result = isLifted ? "may run" : `stops once the chain can spare it${inTurn(view)}`;
+  return requested(view, `${name} ${result}`);
 }

@@ -86,6 +86,38 @@ it("shows a member without peers instead of healthy conditions, also under a new
   expect((await plugin("status", "demo")).text).toContain("Complete: all members run");
 });
 
+it("shows a consortium's parties as text, and the wait for this party's turn", async () => {
+  expect((await plugin("status", "demo")).text).not.toMatch(/party|turn/i);
+  expect((await plugin("restart", "demo")).text).not.toContain("turn");
+  const inMinutes = (minutes: number) => new Date(Date.now() + 60_000 * minutes).toISOString();
+  const parties = [
+    { name: "north", kind: "Own", validators: 1, signing: 1, approvals: 1 },
+    { name: "south", kind: "Partner", validators: 2, signing: 1, approvals: 0 },
+    { name: "a\u001b[2J", kind: "Unlisted", validators: 1, signing: 1, approvals: 1 },
+  ];
+  const report = (turn: JsonObject) =>
+    bench.change("TimeCoinNetwork", "demo", (network) => ({
+      ...network,
+      spec: { ...network.spec, consortium: { party: "north" } },
+      status: { ...network.status, consortium: { parties, turn } },
+    }));
+  report({ party: "south", endsAt: inMinutes(300), ownAt: inMinutes(600) });
+  const wait = "south has the turn for another 5 h; this party's turn begins in 10 h";
+  const { text } = await plugin("status", "demo");
+  expect(text).toMatch(/north +this party +1 +1 +0\n/);
+  expect(text).toMatch(/south +partner +2 +1 +2 +1 silent; its loss halts the chain\n/);
+  expect(text).toContain(String.raw`a\u{1b}[2J`);
+  expect(text).toContain(wait);
+  expect(JSON.parse((await plugin("status", "demo", "--json")).text)).toMatchObject({
+    party: "north",
+    consortium: { parties },
+  });
+  for (const line of ["plan demo", "restart demo", "fence demo val-1"])
+    expect((await plugin(...line.split(" "))).text, line).toContain(wait);
+  report({ party: "north", endsAt: inMinutes(-300), ownAt: inMinutes(-600) });
+  expect((await plugin("status", "demo")).text).toContain("of north, ended 5 h ago");
+});
+
 it("shows each member's free space and days left", async () => {
   const disks = new FakeDisks(bench);
   disks.daysLeft = 214;

@@ -29,6 +29,7 @@ import { specFault } from "../plan/validation/spec-checks.ts";
 import { patchArgs } from "./changes.ts";
 import { PluginError } from "./errors.ts";
 import { columns, type Output } from "./output.ts";
+import { turnText } from "./parties.ts";
 import { FACT_KINDS, reportedFacts } from "./reported-facts.ts";
 import { rulesPreview } from "./rules-preview.ts";
 import {
@@ -71,7 +72,22 @@ export function planOf(
   );
   const ignored = digestUnchanged(now.network);
   const warnings = ignored === undefined ? [] : [`warning: ${ignored.message}`];
-  return { steps, obstacles: [...warnings, ...obstaclesOf(now, steps)] };
+  return { steps, obstacles: [...warnings, ...obstaclesOf(now, steps), ...turnNotes(now, steps)] };
+}
+
+/** In a consortium, a validator stops or leaves only in its party's turn. */
+function turnNotes({ network, members, nowMs }: Facts, steps: readonly Step[]): readonly string[] {
+  if (network.spec.consortium === undefined) return [];
+  const voters = members.filter(isVoter).map(({ member }) => member);
+  const shares = sharesOf(network.spec.validators, voters);
+  const shrinks = [...shares].some(
+    ([name, to]) => voters.filter(({ group }) => group === name).length > to,
+  );
+  const stops = steps.some(({ subject }) => voters.some(({ name }) => name === subject));
+  const scales = steps.some(({ action }) => action === "scale");
+  return stops || (scales && shrinks)
+    ? [`each validator waits for a turn of this party: ${turnText(network.status, nowMs)}`]
+    : [];
 }
 
 export async function showPlan(view: View, proposal: Proposal): Promise<Output> {
@@ -266,7 +282,7 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const { progress } = planUpgrade(facts, healthOf(facts), quorate);
   if (progress?.status === "False" || progress?.reason === "RollingBack") return [progress.message];
   // Only the operator knows which external validators are signing.
-  if (status.quorum?.total !== status.validators?.active)
+  if (status.quorum?.total !== status.validators?.active || spec.consortium !== undefined)
     return [`margin ${status.quorum?.margin}`];
   const ruling = mayStop(facts, first, quorate);
   const { name } = first.member;

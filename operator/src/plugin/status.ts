@@ -7,6 +7,7 @@ import { counted } from "../api/wording.ts";
 import { parametersText } from "../plan/rules/parameters.ts";
 import { backupLines } from "./backup.ts";
 import { columns, type Output } from "./output.ts";
+import { partyLines, turnText } from "./parties.ts";
 import { conditionIn, type MemberView, type View, warningsOf } from "./view.ts";
 
 function conditionRows(status: NetworkStatus, trouble: string | undefined): string[][] {
@@ -25,8 +26,9 @@ function conditionRows(status: NetworkStatus, trouble: string | undefined): stri
 }
 
 export function showStatus({ network, members }: View): Output {
-  const { name, namespace, status } = network;
-  const { quorum, groups = [], chain, expiresAt } = status;
+  const { name, namespace, spec, status } = network;
+  const { quorum, chain, expiresAt } = status;
+  const party = spec.consortium?.party;
   const warnings = warningsOf(network);
   const trouble = troubleIn(status);
   const margin =
@@ -35,6 +37,7 @@ export function showStatus({ network, members }: View): Output {
   const figures = [
     ["state", trouble],
     ["margin", margin],
+    ["turn", status.consortium && turnText(status, Date.now())],
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
     ["rules", status.rules && rulesText(status.rules)],
     ["parameters", parametersText(status.rules?.parameters) || undefined],
@@ -54,7 +57,22 @@ export function showStatus({ network, members }: View): Output {
     ],
     ["expires", expiresAt],
   ].filter(([, value]) => value !== undefined);
-  const tree = groups.flatMap((group, i) => {
+  return {
+    value: { name, namespace, ...status, party, members, warnings },
+    lines: [
+      ...warnings,
+      `${namespace}/${name}${party === undefined ? "" : `, party ${party}`}`,
+      ...treeOf(status, members),
+      ...partyLines(status),
+      "",
+      ...columns([...figures, ...conditionRows(status, trouble)]),
+    ],
+  };
+}
+
+function treeOf(status: NetworkStatus, members: readonly MemberView[]): string[] {
+  const { groups = [] } = status;
+  return groups.flatMap((group, i) => {
     const own = members.filter((each) => each.group === group.name);
     const rows = own.map((each, j) => [
       `${i === groups.length - 1 ? " " : "│"}  ${branch(j, own)} ${each.name}`,
@@ -62,19 +80,8 @@ export function showStatus({ network, members }: View): Output {
       each.image,
       each.disk?.summary,
     ]);
-    const counts = countsOf(group);
-    return [`${branch(i, groups)} ${group.name}: ${counts}`, ...columns(rows)];
+    return [`${branch(i, groups)} ${group.name}: ${countsOf(group)}`, ...columns(rows)];
   });
-  return {
-    value: { name, namespace, ...status, members, warnings },
-    lines: [
-      ...warnings,
-      `${namespace}/${name}`,
-      ...tree,
-      "",
-      ...columns([...figures, ...conditionRows(status, trouble)]),
-    ],
-  };
 }
 
 const accessRows = ({ endpoints, httpRoute, sharedAddress, faucet }: NetworkStatus) => [

@@ -68,8 +68,34 @@ export interface OperatorWork {
   readonly help?: { readonly purpose: string; readonly command: string } | undefined;
 }
 
+/** A party of a consortium, as the operator reports it. */
+export interface Party {
+  /** For an Unlisted one, its owner's address. */
+  readonly name: string;
+  readonly kind: "Own" | "Partner" | "Unlisted";
+  readonly validators: number;
+  /** Absent while the operator sees no blocks. */
+  readonly signing?: number | undefined;
+  /** Its validators that have not approved the network's spec.rules. Absent without such a vote. */
+  readonly missingApprovals?: number | undefined;
+  /** It has a third or more of the validators. */
+  readonly isTooLarge: boolean;
+}
+
+export interface Consortium {
+  /** The party that runs this network. */
+  readonly party: string;
+  readonly partners: readonly { readonly name: string; readonly nodeIds: readonly string[] }[];
+  /** Empty until the operator knows the validators. */
+  readonly parties: readonly Party[];
+  /** Whose turn it is, and how long this party waits. */
+  readonly turn: string;
+}
+
 export interface NetworkFacts extends NetworkSummary {
   readonly members: readonly MemberFacts[];
+  /** Absent unless the network has spec.consortium. */
+  readonly consortium?: Consortium | undefined;
   /** Absent for a devnet. */
   readonly operator?: OperatorWork | undefined;
 }

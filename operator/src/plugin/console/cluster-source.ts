@@ -18,7 +18,14 @@ import { FACT_KINDS } from "../reported-facts.ts";
 import { membersIn } from "../view.ts";
 import { ClusterReads, type ReadKind } from "./cluster-reads.ts";
 import { chaosOf, experimentOf, timelineOfChaos } from "./experiments.ts";
-import { hasWork, memberFactsOf, operatorWorkOf, summaryIn, summaryOf } from "./network-facts.ts";
+import {
+  consortiumOf,
+  hasWork,
+  memberFactsOf,
+  operatorWorkOf,
+  summaryIn,
+  summaryOf,
+} from "./network-facts.ts";
 
 export interface ClusterOptions {
   readonly title: string;
@@ -97,7 +104,11 @@ export class KubernetesSource implements ConsoleSource, ClusterSource {
     const own = await this.#children(network, MEMBER_KINDS);
     const members = membersIn(own.filter(({ kind }) => kind === "TimeCoinNode"));
     const pods = own.filter(({ kind }) => kind === "Pod");
-    const facts = { ...summaryOf(network), members: memberFactsOf(network, members, pods) };
+    const facts = {
+      ...summaryOf(network),
+      members: memberFactsOf(network, members, pods),
+      consortium: consortiumOf(network),
+    };
     const workOf = (objects?: readonly KubeObject[]) =>
       operatorWorkOf(network, members, objects, this.#options.target);
     try {

@@ -12,7 +12,10 @@ const plain = (name: string | undefined): string | undefined =>
   name !== undefined && /^[a-z0-9][a-z0-9.-]*$/.test(name) ? name : undefined;
 
 /** The first row that has a present reason and a command applies. */
-function rowsOf({ name, status }: TimeCoinNetwork, members: readonly MemberView[]): readonly Row[] {
+function rowsOf(
+  { name, spec, status }: TimeCoinNetwork,
+  members: readonly MemberView[],
+): readonly Row[] {
   const withReason = (...reasons: readonly string[]): string | undefined =>
     plain(
       members.find((member) => reasons.includes(conditionIn(member, "Ready")?.reason ?? ""))?.name,
@@ -20,6 +23,8 @@ function rowsOf({ name, status }: TimeCoinNetwork, members: readonly MemberView[
   const [fenced, crashing] = [withReason("Fenced"), withReason("Crashing", "Halted", "DiskFull")];
   const failing = withReason("Waiting", "NotReady", "NoPeers");
   const [experiment, task] = [plain(status.experiment?.name), plain(status.task?.name)];
+  // In a consortium, each validator first waits for a turn.
+  const timeout = spec.consortium === undefined ? "30m" : "24h";
   const unset = (field: string): string =>
     `patch tcn ${name} --type=merge -p '{"spec":{"${field}":false}}'`;
   const sick = [
@@ -57,7 +62,7 @@ function rowsOf({ name, status }: TimeCoinNetwork, members: readonly MemberView[
     [
       ["Preparing", "RollingOut"],
       "Wait until the rollout is over",
-      `wait tcn/${name} --for=condition=Progressing=False --timeout=30m`,
+      `wait tcn/${name} --for=condition=Progressing=False --timeout=${timeout}`,
     ],
     [
       ["NoRecentCommit", "ProbesUnanswered"],

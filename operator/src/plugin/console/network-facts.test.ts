@@ -14,7 +14,13 @@ import { FACT_KINDS } from "../reported-facts.ts";
 import { membersIn } from "../view.ts";
 import { READ_PATHS } from "./cluster-reads.ts";
 import { KubernetesSource } from "./cluster-source.ts";
-import { hasWork, memberFactsOf, operatorWorkOf, summaryIn } from "./network-facts.ts";
+import {
+  consortiumOf,
+  hasWork,
+  memberFactsOf,
+  operatorWorkOf,
+  summaryIn,
+} from "./network-facts.ts";
 
 const LATENCY = { preset: "aws-13", regions: [{ name: "London" }, { name: "Tokyo" }] };
 let bench: OperatorBench;
@@ -104,6 +110,37 @@ it("gives the reason of a blocked rollout once, and a command for the console's 
   expect(work.doing).toBe("RolloutBlocked");
   expect(JSON.stringify(work).match(/needs 3 others that sign/g)).toHaveLength(1);
   expect(work.help?.command).toMatch(/ --kubeconfig=\/a\/b --context='Ann'\\''s'$/);
+});
+
+it("takes a wait for the turn for no failure, and counts no signers of a halted chain", () => {
+  const { network } = shown();
+  expect(consortiumOf(network)).toBeUndefined();
+  const nodeId = "a".repeat(40);
+  const partners = [{ name: "south", nodes: [`${nodeId}@south.example:24100`] }];
+  const parties = [{ name: "south", kind: "Partner" as const, validators: 1, signing: 1 }];
+  const having = (changed: object & { type: string }) => ({
+    ...network,
+    spec: { ...network.spec, consortium: { party: "north", partners } },
+    status: {
+      ...network.status,
+      doing: "RollingOut",
+      consortium: { parties },
+      conditions: network.status.conditions?.map((each) =>
+        each.type === changed.type ? { ...each, ...changed } : each,
+      ),
+    },
+  });
+  const awaitsTurn = { type: "DisruptionBlocked", status: "True", reason: "AwaitingTurn" };
+  expect(operatorWorkOf(having(awaitsTurn), [], undefined)).toMatchObject({
+    doing: "RolloutWaiting",
+    obstacles: [{ reason: "AwaitingTurn", tone: "busy" }],
+  });
+  expect(consortiumOf(having(awaitsTurn))).toMatchObject({
+    partners: [{ name: "south", nodeIds: [nodeId] }],
+    parties: [{ signing: 1, isTooLarge: false }],
+  });
+  const halted = { type: "Quorate", status: "False", reason: "NoRecentCommit" };
+  expect(consortiumOf(having(halted))?.parties).toMatchObject([{ signing: undefined }]);
 });
 
 it("names the missing right of a port forward, and the namespace that lacks a network", async () => {

@@ -1,6 +1,13 @@
 /** A network and its members for the console, from the objects that the operator wrote. */
-import type { Condition, MemberFacts, NetworkSummary, OperatorWork } from "@timecoin/console/api";
+import type {
+  Condition,
+  Consortium,
+  MemberFacts,
+  NetworkSummary,
+  OperatorWork,
+} from "@timecoin/console/api";
 import { NETWORK_CONDITIONS } from "../../api/conditions.ts";
+import { nodeIdIn } from "../../api/consortium-spec.ts";
 import { withoutKstatus } from "../../api/kstatus.ts";
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";
 import { regionOfValidator } from "../../controllers/shared/validators.ts";
@@ -8,6 +15,7 @@ import { podName } from "../../desired/names.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { textIn } from "../../observe/object-facts.ts";
 import type { Target } from "../kubectl.ts";
+import { partiesOf, turnText } from "../parties.ts";
 import { planOf, verbOf } from "../preview.ts";
 import { conditionIn, type MemberView, warningsOf } from "../view.ts";
 import { helpFor } from "./help.ts";
@@ -21,6 +29,7 @@ const NOT_FAILURES: ReadonlySet<string> = new Set([
   "BackedUp",
 ]);
 const WANTED: ReadonlySet<string> = new Set([
+  "AwaitingGenesis",
   "Creating",
   "NotStarted",
   "Suspending",
@@ -36,7 +45,8 @@ function conditionsOf({ status }: TimeCoinNetwork): readonly Condition[] {
     if (found === undefined || found.reason === "NotApplicable") return [];
     const { status: value, reason, message } = found;
     const isOpen = value === "Unknown" || NOT_FAILURES.has(type) || WANTED.has(reason);
-    const otherwise = type === "Progressing" && value === "True" ? "busy" : isOpen ? "open" : "bad";
+    const isBusy = (type === "Progressing" && value === "True") || reason === "AwaitingTurn";
+    const otherwise = isBusy ? "busy" : isOpen ? "open" : "bad";
     return [{ type, status: value, reason, message, tone: value === good ? "good" : otherwise }];
   });
 }
@@ -71,6 +81,17 @@ export function summaryIn(object: KubeObject): NetworkSummary {
     profile: "",
     conditions: [],
     warning: parsed.reason,
+  };
+}
+
+export function consortiumOf({ spec, status }: TimeCoinNetwork): Consortium | undefined {
+  if (spec.consortium === undefined) return undefined;
+  const { party, partners = [] } = spec.consortium;
+  return {
+    party,
+    partners: partners.map(({ name, nodes }) => ({ name, nodeIds: nodes.map(nodeIdIn) })),
+    parties: partiesOf(status),
+    turn: turnText(status, Date.now()),
   };
 }
 
@@ -112,9 +133,10 @@ const WAITS = /^\S+ waits: /;
  */
 function doingOf({ status }: TimeCoinNetwork, isWaiting: boolean): string {
   const doing = status.doing ?? conditionIn(status, "Progressing")?.reason ?? "No status yet";
-  const isBlocked = conditionIn(status, "DisruptionBlocked")?.status === "True";
+  const blocked = conditionIn(status, "DisruptionBlocked");
+  const isBlocked = blocked?.status === "True";
   if (!isBlocked && !isWaiting) return doing;
-  const state = isBlocked ? "Blocked" : "Waiting";
+  const state = isBlocked && blocked.reason !== "AwaitingTurn" ? "Blocked" : "Waiting";
   return doing.replace("RollingOut", `Rollout${state}`).replace("RollingBack", `Rollback${state}`);
 }
 

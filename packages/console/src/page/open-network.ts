@@ -5,10 +5,12 @@ import type { NetworkView } from "../api.ts";
 import { BlockFeed } from "./block-feed.ts";
 import { Chain } from "./chain.ts";
 import { FinalityReadings } from "./finality-readings.ts";
-import { shortened } from "./format.ts";
-import type { Load } from "./load.ts";
+import { type Load, useLoad } from "./load.ts";
 import { type Path, pathIn } from "./location.ts";
+import { type Listed, Parties } from "./parties.ts";
 import type { RecentBlocks } from "./recent-blocks.ts";
+
+const VALIDATORS_MS = 10_000;
 
 export interface OpenNetwork {
   readonly view: NetworkView;
@@ -16,12 +18,19 @@ export interface OpenNetwork {
   readonly recent: Load<RecentBlocks>;
   readonly finality: FinalityReadings;
   readonly to: (...rest: Path) => Path;
-  /** The member with this validator key, or the key itself. */
+  readonly parties: Parties;
+  /** As `Parties.nameOf`. */
   readonly nameOf: (publicKey: string) => string;
 }
 
+/** The chain's validators, which only a consortium needs in every view. */
+function useListed(chain: Chain, key: string, isNeeded: boolean): readonly Listed[] {
+  const load = async () => (isNeeded ? (await chain.call("getvalidators", {})).members : []);
+  return useLoad(`${key} ${isNeeded}`, load, isNeeded ? VALIDATORS_MS : undefined).data ?? [];
+}
+
 export function useOpenNetwork(view: NetworkView): OpenNetwork {
-  const { id, members } = view;
+  const { id } = view;
   // A network that is created again under its name is another chain.
   const seen = useRef({ genesisHash: "", changes: 0 }).current;
   const { genesisHash } = view.chain ?? seen;
@@ -39,13 +48,15 @@ export function useOpenNetwork(view: NetworkView): OpenNetwork {
   }, [feed]);
   feed.headHeight = view.chain?.height ?? 0;
   finality.add(view, Date.now() / 1_000);
-  const names = new Map(members.map(({ publicKey, name }) => [publicKey, name]));
+  const hasParties = view.consortium !== undefined && genesisHash !== "";
+  const parties = new Parties(view, useListed(chain, `${id} ${seen.changes}`, hasParties));
   return {
     view,
     chain,
     recent: feed.load,
     finality,
     to: (...rest) => pathIn(id, ...rest),
-    nameOf: (publicKey) => names.get(publicKey) ?? shortened(publicKey),
+    parties,
+    nameOf: (publicKey) => parties.nameOf(publicKey),
   };
 }

@@ -64,6 +64,9 @@ function Row({
   );
 }
 
+const Missing = ({ parties }: { readonly parties: readonly string[] }): JSX.Element | null =>
+  parties.length === 0 ? null : <div>Not approved by {some(parties, 16)}</div>;
+
 function Pending({
   open,
   rules: { scheduled, proposals, quorum },
@@ -93,6 +96,7 @@ function Pending({
                 8,
               )}
             </span>
+            <Missing parties={open.parties.missingIn(proposal.approvals)} />
           </>
         </Row>
       ))}

@@ -35,7 +35,7 @@ export function SearchForm({ id }: { readonly id: string }): JSX.Element {
 }
 
 /** Null if it names nothing. */
-async function find({ chain, view }: OpenNetwork, text: string): Promise<Path | null> {
+async function find({ chain, view, nameOf }: OpenNetwork, text: string): Promise<Path | null> {
   const hash = plainHex(text);
   if (/^[0-9a-f]{64}$/.test(hash)) {
     if (await unlessMissing(chain.call("getblock", { block: hash }))) return ["blocks", hash];
@@ -48,7 +48,9 @@ async function find({ chain, view }: OpenNetwork, text: string): Promise<Path | 
     return baseHeight > 1 ? ["transactions", hash] : null;
   }
   if (/^(\d[, ]?){1,15}$/.test(text)) return ["blocks", text.replaceAll(/\D/g, "")];
-  const key = view.members.find(({ name }) => name === text.toLowerCase())?.publicKey;
+  const key = view.members.find(({ name, publicKey = "" }) =>
+    [name, nameOf(publicKey)].includes(text.toLowerCase()),
+  )?.publicKey;
   if (key !== undefined) return ["validators", key];
   return text.startsWith("TIME") ? ["addresses", text] : null;
 }

@@ -8,6 +8,7 @@ import { useLoad } from "../load.ts";
 import { Copyable } from "../parts/copy.tsx";
 import { Loaded } from "../parts/loaded.tsx";
 import { Empty, Panel, Table } from "../parts/panel.tsx";
+import { PartyTag } from "../parts/party-tag.tsx";
 import { State } from "../parts/state.tsx";
 import { isInTrouble } from "../views/chain-banner.tsx";
 import {
@@ -21,6 +22,8 @@ import {
 type Member = Methods["getvalidators"]["result"]["members"][number];
 
 const POLL_MS = 3_000;
+/** A slow validator misses a few certificates without being down. */
+const SILENT_BLOCKS = 20;
 
 function termOf({ state, from, until, bondFreeAt, bondFreeAfterMs }: Member): string {
   const after = bondFreeAfterMs === undefined ? "" : ` and ${dateTime(bondFreeAfterMs)}`;
@@ -32,27 +35,37 @@ function termOf({ state, from, until, bondFreeAt, bondFreeAfterMs }: Member): st
 
 /** The chain calls a validator active also while it is down, so what its member does now is added. */
 function stateOf(
-  { publicKey, state, convictedAt }: Member,
+  { publicKey, state, convictedAt, from = 0, lastSigned = from }: Member,
   view: NetworkView,
+  height: number,
 ): readonly [Tone, string] {
   if (convictedAt !== undefined) return ["bad", `convicted, ${state}`];
   if (state !== "active") return ["open", state];
   const member = view.members.find((each) => each.publicKey === publicKey);
   if (member !== undefined) return [member.tone, `active, ${member.state.toLowerCase()}`];
-  return isInTrouble(view) ? ["open", "active, not known to sign"] : ["good", state];
+  if (isInTrouble(view)) return ["open", "active, not known to sign"];
+  const isSilent = view.consortium !== undefined && height - lastSigned > SILENT_BLOCKS;
+  return isSilent ? ["bad", "active, silent"] : ["good", state];
 }
 
 function Row({
   open,
   member,
+  height,
   isWanted,
-}: InNetwork & { readonly member: Member; readonly isWanted: boolean }): JSX.Element {
+}: InNetwork & {
+  readonly member: Member;
+  readonly height: number;
+  readonly isWanted: boolean;
+}): JSX.Element {
   const { publicKey, tier, bond, rewardsTo, lastSigned } = member;
-  const [tone, state] = stateOf(member, open.view);
+  const [tone, state] = stateOf(member, open.view, height);
+  const kind = open.parties.of(publicKey)?.kind;
   return (
     <tr class={tone === "bad" ? "bad" : undefined}>
       <th scope="row" class="whole">
-        {open.nameOf(publicKey)} {isWanted && <span class="tag">found</span>}
+        {open.nameOf(publicKey)} {kind && <PartyTag kind={kind} />}{" "}
+        {isWanted && <span class="tag">found</span>}
       </th>
       <td data-label="key">
         <Copyable name="validator key" text={publicKey} />
@@ -141,7 +154,7 @@ export function Validators({
       <ExplorerHeading open={open} page="validators" />
       <Panel title="Validators and bonds" aside={summary}>
         <Loaded load={load}>
-          {({ members }) => (
+          {({ members, height }) => (
             <Table
               label="Validators"
               columns={[
@@ -160,6 +173,7 @@ export function Validators({
                   key={member.publicKey}
                   open={open}
                   member={member}
+                  height={height}
                   isWanted={member.publicKey === wanted}
                 />
               ))}

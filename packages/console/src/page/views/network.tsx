@@ -12,6 +12,7 @@ import { ChainBanner } from "./chain-banner.tsx";
 import { versionText } from "./networks.tsx";
 import { OperatorPanel } from "./operator-panel.tsx";
 import { Pace } from "./pace.tsx";
+import { PartiesPanel } from "./parties-panel.tsx";
 
 /** A halted chain has nothing to spare, however many validators could sign. */
 function marginWords({ quorum, isHalted }: ChainView): readonly [figure: string, note: string] {
@@ -21,8 +22,9 @@ function marginWords({ quorum, isHalted }: ChainView): readonly [figure: string,
   return [`${margin}`, quorum.reserve ? `against a reserve of ${quorum.reserve}` : "to spare"];
 }
 
-function QuorumFigure({ chain }: { readonly chain: ChainView | undefined }): JSX.Element {
-  const quorum = chain?.quorum;
+function QuorumFigure({ view: { chain, consortium } }: Pick<OpenNetwork, "view">): JSX.Element {
+  // Only blocks show which partners can sign.
+  const quorum = consortium !== undefined && chain?.isHalted ? undefined : chain?.quorum;
   const [figure, note] = chain === undefined ? ["–", ""] : marginWords(chain);
   return (
     <section class="panel figure" aria-label="Margin">
@@ -101,7 +103,7 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
 
 export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Element {
   const { view, to } = open;
-  const { name, chainId, profile, chain, members, operator } = view;
+  const { name, chainId, profile, chain, members, operator, consortium } = view;
   const counts = [...Map.groupBy(members, ({ state }) => state)].map(
     ([state, same]) => `${same.length} ${state.toLowerCase()}`,
   );
@@ -109,7 +111,9 @@ export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Eleme
     <>
       <Heading title={name}>
         <span class="soft">
-          {[chainId, profile, versionText(view)].filter(Boolean).join(" · ")}
+          {[chainId, consortium && `party ${consortium.party}`, profile, versionText(view)]
+            .filter(Boolean)
+            .join(" · ")}
         </span>
         {chain !== undefined && chain.height > 0 && (
           <span class="end">
@@ -122,11 +126,15 @@ export function NetworkPage({ open }: { readonly open: OpenNetwork }): JSX.Eleme
       </Heading>
       <ChainBanner view={view} />
       <div class="figures">
-        <QuorumFigure chain={chain} />
+        <QuorumFigure view={view} />
         <Pace open={open} />
       </div>
       {operator !== undefined && <OperatorPanel work={operator} warning={view.warning} />}
-      <Panel title="Members" aside={counts.join(" · ")}>
+      {consortium !== undefined && <PartiesPanel consortium={consortium} />}
+      <Panel
+        title={consortium ? `Members of ${consortium.party}` : "Members"}
+        aside={counts.join(" · ")}
+      >
         {members.length === 0 ? (
           <Empty>The operator has not created a member yet.</Empty>
         ) : (

@@ -15,7 +15,13 @@ const POLL_MS = 2_000;
 /** These are shown also when they are well. */
 const ALWAYS = new Set(["Ready", "Quorate"]);
 /** In these states the current version is empty because no member runs, not because versions differ. */
-const WITHOUT_MEMBERS = new Set(["Creating", "Suspending", "Suspended", "Resuming"]);
+const WITHOUT_MEMBERS = new Set([
+  "AwaitingGenesis",
+  "Creating",
+  "Suspending",
+  "Suspended",
+  "Resuming",
+]);
 
 export function versionText({ version, doing }: NetworkSummary): string | undefined {
   if (version === undefined) return undefined;
