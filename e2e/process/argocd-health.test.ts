@@ -45,6 +45,16 @@ const responding = (fields: object) => (each: MemberFacts) => ({
   response: each.response && { ...each.response, ...fields },
 });
 
+/** A party's network in a change. The conditions in `reasons` are True. */
+function party(reasons: Readonly<Record<string, string>>) {
+  const facts = withMembers(healthyFacts({ status: HEALTHY }), outdated);
+  const status = networkStatus(facts, assess(plan(facts)));
+  const conditions = status.conditions?.map((each) =>
+    each.type in reasons ? { ...each, status: "True", reason: reasons[each.type] } : each,
+  );
+  return objectOf("TimeCoinNetwork", { ...status, conditions }, { consortium: { party: "north" } });
+}
+
 const stable = "registry.example/timed:1.3.0";
 const target = "registry.example/timed:1.4.0";
 const upgrade = { stable, target, stage: "RolledBack", failure: "val-0 has crashed" } as const;
@@ -73,11 +83,18 @@ const CASES = [
   [objectOf("TimeCoinNetwork", HEALTHY, {}, 2), "Progressing waiting"],
   [network({}), "Healthy Complete"],
   [network({}, outdated), "Progressing RollingOut"],
+  [party({ DisruptionBlocked: "AwaitingTurn" }), "Progressing AwaitingTurn"],
+  [party({ ScaleRefused: "AwaitingTurn" }), "Progressing AwaitingTurn"],
   [networkFrom(withStatus(healthyFacts(), { ...HEALTHY, upgrade })), "Degraded RolledBack"],
   [network({}, responding({ commitAgeMs: 90_000 })), "Degraded NoRecentCommit"],
   [network({}, responding({ commitAgeMs: 25_000 })), "Degraded Slow"],
   [network({}, (each) => ({ ...each, response: undefined })), "Progressing ProbesUnanswered"],
   // A sync waits while an object is Suspended, so it would never apply the commit that ends these.
+  [party({ Reconciling: "AwaitingGenesis" }), "Healthy AwaitingGenesis"],
+  [
+    party({ Reconciling: "Scaling", ScaleRefused: "AwaitingAdmission" }),
+    "Healthy AwaitingAdmission",
+  ],
   [network({ paused: true }), "Healthy Paused"],
   [network({ paused: true }, outdated), "Healthy Paused"],
   [network({ suspend: true }), "Progressing Suspending"],

@@ -30,8 +30,19 @@ data:
       return health("Degraded", stalled)
     end
     if reconciling.status == "True" then
-      if reconciling.reason == "Paused" then
+      if reconciling.reason == "Paused" or reconciling.reason == "AwaitingGenesis" then
         return asRequested(reconciling)
+      end
+      local blocked, refused = conditions.DisruptionBlocked or {}, conditions.ScaleRefused or {}
+      if blocked.reason == "AwaitingTurn" then
+        return health("Progressing", blocked)
+      end
+      if refused.reason == "AwaitingTurn" then
+        return health("Progressing", refused)
+      end
+      -- Another party's admission arrives in a commit.
+      if obj.spec.consortium and reconciling.reason == "Scaling" and refused.reason == "AwaitingAdmission" then
+        return asRequested(refused)
       end
       return health(reconciling.reason == "AwaitingApproval" and "Suspended" or "Progressing", reconciling)
     end
