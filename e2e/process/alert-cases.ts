@@ -1,5 +1,5 @@
 // The cases of alerts.test.ts. Each changes some series of a healthy network for a while, and lists exactly which
-// alerts fire when. Two members of the network are scraped.
+// alerts fire when. Two members of the network are scraped, or one in a consortium.
 
 /** `seconds` is the time now, and `start` that of the case's change. null or NaN removes the series. */
 type Value = number | null | ((seconds: number, start: number) => number);
@@ -155,7 +155,97 @@ const freeDisk = (startGib: number, gibPerHour: number) =>
       (startGib - (gibPerHour * (seconds - start)) / 3_600) * GIB,
   });
 
+const party = (name: string, validators: number, signing: Value) => {
+  const labels = `party="${name}",kind="${name === "north" ? "Own" : "Partner"}"`;
+  return gauges({
+    [operator("party_validators", labels)]: validators,
+    [operator("party_signing", labels)]: signing,
+  });
+};
+/** This party is north. It runs val-0, and scrapes no other member. */
+const NORTH = merged(
+  without('"val-1"'),
+  gauges({ [operator("network_party_info", 'party="north"')]: 1 }),
+);
+const PARTIES = merged(
+  NORTH,
+  ...["north", "south", "east", "west"].map((name) => party(name, 1, 1)),
+);
+const SOUTH_SILENT = merged(PARTIES, party("south", 1, 0), gauges({ [MARGIN]: 0 }));
+/** Without its only member, the operator sees no vote at all. */
+const NORTH_GONE = merged(
+  NORTH,
+  ONE_GONE,
+  gauges({ [MARGIN]: -3, [FRESH]: null, [condition("Quorate", "Unknown", "ProbesUnanswered")]: 1 }),
+);
+const AWAITING_TURN = merged(
+  NORTH,
+  gauges({
+    [condition("DisruptionBlocked", "True", "AwaitingTurn")]: 1,
+    [operator("network_disruption_blocked_seconds")]: (seconds, start) => seconds - start,
+  }),
+);
+
+const CONSORTIUM_CASES: readonly AlertCase[] = [
+  fires("a silent partner", 12, SOUTH_SILENT, { 9: [], 11: ["PartnerSilent"], 13: [] }),
+  fires("a halt beside a silent partner", 12, merged(SOUTH_SILENT, HALT, NORTH), {
+    2.5: ["ChainHalted"],
+    11: ["ChainHalted"],
+    13: [],
+  }),
+  fires("this party's only validator without a pod", 12, NORTH_GONE, {
+    4: [],
+    8: ["ValidatorNotSigning"],
+    11: ["ValidatorNotSigning", "NoMargin", "MemberDown"],
+    13: [],
+  }),
+  fires(
+    "this party's only validator of seven without a pod",
+    12,
+    merged(NORTH_GONE, gauges({ [operator("network_validators")]: 7 })),
+    { 4: [], 11: ["ValidatorNotSigning", "MemberDown"], 13: [] },
+  ),
+  fires(
+    "a partner with two of six validators",
+    32,
+    merged(NORTH, party("south", 2, 2), gauges({ [operator("network_validators")]: 6 })),
+    {
+      29: [],
+      31: ["PartyTooLarge"],
+      43: [],
+    },
+  ),
+  fires("a turn that never comes", 34, AWAITING_TURN, { 31: [], 33: ["ChangeBlocked"], 35: [] }),
+  fires(
+    "a long wait for a turn among many validators",
+    34,
+    merged(AWAITING_TURN, gauges({ [operator("network_validators")]: 100 })),
+    { 33: [] },
+  ),
+  silent("a long task of this party's only validator", 12, merged(NORTH_GONE, stop("Task"))),
+  silent(
+    "a partner's restart",
+    4,
+    merged(SOUTH_SILENT, { rates: { [own("consensus_rounds_total", 'reason="votes"')]: 0.33 } }),
+  ),
+  silent(
+    "a party that awaits its genesis",
+    12,
+    merged(
+      NORTH,
+      ONE_GONE,
+      gauges({
+        [MARGIN]: -1,
+        [FRESH]: null,
+        [condition("Quorate", "False", "NotStarted")]: 1,
+        [condition("Reconciling", "True", "AwaitingGenesis")]: 1,
+      }),
+    ),
+  ),
+];
+
 export const CASES: readonly AlertCase[] = [
+  ...CONSORTIUM_CASES,
   fires("a halt", 4, HALT, { 1: [], 2.5: ["ChainHalted"], 5: [] }),
   fires("a halt without an operator", 4, merged(NO_BLOCKS, NO_OPERATOR), {
     1: [],

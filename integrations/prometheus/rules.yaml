@@ -9,7 +9,8 @@ groups:
             time() - max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_sync_state{timecoin_dev_network!=""} == 1)
               > 30 + 2 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!=""})
             or (max by (namespace, timecoin_dev_network) (up{timecoin_dev_network!="", timecoin_dev_member!=""}) == 0 or max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"NoRecentCommit|ProbesUnanswered"}))
-              unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0 and timecoin_empty_block_interval_seconds{timecoin_dev_network!=""} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh|NotStarted"})
+              unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{timecoin_dev_network!=""} > 0 and timecoin_empty_block_interval_seconds{timecoin_dev_network!=""} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh|NotStarted"}
+                or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""})
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
           unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinChainHalted"}[3m])) == 1
@@ -26,6 +27,8 @@ groups:
           (
             max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!=""}) <= 0
             and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} >= 4
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{timecoin_dev_network!=""} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} > 6 + 3 * 0)
             unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{timecoin_dev_network!="", cause!="Fence"})
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
@@ -43,7 +46,7 @@ groups:
           (
             (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!=""}[2m])) > 0
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
-                and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"}
+                and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""})
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!=""}[2m]) > 0
                 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!=""})
             unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{timecoin_dev_network!=""}[2m]) > 0
@@ -57,7 +60,7 @@ groups:
           area: liveness
         annotations:
           summary: A validator signs no blocks.
-          description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, while the chain continues."
+          description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, and the chain is not known to be halted."
           runbook: docs/runbooks/validator-not-signing.md
       - alert: TimeCoinMemberHalted
         expr: max by (namespace, timecoin_dev_network, timecoin_dev_member) (max_over_time(timecoin_operator_member_condition{timecoin_dev_network!="", type="Ready", reason="Halted"}[2m]))
@@ -129,12 +132,29 @@ groups:
           summary: No operator is active.
           description: No operator reports that it leads. Chains keep running, but nothing is repaired, and the alerts on conditions cannot fire.
           runbook: docs/runbooks/operator-down.md
+      - alert: TimeCoinPartnerSilent
+        expr: |-
+          (
+            0 * max by (namespace, timecoin_dev_network, party) (timecoin_operator_party_signing{timecoin_dev_network!="", kind!="Own"} < timecoin_operator_party_validators{timecoin_dev_network!=""})
+              + on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!=""})
+            and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"}
+          )
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+        for: 10m
+        labels:
+          severity: warning
+          area: liveness
+        annotations:
+          summary: Another party's validator signs no blocks.
+          description: "A validator of the party {{ $labels.party }} signs nothing. {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} has a margin of {{ $value }}{{ if le $value 0.0 }}: the next failure halts the chain{{ end }}. Contact that party."
+          runbook: docs/runbooks/partner-silent.md
       - alert: TimeCoinMemberDown
         expr: |-
           (
             (max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_member!=""}) == 0
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Ready", reason=~"NoPod|Waiting|Crashing|Stopping"}))
             unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+            unless on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", reason="AwaitingGenesis"}
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
           unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinMemberDown"}[3m])) == 1
@@ -309,7 +329,10 @@ groups:
       - alert: TimeCoinChangeBlocked
         expr: |-
           (
-            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!="Paused"})
+            max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!~"Paused|AwaitingTurn"})
+            or max by (namespace, timecoin_dev_network) (timecoin_operator_network_disruption_blocked_seconds{timecoin_dev_network!=""})
+                > max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!=""}) * (20 + 10 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{timecoin_dev_network!=""}))
+              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{timecoin_dev_network!="", type="DisruptionBlocked", reason="AwaitingTurn"}
           )
           unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
           unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinChangeBlocked"}[3m])) == 1
@@ -336,6 +359,21 @@ groups:
           summary: The loss of one machine, zone or region halts the chain.
           description: One machine, zone or region runs more validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} than may fail.
           runbook: docs/runbooks/failure-domain-too-large.md
+      - alert: TimeCoinPartyTooLarge
+        expr: |-
+          (
+            max by (namespace, timecoin_dev_network, party) (last_over_time(timecoin_operator_party_validators{timecoin_dev_network!=""}[10m]))
+              / on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{timecoin_dev_network!=""}) >= 1 / 3
+          )
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+        for: 30m
+        labels:
+          severity: warning
+          area: operations
+        annotations:
+          summary: The loss of one party halts the chain.
+          description: The party {{ $labels.party }} has {{ $value | humanizePercentage }} of the validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }}. It can halt the chain alone.
+          runbook: docs/runbooks/party-too-large.md
       - alert: TimeCoinStatusStale
         expr: time() - max by (namespace, timecoin_dev_network) (timecoin_operator_network_observed_timestamp_seconds{timecoin_dev_network!=""}) > 150
         for: 5m

@@ -8,7 +8,8 @@ alerts:
           time() - max by (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{$(scope)} > 0 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_sync_state{$(scope)} == 1)
             > $(threshold) + 2 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{$(scope)})
           or (max by (namespace, timecoin_dev_network) (up{$(scope), timecoin_dev_member!=""}) == 0 or max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"NoRecentCommit|ProbesUnanswered"}))
-            unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{$(scope)} > 0 and timecoin_empty_block_interval_seconds{$(scope)} or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh|NotStarted"})
+            unless on (namespace, timecoin_dev_network) (timecoin_block_timestamp_seconds{$(scope)} > 0 and timecoin_empty_block_interval_seconds{$(scope)} or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh|NotStarted"}
+              or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)})
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
         unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{$(scope), alert="TimeCoinChainHalted"}[$(settle)])) == 1
@@ -27,6 +28,8 @@ alerts:
         (
           max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{$(scope)}) <= $(threshold)
           and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{$(scope)} >= 4
+          unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{$(scope)} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+          unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{$(scope)} > 6 + 3 * $(threshold))
           unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{$(scope), cause!="Fence"})
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
@@ -46,7 +49,7 @@ alerts:
         (
           (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{$(scope)}[$(window)])) > 0
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
-              and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"}
+              and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)})
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{$(scope), timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{$(scope)}[$(window)]) > 0
               unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{$(scope)})
           unless on (namespace, timecoin_dev_network, timecoin_dev_member) changes(timecoin_validator_last_signed_height{$(scope)}[$(window)]) > 0
@@ -60,7 +63,7 @@ alerts:
         area: liveness
       annotations:
         summary: A validator signs no blocks.
-        description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, while the chain continues."
+        description: "{{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} signs nothing, and the chain is not known to be halted."
         runbook: docs/runbooks/validator-not-signing.md
     window: 2m
   - rule:
@@ -145,12 +148,30 @@ alerts:
         description: No operator reports that it leads. Chains keep running, but nothing is repaired, and the alerts on conditions cannot fire.
         runbook: docs/runbooks/operator-down.md
   - rule:
+      alert: TimeCoinPartnerSilent
+      expr: |-
+        (
+          0 * max by (namespace, timecoin_dev_network, party) (timecoin_operator_party_signing{$(scope), kind!="Own"} < timecoin_operator_party_validators{$(scope)})
+            + on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{$(scope)})
+          and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"}
+        )
+        unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
+      for: 10m
+      labels:
+        severity: warning
+        area: liveness
+      annotations:
+        summary: Another party's validator signs no blocks.
+        description: "A validator of the party {{ $labels.party }} signs nothing. {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} has a margin of {{ $value }}{{ if le $value 0.0 }}: the next failure halts the chain{{ end }}. Contact that party."
+        runbook: docs/runbooks/partner-silent.md
+  - rule:
       alert: TimeCoinMemberDown
       expr: |-
         (
           (max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{$(scope), timecoin_dev_member!=""}) == 0
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Ready", reason=~"NoPod|Waiting|Crashing|Stopping"}))
           unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{$(scope)}
+          unless on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), reason="AwaitingGenesis"}
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
         unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{$(scope), alert="TimeCoinMemberDown"}[$(settle)])) == 1
@@ -353,7 +374,10 @@ alerts:
       alert: TimeCoinChangeBlocked
       expr: |-
         (
-          max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!="Paused"})
+          max by (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type=~"DisruptionBlocked|ScaleRefused|Stalled", status="True", reason!~"Paused|AwaitingTurn"})
+          or max by (namespace, timecoin_dev_network) (timecoin_operator_network_disruption_blocked_seconds{$(scope)})
+              > max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{$(scope)}) * (20 + 10 * max by (namespace, timecoin_dev_network) (timecoin_empty_block_interval_seconds{$(scope)}))
+            and on (namespace, timecoin_dev_network) timecoin_operator_network_condition{$(scope), type="DisruptionBlocked", reason="AwaitingTurn"}
         )
         unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
         unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{$(scope), alert="TimeCoinChangeBlocked"}[$(settle)])) == 1
@@ -381,6 +405,23 @@ alerts:
         summary: The loss of one machine, zone or region halts the chain.
         description: One machine, zone or region runs more validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} than may fail.
         runbook: docs/runbooks/failure-domain-too-large.md
+    window: 10m
+  - rule:
+      alert: TimeCoinPartyTooLarge
+      expr: |-
+        (
+          max by (namespace, timecoin_dev_network, party) (last_over_time(timecoin_operator_party_validators{$(scope)}[$(window)]))
+            / on (namespace, timecoin_dev_network) group_left () max by (namespace, timecoin_dev_network) (timecoin_operator_network_validators{$(scope)}) >= 1 / 3
+        )
+        unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
+      for: 30m
+      labels:
+        severity: warning
+        area: operations
+      annotations:
+        summary: The loss of one party halts the chain.
+        description: The party {{ $labels.party }} has {{ $value | humanizePercentage }} of the validators of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }}. It can halt the chain alone.
+        runbook: docs/runbooks/party-too-large.md
     window: 10m
   - rule:
       alert: TimeCoinStatusStale

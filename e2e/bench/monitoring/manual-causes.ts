@@ -1,10 +1,12 @@
 // The alerts whose cause is a mistake or an accident that no experiment injects. Where a runbook links to a guide, the
 // fix is that guide's commands.
 
+import { randomBytes } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import { alterState, destroyBlock } from "@timecoin/node/test/alter-state";
+import { genesisValidatorOf } from "@timecoin/protocol/genesis/possession";
 import { scaleOperator } from "../operator/workers.ts";
-import { WAIT_MS, type WatchedNetwork } from "./watched-network.ts";
+import { type Stage, WAIT_MS, WatchedNetwork } from "./watched-network.ts";
 
 const MEMBERS = ["val-0", "val-1", "val-2", "val-3"];
 
@@ -35,6 +37,25 @@ export function missingCredentials(network: WatchedNetwork): Promise<void> {
     alerts: ["BackupFailing"],
     cause: () => network.patch({ backup: { schedule: "0 * * * *", bucket } }),
     fix: () => network.patch({ backup: null }),
+  });
+}
+
+export const PARTY_NAMESPACE = "alerts-party";
+
+/** This party has three of four validators, and the fourth is never started. */
+export function absentPartner(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, PARTY_NAMESPACE);
+  const seeds = { validatorSeed: randomBytes(32), nodeSeed: randomBytes(32) };
+  const create = { externalValidators: [genesisValidatorOf("demo", "absent", seeds)] };
+  return network.prove({
+    alerts: ["PartnerSilent", "PartyTooLarge"],
+    cause: () =>
+      network.apply({
+        chain: { id: "demo", profile: "Devnet", genesis: { create } },
+        consortium: { party: "north" },
+        validators: { replicas: 3 },
+      }),
+    fix: () => network.delete(),
   });
 }
 

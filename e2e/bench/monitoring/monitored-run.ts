@@ -95,7 +95,9 @@ async function checkDashboards({ prometheus, say }: Stage, fromMs: number, plan:
   let withData = 0;
   for (const { name, expr, isInstant } of queries) {
     // The fleet's dashboard starts with all namespaces.
-    const query = expr.replaceAll(`=~"${LOADED_NAMESPACE}"`, '=~".+"');
+    const inFleet = expr.replaceAll(`=~"${LOADED_NAMESPACE}"`, '=~".+"');
+    const isOfParties = /operator_(party|network_own_turn)/.test(expr);
+    const query = isOfParties ? expr.replaceAll(LOADED_NAMESPACE, manual.PARTY_NAMESPACE) : inFleet;
     const time = isInstant ? toMs : { fromMs, toMs, stepMs: 5_000 };
     const samples = await queryPrometheus(prometheus.url, query, time);
     if (samples.some(({ value }) => Number.isFinite(value))) withData++;
@@ -144,13 +146,15 @@ const onStage = (say: Say, run: (stage: Stage) => Promise<SmallRun>, cluster = {
 export async function proveAllAlerts(say: Say): Promise<SmallRun> {
   // After the others have started, which takes both cores.
   const lateCpu = (stage: Stage) => pause(120_000).then(() => injected.tooLittleCpu(stage));
+  const accidentsThenParty = (stage: Stage) =>
+    accidents(stage).then(() => manual.absentPartner(stage));
   const run = async (stage: Stage) => {
     // A small file system for the volumes, so that one can fill up and the machine's own disk raises no alert.
     const mount = `mount --mkdir -t tmpfs -o size=${manual.VOLUMES_MIB}m volumes ${manual.VOLUMES}`;
     await docker(["exec", stage.prometheus.node, ...mount.split(" ")], { timeoutMs: 60_000 });
     return await runPlan(stage, {
       quietMs: 600_000,
-      causes: [injected.crashes, injected.badMachines, lateCpu, accidents],
+      causes: [injected.crashes, injected.badMachines, lateCpu, accidentsThenParty],
       laterCauses: [manual.refusedStatus, manual.fillingDisk],
       lastCause: manual.stoppedOperator,
       alerts: plainRules().length,

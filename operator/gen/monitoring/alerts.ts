@@ -4,6 +4,8 @@
  * - Times are in seconds, never in blocks: five blocks can take 250 ms or five hours.
  * - Every result is aggregated to its network or member, so a new pod continues the alert of the old one.
  * - An alert that needs only nodes' metrics also works without the operator.
+ * - In a consortium only this party's members are scraped, and they may all be down while the chain continues. Neither
+ *   a partner's silence nor a wait for a turn or for the genesis pages.
  */
 
 import { MEMBER, NETWORK, quantile, selectorIn } from "./promql.ts";
@@ -59,6 +61,14 @@ const FULL_IN_TIME = `predict_linear(${node("disk_free_bytes")}[${WINDOW}], ${TH
 const UP = select("up", 'timecoin_dev_member!=""');
 const UNLESS_PLANNED = `unless on (${MEMBER}) ${operator("member_planned_stop")}`;
 const LEADER = `timecoin_operator_leader${OPERATOR_SCOPE}`;
+const MARGIN = perNetwork(operator("network_quorum_margin"));
+const VALIDATORS = operator("network_validators");
+const MEMBER_SILENT = condition("member", "Signing", 'reason=~"NotSigning|Unanswered|StateLost"');
+const IN_CONSORTIUM = operator("network_party_info");
+/** None of this party's members can report on a chain that the partners may continue. */
+const CHAIN_UNKNOWN = `${quorate("ProbesUnanswered")} and on (${NETWORK}) ${IN_CONSORTIUM}`;
+const AWAITS_TURN = condition("network", "DisruptionBlocked", 'reason="AwaitingTurn"');
+const PARTY = `${NETWORK}, party`;
 const KEY_REASONS = "KeyMissing|StateLost|DuplicateKey|GenesisMismatch|DataAtRisk";
 
 const IN_NETWORK = "{{ $labels.namespace }}/{{ $labels.timecoin_dev_network }}";
@@ -79,7 +89,8 @@ export const ALERTS = {
       `  > ${THRESHOLD} + 2 * ${perNetwork(EMPTY_INTERVAL)}`,
       // Without a member that reports both figures, the operator's view decides.
       `or (${perNetwork(UP)} == 0 or ${perNetwork(quorate("NoRecentCommit|ProbesUnanswered"))})`,
-      `  unless on (${NETWORK}) (${BLOCK_TIME} > 0 and ${EMPTY_INTERVAL} or ${quorate("CommitsFresh|NotStarted")})`,
+      `  unless on (${NETWORK}) (${BLOCK_TIME} > 0 and ${EMPTY_INTERVAL} or ${quorate("CommitsFresh|NotStarted")}`,
+      `    or ${CHAIN_UNKNOWN})`,
     ],
   },
   TimeCoinNoMargin: {
@@ -90,8 +101,12 @@ export const ALERTS = {
     for: "10m",
     threshold: { value: 0, meaning: "highest margin at which it fires" },
     expr: [
-      `${perNetwork(operator("network_quorum_margin"))} <= ${THRESHOLD}`,
-      `and on (${NETWORK}) ${operator("network_validators")} >= 4`,
+      `${MARGIN} <= ${THRESHOLD}`,
+      `and on (${NETWORK}) ${VALIDATORS} >= 4`,
+      // If all of this party's validators sign, TimeCoinPartnerSilent reports the margin.
+      `unless on (${NETWORK}) (${IN_CONSORTIUM} unless on (${NETWORK}) ${MEMBER_SILENT})`,
+      // The partners' votes are then not counted. With up to six validators, this party's absence alone uses the margin.
+      `unless on (${NETWORK}) (${CHAIN_UNKNOWN} and on (${NETWORK}) ${VALIDATORS} > 6 + 3 * ${THRESHOLD})`,
       `unless on (${NETWORK}) (${quorate("NotStarted")} or ${operator("member_planned_stop", 'cause!="Fence"')})`,
     ],
   },
@@ -99,13 +114,13 @@ export const ALERTS = {
     severity: "critical",
     area: "liveness",
     summary: "A validator signs no blocks.",
-    description: `${OF_MEMBER} signs nothing, while the chain continues.`,
+    description: `${OF_MEMBER} signs nothing, and the chain is not known to be halted.`,
     for: "5m",
     window: "2m",
     expr: [
       `(${perMember(over("increase", MISSED))} > 0`,
-      `  or ${perMember(condition("member", "Signing", 'reason=~"NotSigning|Unanswered|StateLost"'))}`,
-      `    and on (${NETWORK}) ${quorate("CommitsFresh")}`,
+      `  or ${perMember(MEMBER_SILENT)}`,
+      `    and on (${NETWORK}) (${quorate("CommitsFresh")} or ${CHAIN_UNKNOWN})`,
       // Without an operator, only the failed scrape shows a dead validator.
       `  or ${perMember(select("up", 'timecoin_dev_role="Validator"'))} == 0 and on (${NETWORK}) ${over("changes", BLOCK_TIME)} > 0`,
       `    unless on (${MEMBER}) ${operator("member_condition")})`,
@@ -177,6 +192,18 @@ export const ALERTS = {
     for: "5m",
     expr: [`absent(${LEADER}) or max by (namespace) (${LEADER}) == 0`],
   },
+  TimeCoinPartnerSilent: {
+    severity: "warning",
+    area: "liveness",
+    summary: "Another party's validator signs no blocks.",
+    description: `A validator of the party {{ $labels.party }} signs nothing. ${IN_NETWORK} has a margin of {{ $value }}{{ if le $value 0.0 }}: the next failure halts the chain{{ end }}. Contact that party.`,
+    for: "10m",
+    expr: [
+      `0 * max by (${PARTY}) (${operator("party_signing", 'kind!="Own"')} < ${operator("party_validators")})`,
+      `  + on (${NETWORK}) group_left () ${MARGIN}`,
+      `and on (${NETWORK}) ${quorate("CommitsFresh")}`,
+    ],
+  },
   TimeCoinMemberDown: {
     severity: "warning",
     area: "liveness",
@@ -187,6 +214,7 @@ export const ALERTS = {
       `(${perMember(UP)} == 0`,
       `  or ${perMember(condition("member", "Ready", 'reason=~"NoPod|Waiting|Crashing|Stopping"'))})`,
       UNLESS_PLANNED,
+      `unless on (${NETWORK}) ${operator("network_condition", 'reason="AwaitingGenesis"')}`,
     ],
   },
   TimeCoinMemberBehind: {
@@ -320,9 +348,13 @@ export const ALERTS = {
           "network_condition",
           'type=~"DisruptionBlocked|ScaleRefused|Stalled"',
           'status="True"',
-          'reason!="Paused"',
+          'reason!~"Paused|AwaitingTurn"',
         ),
       ),
+      // Every party has a turn within as many turns as there are validators.
+      `or ${perNetwork(operator("network_disruption_blocked_seconds"))}`,
+      `    > ${perNetwork(VALIDATORS)} * (20 + 10 * ${perNetwork(EMPTY_INTERVAL)})`,
+      `  and on (${NETWORK}) ${AWAITS_TURN}`,
     ],
   },
   TimeCoinFailureDomainTooLarge: {
@@ -339,6 +371,19 @@ export const ALERTS = {
       ),
       // A devnet on one machine is intended.
       `unless on (${NETWORK}) ${over("max_over_time", operator("network_info", 'profile="Devnet"'))}`,
+    ],
+  },
+  TimeCoinPartyTooLarge: {
+    severity: "warning",
+    area: "operations",
+    summary: "The loss of one party halts the chain.",
+    description: `The party {{ $labels.party }} has {{ $value | humanizePercentage }} of the validators of ${IN_NETWORK}. It can halt the chain alone.`,
+    for: "30m",
+    window: "10m",
+    expr: [
+      // Not the condition FaultTolerant, which has another reason whenever a validator is silent.
+      `max by (${PARTY}) (${over("last_over_time", operator("party_validators"))})`,
+      `  / on (${NETWORK}) group_left () ${perNetwork(VALIDATORS)} >= 1 / 3`,
     ],
   },
   TimeCoinStatusStale: {

@@ -135,6 +135,35 @@ const TARGETS: readonly Panel[] = [
   ),
 ];
 
+const byParty = (expr: string) => ({ "{{party}} ({{kind}})": `max by (party, kind) (${expr})` });
+const PARTY_VALIDATORS = ofNetwork("operator_party_validators");
+const NO_PARTIES = { empty: "no consortium" };
+
+const PARTIES: readonly Panel[] = [
+  graph(
+    "Silent validators by party",
+    "none",
+    byParty(
+      `${PARTY_VALIDATORS} - ${ofNetwork("operator_party_signing")} and on (${NETWORK}) ${ofNetwork("operator_network_condition", 'type="Quorate"', 'status="True"')}`,
+    ),
+    { ...NO_PARTIES, description: "Known only while this party's members see new blocks." },
+  ),
+  graph(
+    "Share of the validators",
+    "percentunit",
+    byParty(`${PARTY_VALIDATORS} / scalar(${top(ofNetwork("operator_network_validators"))})`),
+    { ...NO_PARTIES, description: "A party with a third or more can halt the chain alone." },
+  ),
+  graph(
+    "Wait for this party's turn",
+    "s",
+    {
+      wait: `clamp_min(${top(ofNetwork("operator_network_own_turn_timestamp_seconds"))} - time(), 0)`,
+    },
+    NO_PARTIES,
+  ),
+];
+
 const NETWORK_DASHBOARD: Dashboard = {
   uid: "timecoin-network",
   title: "TimeCoin / Network",
@@ -201,6 +230,7 @@ const NETWORK_DASHBOARD: Dashboard = {
         byMember(`${ofNetwork("disk_free_bytes")} / ${ofNetwork("disk_size_bytes")}`),
       ),
     ],
+    Parties: PARTIES,
   },
 };
 

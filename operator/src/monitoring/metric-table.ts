@@ -8,6 +8,7 @@ export const OPERATOR_PREFIX = "timecoin_operator_";
 /** The labels that identify a network. A member's series get the same pair from the labels of its pod. */
 export const NETWORK_LABELS = ["namespace", "timecoin_dev_network"] as const;
 const MEMBER_LABELS = [...NETWORK_LABELS, "timecoin_dev_member"] as const;
+const PARTY_LABELS = [...NETWORK_LABELS, "party", "kind"] as const;
 const CONDITION_LABELS = ["type", "status", "reason"] as const;
 
 export interface OperatorMetricRow {
@@ -84,6 +85,23 @@ export const OBJECT_METRICS = {
   network_quorum_reserve: gauge(
     "Additional validators that may fail during a planned disruption.",
     ...NETWORK_LABELS,
+  ),
+  network_party_info: gauge(
+    "Always 1, if spec.consortium is set. The party is the one that runs this network.",
+    ...NETWORK_LABELS,
+    "party",
+  ),
+  network_own_turn_timestamp_seconds: gauge(
+    "From when this network's party may stop a validator. Absent while no blocks are decided.",
+    ...NETWORK_LABELS,
+  ),
+  party_validators: gauge(
+    "Voting validators of a party, by kind: Own, Partner or Unlisted. An unlisted party is named by its owner's address. A network reports at most 64 parties.",
+    ...PARTY_LABELS,
+  ),
+  party_signing: gauge(
+    "Of these, the ones that sign. It is current only while Quorate is True.",
+    ...PARTY_LABELS,
   ),
   backup_verified_timestamp_seconds: gauge(
     "When the last backup in the bucket was verified. The condition BackedUp shows a late or failed one.",

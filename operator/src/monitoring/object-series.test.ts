@@ -142,6 +142,27 @@ it("still exports the conditions of a network whose spec it cannot read", async 
   );
 });
 
+it("exports the parties of a consortium, and its own party before the validators are known", async () => {
+  const spec = { consortium: { party: "north" } };
+  const parties = [
+    { name: "north", kind: "Own", validators: 1, signing: 1 },
+    { name: 'a"} 1\nb', kind: "Unlisted", validators: 3, signing: 2 },
+  ];
+  const consortium = { parties, turn: { party: "north", endsAt: TIME, ownAt: TIME } };
+  const ofParties = async (one: KubeObject) =>
+    (await scrape({ networks: [one] })).filter((line) => /party|turn/.test(line));
+  expect(await ofParties(network({ consortium }, spec))).toEqual([
+    'network_party_info{party="north"} 1',
+    `network_own_turn_timestamp_seconds{} ${SECONDS}`,
+    'party_validators{party="north",kind="Own"} 1',
+    String.raw`party_validators{party="a\"} 1\nb",kind="Unlisted"} 3`,
+    'party_signing{party="north",kind="Own"} 1',
+    String.raw`party_signing{party="a\"} 1\nb",kind="Unlisted"} 2`,
+  ]);
+  expect(await ofParties(network({}, spec))).toEqual(['network_party_info{party="north"} 1']);
+  expect(await ofParties(network({ consortium }))).toEqual([]);
+});
+
 it("counts a stop as planned until its rollout is blocked or its task has failed", async () => {
   const stops = async (now: Partial<StoredObjects>) =>
     (await scrape(now)).filter((line) => line.startsWith("member_planned_stop"));
@@ -153,6 +174,8 @@ it("counts a stop as planned until its rollout is blocked or its task has failed
   ]);
   const blocked = conditions(["DisruptionBlocked", "True", "MemberNotStarting"]);
   expect(await stops({ networks: [network({ disruptions, ...blocked })] })).toEqual([]);
+  const waiting = conditions(["DisruptionBlocked", "True", "AwaitingTurn"]);
+  expect(await stops({ networks: [network({ disruptions, ...waiting })] })).toHaveLength(1);
   const permit = { name: "turn", uid: "turn", action: "RotateKey", members: ["val-1"], held: [] };
   const networks = [network({ task: permit })];
   expect(

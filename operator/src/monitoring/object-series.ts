@@ -57,7 +57,7 @@ export function objectSeries(objects: StoredObjects, operatorClass: string): rea
   const experiments = objects.experiments.flatMap((object) => experimentOf(object) ?? []);
   const tasks = objects.tasks.flatMap(taskSeriesOf);
   return [
-    ...networks.flatMap((parsed) => [...networkSeries(parsed)]),
+    ...networks.flatMap((parsed) => [...networkSeries(parsed), ...partySeries(parsed)]),
     ...networks.flatMap(({ network }) =>
       network === undefined
         ? []
@@ -100,6 +100,22 @@ function* networkSeries(parsed: ReturnType<typeof parseNetwork>): Generator<Seri
   yield ["network_quorum_reserve", pair, status.quorum.reserve];
 }
 
+/** The first series comes from the spec, because the status has no parties while no member knows the validators. */
+function* partySeries(parsed: ReturnType<typeof parseNetwork>): Generator<Series> {
+  if (!parsed.ok || parsed.network.deleting) return;
+  const { namespace, name, spec, status } = parsed.network;
+  if (spec.consortium === undefined) return;
+  const pair = pairOf(namespace, name);
+  yield ["network_party_info", { ...pair, party: spec.consortium.party }, 1];
+  const { parties = [], turn } = status.consortium ?? {};
+  for (const { name: party, kind, validators, signing } of parties) {
+    yield ["party_validators", { ...pair, party, kind }, validators];
+    yield ["party_signing", { ...pair, party, kind }, signing];
+  }
+  if (turn?.ownAt !== undefined)
+    yield ["network_own_turn_timestamp_seconds", pair, secondsOf(turn.ownAt)];
+}
+
 /** A stop that has gone wrong is no longer planned, so that the member's alerts fire. */
 function* plannedStops(network: NetworkHead, tasks: readonly Series[]): Generator<Series> {
   const { namespace, name, status } = network;
@@ -109,7 +125,8 @@ function* plannedStops(network: NetworkHead, tasks: readonly Series[]): Generato
     1,
   ];
   const isBlocked = status.conditions?.some(
-    (condition) => condition.type === "DisruptionBlocked" && condition.status === "True",
+    ({ type, status: value, reason }) =>
+      type === "DisruptionBlocked" && value === "True" && reason !== "AwaitingTurn",
   );
   if (isBlocked !== true)
     yield* (status.disruptions ?? []).map(({ member }) => stop(member, "Rollout"));
