@@ -17,7 +17,7 @@ const SPEC_FAULTS = {
   InvalidSpec:
     "The genesis parameters or allocations are invalid, the referenced genesis is missing or does not match, the latency map is invalid, a group that has validators was removed, no member would keep the old blocks, a node setting or an added part of the pods is refused, or this operator cannot read a field. Correct the spec in place.",
   Refused:
-    "The API server, a quota or a missing object blocks the spec, or a request has been failing for 30 seconds. The message quotes the server.",
+    "The API server, a quota or a missing object blocks the spec, or a request has been failing for 30 seconds. The message quotes the server. Or a peer address is invalid, and the message names it.",
 } as const;
 
 /** Reasons why the members do not get the spec's image. */
