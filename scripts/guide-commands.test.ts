@@ -11,6 +11,8 @@ const PARSED = "scripts/chaos-page.test.ts parses the command line";
 const EXEMPT: Readonly<Record<string, string>> = {
   "backup: Backup and restore": SETS_VARIABLES,
   "bucket: Backups in a bucket": SETS_VARIABLES,
+  "consortium-peers: Move an address":
+    "operator/src/controllers/network/peers/peers.test.ts moves ports on the fake API server",
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
   "restore: Restore into a new cluster": SETS_VARIABLES,
