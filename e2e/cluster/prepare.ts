@@ -11,7 +11,7 @@ import { nodeImage, operatorImage } from "../tools/network/product-images.ts";
 import { Progress } from "../tools/progress.ts";
 
 /** More than the claims of 1 GiB in all tests. The provisioner would start a pod for each. */
-const VOLUMES = 50;
+const VOLUMES = 60;
 
 const progress = new Progress();
 try {
@@ -22,6 +22,9 @@ try {
     progress,
     images: [nodeImage().spec, operatorImage().spec, ...variants],
     install: async (cluster) => {
+      // On one node, a second DNS server would only take CPU requests from the pods of the tests.
+      const scale = ["scale", "deployment/coredns", "--replicas=1"];
+      await new KubeAccess(cluster, "kube-system").run(scale);
       await ensureOperator(cluster, progress);
       await PreparedVolumes.make(new KubeAccess(cluster, "default"), VOLUMES, "standard");
     },
