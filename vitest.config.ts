@@ -1,9 +1,9 @@
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { BUNDLES } from "./scripts/bundle-for-tests.ts";
 import { PROJECTS, type Project, TIERS } from "./scripts/test-runner/projects.ts";
-import { testFiles } from "./scripts/test-runner/tiers.ts";
+import { startRank, testFiles } from "./scripts/test-runner/tiers.ts";
 
 // One project for each level (docs/adr/0002), so that what a level needs is known before it runs. A timeout detects a
 // hang, not a slow machine: each is many times what its slowest test takes.
@@ -41,23 +41,11 @@ const BUNDLED = {
   env: { E2E_BUNDLES: BUNDLES },
 };
 
-/** The longest tests, from the longest down. Some are among the smallest files. */
-const LONGEST = [
-  /process\/(npm-install|alerts)\.test/,
-  /process\/(exactly-once|sdk-guide|console|wallet-guide|backup|bucket|snapshot|surface|damaged-store)\.test/,
-  /process\/(four-daemons|migrating-guide|rules-guide|withheld-blocks|validators-guide)\.test/,
-  /cluster\/(chaos|upgrading|tasks|groups)\.test/,
-  /cluster\/(keys|recovery|network-life)\.test/,
-  /cluster\/(restore|admission|drift|scaling|deletion)\.test/,
-];
-
-/** A long file that starts last leaves the other workers idle. In a fresh clone, Vitest orders files by size. */
+/** In a fresh clone, Vitest orders files by size, and some of the longest are among the smallest. */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const rank = ({ moduleId }: TestSpecification): number => {
-      const index = LONGEST.findIndex((pattern) => pattern.test(moduleId));
-      return index === -1 ? LONGEST.length : index;
-    };
+    const rank = ({ moduleId }: TestSpecification): number =>
+      startRank(relative(import.meta.dirname, moduleId));
     return (await super.sort(files)).toSorted((a, b) => rank(a) - rank(b));
   }
 }
@@ -82,8 +70,9 @@ export default defineConfig({
       project("integration-simulated", 1_800_000, SHARED),
       project("integration", 180_000, SHARED),
       project("process-alone", 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
-      project("process", 300_000, { ...BUNDLED, maxWorkers: 4 }),
-      project("image", 600_000, ALONE),
+      project("process", 600_000, { ...BUNDLED, maxWorkers: 6 }),
+      project("image", 600_000, { maxWorkers: 3 }),
+      // The CPU requests of their pods limit the workers on a cluster (e2e/cluster/README.md).
       project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 2 }),
       project("cluster", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
     ],

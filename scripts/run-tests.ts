@@ -2,15 +2,9 @@
 // still run when an earlier one fails, so one run shows everything that is wrong.
 
 import { Argument, Command, InvalidArgumentError } from "commander";
-import {
-  LEVELS,
-  type Level,
-  LONG_PLAN,
-  type Plan,
-  type Step,
-  testPlan,
-} from "./test-runner/plans.ts";
-import { type StepResult, summary } from "./test-runner/results.ts";
+import { LEVELS, type Level, LONG_PLAN, type Plan, testPlan } from "./test-runner/plans.ts";
+import { summary } from "./test-runner/results.ts";
+import { runPlan } from "./test-runner/run-plan.ts";
 import { runStep, stopBackground } from "./test-runner/run-step.ts";
 
 function parseLevels(text: string): readonly Level[] {
@@ -41,18 +35,13 @@ function readPlan(): Plan {
   if (name === "long" && (all || levels)) program.error("error: test:long takes no options");
   if (name === "long") return LONG_PLAN;
   if (name === "check") return testPlan("both", levels ?? ["tools", "unit"]);
-  const plan = testPlan(all ? "both" : name, levels ?? LEVELS);
-  if (plan.foreground.length === 0) program.error("error: this tier has no tests of these levels");
-  return plan;
+  const chosen = testPlan(all ? "both" : name, levels ?? LEVELS);
+  if (chosen.foreground.length === 0)
+    program.error("error: this tier has no tests of these levels");
+  return chosen;
 }
 
-async function runInOrder(steps: readonly Step[], isBackground: boolean): Promise<StepResult[]> {
-  const results = [];
-  for (const step of steps) results.push(await runStep(step, isBackground));
-  return results;
-}
-
-const { foreground, background } = readPlan();
+const plan = readPlan();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.once(signal, () => {
     stopBackground();
@@ -60,10 +49,6 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   });
 }
 const startedAtMs = performance.now();
-const lanes = [
-  runInOrder(foreground, false),
-  ...background.map((steps) => runInOrder(steps, true)),
-];
-const results = (await Promise.all(lanes)).flat();
+const results = await runPlan(plan, runStep);
 console.log(`\n${summary(results, performance.now() - startedAtMs)}`);
 process.exitCode = results.every(({ failed }) => failed === 0) ? 0 : 1;

@@ -1,6 +1,6 @@
 // The steps of each test command. Steps in the foreground run one after the other, because their tests use real time.
 // Those in the background only compute, so they take the CPU time that the foreground leaves while it waits for blocks
-// and for Kubernetes.
+// and for Kubernetes. They start when that waiting begins: earlier, they would only slow a step that needs both cores.
 
 import type { Project, Tier } from "./projects.ts";
 import { testFiles } from "./tiers.ts";
@@ -16,10 +16,16 @@ export interface Step {
   readonly project?: Project;
 }
 
+/** Steps that run in order, beside the foreground and other lanes. */
+export interface Lane {
+  /** The step of the foreground whose end starts the lane. Without it, the lane starts at once. */
+  readonly after?: Step | undefined;
+  readonly steps: readonly Step[];
+}
+
 export interface Plan {
   readonly foreground: readonly Step[];
-  /** Each list runs in order, beside the others. */
-  readonly background: readonly (readonly Step[])[];
+  readonly background: readonly Lane[];
 }
 
 const TEST_CLUSTER = "timecoin-test";
@@ -32,6 +38,8 @@ function tool(name: string, line: string): Step {
 
 const clusterDown = (name: string, flags = ""): Step =>
   tool(name, `node e2e/tools/cluster/main.ts down --name ${TEST_CLUSTER}${flags}`);
+
+const CLUSTER_UP = { ...tool("cluster up", "node e2e/cluster/prepare.ts"), env: CLUSTER_ENV };
 
 const TOOLS = [
   tool("format", "biome check ."),
@@ -67,7 +75,7 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
         })),
     );
   const tools = tier === "second" ? [] : at("tools", ...TOOLS);
-  const computing = [...tools, ...tests("integration", "integration-simulated")];
+  const simulated = tests("integration", "integration-simulated");
   const needsEngine = levels.includes("image") || levels.includes("cluster");
   const waiting = [
     // Test files that run side by side cannot both use apt.
@@ -75,21 +83,23 @@ export function testPlan(tier: Tier, levels: readonly Level[]): Plan {
       ? [tool("browser", "node e2e/tools/browser.ts")]
       : []),
     ...tests("process", "process-alone", "process"),
+    // What an interrupted run left behind may be of another recipe.
+    ...at("cluster", clusterDown("old cluster down"), CLUSTER_UP),
+    // The cluster comes first, because it builds the images while Go builds its programs.
     ...tests("image", "image"),
-    ...at(
-      "cluster",
-      // What an interrupted run left behind may be of another recipe.
-      clusterDown("old cluster down"),
-      { ...tool("cluster up", "node e2e/cluster/prepare.ts"), env: CLUSTER_ENV },
-    ),
     ...tests("cluster", "cluster-chaos", "cluster"),
     ...(needsEngine ? [clusterDown("cluster down", " --stop-engine")] : []),
   ];
   const busy = [...tests("unit", "unit"), ...tests("integration", "integration")];
-  const seeds = tools.length > 0 ? [[NEW_SEEDS]] : [];
-  return waiting.length === 0
-    ? { foreground: [...computing, ...busy], background: seeds }
-    : { foreground: [...busy, ...waiting], background: [computing, ...seeds] };
+  const seeds = tools.length > 0 ? [{ steps: [NEW_SEEDS] }] : [];
+  if (waiting.length === 0)
+    return { foreground: [...tools, ...simulated, ...busy], background: seeds };
+  const background = [
+    { after: busy.at(-1), steps: tools },
+    { after: levels.includes("cluster") ? CLUSTER_UP : busy.at(-1), steps: simulated },
+    ...seeds,
+  ];
+  return { foreground: [...busy, ...waiting], background };
 }
 
 export const LONG_PLAN: Plan = {

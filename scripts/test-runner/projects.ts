@@ -89,3 +89,20 @@ export const SECOND_TIER_OTHERS = [
   "operator/src/controllers/task/{move,rotation,successor,task}.test.ts",
   "operator/src/plan/upgrade/upgrade.test.ts",
 ];
+
+const filesIn = (folder: string, ...names: string[]): string[] =>
+  names.map((name) => `e2e/${folder}/${name}.test.ts`);
+
+/** The longest files of each project, in the order in which they start. */
+export const LONGEST_E2E = [
+  // These two keep a core busy for minutes, and the next four mostly wait.
+  ...filesIn("process", "npm-install", "exactly-once"),
+  ...filesIn("process", "snapshot", "withheld-blocks", "pruned-chain", "damaged-store"),
+  // One that computes, and one that waits, in turn.
+  ...filesIn("process", "console", "validators-guide", "bucket", "four-daemons"),
+  ...filesIn("process", "sdk-guide", "rules-guide", "surface", "migrating-guide"),
+  ...filesIn("process", "wallet-guide", "key-overlap", "backup", "first-start", "alerts"),
+  ...filesIn("cluster", "chaos", "network-life", "scaling", "deletion"),
+  ...filesIn("cluster", "upgrading", "tasks", "groups", "keys", "recovery"),
+  ...filesIn("cluster", "drift", "admission", "restore"),
+];

@@ -17,6 +17,8 @@ export interface StepResult extends Result {
   readonly name: string;
   readonly durationMs: number;
   readonly isBackground: boolean;
+  /** How busy the machine's cores were meanwhile, from 0 to 1. */
+  readonly busyShare: number;
 }
 
 const SLOWEST_FILES = 10;
@@ -89,6 +91,9 @@ function reasonIn(message: string): string {
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1).padStart(7)} s`;
 
+const remarkOn = ({ isBackground, busyShare }: StepResult): string =>
+  isBackground ? "in the background" : `cores ${Math.round(100 * busyShare)} % busy`;
+
 /** The slowest files, each step, each failure, and last the line "N passed, N failed, N skipped". */
 export function summary(steps: readonly StepResult[], totalMs: number): string {
   // In the background, a file's time is mostly spent waiting for a core.
@@ -102,8 +107,8 @@ export function summary(steps: readonly StepResult[], totalMs: number): string {
   return [
     ...(slowest.length === 0 ? [] : ["The slowest files:", ...slowest, ""]),
     ...steps.map(
-      ({ name, failed, durationMs, isBackground }) =>
-        `${failed === 0 ? "ok  " : "FAIL"} ${name.padEnd(28)} ${seconds(durationMs)}${isBackground ? "  in the background" : ""}`,
+      (step) =>
+        `${step.failed === 0 ? "ok  " : "FAIL"} ${step.name.padEnd(28)} ${seconds(step.durationMs)}  ${remarkOn(step)}`,
     ),
     `     ${"all".padEnd(28)} ${seconds(totalMs)}`,
     ...steps.flatMap(({ failures }) => failures.map((failure) => `FAIL ${failure}`)),

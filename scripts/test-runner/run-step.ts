@@ -2,7 +2,7 @@
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync, mkdtempDisposableSync, writeFileSync } from "node:fs";
-import { setPriority, tmpdir } from "node:os";
+import { cpus, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Step } from "./plans.ts";
 import { oneTest, readReport, type StepResult } from "./results.ts";
@@ -65,6 +65,12 @@ async function execute(
   return code;
 }
 
+/** The mean over all cores, since the machine started. */
+function idleMs(): number {
+  const cores = cpus();
+  return cores.reduce((sum, { times }) => sum + times.idle / cores.length, 0);
+}
+
 export async function runStep(step: Step, isBackground: boolean): Promise<StepResult> {
   using scratch = mkdtempDisposableSync(join(tmpdir(), "timecoin-tests-"));
   const report = join(scratch.path, "report.json");
@@ -78,7 +84,7 @@ export async function runStep(step: Step, isBackground: boolean): Promise<StepRe
         `--outputFile.json=${report}`,
       ]
     : [];
-  const startedAtMs = performance.now();
+  const [startedAtMs, idleBeforeMs] = [performance.now(), idleMs()];
   const code = await execute(
     {
       ...step,
@@ -90,5 +96,7 @@ export async function runStep(step: Step, isBackground: boolean): Promise<StepRe
   const result = isVitest
     ? readReport(report, times, code)
     : oneTest(code === 0, `${step.command.join(" ")} failed: see its output above`);
-  return { ...result, name: step.name, durationMs: performance.now() - startedAtMs, isBackground };
+  const durationMs = performance.now() - startedAtMs;
+  const busyShare = Math.max(0, 1 - (idleMs() - idleBeforeMs) / durationMs);
+  return { ...result, name: step.name, durationMs, isBackground, busyShare };
 }

@@ -3,9 +3,10 @@ import { globSync, readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { LEVELS, type Level, type Plan, testPlan } from "./plans.ts";
-import { FIRST_TIER_E2E, SECOND_TIER_OTHERS, type Tier } from "./projects.ts";
+import { FIRST_TIER_E2E, LONGEST_E2E, SECOND_TIER_OTHERS, TIERS, type Tier } from "./projects.ts";
 import { oneTest, summary } from "./results.ts";
-import { testFiles } from "./tiers.ts";
+import { runPlan } from "./run-plan.ts";
+import { startRank, testFiles } from "./tiers.ts";
 
 const TEST_FILES = execFileSync(
   "git",
@@ -16,7 +17,10 @@ const TEST_FILES = execFileSync(
   .split("\n")
   .sort();
 
-const stepsOf = ({ foreground, background }: Plan) => [...foreground, ...background.flat()];
+const stepsOf = ({ foreground, background }: Plan) => [
+  ...foreground,
+  ...background.flatMap(({ steps }) => steps),
+];
 const filesOf = (tier: Tier, levels: readonly Level[] = LEVELS) =>
   stepsOf(testPlan(tier, levels)).flatMap(({ project }) =>
     project ? testFiles(project, tier) : [],
@@ -44,12 +48,45 @@ it.each(LEVELS.filter((level) => level !== "tools"))("has %s tests in the first 
   expect(filesOf("first", [level])).not.toEqual([]);
 });
 
+it.each(TIERS)("runs each step of the tier %s once, whichever levels are chosen", async (tier) => {
+  const choices = LEVELS.reduce<Level[][]>(
+    (all, level) => all.flatMap((levels) => [levels, [...levels, level]]),
+    [[]],
+  );
+  for (const plan of choices.map((levels) => testPlan(tier, levels))) {
+    const ran = await runPlan(plan, ({ name }) => Promise.resolve(name));
+    expect(ran.toSorted()).toEqual(
+      stepsOf(plan)
+        .map(({ name }) => name)
+        .toSorted(),
+    );
+  }
+});
+
+it("starts the background only after the steps that need all cores", async () => {
+  const started: string[] = [];
+  await runPlan(testPlan("both", LEVELS), ({ name }) => Promise.resolve(started.push(name)));
+  const before = (name: string) => started[started.indexOf(name) - 1];
+  expect(before("format")).toBe("integration tests");
+  expect(before("integration-simulated tests")).toBe("cluster up");
+});
+
+it("starts long files before the others", () => {
+  const inOrder = [
+    "e2e/process/npm-install.test.ts",
+    "e2e/process/snapshot.test.ts",
+    "operator/src/controllers/network/failures/crashes.test.ts",
+    "operator/src/controllers/network/reconcile.test.ts",
+  ];
+  expect(inOrder.toReversed().toSorted((a, b) => startRank(a) - startRank(b))).toEqual(inOrder);
+});
+
 it("assigns no file to a tier that does not exist", () => {
   const expand = (pattern: string) => {
     const [, before, names, after] = /^(.*)\{(.*)\}(.*)$/.exec(pattern) ?? [];
     return names?.split(",").map((name) => `${before}${name}${after}`) ?? [pattern];
   };
-  const named = [...FIRST_TIER_E2E, ...SECOND_TIER_OTHERS].flatMap(expand);
+  const named = [...FIRST_TIER_E2E, ...SECOND_TIER_OTHERS, ...LONGEST_E2E].flatMap(expand);
   expect(named.filter((file) => globSync(file).length === 0)).toEqual([]);
 });
 
@@ -58,7 +95,7 @@ it("ends with the ten slowest files, the failures and the counts", () => {
     file: `${i}.test.ts`,
     durationMs: 1_000 * i,
   }));
-  const step = { name: "unit tests", durationMs: 1, isBackground: false };
+  const step = { name: "unit tests", durationMs: 1, isBackground: false, busyShare: 0.5 };
   const lines = summary(
     [
       { ...oneTest(true, ""), ...step, files },
@@ -69,5 +106,6 @@ it("ends with the ten slowest files, the failures and the counts", () => {
   expect(lines.flatMap((line) => /(\d+)\.test\.ts/.exec(line)?.[1] ?? []).join()).toBe(
     "11,10,9,8,7,6,5,4,3,2",
   );
+  expect(lines).toContainEqual(expect.stringMatching(/^ok +unit tests .* cores 50 % busy$/));
   expect(lines.slice(-2)).toEqual(["FAIL lint failed", "1 passed, 1 failed, 0 skipped"]);
 });

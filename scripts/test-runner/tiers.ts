@@ -1,9 +1,10 @@
-// Lists the test files of a project and a tier.
+// Lists the test files of a project and a tier, and orders them.
 
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import {
   FIRST_TIER_E2E,
+  LONGEST_E2E,
   PROJECTS,
   type Project,
   SECOND_TIER_OTHERS,
@@ -24,6 +25,12 @@ function tierOf(file: string): Tier {
     ? matching(FIRST_TIER_E2E).has(file)
     : !matching(SECOND_TIER_OTHERS).has(file);
   return isFirst ? "first" : "second";
+}
+
+/** Files of a lower rank start first. A long file that starts last would leave the other workers idle. */
+export function startRank(file: string): number {
+  if (LONGEST_E2E.includes(file)) return LONGEST_E2E.indexOf(file);
+  return LONGEST_E2E.length + (matching(SECOND_TIER_OTHERS).has(file) ? 0 : 1);
 }
 
 /** Paths from the project's root. */

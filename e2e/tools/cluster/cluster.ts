@@ -70,10 +70,11 @@ export async function ensureImageBuilder(
   readonly buildImage: (spec: ImageSpec) => Promise<BuiltImage>;
 }> {
   const progress = request.progress ?? new Progress();
-  return await withCacheLock(progress, async () => {
-    const imageSource = await prepareBases(progress, request.yes ?? false);
-    return { imageSource, buildImage: async (spec) => await buildImage(progress, spec) };
-  });
+  return {
+    imageSource: await withCacheLock(progress, () => prepareBases(progress, request.yes ?? false)),
+    // Test files that start together build an image once.
+    buildImage: (spec) => withCacheLock(progress, () => buildImage(progress, spec)),
+  };
 }
 
 /** A cluster that is ready for pods. Errors: every CLUSTER_* code. */
