@@ -10,6 +10,7 @@ const PROTOCOL: Layers = {
   crypto: ["types", "codec"],
   ledger: ["types", "codec", "crypto"],
   genesis: ["types", "codec", "crypto", "ledger"],
+  consortium: ["types", "codec", "crypto", "ledger", "genesis"],
 };
 
 const RUNTIME: Layers = { pure: [], ".": ["pure"] };

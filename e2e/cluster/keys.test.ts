@@ -110,6 +110,9 @@ describe("keys and chains from elsewhere", () => {
     ],
     ["another name", { from: { ...from, configMapRef: { name: "bad-genesis" } } }, imported],
     ["must be at least 4", {}, imported],
+    ["needs consortium.party", { awaited: {} }, { replicas: 1 }],
+    ["must say who may admit", { awaited: {}, from }, { replicas: 1 }],
+    ["is not created here", { awaited: {}, create: { openToAll: true } }, { replicas: 1 }],
   ])("the API server refuses a spec with: %s", async (words, genesis, validators) => {
     const { kube, product } = fixture();
     const chain = { id: "bad", profile: "Devnet", genesis };

@@ -470,7 +470,7 @@ spec:
                                 duration(self.emptyBlockInterval.replace(' ', ''))"
                               message: blockInterval must not be above emptyBlockInterval
                         from:
-                          description: The genesis of an existing chain. If set, create is not used
+                          description: The genesis of an existing chain, or the awaited one. If set, create is not used
                           type: object
                           properties:
                             configMapRef:
@@ -489,7 +489,8 @@ spec:
                                   maxLength: 253
                               required:
                                 - name
-                              description: The ConfigMap with the genesis file, in the same namespace. The operator copies it once
+                              description: The ConfigMap with the genesis file, in the same namespace. With awaited, it also has
+                                parties.json. The operator copies the genesis once
                             sha256:
                               type: string
                               maxLength: 64
@@ -500,6 +501,61 @@ spec:
                           required:
                             - configMapRef
                             - sha256
+                        awaited:
+                          description: Set to found the chain with other parties. Until from is set, the operator starts no
+                            pod, and publishes this party's entry in the ConfigMap NETWORK-party.
+                            The genesis in from must have that entry
+                          type: object
+                          properties:
+                            owner:
+                              description: Address that receives the validators' bonds and rewards. Defaults to the treasury
+                              type: string
+                              maxLength: 38
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^TIME[01][1-9A-HJ-NP-Za-km-z]{33}$')
+                                  message: must be an address of 38 characters that starts with TIME0 or TIME1, as time-cli shows it
+                            allocations:
+                              default: []
+                              description: This party's initial coins. Except on Mainnet, its treasury also gets 4,140 TIME
+                              x-kubernetes-list-type: atomic
+                              maxItems: 256
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  address:
+                                    type: string
+                                    maxLength: 38
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^TIME[01][1-9A-HJ-NP-Za-km-z]{33}$')
+                                        message: must be an address of 38 characters that starts with TIME0 or TIME1, as time-cli shows it
+                                    description: "Address that owns the coins: TIME0... on Testnet and Devnet, TIME1... on Mainnet"
+                                  amount:
+                                    type: string
+                                    maxLength: 21
+                                    x-kubernetes-validations:
+                                      - rule: self.matches(r'^(0|[1-9][0-9]{0,11})(\.[0-9]{1,8})?$')
+                                        message: must be an amount in TIME with at most 8 digits after the point, e.g. "1000.5"
+                                    description: Amount in TIME, a decimal with at most 8 digits after the point
+                                  coins:
+                                    description: Number of coins to split the amount into, each half the size of the previous one. A
+                                      wallet with several coins can make payments in parallel. Under
+                                      rules version 1 they also cost less, because a fee is a share
+                                      of the coins spent. Defaults to 1
+                                    type: integer
+                                    minimum: 1
+                                    maximum: 24
+                                required:
+                                  - address
+                                  - amount
+                            admissionKey:
+                              description: The public key that this party accepts as the chain's admission key, or anyone for a
+                                chain without one. Required together with from
+                              type: string
+                              maxLength: 64
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^([0-9a-f]{64}|anyone)$')
+                                  message: must be 64 lowercase hex digits, or anyone
                   required:
                     - id
                     - profile
@@ -5210,10 +5266,25 @@ spec:
                 - rule: "self.validators.replicas < 1 || self.validators.replicas +
                     (has(self.chain.genesis.create.externalValidators) ?
                     self.chain.genesis.create.externalValidators.size() : 0) >= 4 ||
-                    self.validators.allowNoFaultTolerance || has(self.chain.genesis.from)"
+                    self.validators.allowNoFaultTolerance || has(self.chain.genesis.from) ||
+                    has(self.chain.genesis.awaited)"
                   message: replicas must be at least 4, because fewer tolerate no fault; set allowNoFaultTolerance to
                     accept that. External validators count, too
                   fieldPath: .validators
+                - rule: "!has(self.chain.genesis.awaited) || (self.chain.genesis.create.allocations.size() +
+                    (has(self.chain.genesis.create.externalValidators) ?
+                    self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
+                    !has(self.chain.genesis.create.blockInterval) &&
+                    !has(self.chain.genesis.create.lastState) &&
+                    !(has(self.chain.genesis.create.faultInjection) &&
+                    self.chain.genesis.create.faultInjection) &&
+                    !(has(self.chain.genesis.create.admissionKey) ||
+                    has(self.chain.genesis.create.openToAll) ||
+                    has(self.chain.genesis.create.maxSilentBlocks)) &&
+                    self.chain.genesis.create.emptyBlockInterval == '1s')"
+                  message: "an awaited genesis is not created here: remove create, and list coins in
+                    awaited.allocations"
+                  fieldPath: .chain.genesis
                 - rule: "!has(self.chain.genesis.from) || (self.chain.genesis.create.allocations.size() +
                     (has(self.chain.genesis.create.externalValidators) ?
                     self.chain.genesis.create.externalValidators.size() : 0) == 0 &&
@@ -5227,7 +5298,8 @@ spec:
                     self.chain.genesis.create.emptyBlockInterval == '1s')"
                   message: "a genesis is either created or taken from a ConfigMap: remove create or from"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.chain.genesis.from) || self.validators.keys.source == 'Import'"
+                - rule: "!has(self.chain.genesis.from) || has(self.chain.genesis.awaited) ||
+                    self.validators.keys.source == 'Import'"
                   message: a genesis from a ConfigMap needs validators.keys.source Import
                   fieldPath: .validators.keys.source
                 - rule: "!(has(self.chain.genesis.create.faultInjection) && self.chain.genesis.create.faultInjection)
@@ -5235,6 +5307,14 @@ spec:
                     self.chain.genesis.create.externalValidators.size() : 0) == 0"
                   message: faultInjection needs a chain without external validators
                   fieldPath: .chain.genesis.create.faultInjection
+                - rule: "!has(self.chain.genesis.awaited) || has(self.consortium)"
+                  message: an awaited genesis needs consortium.party, the name of this party
+                  fieldPath: .chain.genesis.awaited
+                - rule: "!has(self.chain.genesis.awaited) || !has(self.chain.genesis.from) ||
+                    has(self.chain.genesis.awaited.admissionKey)"
+                  message: together with from, admissionKey must say who may admit validators; `kubectl timecoin
+                    consortium accept` sets both
+                  fieldPath: .chain.genesis.awaited
                 - rule: "!has(self.restore) || has(self.expectedGenesisHash)"
                   message: restore needs expectedGenesisHash, which names the chain
                   fieldPath: .restore

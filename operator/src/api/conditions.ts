@@ -50,6 +50,11 @@ const RESTORE_FAULTS = {
     "spec.restore has expired or was used before, the bucket cannot be read, or the backup is refused. The message has the cause.",
 } as const;
 
+const AWAITING_GENESIS = {
+  AwaitingGenesis:
+    "spec.chain.genesis.awaited is set, and from is not. No member starts until this party accepts a genesis. The message has the commands.",
+} as const;
+
 const PAUSED = { Paused: "spec.paused blocks all changes by the operator." } as const;
 
 const NOT_APPLICABLE = { NotApplicable: "The condition does not apply." } as const;
@@ -65,6 +70,7 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       Ready: "The network matches its spec and decides blocks.",
       Creating: "The members are starting for the first time.",
+      ...AWAITING_GENESIS,
       ...RESTORING,
       ...RESTORE_FAULTS,
       ...SUSPENSION,
@@ -129,6 +135,7 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       Complete: "The operator has nothing to change. Ready says whether the network works.",
       Creating: "The members are starting for the first time.",
+      ...AWAITING_GENESIS,
       Preparing:
         "A new image is being pulled and checked on the members' workers, or the image is checking new settings.",
       RollingOut: "Members are being replaced, one at a time.",
@@ -257,6 +264,7 @@ export const NETWORK_CONDITIONS = {
       ...same(
         "Progressing",
         "Creating",
+        "AwaitingGenesis",
         "Preparing",
         "RollingOut",
         "RunningTask",

@@ -1,6 +1,7 @@
 /** The fields of a network's spec for a chain with external validators (docs/adr/0053). */
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
+import { AWAITED } from "./founding-spec.ts";
 import { atomic, mapByName, type Rule, text } from "./schema-parts.ts";
 
 export const hex = (digits: number) =>
@@ -19,12 +20,12 @@ export const GenesisFromSchema = z
           .describe("Key of the genesis file in the ConfigMap"),
       })
       .describe(
-        "The ConfigMap with the genesis file, in the same namespace. The operator copies it once",
+        "The ConfigMap with the genesis file, in the same namespace. With awaited, it also has parties.json. The operator copies the genesis once",
       ),
     sha256: hex(64).describe("SHA-256 of the file, as sha256sum prints it"),
   })
   .optional()
-  .describe("The genesis of an existing chain. If set, create is not used");
+  .describe("The genesis of an existing chain, or the awaited one. If set, create is not used");
 
 export const LastStateRefSchema = z
   .object({
@@ -90,22 +91,29 @@ const CREATE = "self.chain.genesis.create";
 const EXTERNALS = `(has(${CREATE}.externalValidators) ? ${CREATE}.externalValidators.size() : 0)`;
 const HAS_ADMISSION = `(has(${CREATE}.admissionKey) || has(${CREATE}.openToAll) || has(${CREATE}.maxSilentBlocks))`;
 const HAS_FAULTS = `(has(${CREATE}.faultInjection) && ${CREATE}.faultInjection)`;
+const CREATES_NOTHING = `(${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !has(${CREATE}.lastState) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`;
 
 /** Rules over the whole spec. The API server always defaults `create`, so its presence means nothing. */
 export const EXTERNAL_RULES: readonly Rule[] = [
   {
-    rule: `self.validators.replicas < 1 || self.validators.replicas + ${EXTERNALS} >= 4 || self.validators.allowNoFaultTolerance || ${FROM}`,
+    rule: `self.validators.replicas < 1 || self.validators.replicas + ${EXTERNALS} >= 4 || self.validators.allowNoFaultTolerance || ${FROM} || ${AWAITED}`,
     message:
       "replicas must be at least 4, because fewer tolerate no fault; set allowNoFaultTolerance to accept that. External validators count, too",
     fieldPath: ".validators",
   },
   {
-    rule: `!${FROM} || (${CREATE}.allocations.size() + ${EXTERNALS} == 0 && !has(${CREATE}.blockInterval) && !has(${CREATE}.lastState) && !${HAS_FAULTS} && !${HAS_ADMISSION} && ${CREATE}.emptyBlockInterval == '1s')`,
+    rule: `!${AWAITED} || ${CREATES_NOTHING}`,
+    message:
+      "an awaited genesis is not created here: remove create, and list coins in awaited.allocations",
+    fieldPath: ".chain.genesis",
+  },
+  {
+    rule: `!${FROM} || ${CREATES_NOTHING}`,
     message: "a genesis is either created or taken from a ConfigMap: remove create or from",
     fieldPath: ".chain.genesis",
   },
   {
-    rule: `!${FROM} || self.validators.keys.source == 'Import'`,
+    rule: `!${FROM} || ${AWAITED} || self.validators.keys.source == 'Import'`,
     message: "a genesis from a ConfigMap needs validators.keys.source Import",
     fieldPath: ".validators.keys.source",
   },

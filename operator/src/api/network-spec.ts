@@ -7,6 +7,7 @@
 import { z } from "zod";
 import { ExposeSchema } from "./access-spec.ts";
 import { ADMISSION_FIELDS, AdmissionsSchema, OPEN_OR_ADMITTED } from "./admission-spec.ts";
+import { AllocationSchema } from "./allocation-spec.ts";
 import { BackupSpecSchema, RESTORE_RULES, RestoreSpecSchema } from "./backup-spec.ts";
 import { ConsortiumSchema } from "./consortium-spec.ts";
 import {
@@ -18,6 +19,7 @@ import {
   MembershipModeSchema,
 } from "./external-spec.ts";
 import { FaucetSpecSchema } from "./faucet-spec.ts";
+import { FOUNDING_RULES, GenesisAwaitedSchema } from "./founding-spec.ts";
 import { FullNodeGroupSchema, ValidatorGroupsSchema } from "./group-spec.ts";
 import { LIFECYCLE_FIELDS, MemberStatesSchema } from "./lifecycle-spec.ts";
 import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
@@ -83,27 +85,6 @@ const ImageSchema = ImageFields.refine(
   }),
 );
 
-const AllocationSchema = z.object({
-  address: text(
-    38,
-    /^TIME[01][1-9A-HJ-NP-Za-km-z]{33}$/,
-    "must be an address of 38 characters that starts with TIME0 or TIME1, as time-cli shows it",
-  ).describe("Address that owns the coins: TIME0... on Testnet and Devnet, TIME1... on Mainnet"),
-  amount: text(
-    21,
-    /^(0|[1-9][0-9]{0,11})(\.[0-9]{1,8})?$/,
-    'must be an amount in TIME with at most 8 digits after the point, e.g. "1000.5"',
-  ).describe("Amount in TIME, a decimal with at most 8 digits after the point"),
-  coins: z
-    .int()
-    .min(1)
-    .max(24)
-    .optional()
-    .describe(
-      "Number of coins to split the amount into, each half the size of the previous one. A wallet with several coins can make payments in parallel. Under rules version 1 they also cost less, because a fee is a share of the coins spent. Defaults to 1",
-    ),
-});
-
 const GenesisCreateSchema = z
   .object({
     blockInterval: duration("1ms", "1h")
@@ -166,6 +147,7 @@ const ChainSchema = z
       .object({
         create: GenesisCreateSchema.prefault({}).describe("The parameters of a new genesis"),
         from: GenesisFromSchema,
+        awaited: GenesisAwaitedSchema,
       })
       .prefault({})
       .describe("Where the genesis comes from"),
@@ -315,6 +297,7 @@ export const NetworkSpecSchema = z
           "claims cannot be kept without their keys: set template.storage.deletionPolicy to Delete, or validators.keys.deletionPolicy to Retain. To change the latter, delete the network with --cascade=orphan and apply it again",
       },
       ...EXTERNAL_RULES,
+      ...FOUNDING_RULES,
       ...RESTORE_RULES,
     ),
   );

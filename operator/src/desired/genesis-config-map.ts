@@ -12,6 +12,7 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { BONDS_OF_TIER } from "@timecoin/protocol/types/tiers";
 import { coinLadder } from "@timecoin/sdk/coin-ladder";
 import { NO_ADMISSION_KEY } from "@timecoin/sdk/rules";
+import type { Allocation } from "../api/allocation-spec.ts";
 import type { Manifest } from "../api/manifest.ts";
 import { durationMs } from "../api/quantity.ts";
 import { hasFaultInjection } from "./chaos-secret.ts";
@@ -118,10 +119,7 @@ export function genesisPlanOf(
   };
 }
 
-type Allocation =
-  BuildContext["network"]["spec"]["chain"]["genesis"]["create"]["allocations"][number];
-
-function coinsOf({ address, amount, coins = 1 }: Allocation): GenesisPlan["allocations"] {
+export function coinsOf({ address, amount, coins = 1 }: Allocation): GenesisPlan["allocations"] {
   const total = parseTime(amount);
   // Pass an invalid amount through, so that genesis validation reports it.
   if (!total.ok) return [{ address, amount }];

@@ -51,6 +51,8 @@ export const SETTINGS_ANNOTATION = "timecoin.dev/settings";
 export const KEY_NUMBER_ANNOTATION = "timecoin.dev/key-number";
 /** On a validator's pod during a rotation: the number of its next key. */
 export const NEXT_KEY_ANNOTATION = "timecoin.dev/next-key-number";
+/** On a party's entry: UID/GENERATION of the spec that it follows from. */
+export const ENTRY_OF_ANNOTATION = "timecoin.dev/entry-of";
 export const GENESIS_HASH_ANNOTATION = "timecoin.dev/genesis-hash";
 /** On the pod: the spec.restartedAt that it was started for. */
 export const RESTARTED_ANNOTATION = "timecoin.dev/restarted-at";

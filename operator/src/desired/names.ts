@@ -30,6 +30,8 @@ export const namedGroupOf = ({ name, group }: Member): string | undefined =>
   name.startsWith(`${group}-`) ? undefined : group;
 
 export const genesisName = (network: string) => `${network}-genesis`;
+/** The ConfigMap with the entry of a party that awaits its genesis. */
+export const partyEntryName = (network: string) => `${network}-party`;
 export const lastStateName = (network: string) => `${network}-last-state`;
 export const accountName = (network: string) => `${network}-node`;
 export const p2pServiceName = (network: string) => `${network}-p2p`;

@@ -66,7 +66,9 @@ function mismatchOf(
 ): string | undefined {
   if (status.chain?.genesisHash === genesis.hash) return undefined;
   const { faultInjection = false, emptyBlockInterval } = chain.genesis.create;
-  const { from } = chain.genesis;
+  const { from, awaited } = chain.genesis;
+  if (awaited !== undefined && from === undefined)
+    return `it is that of chain ${genesis.hash}, and the spec still awaits a genesis. To continue that chain, run \`kubectl timecoin consortium accept\` with its founding file and --entry. To found a new one, delete this ConfigMap and the claims`;
   if (from !== undefined && from.sha256 !== file.sha256 && from.sha256 !== file.markedSha256)
     return `its SHA-256 is ${file.sha256}, and spec.chain.genesis.from says ${from.sha256}. ${remedyOf({ status })}`;
   const wanted =
@@ -99,10 +101,10 @@ function remedyOf({ status }: Pick<Network, "status">): string {
  */
 function otherChainOf(
   { name: network }: Network,
-  { hash, validators }: GenesisFacts,
+  { hash, validators, firstMembers = validators }: GenesisFacts,
   claims: Found["claims"],
 ): string | undefined {
-  const chains = validators
+  const chains = firstMembers
     .flatMap(({ name }) => claims.get(claimName(network, name)) ?? [])
     .map((claim) => claimFactsOf(claim).signsFor)
     .filter((chain) => chain !== "");

@@ -4,29 +4,44 @@
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { type Genesis, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import type { GenesisFacts } from "../desired/context.ts";
 import { keysName } from "../desired/names.ts";
+import { PARTIES_KEY } from "../desired/party-entry.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import type { Facts } from "../plan/facts.ts";
 import { nodeKeyFault } from "../plan/keys/imported.ts";
 import { hasNeverStarted } from "../plan/validation/spec-checks.ts";
+import { checkAwaited } from "./founding.ts";
 import { sha256Of, validatorsIn } from "./genesis-reader.ts";
 import { readLastState } from "./last-state.ts";
 import type { ObserveOptions } from "./observation.ts";
 
-type Source = { readonly text: string; readonly hash: string } | { readonly fault: string };
+type Source =
+  | (Pick<GenesisFacts, "hash" | "firstClaims"> & {
+      readonly text: string;
+      readonly genesis: Genesis;
+    })
+  | { readonly fault: string };
 
 export type From = NonNullable<Facts["network"]["spec"]["chain"]["genesis"]["from"]>;
 
 export async function readSource(
-  { http }: ObserveOptions,
+  options: ObserveOptions,
   facts: Facts,
   from: From,
 ): Promise<Source> {
   const { namespace, name: network, spec } = facts.network;
   const { name, key } = from.configMapRef;
-  const text = (await readIfThere(http, { kind: KINDS.ConfigMap, namespace, name }))?.data?.[key];
+  const ref = { kind: KINDS.ConfigMap, namespace, name };
+  const { [key]: text, [PARTIES_KEY]: parties } =
+    (await readIfThere(options.http, ref))?.data ?? {};
+  const isAwaited = spec.chain.genesis.awaited !== undefined;
+  if (isAwaited && (text === undefined || parties === undefined))
+    return {
+      fault: `ConfigMap ${name} with ${key} and ${PARTIES_KEY} is not there. \`kubectl timecoin consortium accept\` writes it`,
+    };
   const file = `${key} of ConfigMap ${name}`;
   if (text === undefined)
     return {
@@ -55,7 +70,12 @@ export async function readSource(
         fault: `Secret ${keysName(network, member)} ${fault}. Delete it, and import the right keys`,
       };
   }
-  return { text: plain, hash: toHex(genesisHashOf(parsed.value)) };
+  const genesis = parsed.value;
+  const checked = isAwaited
+    ? await checkAwaited(options, facts, { genesis, parties: parties ?? "" })
+    : { firstClaims: {} };
+  if ("fault" in checked) return checked;
+  return { text: plain, hash: toHex(genesisHashOf(genesis)), genesis, ...checked };
 }
 
 /** Why a network without a genesis cannot use the one that its spec names; undefined if it can. */

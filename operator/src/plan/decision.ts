@@ -122,6 +122,8 @@ export type GenesisDecision =
   /** Nothing to do, or nothing that may be done now. */
   | { readonly kind: "Keep" }
   | { readonly kind: "Wait"; readonly reason: string }
+  /** Publish this party's entry, for a genesis that is assembled elsewhere. */
+  | { readonly kind: "Await" }
   | { readonly kind: "Create" }
   /** Recreate the genesis that was deleted while its chain's data still exists. */
   | { readonly kind: "Restore" }

@@ -27,6 +27,7 @@ import {
   keysToCreate,
 } from "./keys/custody.ts";
 import { firstStartSteps, podsToRemove } from "./keys/first-start.ts";
+import { foundingKeysPresent } from "./keys/founding.ts";
 import { withReservations } from "./keys/reservations.ts";
 import { expiryMsOf, frozenUpgrade, withLifecycle } from "./lifecycle/lifecycle.ts";
 import { planScaling, type ScalingDecision, type ScalingInput } from "./membership/scaling.ts";
@@ -87,9 +88,9 @@ function planRunning(all: Facts): Decision {
   const change = fault ?? changeInProgress(facts, { rollout, upgrade, scaling });
   // Secrets are not watched, and each reconcile costs a request for every missing key.
   const awaitsKeys = accepted.reason === "KeyMissing" && hasNeverStarted(facts);
-  const awaitsRestore = awaitsRestoredGenesis(facts);
-  const isBusy =
-    !awaitsKeys && !awaitsRestore && (change.status === "True" || quorate.status !== "True");
+  const awaitsRestore = awaitsRestoredGenesis(facts) || foundingKeysPresent(facts) !== undefined;
+  const awaitsUser = awaitsKeys || awaitsRestore || change.reason === "AwaitingGenesis";
+  const isBusy = !awaitsUser && (change.status === "True" || quorate.status !== "True");
   const restMs = isBusy ? Math.max(BUSY_MS, BUSY_MS_PER_MEMBER * all.members.length) : REST_MS;
   const missing = fault === undefined ? namesOf(facts.members.filter(mayStart)) : [];
   const isHeld = fault !== undefined && hasNeverStarted(facts);

@@ -11,13 +11,16 @@ import { isStuck, whatFails } from "./health/failing.ts";
 import { healthOf } from "./health/health.ts";
 import { canEverStopOne } from "./health/quorum.ts";
 import { isAtRisk } from "./keys/at-risk.ts";
+import { genesisDecision } from "./keys/custody.ts";
 import { awaitsFirstStart } from "./keys/first-start.ts";
+import { awaitingGenesis } from "./keys/founding.ts";
 import type { ScalingDecision } from "./membership/scaling.ts";
 import type { RolloutDecision } from "./permits/rollout.ts";
 import { membersToUpdate, outdatedMembers } from "./permits/rollout.ts";
 
-/** In order of precedence: an upgrade, a rollout, the first start of members, scaling. */
+/** In order of precedence: an awaited genesis, an upgrade, a rollout, the first start of members, scaling. */
 export function changeInProgress(facts: Facts, steps: Steps): ConditionState {
+  if (genesisDecision(facts).kind === "Await") return awaitingGenesis(facts.network);
   const { rollout, upgrade, scaling } = steps;
   const ofMembers = membersProgress(facts, rollout.disruptions, scaling);
   return withScaling(withUpgrade(ofMembers, upgrade, rollout), scaling);

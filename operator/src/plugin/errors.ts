@@ -42,6 +42,10 @@ export const PLUGIN_ERRORS = {
     "The Backup task has failed, or cannot continue. Earlier backups are unchanged.",
     "Fix the cause in the message. `kubectl get tct -o wide` shows whether the task still waits; otherwise run the command again.",
   ),
+  PLUGIN_NO_ENTRY: entry(
+    "The operator has not published an entry for the network's current spec. Nothing was changed.",
+    "Follow the message. The spec needs chain.genesis.awaited and consortium.party, and the operator must be running.",
+  ),
   PLUGIN_NO_FAUCET: entry(
     "The network has no faucet. Nothing was paid.",
     "Set spec.faucet to {}, with the command in the message or where the spec is kept. No member restarts.",

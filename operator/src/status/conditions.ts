@@ -54,6 +54,8 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ resuming }) => resuming && asFalse(resuming),
     // The reason of Accepted: plan/validation/checks.ts.
     ({ accepted }) => accepted.status !== "True" && asFalse(accepted),
+    // AwaitingGenesis: plan/keys/founding.ts.
+    ({ change }) => change.reason === "AwaitingGenesis" && asFalse(change),
     // The reason of Quorate, and its status, which may be Unknown: plan/health/health.ts.
     ({ quorate }) => quorate.status !== "True" && quorate,
     // Creating: a member has not been ready yet.

@@ -31,13 +31,13 @@ import pLimit from "p-limit";
 import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
 import type { MemberSeeds } from "../../observe/key-custody.ts";
+import type { Treasury } from "../../observe/treasury-key.ts";
 import { ListSchema } from "../../observe/validator-list.ts";
 import type { RequestKind } from "../../plan/decision.ts";
 import type { ChainState } from "../../plan/facts.ts";
 import { chainStateOf } from "../../plan/membership/members.ts";
 import { needsApproval } from "../../plan/rules/vote.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
-import type { Treasury } from "./treasury.ts";
 import { coinsOf, SPENDABLE_COINS, type TreasuryCoins } from "./treasury-coins.ts";
 
 export interface MemberRequest {

@@ -4,10 +4,8 @@
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { type AddressNetwork, addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
-import { type KeyPair, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
-import { addressNetworkOf } from "@timecoin/protocol/genesis";
+import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
 import type { BuildContext } from "../../desired/context.ts";
 import type { GenesisTreasury } from "../../desired/genesis-config-map.ts";
 import { treasuryName } from "../../desired/names.ts";
@@ -15,23 +13,12 @@ import { TREASURY_KEY_FILE, treasurySecret } from "../../desired/treasury-secret
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
-import { readIfThere } from "../../kube/read-if-there.ts";
-import { fileIn } from "../../observe/key-custody.ts";
-import { isLeftover } from "../../observe/object-facts.ts";
+import { readTreasury, secretNameOf, type Treasury } from "../../observe/treasury-key.ts";
 import { isShared } from "../../plan/keys/external-validators.ts";
 import type { ReconcileOptions } from "./options.ts";
 import { ScaleRefusal } from "./scale-refusal.ts";
 
-export interface Treasury {
-  /** The caller wipes the seed. */
-  readonly key: KeyPair;
-  readonly address: string;
-}
-
 type TreasuryOptions = Pick<ReconcileOptions, "http" | "randomBytes" | "actionLog">;
-
-const networkOf = ({ spec }: BuildContext["network"]): AddressNetwork =>
-  addressNetworkOf(spec.chain.profile);
 
 /** @throws ScaleRefusal if the treasury's Secret is missing, or holds no key. */
 export async function openTreasury(
@@ -101,28 +88,6 @@ export async function whyNoTreasury(
   if (!found.ok) return missingText(context, found.reason);
   found.key.seed.fill(0);
   return undefined;
-}
-
-export const secretNameOf = ({ network }: BuildContext): string =>
-  network.spec.validators.membership.treasurySecretRef?.name ?? treasuryName(network.name);
-
-type Found = (Treasury & { readonly ok: true }) | { readonly ok: false; readonly reason: string };
-
-async function readTreasury(
-  { http }: Pick<TreasuryOptions, "http">,
-  context: BuildContext,
-  name = secretNameOf(context),
-): Promise<Found> {
-  const { network } = context;
-  const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
-  const secret = await readIfThere(http, ref);
-  if (secret === undefined) return { ok: false, reason: "is not there" };
-  if (secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network))
-    return { ok: false, reason: "is about to be deleted" };
-  const file = fileIn(secret, TREASURY_KEY_FILE);
-  if (!file.ok) return { ok: false, reason: file.reason };
-  const key = { seed: file.seed, publicKey: publicKeyOf(file.seed) };
-  return { ok: true, key, address: addressOf(key.publicKey, networkOf(network)) };
 }
 
 /** Only for a new genesis: later a new key would hide that the money of the old one is lost. */

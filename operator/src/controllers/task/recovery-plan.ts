@@ -10,6 +10,7 @@ import { type Facts, isVoter, type MemberFacts } from "../../plan/facts.ts";
 import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
 import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
+import { hasAcceptedGenesis } from "../../plan/keys/founding.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
 /** Three probe rounds of a large network. */
@@ -57,9 +58,9 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
   return planFor(namesOf(lost.slice(0, lacking)), { top, total: health.total, lost: lost.length });
 }
 
-/** A copied genesis names no first claims, so this task is the only way to start its chain. */
+/** A copied genesis that was not awaited names no first claims, so this task is the only way to start its chain. */
 const hasNeverRun = ({ genesis, network }: Facts, lost: readonly MemberFacts[]): boolean =>
-  network.spec.chain.genesis.from !== undefined ||
+  (network.spec.chain.genesis.from !== undefined && !hasAcceptedGenesis(network)) ||
   (genesis.state === "Present" &&
     lost.every(({ member, claim }) => genesis.genesis.firstClaims[member.name] === claim?.uid));
 

@@ -14,6 +14,7 @@ import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "..
 import { validResponse } from "../health/health.ts";
 import { isInTransfer } from "../storage/transfer.ts";
 import { awaitsFirstStart } from "./first-start.ts";
+import { awaitsGenesis, hasAcceptedGenesis } from "./founding.ts";
 import { importsKeys } from "./imported.ts";
 
 /** Validators whose claim existed when the genesis was created, and is gone now. */
@@ -75,12 +76,12 @@ export function orphanedWorkloads(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter(isValidator).filter(({ workload }) => workload !== undefined);
 }
 
-/** Members that need new keys. Never a validator once there is a genesis, or if keys are imported. */
+/** Members that need new keys. Never a validator once there is a genesis, here or in `from`, or if keys are imported. */
 export function keysToCreate(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter((member) => {
     if (member.identity.state !== "Missing") return false;
     if (!isValidator(member)) return true;
-    if (importsKeys(facts.network)) return false;
+    if (importsKeys(facts.network) || hasAcceptedGenesis(facts.network)) return false;
     return facts.genesis.state === "Missing" && !hasLostGenesis(facts);
   });
 }
@@ -119,7 +120,10 @@ export function genesisDecision(facts: Facts): GenesisDecision {
   if (noKey > 0) return { kind: "Wait", reason: `${noKey} validators have no keys yet` };
   const noClaim = validators.filter(({ claim }) => claim === undefined || claim.deleting).length;
   if (noClaim > 0) return { kind: "Wait", reason: `${noClaim} validators have no claim yet` };
-  return { kind: "Create" };
+  if (!awaitsGenesis(facts.network)) return { kind: "Create" };
+  // The entry has the addresses of full nodes, too.
+  const isComplete = keysToCreate(facts).length === 0;
+  return isComplete ? { kind: "Await" } : { kind: "Wait", reason: "full nodes have no keys yet" };
 }
 
 /** Members whose unmarked claim now holds data of this chain. */

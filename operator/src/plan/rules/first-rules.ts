@@ -29,7 +29,11 @@ export function firstRulesOf(facts: Facts): FirstRules {
   const unchecked = uncheckedVersion(network);
   // Nothing is known about the images of external validators.
   const wanted = rules === undefined && !isShared(network) ? NEWEST_RULES : unchecked;
-  if (wanted === 1 || !upgrade.prepare || chain.genesis.from !== undefined)
+  if (
+    wanted === 1 ||
+    !upgrade.prepare ||
+    (chain.genesis.from ?? chain.genesis.awaited) !== undefined
+  )
     return { version: unchecked, checks: [] };
   const results = imageChecksOf(facts).map((check) => ({
     check,

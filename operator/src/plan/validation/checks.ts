@@ -20,6 +20,7 @@ import {
   traceOfGenesis,
 } from "../keys/custody.ts";
 import { membersKnown } from "../keys/external-validators.ts";
+import { foundingKeysPresent } from "../keys/founding.ts";
 import { keysImported } from "../keys/imported.ts";
 import { keysReserved } from "../keys/reservations.ts";
 import { hasNeverStarted, specFault } from "./spec-checks.ts";
@@ -208,6 +209,7 @@ const CHECKS: readonly Check[] = [
   claimsOfThisChain,
   specFault,
   keysImported,
+  foundingKeysPresent,
   nothingTerminating,
 ];
 

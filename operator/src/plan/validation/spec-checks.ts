@@ -17,6 +17,7 @@ import { restoreSpecFault } from "../backup/restore.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { hasLostGenesis } from "../keys/custody.ts";
 import { externalsFault } from "../keys/external-validators.ts";
+import { awaitedFault } from "../keys/founding.ts";
 import { latencyFault } from "../membership/regions.ts";
 import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
 import { ownPeersOf } from "../peers/peers.ts";
@@ -70,6 +71,8 @@ const withSpecFieldNames = (reason: string): string =>
 /** Why the spec cannot be acted on; undefined if it can. */
 export function specFault(facts: Facts): ConditionState | undefined {
   if (hasNeverStarted(facts)) {
+    const ofEntry = awaitedFault(facts.network);
+    if (ofEntry !== undefined) return refused("InvalidSpec", `${ofEntry}; correct it in place`);
     const source = facts.network.spec.chain.genesis.from ? "from" : "create.lastState";
     if (facts.sourceFault !== undefined)
       return refused("InvalidSpec", `spec.chain.genesis.${source}: ${facts.sourceFault}`);

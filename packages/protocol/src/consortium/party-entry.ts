@@ -131,11 +131,16 @@ function genesisFault(entry: PartyEntry, isPossessed?: PossessionCheck): string 
   return parsed.ok ? undefined : parsed.reason.replaceAll("parameters.", "");
 }
 
+function withoutClaim(validator: PartyValidator): GenesisFile["validators"][number] {
+  const { claim: _, ...rest } = validator;
+  return rest;
+}
+
 /** What the entries put into a genesis. */
 export const unionOf = (
   entries: readonly PartyEntry[],
 ): Pick<GenesisFile, "validators" | "allocations"> => ({
-  validators: entries.flatMap((entry) => entry.validators.map(({ claim: _, ...rest }) => rest)),
+  validators: entries.flatMap((entry) => entry.validators.map(withoutClaim)),
   allocations: entries.flatMap((entry) => entry.allocations),
 });
 

@@ -4,32 +4,21 @@
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";
-import {
-  type GenesisFile,
-  genesisHashOf,
-  genesisValidatorOf,
-  parseGenesis,
-} from "@timecoin/protocol/genesis";
+import { type GenesisFile, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
 import { tierOfGroup } from "../../../api/group-spec.ts";
 import { counted } from "../../../api/wording.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { genesisConfigMap, genesisFileOf } from "../../../desired/genesis-config-map.ts";
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../../desired/labels.ts";
 import { withLastState } from "../../../desired/last-state.ts";
-import {
-  claimName,
-  genesisName,
-  type Member,
-  podName,
-  workloadName,
-} from "../../../desired/names.ts";
+import { claimName, genesisName, podName, workloadName } from "../../../desired/names.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import { validatorsIn } from "../../../observe/genesis-reader.ts";
-import { wipe } from "../../../observe/key-custody.ts";
+import { genesisValidators, newestKeys } from "../../../observe/genesis-validators.ts";
 import { readLastState } from "../../../observe/last-state.ts";
 import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
 import type { Decision } from "../../../plan/decision.ts";
@@ -44,7 +33,8 @@ import { treasuryOfGenesis } from "../../shared/treasury.ts";
 import { loadAddress } from "../permits/experiments.ts";
 import { keepGenesisMetadata, restoreGenesis } from "./genesis-care.ts";
 import { copyGenesis } from "./genesis-source.ts";
-import { newestKeys, rosterTextOf } from "./rotated-keys.ts";
+import { publishEntry } from "./publish-entry.ts";
+import { rosterTextOf } from "./rotated-keys.ts";
 
 const PARALLEL = 8;
 
@@ -79,13 +69,14 @@ interface GenesisWork {
   readonly rulesVersion: number | undefined;
 }
 
-/** Creates, restores or replaces the genesis as decided. */
+/** Awaits, creates, restores or replaces the genesis as decided. */
 export async function settleGenesis(
   options: ReconcileOptions,
   view: NetworkView,
   work: GenesisWork,
 ): Promise<void> {
   await keepGenesisMetadata(options, view, work.object);
+  if (work.decision.genesis.kind === "Await") await publishEntry(options, view, work.object);
   if (work.decision.genesis.kind === "Create") await createGenesis(options, view, work);
   if (work.decision.genesis.kind === "Restore") await restoreGenesis(options, view, work.object);
   if (work.decision.genesis.kind === "Replace") await removeGenesis(options, view, work.object);
@@ -100,8 +91,8 @@ async function createGenesis(
   const context = contextOf(options, view);
   const { from } = context.network.spec.chain.genesis;
   if (from !== undefined) return copyGenesis(options, view, { from, object });
-  const members = await newestKeys(options, view);
-  const own = await genesisValidators(options, view, members);
+  const members = await newestKeys(options, view.facts);
+  const own = await genesisValidators(options, view.facts, members);
   if (own === undefined) return;
   const treasury = await treasuryOfGenesis(options, context);
   const validators = [
@@ -183,24 +174,6 @@ function withBond({ network, members }: Facts, entry: Entry, owner: string): Ent
 function claimUidsOf({ members }: Facts): GenesisFacts["firstClaims"] {
   const claims = members.filter(isValidator).map(({ member, claim }) => [member.name, claim?.uid]);
   return Object.fromEntries(claims.filter(([, uid]) => uid !== undefined));
-}
-
-/** The validators' entries with their proofs; undefined if a key is not there yet. */
-async function genesisValidators(
-  { custody }: ReconcileOptions,
-  { facts }: NetworkView,
-  members: readonly Member[],
-): Promise<GenesisFile["validators"] | undefined> {
-  const entries: GenesisFile["validators"] = [];
-  for (const member of members) {
-    const seeds = await custody.seedsOf(facts.network, member);
-    if (seeds?.validatorSeed === undefined) return undefined;
-    const { validatorSeed, nodeSeed } = seeds;
-    const chainId = facts.network.spec.chain.id;
-    entries.push(genesisValidatorOf(chainId, member.name, { validatorSeed, nodeSeed }));
-    wipe(seeds);
-  }
-  return entries;
 }
 
 /**

@@ -1,8 +1,11 @@
 /**
  * Copies the genesis that `spec.chain.genesis.from` names into the network's own ConfigMap (docs/adr/0053). The copy
- * names no first claims, so no validator initializes a new sign state.
+ * names first claims only if the genesis was awaited, and its entries name them (docs/adr/0094).
  */
 
+import { holdingsOf } from "@timecoin/protocol/consortium/difference";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import { firstFaults } from "@timecoin/protocol/types/errors";
 import type { GenesisFacts, GenesisValidatorFacts } from "../../../desired/context.ts";
 import { genesisConfigMap } from "../../../desired/genesis-config-map.ts";
 import { namedGroupOf } from "../../../desired/names.ts";
@@ -12,10 +15,11 @@ import { isAlreadyExists } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import type { From } from "../../../observe/genesis-source.ts";
 import { readSource } from "../../../observe/genesis-source.ts";
+import { newestKeys } from "../../../observe/genesis-validators.ts";
+import { hasAcceptedGenesis } from "../../../plan/keys/founding.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import { contextOf } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
-import { newestKeys } from "./rotated-keys.ts";
 
 /** The validators of the network with their newest keys; undefined if a Secret has gone meanwhile. */
 async function firstMembersOf(
@@ -23,7 +27,7 @@ async function firstMembersOf(
   view: NetworkView,
 ): Promise<GenesisFacts["firstMembers"]> {
   const entries: GenesisValidatorFacts[] = [];
-  for (const member of await newestKeys(options, view)) {
+  for (const member of await newestKeys(options, view.facts)) {
     const known = await options.custody.identityOf(view.facts.network, member, 0);
     if (known.state !== "Present") return undefined;
     const { publicKey = "", nodeID } = known.identity;
@@ -43,7 +47,7 @@ export async function copyGenesis(
   const firstMembers = await firstMembersOf(options, view);
   if (firstMembers === undefined) return;
   const rosterText = formatRoster(firstRoster(firstMembers));
-  const genesis = { ...source, firstClaims: {}, firstMembers, rosterText };
+  const genesis = { ...source, firstMembers, rosterText };
   try {
     await options.http.create(KINDS.ConfigMap, genesisConfigMap(contextOf(options, view), genesis));
   } catch (error) {
@@ -55,6 +59,32 @@ export async function copyGenesis(
     type: "Normal",
     reason: "GenesisCopied",
     action: "CreateGenesis",
-    note: `genesis ${source.hash} is taken from ConfigMap ${from.configMapRef.name}`,
+    note: [
+      `genesis ${source.hash} is taken from ConfigMap ${from.configMapRef.name}`,
+      ...bondsOf(source.genesis, firstMembers),
+    ].join("; "),
   });
+  const late = firstMembers.map(({ name }) => name).filter((name) => !(name in source.firstClaims));
+  if (!hasAcceptedGenesis(view.facts.network) || late.length === 0) return;
+  options.events.record({
+    regarding: object,
+    type: "Warning",
+    reason: "NoFirstStart",
+    action: "CreateGenesis",
+    note: `these validators may have signed before, so they sign only after the others have decided ten blocks: ${firstFaults(late).join(", ")}`,
+  });
+}
+
+/** No proof covers the owner and the tier, so whoever wrote the genesis has chosen them. */
+function bondsOf(genesis: Genesis, members: readonly GenesisValidatorFacts[]): readonly string[] {
+  const { validators } = holdingsOf(genesis);
+  const bonds = members.flatMap(({ name, publicKey }) =>
+    validators
+      .filter((each) => each.publicKey === publicKey)
+      .map(
+        ({ owner = "none", tier = "Bronze" }) =>
+          `${name} has the owner ${owner} and the tier ${tier}`,
+      ),
+  );
+  return firstFaults(bonds);
 }

@@ -68,22 +68,6 @@ function otherKeyOf(
   return { member: before, listed: members };
 }
 
-/**
- * The validators of a new genesis with their newest keys, so that none returns to a key that an earlier network
- * retired. If an external chain does not know the newest key, followRotations goes back to the previous one.
- */
-export async function newestKeys(
-  { custody }: ReconcileOptions,
-  { facts: { network, members } }: NetworkView,
-): Promise<readonly Member[]> {
-  const newest = async (member: Member): Promise<Member> => {
-    const next = withNextKey(member);
-    const known = await custody.identityOf(network, next, 0);
-    return known.state === "Present" && known.deleting !== true ? await newest(next) : member;
-  };
-  return await Promise.all(members.filter(isValidator).map(({ member }) => newest(member)));
-}
-
 /** The roster of a new genesis; undefined if all members have their first keys and no group, so that none is needed. */
 export function rosterTextOf({ validators }: Genesis, members: readonly Member[]) {
   const notes = members.map((member) => ({ ...member, group: namedGroupOf(member) }));

@@ -1,0 +1,59 @@
+/**
+ * A network that founds its chain with other parties (docs/adr/0094).
+ *
+ * 1. Until `from` is set, it has keys, claims and Services, and no pod. Its spec can still change, and its entry follows.
+ * 2. Once `from` is set, no founding key is generated: the genesis could not name it, and a restore may bring the right one.
+ */
+
+import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
+import { decodeAddress } from "@timecoin/protocol/crypto/address";
+import { addressNetworkOf, checkGenesisPlan } from "@timecoin/protocol/genesis";
+import type { ConditionState } from "../../api/condition.ts";
+import { coinsOf, genesisPlanOf } from "../../desired/genesis-config-map.ts";
+import { keysName } from "../../desired/names.ts";
+import { type Facts, isValidator } from "../facts.ts";
+import { importsKeys } from "./imported.ts";
+
+type Network = Facts["network"];
+
+export const awaitsGenesis = ({ spec: { chain } }: Network): boolean =>
+  chain.genesis.awaited !== undefined && chain.genesis.from === undefined;
+
+export const hasAcceptedGenesis = ({ spec: { chain } }: Network): boolean =>
+  chain.genesis.awaited !== undefined && chain.genesis.from !== undefined;
+
+/** Why no entry can be made for this spec; undefined if one can. */
+export function awaitedFault(network: Network): string | undefined {
+  const { chain, consortium, validators } = network.spec;
+  if (chain.genesis.awaited === undefined) return undefined;
+  if ((consortium?.party ?? ANYONE) === ANYONE)
+    return `spec.consortium.party must be set, and must not be "${ANYONE}"`;
+  const { owner, allocations } = chain.genesis.awaited;
+  const address =
+    owner === undefined ? owner : decodeAddress(owner, addressNetworkOf(chain.profile));
+  if (address?.ok === false) return `spec.chain.genesis.awaited.owner: ${address.reason}`;
+  const plan = {
+    ...genesisPlanOf(network),
+    parameters: {},
+    allocations: allocations.flatMap(coinsOf),
+  };
+  const checked = checkGenesisPlan(plan, validators.replicas);
+  return checked.ok ? undefined : `spec.chain.genesis.awaited: ${checked.reason}`;
+}
+
+/** A check of Accepted. While it fails, nothing is created that would be in the way of a restore. */
+export function foundingKeysPresent(facts: Facts): ConditionState | undefined {
+  const { network, genesis, members } = facts;
+  if (genesis.state !== "Missing" || !hasAcceptedGenesis(network) || importsKeys(network))
+    return undefined;
+  const keyless = members.find((each) => isValidator(each) && each.identity.state === "Missing");
+  if (keyless === undefined) return undefined;
+  const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it, as docs/operations/restore.md says. If validators.replicas has grown since the entry, undo that. To found a new chain, remove spec.chain.genesis.from`;
+  return { status: "False", reason: "KeyMissing", message };
+}
+
+export function awaitingGenesis({ name, namespace }: Network): ConditionState {
+  const command = "kubectl timecoin consortium";
+  const message = `send this party's entry to the assembler: ${command} entry ${name} -n ${namespace}. Then accept the result: ${command} accept ${name} founding.json -n ${namespace} --admitted-by PARTY`;
+  return { status: "True", reason: "AwaitingGenesis", message };
+}

@@ -1,0 +1,8 @@
+/** What each command of the group `consortium` works with. */
+import type { Kubectl, Target } from "../kubectl.ts";
+import type { Output } from "../output.ts";
+
+export interface ConsortiumTools {
+  readonly connect: (target: Target) => Kubectl;
+  readonly print: (output: Output) => void;
+}

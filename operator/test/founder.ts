@@ -1,0 +1,81 @@
+/** A party with its own API server and operator, whose network `demo` founds a chain through the plugin. */
+import { type PartyEntry, parsePartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import type { NetworkSpecInput } from "../src/api/network-spec.ts";
+import type { JsonObject, KubeObject } from "../src/kube/types.ts";
+import type { Kubectl } from "../src/plugin/kubectl.ts";
+import { runPlugin } from "../src/plugin/program.ts";
+import { NAMESPACE } from "./kube-harness.ts";
+import { OperatorBench } from "./operator-bench.ts";
+
+export class Founder {
+  readonly bench: OperatorBench;
+  readonly party: string;
+  /** The verbs of the plugin's calls of kubectl. */
+  readonly verbs: string[] = [];
+
+  private constructor(bench: OperatorBench, party: string) {
+    this.bench = bench;
+    this.party = party;
+  }
+
+  static async start(party: string): Promise<Founder> {
+    return new Founder(await OperatorBench.start(), party);
+  }
+
+  /** The spec before the genesis. */
+  spec(awaited: object = {}, more: Partial<NetworkSpecInput> = {}): Partial<NetworkSpecInput> {
+    return {
+      chain: { id: "joint-1", profile: "Testnet", genesis: { awaited } },
+      consortium: { party: this.party },
+      validators: { replicas: 1 },
+      expose: { p2p: { type: "NodePort", host: `${this.party}.example`, firstPort: 30_100 } },
+      ...more,
+    };
+  }
+
+  async apply(awaited: object = {}, more: Partial<NetworkSpecInput> = {}): Promise<void> {
+    this.bench.applyNetwork({ spec: this.spec(awaited, more) });
+    await this.bench.converge();
+  }
+
+  async patch(spec: JsonObject): Promise<void> {
+    await this.bench.patchForeign("TimeCoinNetwork", "demo", { spec });
+  }
+
+  async entry(): Promise<PartyEntry> {
+    const { text } = await this.consortium("entry", "demo", "--timeout=0");
+    return orThrow(parsePartyEntry(text), `${text}: `);
+  }
+
+  /** Runs `kubectl timecoin consortium`. */
+  async consortium(...args: readonly string[]): Promise<{ code: number; text: string }> {
+    let text = "";
+    const print = (more: string) => void (text += more);
+    const run: Kubectl["run"] = (words, call) => this.#kubectl(words, call?.input);
+    const io = { connect: () => ({ run }) as Kubectl, out: print, err: print };
+    const code = await runPlugin(io, ["consortium", ...args]);
+    return { code, text };
+  }
+
+  /** Creates or replaces a ConfigMap. */
+  async give(configMap: KubeObject): Promise<void> {
+    const { name = "" } = configMap.metadata;
+    if (this.bench.object("ConfigMap", name) !== undefined) this.bench.remove("ConfigMap", name);
+    const metadata = { name, namespace: NAMESPACE };
+    await this.bench.createForeign("ConfigMap", { ...configMap, metadata });
+  }
+
+  async #kubectl(args: readonly string[], input = ""): Promise<string> {
+    const [verb = "", plural, name = "", , patch = ""] = args;
+    this.verbs.push(verb);
+    if (verb === "apply") await this.give(JSON.parse(input) as KubeObject);
+    if (verb === "patch")
+      await this.patch((JSON.parse(patch.replace("--patch=", "")) as { spec: JsonObject }).spec);
+    const object = this.bench.object(
+      plural === "configmaps" ? "ConfigMap" : "TimeCoinNetwork",
+      name,
+    );
+    return object === undefined ? "" : JSON.stringify(object);
+  }
+}
