@@ -80,6 +80,14 @@ it("exposes the validators and the listed full nodes, which keep their inner nam
   expect(await bench.reconcile()).toBe(0);
 });
 
+it("has its Services and entries while the genesis is awaited", async () => {
+  const chain = { id: "joint-1", profile: "Testnet", genesis: { awaited: {} } } as const;
+  await apply(NODE_PORTS, { chain, validators: { replicas: 1 }, ...withPartners({}) });
+  expect(bench.condition("Ready").reason).toBe("AwaitingGenesis");
+  expect([nodePorts(), bench.names("Pod")]).toEqual([{ "val-0": 30_100 }, []]);
+  expect(entries()).toEqual([expect.stringMatching(/^[0-9a-f]{40}@192\.0\.2\.7:30100$/)]);
+});
+
 it("gives each load balancer its member's name, and admits only the peers in from", async () => {
   const from = [{ ipBlock: { cidr: "198.51.100.0/24" } }];
   const host = "{member}.p2p.example.org";
