@@ -13,6 +13,7 @@ import { identify } from "@timecoin/protocol/ledger/validate-transaction";
 import { walletOf } from "@timecoin/protocol/test/ledger-fixtures";
 import { type BlockHeader, type OutPoint, PRECOMMIT } from "@timecoin/protocol/types/chain";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
+import { NEVER } from "@timecoin/protocol/types/validator-state";
 import { describe, expect, it } from "vitest";
 import { DriverNetwork, type DriverNetworkOptions, nodeSeed } from "../../test/driver-network.ts";
 
@@ -152,6 +153,24 @@ describe("with a validator of a release without rule changes", () => {
     network.untilHeight(network.at(0).height + 3);
     expect(stateOf(network).rules?.active.version).toBe(2);
   });
+});
+
+it("three of four shorten the wait for a validator that is gone, and go on without it", () => {
+  const network = started({
+    parameters: { rulesVersion: 2, maxSilentBlocks: 86_400, minValidators: 3 },
+  });
+  network.at(3).crash();
+  network.untilHeight(10);
+  expect(network.at(0).node.driver.missingRuleSupport).toEqual([]);
+  vote(network, { ...VERSION_2, parameters: { maxSilentBlocks: 100n } });
+  network.until("it is removed", () => stateOf(network).validators.length === 3, 600_000);
+  // The first block of an epoch after 100 blocks of silence removes it.
+  const gone = stateOf(network).members.filter(({ until }) => until !== NEVER);
+  expect(gone).toMatchObject([
+    { validator: { publicKey: network.keyOf(3).publicKey }, until: 123 },
+  ]);
+  network.untilHeight(network.at(0).height + 3);
+  network.checkSafety();
 });
 
 describe("rewards of version 2", () => {
