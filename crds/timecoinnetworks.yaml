@@ -1771,8 +1771,8 @@ spec:
                           - name
                     startFrom:
                       description: Where a new validator starts syncing. Snapshot takes the latest state from its peers,
-                        without old blocks. Defaults to Snapshot if its group prunes, and otherwise
-                        to Genesis
+                        without old blocks. Defaults to Snapshot if its group prunes or
+                        consortium.trustedBlock is set, and otherwise to Genesis
                       type: string
                       enum:
                         - Genesis
@@ -2865,7 +2865,8 @@ spec:
                       startFrom:
                         description: Where a new member of the group starts syncing. Snapshot takes the latest state from
                           its peers, without old blocks. Defaults to Snapshot if the group prunes,
-                          and otherwise to Genesis
+                          or if consortium.trustedBlock is set and it is no archive, and otherwise
+                          to Genesis
                         type: string
                         enum:
                           - Genesis
@@ -5138,6 +5139,20 @@ spec:
                         required:
                           - name
                           - nodes
+                    trustedBlock:
+                      description: HEIGHT:HASH of a recent block, from the invitation of a party that joins later. Members
+                        without blocks then start from a snapshot, except archives and those with
+                        startFrom Genesis. A newer status.chain.trustedBlock takes its place
+                      type: string
+                      maxLength: 80
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[1-9][0-9]{0,14}:[0-9a-f]{64}$')
+                          message: must be HEIGHT:HASH, with a hash of 64 lowercase hex digits
+                    leaving:
+                      description: All validators of this party exit, one at a time, whatever validators.replicas says.
+                        Their keys never vote again. status.doing is Left once the network can be
+                        deleted
+                      type: boolean
                   required:
                     - party
                   x-kubernetes-validations:
@@ -5297,9 +5312,9 @@ spec:
                     self.chain.genesis.create.emptyBlockInterval == '1s')"
                   message: "a genesis is either created or taken from a ConfigMap: remove create or from"
                   fieldPath: .chain.genesis
-                - rule: "!has(self.chain.genesis.from) || has(self.chain.genesis.awaited) ||
-                    self.validators.keys.source == 'Import'"
-                  message: a genesis from a ConfigMap needs validators.keys.source Import
+                - rule: "!has(self.chain.genesis.from) || has(self.consortium) || self.validators.keys.source ==
+                    'Import'"
+                  message: a genesis from a ConfigMap needs validators.keys.source Import, unless consortium is set
                   fieldPath: .validators.keys.source
                 - rule: "!(has(self.chain.genesis.create.faultInjection) && self.chain.genesis.create.faultInjection)
                     || (has(self.chain.genesis.create.externalValidators) ?
@@ -5379,8 +5394,9 @@ spec:
                       description: Highest height that more than a third of the validators have ever reported. It never
                         decreases
                     trustedBlock:
-                      description: HEIGHT:HASH of a recent block that more than a third of the validators have. A member
-                        without blocks trusts it
+                      description: HEIGHT:HASH of a recent block that more than a third of the validators have, or that
+                        the light client has proven for a small party. A member without blocks
+                        trusts it
                       type: string
                       maxLength: 90
                 rules:

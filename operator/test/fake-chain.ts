@@ -11,8 +11,10 @@ import { methodNamed } from "@timecoin/node/internal/rpc/method-table";
 import type { NodeApi } from "@timecoin/node/internal/rpc/node-api";
 import { FakeNode } from "@timecoin/node/test/fake-node";
 import { MemoryStore } from "@timecoin/node/test/memory/memory-store";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
+import { voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
+import { type SigningKey, verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
 import { listDigest } from "@timecoin/protocol/crypto/members-digest";
 import { verifySignature } from "@timecoin/protocol/crypto/verify/verify";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
@@ -45,6 +47,8 @@ export class FakeChain {
   readonly requests: Transaction[] = [];
   /** Keys that the nodes report as ejected, without the ledger knowing. */
   readonly ejected = new Set<string>();
+  /** With any keys here, a certificate has their real signatures only. Otherwise every validator has one of zeros. */
+  readonly signingKeys: SigningKey[] = [];
 
   /** @param coins in addition to those of the genesis, as an old chain would have them. */
   constructor(genesisText: string, coins: readonly Utxo[] = [], knownHash?: string) {
@@ -107,11 +111,14 @@ export class FakeChain {
       this.#rules,
     );
     const { blockHash, created, spent, txids } = applied;
-    const signers = head.validatorState.validators.map(() => true);
-    const signatures = signers.map(() => new Uint8Array(64));
-    const { height } = block.header;
-    const place = { type: PRECOMMIT, height, round: 0 } as const;
-    const certificate = { ...place, blockHash, signers, signatures };
+    const vote = { type: PRECOMMIT, height: block.header.height, round: 0, blockHash } as const;
+    const signed = head.validatorState.validators.map(({ publicKey }) => {
+      if (this.signingKeys.length === 0) return new Uint8Array(64);
+      const key = this.signingKeys.find((each) => equalBytes(each.publicKey, publicKey));
+      return key?.sign(voteSignBytes(params.genesisHash, vote));
+    });
+    const signatures = signed.filter((signature) => signature !== undefined);
+    const certificate = { ...vote, signers: signed.map(Boolean), signatures };
     const certified = { block, certificate };
     this.#store.commit(
       [{ certified, blockHash, created, spent, txids, head: applied.head }],

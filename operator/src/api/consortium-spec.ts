@@ -36,6 +36,21 @@ export const ConsortiumSchema = z
       .optional()
       .describe("The other parties. A change restarts no member")
       .meta(mapByName),
+    trustedBlock: text(
+      80,
+      /^[1-9][0-9]{0,14}:[0-9a-f]{64}$/,
+      "must be HEIGHT:HASH, with a hash of 64 lowercase hex digits",
+    )
+      .optional()
+      .describe(
+        "HEIGHT:HASH of a recent block, from the invitation of a party that joins later. Members without blocks then start from a snapshot, except archives and those with startFrom Genesis. A newer status.chain.trustedBlock takes its place",
+      ),
+    leaving: z
+      .boolean()
+      .optional()
+      .describe(
+        "All validators of this party exit, one at a time, whatever validators.replicas says. Their keys never vote again. status.doing is Left once the network can be deleted",
+      ),
   })
   .meta(
     rules({

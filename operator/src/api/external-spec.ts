@@ -113,8 +113,9 @@ export const EXTERNAL_RULES: readonly Rule[] = [
     fieldPath: ".chain.genesis",
   },
   {
-    rule: `!${FROM} || ${AWAITED} || self.validators.keys.source == 'Import'`,
-    message: "a genesis from a ConfigMap needs validators.keys.source Import",
+    rule: `!${FROM} || has(self.consortium) || self.validators.keys.source == 'Import'`,
+    message:
+      "a genesis from a ConfigMap needs validators.keys.source Import, unless consortium is set",
     fieldPath: ".validators.keys.source",
   },
   {

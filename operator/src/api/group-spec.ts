@@ -104,7 +104,7 @@ export const FullNodeGroupSchema = z
       .optional()
       .describe("The group syncs and keeps every block, whatever retention spec.template has"),
     startFrom: StartFromSchema.describe(
-      "Where a new member of the group starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Snapshot if the group prunes, and otherwise to Genesis",
+      "Where a new member of the group starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Snapshot if the group prunes, or if consortium.trustedBlock is set and it is no archive, and otherwise to Genesis",
     ),
   })
   .meta(rules(KEEPS_CLASS));

@@ -179,7 +179,7 @@ const ValidatorsSchema = z
     groups: ValidatorGroupsSchema,
     members: MemberStatesSchema,
     startFrom: StartFromSchema.describe(
-      "Where a new validator starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Snapshot if its group prunes, and otherwise to Genesis",
+      "Where a new validator starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Snapshot if its group prunes or consortium.trustedBlock is set, and otherwise to Genesis",
     ),
     membership: z
       .object({

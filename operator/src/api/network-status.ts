@@ -80,7 +80,7 @@ export const NetworkStatusSchema = z.object({
         .max(90)
         .optional()
         .describe(
-          "HEIGHT:HASH of a recent block that more than a third of the validators have. A member without blocks trusts it",
+          "HEIGHT:HASH of a recent block that more than a third of the validators have, or that the light client has proven for a small party. A member without blocks trusts it",
         ),
     })
     .optional()

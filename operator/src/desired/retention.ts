@@ -38,11 +38,14 @@ export const followsArchive = (spec: NetworkSpec, member: InGroup): boolean =>
 export const discardAdvice = (spec: NetworkSpec): string =>
   `To give up the old blocks permanently, set spec.discardOldBlocksOf to ${spec.chain.id}`;
 
-/** A member that would delete old blocks anyway does not sync them. */
+/**
+ * A member that would delete old blocks anyway does not sync them. In a party that joins later only an archive does,
+ * because the partners may have pruned them.
+ */
 export function startFromOf(spec: NetworkSpec, member: InGroup): "Genesis" | "Snapshot" {
-  const { startFrom } =
-    member.role === "Validator"
-      ? spec.validators
-      : (spec.fullNodes.find(({ name }) => name === member.group) ?? {});
-  return startFrom ?? (retainBlocksOf(spec, member) > 0 ? "Snapshot" : "Genesis");
+  const isValidator = member.role === "Validator";
+  const group = isValidator ? undefined : spec.fullNodes.find(({ name }) => name === member.group);
+  const startFrom = isValidator ? spec.validators.startFrom : group?.startFrom;
+  const joinsLater = spec.consortium?.trustedBlock !== undefined && group?.archive !== true;
+  return startFrom ?? (joinsLater || retainBlocksOf(spec, member) > 0 ? "Snapshot" : "Genesis");
 }

@@ -2,14 +2,15 @@
  * Probes the nodes of all networks in the background, at most 32 of each network at a time, so that no worker waits for
  * them. A response carries the time of its request and is kept until the same pod sends another; the plan decides by
  * its age. A Relaxed network is probed every 5 s, and an Attentive one every second. Arbiter also probes /safe-to-stop.
- * After each round the validator list is read from one member if it may have changed. Bound: the members of the tracked
- * networks.
+ * After each round the validator list is read from one member if it may have changed, and a small party's trusted block
+ * is renewed. Bound: the members of the tracked networks.
  */
 import { Agent } from "node:http";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
 import pLimit from "p-limit";
 import { type Clock, sleep } from "../kube/clock.ts";
 import { type FinalityFacts, SIGNING_WINDOW } from "../plan/facts.ts";
+import { BlockProver, type ProofSource, type ProofTask } from "./block-prover.ts";
 import {
   askFinality,
   askSafeToStop,
@@ -81,6 +82,7 @@ interface Tracked {
   readonly responses: Map<string, CollectedResponse>;
   /** The chain's list of validators as it was known last. */
   list: KnownList | undefined;
+  readonly prover: BlockProver;
   askedAtMs: number;
   asking: boolean;
   /** A round has ended, so a missing response is meaningful. */
@@ -156,6 +158,7 @@ export class NodeCollector {
       attention: "Attentive",
       responses: new Map(),
       list: undefined,
+      prover: new BlockProver(this.#options.clock),
       askedAtMs: Number.NEGATIVE_INFINITY,
       asking: false,
       hasAsked: false,
@@ -201,6 +204,11 @@ export class NodeCollector {
   /** The chain's validator list; undefined while too few members agree on it. */
   listOf(networkKey: string): KnownList | undefined {
     return this.#networks.get(networkKey)?.list;
+  }
+
+  /** Keeps proving recent blocks for this task, or stops without one. Returns the newest, as HEIGHT:HASH. */
+  proveBlocks(networkKey: string, task: ProofTask | undefined): string | undefined {
+    return this.#networks.get(networkKey)?.prover.follow(task);
   }
 
   /** The signers of the last blocks, as each member reports them. A response older than `maxAgeMs` names nobody. */
@@ -299,6 +307,17 @@ export class NodeCollector {
     if (attention !== "Relaxed" || first.includes(true)) this.#options.onChange(key);
     // The next round does not wait for it: the arbiter needs fresh responses.
     if (!isFirst) await this.#readList(tracked);
+    await tracked.prover.advance(() => this.#proofSourcesIn(tracked));
+  }
+
+  #proofSourcesIn(tracked: Tracked): readonly ProofSource[] {
+    const sinceMs = this.#options.clock.monotonicMs() - CURRENT_MS;
+    return agreeingIn(tracked, sinceMs)
+      .filter(({ status }) => status.height > 0)
+      .map(({ target, status: { height } }) => ({
+        client: this.#options.probe.rpc(target),
+        height,
+      }));
   }
 
   /** At rest, the list is read only if it has changed. */

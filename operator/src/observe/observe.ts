@@ -28,8 +28,10 @@ import type {
   WorkloadFacts,
 } from "../plan/facts.ts";
 import { isFirstClaim } from "../plan/facts.ts";
+import { needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
+import type { ProofTask } from "./block-prover.ts";
 import { backupsOf, claimsOf, genesisObjectOf } from "./by-name.ts";
 import { chainFactsOf, chainStatesOf, currentKeysOf } from "./chain-facts.ts";
 import { predatesGrowth, sizedClaimFactsOf, transferFactsOf } from "./claim-facts.ts";
@@ -77,7 +79,15 @@ export async function observeForPlan(
   const sourceFault = await sourceFaultOf(options, facts);
   const cordons = await cordonsOf(options, observation);
   const zones = await options.workerZones.zonesOf(facts);
-  return { ...observation, facts: { ...facts, reservations, sourceFault, zones, ...cordons } };
+  const provenBlock = options.collector.proveBlocks(key, proofTaskOf(options, facts));
+  const more = { reservations, sourceFault, zones, provenBlock, ...cordons };
+  return { ...observation, facts: { ...facts, ...more } };
+}
+
+function proofTaskOf({ genesisReader }: ObserveOptions, facts: Facts): ProofTask | undefined {
+  const genesis = genesisReader.lastOf(facts.network);
+  if (genesis === undefined || !needsLightClient(facts)) return undefined;
+  return { genesis, trusted: trustedBlocksOf(facts.network, genesis.hash) };
 }
 
 /** With "Stores" only the caches are read: what they lack counts as missing, and no key is known. */

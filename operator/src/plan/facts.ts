@@ -313,6 +313,8 @@ export interface Facts {
   /** The name of a claim with a backup of this network. Looked for only if a new chain might begin. */
   readonly backup?: string | undefined;
   readonly chain: ChainFacts | undefined;
+  /** HEIGHT:HASH of the newest block that the light client has proven. Absent in the plugin and the task controller. */
+  readonly provenBlock?: string | undefined;
   /** Why the API server refused the dry run of the next objects; undefined if it did not. */
   readonly refusal: string | undefined;
   /** Why the genesis or the last state that spec.chain.genesis names cannot be used. */

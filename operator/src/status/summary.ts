@@ -7,6 +7,7 @@
 import type { ConditionState } from "../api/condition.ts";
 import type { Kstatus } from "../api/kstatus.ts";
 import { counted } from "../api/wording.ts";
+import { hasLeft, LEFT_TEXT } from "../plan/consortium/membership.ts";
 import { type Facts, isStopped, RECENT_MS } from "../plan/facts.ts";
 import { crashes, whatFails } from "../plan/health/failing.ts";
 import { blockLimitMs, credibleHeight, quorateState } from "../plan/health/health.ts";
@@ -48,6 +49,7 @@ export function summaryOf(facts: Facts, assessment: Assessment, kstatus: Kstatus
     const isHalted = Quorate.reason === "NoRecentCommit";
     return { doing, detail: isHalted ? joined(message, Quorate.message) : message };
   }
+  if (hasLeft(facts)) return { doing: "Left", detail: LEFT_TEXT };
   const troubles = troublesOf(facts, assessment, kstatus);
   const [first] = troubles;
   if (first === undefined) return { doing: reason, detail: message };

@@ -1,6 +1,7 @@
 /**
  * The height and block that more than a third of the validators report, so that one of them is honest. The status
  * stores both: members without blocks trust that block, and a recovery must not lose that height (docs/adr/0051).
+ * A party of a consortium that has too few validators for that takes the block that the light client has proven.
  */
 
 import type { NetworkStatus } from "../../api/network-status.ts";
@@ -30,11 +31,34 @@ export function provenOf(facts: Facts): Proven {
     height === 0 || blockHash === undefined ? [] : [`${height}:${blockHash}`],
   );
   const agreed = blocks.find((block) => blocks.filter((each) => each === block).length > faults);
-  const trustedBlock = agreed ?? before.trustedBlock;
+  const { provenBlock } = facts;
+  const trustedBlock = agreed ?? newestOf([before.trustedBlock, provenBlock]);
+  const reported = responses[faults]?.height ?? 0;
   return {
-    decidedHeight: Math.max(before.decidedHeight ?? 0, responses[faults]?.height ?? 0),
+    decidedHeight: Math.max(before.decidedHeight ?? 0, reported, heightOf(provenBlock)),
     ...(trustedBlock === undefined ? {} : { trustedBlock }),
   };
+}
+
+const heightOf = (block = "0"): number => Number.parseInt(block, 10);
+
+const newestOf = (blocks: readonly (string | undefined)[]): string | undefined =>
+  blocks.toSorted((a, b) => heightOf(b) - heightOf(a))[0];
+
+/** Whether the network is a party whose validators could all be faulty. */
+export function needsLightClient(facts: Facts): boolean {
+  if (facts.network.spec.consortium === undefined || facts.genesis.state !== "Present")
+    return false;
+  return facts.members.filter(isVoter).length <= toleratedFaults(healthOf(facts).total);
+}
+
+/** The blocks of this chain that the status and the spec name, each as HEIGHT:HASH. */
+export function trustedBlocksOf(
+  { spec, status }: Pick<BuildContext["network"], "spec" | "status">,
+  genesisHash: string,
+): readonly string[] {
+  const proven = status.chain?.genesisHash === genesisHash ? status.chain.trustedBlock : undefined;
+  return [proven, spec.consortium?.trustedBlock].filter((block) => block !== undefined);
 }
 
 interface TrustFacts {
@@ -50,8 +74,7 @@ export function trustFor(
   member: Member,
   { genesis, claim, asksForTrust }: TrustFacts,
 ): Trust | undefined {
-  const { genesisHash, trustedBlock } = network.status.chain ?? {};
-  const block = genesisHash === genesis.hash ? trustedBlock : undefined;
+  const block = newestOf(trustedBlocksOf(network, genesis.hash));
   const isEmpty = (claim?.signsFor ?? "") === "";
   const isFounder = claim !== undefined && genesis.firstClaims[member.name] === claim.uid;
   const isNew = (asksForTrust || (isEmpty && !isFounder)) && startsFromSnapshot(network, member);

@@ -55,11 +55,7 @@ export function whyItStays(
   const { validators, disruption } = facts.network.spec;
   const least = facts.chain?.minValidators ?? total;
   if (total - 1 < least) {
-    const hasEjected = facts.members.some((each) => each.chainState === "Ejected");
-    const next =
-      hasEjected && validators.replicas >= least
-        ? `${member.name} stays until the ejected ones are replaced: give them state Leave in validators.members`
-        : `Set validators.replicas to ${least} or more`;
+    const next = wayFromMinimum(facts, member.name, least);
     const message = `the chain keeps at least ${counted(least, "validator")}. ${next}`;
     return { reason: "BelowMinimum", message };
   }
@@ -71,6 +67,16 @@ export function whyItStays(
   if (!isScaleDown || kept === reserveOf(total, reserve)) return undefined;
   const message = `disruption.reserve is ${reserve}, and ${counted(total - 1, "validator")} can keep a reserve of only ${kept}. Set validators.replicas to ${voters} or more, or disruption.reserve to ${kept}`;
   return { reason: "BelowReserve", message };
+}
+
+function wayFromMinimum({ members, network }: Facts, name: string, least: number): string {
+  const { validators, consortium } = network.spec;
+  if (consortium !== undefined)
+    return `${name} stays until another validator has joined, or the parties have voted for a lower minValidators`;
+  const hasEjected = members.some((each) => each.chainState === "Ejected");
+  return hasEjected && validators.replicas >= least
+    ? `${name} stays until the ejected ones are replaced: give them state Leave in validators.members`
+    : `Set validators.replicas to ${least} or more`;
 }
 
 /** While blocks are decided, a request is committed well within this time, or it is lost. */

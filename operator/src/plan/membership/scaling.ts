@@ -6,6 +6,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/retention.ts";
+import { firstSyncWait, hasLeft } from "../consortium/membership.ts";
 import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
@@ -66,7 +67,7 @@ export interface ScalingInput {
 
 const votersText = (voting: number, wanted: number): string =>
   voting > wanted
-    ? `${voting} validators vote, and the spec asks for ${wanted}`
+    ? `${counted(voting, "validator votes", "validators vote")}, and the spec asks for ${wanted}`
     : shareOf(voting, wanted, "validator", ["votes", "vote"]);
 
 /** A message up to the end of `votersText`. */
@@ -82,6 +83,10 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   const validators = facts.members.filter(isValidator);
   const wanted = wantedValidators(facts).replicas;
   if (facts.genesis.state !== "Present") return AT_REST;
+  // The last one stays without a vote, because the operator sees the chain through it.
+  if (hasLeft(facts) && validators.length <= 1) return AT_REST;
+  const syncing = firstSyncWait(facts);
+  if (syncing !== undefined) return { ...AT_REST, progress: syncing };
   const gap = gapOf(facts, validators, input.health);
   if (facts.chain === undefined && isClosed(gap)) return AT_REST;
   const next = nextPlan(facts, validators, gap, input);
@@ -240,7 +245,8 @@ function changeOfSet(
   const others = signersOf(health) - Number(health.signing.has(subject.member.name));
   if (quorate.status !== "True") return waits(quorate.message, "FinalityDegraded");
   // A set below four has no spare validator, so all others must sign.
-  const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, total - 1));
+  const staying = Math.min(total, health.total);
+  const needed = Math.min(neededBeside(total, wantedReserve(facts)), Math.max(1, staying));
   if (others < needed) {
     const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(others, "does", "do")}`;
     return waits(text, "QuorumReserve");

@@ -20,6 +20,7 @@ import { rfc3339 } from "../../api/rfc3339.ts";
 import type { ValidatorBudgetInput } from "../../desired/budgets.ts";
 import { hasFaultInjection } from "../../desired/chaos-secret.ts";
 import { intentHash } from "../../desired/intent-hash.ts";
+import { isLeaving } from "../consortium/membership.ts";
 import { replacedForDrain } from "../drain/drain.ts";
 import { type Facts, FRESH_MS, isValidator, isVoter } from "../facts.ts";
 import { signingMembers } from "../health/health.ts";
@@ -208,6 +209,7 @@ export const lacksGuest = (facts: Facts): boolean => guestsOf(facts).length < wa
  */
 export function wantedValidators(facts: Facts): TimeCoinNetwork["spec"]["validators"] {
   const { validators } = facts.network.spec;
+  if (isLeaving(facts.network.spec)) return { ...validators, replicas: 0 };
   const names = [...guestsOf(facts).slice(wantedGuests(facts)), ...replacedForDrain(facts)];
   const leaving = names.map((name) => ({ name, state: "Leave" as const }));
   const replicas = validators.replicas + wantedGuests(facts);

@@ -1,0 +1,192 @@
+// A party that joins a running chain, trusts its blocks, and leaves it. The ledger and the certificates are real.
+
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { lightBlockAt } from "@timecoin/sdk/follow-chain";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import {
+  approveAs,
+  chainOf,
+  FOUNDERS,
+  jointGenesis,
+  networkIn,
+  payTo,
+  runFor,
+  runUntil,
+  signWith,
+} from "../../../../test/joint-chain.ts";
+import { entryOf, importAs, seedsOf } from "../../../../test/key-holder.ts";
+import { OperatorBench } from "../../../../test/operator-bench.ts";
+import type { NetworkSpecInput } from "../../../api/network-spec.ts";
+import { sha256Of } from "../../../observe/genesis-reader.ts";
+
+type Spec = Partial<NetworkSpecInput>;
+type Party = Omit<NonNullable<Spec["consortium"]>, "party">;
+
+const MONTH_MS = 30 * 86_400_000;
+const IMPORTED: Spec = { validators: { replicas: 1, keys: { source: "Import" } } };
+let bench: OperatorBench;
+let genesis: string;
+
+beforeEach(async () => {
+  bench = await OperatorBench.start();
+  for (const number of FOUNDERS) bench.cluster.outsiders.set(entryOf(number).publicKey, true);
+});
+afterEach(() => bench.close());
+
+function apply(party: Party = {}, more: Spec = {}): void {
+  const from = { configMapRef: { name: "given" }, sha256: sha256Of(genesis) };
+  const chain = { id: "demo-1", profile: "Testnet", genesis: { from } } as const;
+  const consortium = { party: "fifth", ...party };
+  bench.applyNetwork({ spec: { chain, consortium, validators: { replicas: 1 }, ...more } });
+}
+
+const status = () => networkIn(bench).status;
+const refusal = () => bench.condition("ScaleRefused");
+const argsOf = (member: string) => JSON.stringify(bench.object("Pod", `demo-${member}-0`)?.spec);
+const addressIn = (message: string) => /Pay to (\w+)/.exec(message)?.[1] ?? "";
+const silence = (number: number) => bench.cluster.outsiders.set(entryOf(number).publicKey, false);
+
+async function start(text: string, party: Party = {}, more: Spec = {}): Promise<void> {
+  genesis = text;
+  const metadata = { name: "given", namespace: "chain" };
+  const data = { "genesis.json": text };
+  await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  apply(party, more);
+  await runUntil(bench, () => bench.names("ConfigMap").includes("demo-genesis"));
+}
+
+async function join(replicas: number): Promise<void> {
+  await start(jointGenesis(), {}, { validators: { replicas } });
+  await runUntil(bench, () => refusal().reason === "TreasuryEmpty");
+  await payTo(bench, addressIn(refusal().message), 3_000n);
+  await runUntil(bench, () => status().doing === "Complete");
+  await runUntil(bench, () => chainOf(bench).voters.length === 4 + replicas);
+}
+
+/** The network runs the fourth validator of the genesis. */
+async function runFounder(parameters: object): Promise<void> {
+  bench.cluster.outsiders.delete(entryOf(3).publicKey);
+  bench.applyNetwork({ spec: IMPORTED });
+  await importAs(bench, "val-0", seedsOf(3));
+  await start(jointGenesis(parameters), {}, IMPORTED);
+  await runUntil(bench, () => status().doing === "Complete");
+}
+
+/** The trusted block after the next proof and the next status write. */
+async function nextTrust(): Promise<string | undefined> {
+  bench.elapse(10_000);
+  await runFor(bench, 2);
+  bench.change("TimeCoinNetwork", "demo", (network) => ({
+    ...network,
+    status: { ...network.status, observedAt: "2000-01-01T00:00:00Z" },
+  }));
+  await runFor(bench, 1);
+  return status().chain?.trustedBlock;
+}
+
+async function blockOf(height: number): Promise<string> {
+  const { header } = await lightBlockAt(chainOf(bench).client(), height);
+  return `${height}:${toHex(blockHashOf(header))}`;
+}
+
+describe("the trusted block of a small party", () => {
+  it("is the spec's at first, and only an archive syncs from the genesis", async () => {
+    const trustedBlock = `7:${"ab".repeat(32)}`;
+    const fullNodes = [{ name: "old", replicas: 1, archive: true }];
+    bench.cluster.mute.add("demo-val-0-0").add("demo-old-0-0");
+    await start(jointGenesis(), { trustedBlock }, { fullNodes });
+    await runUntil(bench, () => bench.condition("Progressing").reason === "Scaling");
+    expect(argsOf("val-0")).toContain(`"--trust","${trustedBlock}"`);
+    expect(argsOf("old-0")).not.toContain("--trust");
+    expect(bench.condition("Progressing").message).toContain("sync from the partners");
+  });
+
+  it("is proven, is renewed by a new operator, and goes to a later member", async () => {
+    await start(jointGenesis());
+    signWith(bench, FOUNDERS);
+    await runFor(bench, 6);
+    const first = (await nextTrust()) ?? "";
+    expect(first).toBe(await blockOf(Number.parseInt(first, 10)));
+    bench.restart();
+    const second = (await nextTrust()) ?? "";
+    const height = Number.parseInt(second, 10);
+    expect(height).toBeGreaterThan(Number.parseInt(first, 10));
+    expect([second, status().chain?.decidedHeight]).toEqual([await blockOf(height), height]);
+    apply({ trustedBlock: first }, { fullNodes: [{ name: "rpc", replicas: 1 }] });
+    await runUntil(bench, () => bench.names("Pod").includes("demo-rpc-0-0"));
+    expect(argsOf("rpc-0")).toContain(`"--trust","${second}"`);
+  });
+
+  it("is never one that only its member vouches for", async () => {
+    await start(jointGenesis());
+    signWith(bench, [0, 1]);
+    await runFor(bench, 6);
+    expect(await nextTrust()).toBeUndefined();
+    signWith(bench, [0, 1, 2]);
+    await runFor(bench, 2);
+    expect(await nextTrust()).toBeDefined();
+  });
+
+  it("is not proven from a block or a genesis whose trust period is over", async () => {
+    await start(jointGenesis({}, MONTH_MS));
+    signWith(bench, FOUNDERS);
+    await runFor(bench, 6);
+    apply({ trustedBlock: await blockOf(2) });
+    expect(await nextTrust()).toBeUndefined();
+  });
+});
+
+describe("a party that leaves", () => {
+  it("takes its validators out one at a time, adds none, and can come back", async () => {
+    await join(2);
+    apply({ leaving: true }, { validators: { replicas: 2 } });
+    const sizes = new Set<number>();
+    await runUntil(bench, () => {
+      sizes.add(chainOf(bench).voters.length);
+      return status().doing === "Left";
+    });
+    expect([[...sizes], bench.cluster.stalls]).toEqual([[6, 5, 4], []]);
+    expect(bench.condition("Progressing")).toMatchObject({
+      status: "False",
+      message: expect.stringContaining("can be deleted"),
+    });
+    bench.restart();
+    await runFor(bench, 6);
+    expect([status().doing, bench.names("StatefulSet")]).toEqual(["Left", ["demo-val-0"]]);
+    expect(bench.object("Secret", "demo-treasury")?.metadata.ownerReferences).toBeUndefined();
+    apply();
+    await runUntil(bench, () => refusal().reason === "TreasuryEmpty");
+    expect(bench.names("StatefulSet")).toEqual(["demo-val-2"]);
+  });
+
+  it.each([
+    { minValidators: 4, silent: [], reason: "BelowMinimum" },
+    { minValidators: 3, silent: [2], reason: "QuorumReserve" },
+  ])("stays among four: $reason", async ({ minValidators, silent, reason }) => {
+    await runFounder({ minValidators });
+    for (const number of silent) silence(number);
+    apply({ leaving: true }, IMPORTED);
+    await runFor(bench, 3);
+    bench.elapse(60_000);
+    await runUntil(bench, () => refusal().reason === reason);
+    expect(chainOf(bench).requests).toEqual([]);
+  });
+});
+
+it("three of four lower maxSilentBlocks while the fourth is silent", async () => {
+  await runFounder({ maxSilentBlocks: 86_400 });
+  silence(2);
+  apply({}, { ...IMPORTED, rules: { version: 2, parameters: { maxSilentBlocks: 100 } } });
+  const waiting = () => status().rules?.waiting ?? "";
+  await runUntil(bench, () => waiting().includes("Pay to"));
+  await payTo(bench, addressIn(waiting()), 10n);
+  await runUntil(bench, () => status().rules?.proposal?.missing === 2);
+  const change = { version: 2, activationHeight: 0, parameters: { maxSilentBlocks: 100n } };
+  for (const number of [0, 1]) {
+    await approveAs(bench, number, change);
+    await runFor(bench, 1);
+  }
+  await runUntil(bench, () => status().rules?.parameters?.maxSilentBlocks === 100);
+  expect(status().quorum).toMatchObject({ total: 4, signing: 3 });
+});

@@ -1,0 +1,93 @@
+/** A running chain of four outside validators, and the network `demo` as a further party of it. */
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import type { RuleChange } from "@timecoin/protocol/types/rules";
+import { prepareTransfer, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
+import { askToApprove } from "@timecoin/sdk/validator-requests";
+import { parseNetwork, type TimeCoinNetwork } from "../src/api/network.ts";
+import type { FakeChain } from "./fake-chain.ts";
+import { entryOf, seedsOf } from "./key-holder.ts";
+import type { OperatorBench } from "./operator-bench.ts";
+
+export const FOUNDERS = [0, 1, 2, 3];
+const BANK_SEED = new Uint8Array(32).fill(200);
+const BANK = { seed: BANK_SEED, publicKey: publicKeyOf(BANK_SEED) };
+const BANK_ADDRESS = addressOf(BANK.publicKey, "testnet");
+
+/** The text of its genesis. The fake chain's blocks are a second apart, so they stay in the past. */
+export const jointGenesis = (parameters: object = {}, ageMs = 3_600_000): string =>
+  JSON.stringify({
+    chainId: "demo-1",
+    profile: "Testnet",
+    nonce: "11".repeat(32),
+    timeMs: Date.now() - ageMs,
+    parameters: { rulesVersion: 2, minValidators: 3, setChangesPerEpoch: 8, ...parameters },
+    validators: FOUNDERS.map(entryOf),
+    allocations: [{ address: BANK_ADDRESS, amount: "100000" }],
+  });
+
+export function chainOf(bench: OperatorBench): FakeChain {
+  const chain = bench.cluster.chainOf("demo");
+  if (chain === undefined) throw new Error("the network has no genesis yet");
+  return chain;
+}
+
+export function networkIn(bench: OperatorBench): TimeCoinNetwork {
+  const parsed = parseNetwork(bench.object("TimeCoinNetwork", "demo"));
+  if (!parsed.ok) throw new Error(parsed.reason);
+  return parsed.network;
+}
+
+/** From now on the certificates have the real signatures of these founders. */
+export function signWith(bench: OperatorBench, numbers: readonly number[]): void {
+  const keys = numbers.map((number) => openSigningKey(seedsOf(number).validatorSeed));
+  chainOf(bench).signingKeys.splice(0, Number.POSITIVE_INFINITY, ...keys);
+}
+
+/** Pays from the allocation of the genesis. */
+export const payTo = (bench: OperatorBench, to: string, time: bigint): Promise<void> =>
+  send(bench, { to, amount: time * 100_000_000n });
+
+/** A founder approves a change of the rules. */
+export function approveAs(bench: OperatorBench, number: number, change: RuleChange): Promise<void> {
+  const validatorRequest = askToApprove(openSigningKey(seedsOf(number).validatorSeed), change);
+  return send(bench, { to: BANK_ADDRESS, amount: 100_000_000n, validatorRequest });
+}
+
+interface Payment {
+  readonly to: string;
+  readonly amount: bigint;
+  readonly validatorRequest?: ValidatorRequest;
+}
+
+async function send(bench: OperatorBench, payment: Payment): Promise<void> {
+  const client = chainOf(bench).client();
+  const { hex } = await prepareTransfer({
+    client,
+    key: BANK,
+    ...payment,
+    leastFee: 0n,
+    maxFee: 100_000_000n,
+    salt: 0n,
+    genesis: undefined,
+    isNodeTrusted: true,
+  });
+  await client.call("sendrawtransaction", { hex });
+}
+
+/** Advances the cluster and reconciles until `isDone`, without the backoff of refused actions. */
+export async function runUntil(bench: OperatorBench, isDone: () => boolean): Promise<void> {
+  for (let i = 0; i < 120; i++) {
+    bench.cluster.turn();
+    await bench.pauses.advance(60_000);
+    await bench.reconcile();
+    if (networkIn(bench).status.conditions !== undefined && isDone()) return;
+  }
+  throw new Error(`not done: ${JSON.stringify(networkIn(bench).status.conditions)}`);
+}
+
+export function runFor(bench: OperatorBench, steps: number): Promise<void> {
+  let left = steps;
+  return runUntil(bench, () => --left <= 0);
+}
