@@ -6,6 +6,7 @@ type Layers = Readonly<Record<string, readonly string[]>>;
 
 const PROTOCOL: Layers = {
   types: [],
+  turns: [],
   codec: ["types"],
   crypto: ["types", "codec"],
   ledger: ["types", "codec", "crypto"],

@@ -63,6 +63,7 @@ import { followPeersFile, type PeersFile } from "./peers-file.ts";
 import { rpcApi } from "./rpc-api.ts";
 import { ShutdownSteps } from "./shutdown-steps.ts";
 import { CatchUpMeter } from "./status/catch-up-meter.ts";
+import { ChainTurns } from "./status/chain-turns.ts";
 import { measureAtScrape, measureAtStart } from "./status/node-metrics.ts";
 import { hasCaughtUp, nodeStatus, type ProcessStatus } from "./status/node-status.ts";
 import { RecentSigners } from "./status/recent-signers.ts";
@@ -332,6 +333,7 @@ function assemble(
       catchUp.committed(timestampMs);
       upkeep.committed(height);
       signers.add(certified);
+      turns.add(certified, lifecycle.lastCommitAtMs);
       protectValidators();
       commits.notify(certified, txids);
       if (height === config.consensus.stopHeight)
@@ -341,12 +343,16 @@ function assemble(
   const { chain } = node;
   const protectValidators = followValidators(transport, chain);
   const signers = new RecentSigners(chain, store);
+  const turns = new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs);
   const sync = syncStateOf(node, opened);
   const version = buildVersion(env);
   metrics.gauge("build_info", 1, { version, chain_id: genesis.chainId });
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
   const status = (): NodeStatus =>
-    nodeStatus({ ...about, ...node, signers, sync }, processStatus(opened, lifecycle, upkeep));
+    nodeStatus(
+      { ...about, ...node, signers, turns, sync },
+      processStatus(opened, lifecycle, upkeep),
+    );
   const stopping = lifecycle.stopping.signal;
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
@@ -359,6 +365,7 @@ const processStatus = (
   lifecycle: Lifecycle,
   upkeep: ChainUpkeep,
 ): ProcessStatus => ({
+  nowMs: Date.now(),
   lastCommitAtMs: lifecycle.lastCommitAtMs,
   draining: lifecycle.draining,
   joining: lifecycle.joining?.() ?? null,

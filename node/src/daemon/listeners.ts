@@ -52,6 +52,7 @@ export async function openOps(
   };
   const app = createOpsApp({
     facts: { nowMs: () => Date.now(), isStarted, status },
+    takesTurns: config.ops.takeTurns,
     metrics: { contentType, text },
     grantFirstStart,
     serveBackup,

@@ -9,7 +9,7 @@ import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PromMetrics } from "../adapters/metrics.ts";
 import type { Log } from "../ports.ts";
-import { caughtUp, ready, safeToStop, type Verdict } from "./probes.ts";
+import { caughtUp, ready, safeToStop, safeToStopInTurn, type Verdict } from "./probes.ts";
 
 export type FirstStartOutcome = "Granted" | "Starting" | "WrongToken" | "NotFirst";
 
@@ -23,6 +23,8 @@ interface OpsFacts {
 
 export interface OpsAppOptions {
   readonly facts: OpsFacts;
+  /** /safe-to-stop also waits for the validator's turn. */
+  readonly takesTurns?: boolean;
   readonly metrics: Pick<PromMetrics, "text" | "contentType">;
   /** Takes the request's Authorization header. */
   readonly grantFirstStart: (authorization: string | undefined) => FirstStartOutcome;
@@ -78,14 +80,15 @@ const FIRST_START_REPLIES: Readonly<Record<FirstStartOutcome, Reply>> = {
   NotFirst: probeReply({ ok: false, reason: "this is not the key's first start" }, 409),
 };
 
-function routesOf({ facts, metrics }: OpsAppOptions): ReadonlyMap<string, Route> {
+function routesOf({ facts, metrics, takesTurns }: OpsAppOptions): ReadonlyMap<string, Route> {
+  const mayStop = takesTurns === true ? safeToStopInTurn : safeToStop;
   const metricsText = shared(() => metrics.text());
   return new Map<string, Route>([
     ["/livez", () => probeReply({ ok: true, reason: "the event loop is running" })],
     ["/startupz", () => probeReply(started(facts.isStarted()))],
     ["/readyz", () => probeReply(ready(facts.isStarted(), facts.status()))],
     ["/caught-up", () => probeReply(caughtUp(facts.status()))],
-    ["/safe-to-stop", () => probeReply(safeToStop(facts.status(), facts.nowMs()), 409)],
+    ["/safe-to-stop", () => probeReply(mayStop(facts.status(), facts.nowMs()), 409)],
     ["/status", () => json(200, facts.status())],
     [
       "/metrics",

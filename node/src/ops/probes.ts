@@ -2,6 +2,7 @@
 // stay in its Service while others are down, or the network could never form again. Whether a stop
 // is safe depends on the voting power that signed recently.
 
+import { cutOffMsOf, holderOfWindow, msUntil } from "@timecoin/protocol/turns";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 
 /** A probe's result, with a human-readable reason. */
@@ -66,4 +67,23 @@ export function safeToStop(status: NodeStatus, nowMs: number): Verdict {
     `without it the signers have a voting power of ${others} out of ${validators.total}, and need ${needed} ` +
     `(quorum ${validators.quorum}, reserve ${reserveOf(validators.total)})`;
   return others >= needed ? yes(sum) : no(sum);
+}
+
+/** Like `safeToStop`, on a chain whose other validators are stopped by other parties (docs/adr/0094). */
+export function safeToStopInTurn(status: NodeStatus, nowMs: number): Verdict {
+  const { self, validators, turn, lastCommitAtMs } = status;
+  const alone = safeToStop(status, nowMs);
+  if (!self.validator) return alone;
+  if (lastCommitAtMs !== null && nowMs - lastCommitAtMs > cutOffMsOf(status.emptyBlockIntervalMs))
+    return yes("has committed no block for two turns, so it needs no turn");
+  if (turn === undefined || !(alone.ok || turn.isSilent)) return alone;
+  if (!turn.isSilent && holderOfWindow(turn) !== self.nodeId) {
+    const waitMs = msUntil(turn, turn.own ?? turn.number + 1);
+    return no(`its turn begins in about ${Math.ceil(waitMs / 1000)} s`);
+  }
+  const steady = validators.count - new Set([...turn.unsteady, self.nodeId]).size;
+  const needed = validators.quorum + (turn.isSilent ? 0 : reserveOf(validators.total));
+  return steady >= needed
+    ? yes(turn.isSilent ? "does not sign, so it needs no turn" : `it is its turn: ${alone.reason}`)
+    : no(`${steady} others have signed for ${Math.round(turn.windowMs / 1000)} s, not ${needed}`);
 }

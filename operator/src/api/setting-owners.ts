@@ -59,6 +59,7 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "history.enabled": field("spec.history.enabled"),
   "ops.host": OPERATOR,
   "ops.port": PORT,
+  "ops.takeTurns": field("spec.consortium"),
   "ops.adminTokenFile": ADMIN,
   "admin.tokenFile": ADMIN,
   "admin.walletKeyFile": ADMIN,

@@ -6,6 +6,7 @@ import { type NodeStatus, NodeStatusSchema } from "@timecoin/sdk/node/status-sch
 import { expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";
 import type { TestNode } from "../../../test/driver-node.ts";
+import { ChainTurns } from "./chain-turns.ts";
 import { nodeStatus } from "./node-status.ts";
 import { RecentSigners } from "./recent-signers.ts";
 import { SyncState } from "./sync-state.ts";
@@ -18,12 +19,13 @@ function statusOf(network: DriverNetwork, { node, options, signer, store }: Test
   const about = { version: "0", nodeId: options.id, genesis, genesisHash };
   const watches = {
     signers: new RecentSigners(chain, store),
+    turns: new ChainTurns(chain, genesis.parameters.emptyBlockIntervalMs),
     sync: new SyncState(chain, () => false),
   };
   return NodeStatusSchema.parse(
     nodeStatus(
       { ...about, ...watches, signer, chain, driver },
-      { lastCommitAtMs: null, draining: false, joining: null, faults: [] },
+      { nowMs: 0, lastCommitAtMs: null, draining: false, joining: null, faults: [] },
     ),
   );
 }

@@ -15,6 +15,7 @@ import type { Driver } from "../../driver/driver.ts";
 import { lowestKeptAbove } from "../../driver/sync/pruned-peers.ts";
 import type { DurableSigner } from "../../ports.ts";
 import { ejectedView } from "../../rpc/views.ts";
+import type { ChainTurns } from "./chain-turns.ts";
 import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
 
@@ -55,11 +56,13 @@ export interface StatusOptions {
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly signers: RecentSigners;
+  readonly turns: ChainTurns;
   readonly sync: SyncState;
 }
 
 /** Process state that is independent of the chain. */
 export interface ProcessStatus {
+  readonly nowMs: number;
   readonly lastCommitAtMs: number | null;
   readonly draining: boolean;
   readonly joining: string | null;
@@ -119,23 +122,37 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       notSigning: notSigning(options),
       clockOffsetMs: signing.clockOffsetMs ?? null,
     },
-    peers: {
-      connected: peers.length,
-      inbound: peers.filter(({ peer }) => !peer.outbound).length,
-      validators: peers.filter(({ validatorIndex }) => validatorIndex !== undefined).length,
-    },
+    peers: peersOf(options),
     sync: {
       state: options.sync.state(target, head.height),
       targetHeight: target ?? head.height,
       joining: lifecycle.joining,
       lowestPeerBlock: lowestKeptAbove(head.height, peers) ?? null,
     },
+    ...turnOf(options, lifecycle),
     ...lifecycle.storage,
     lastCommitAtMs: lifecycle.lastCommitAtMs,
     draining: lifecycle.draining,
     halted: null,
     faults: lifecycle.faults,
   };
+}
+
+function peersOf({ driver }: StatusOptions): NodeStatus["peers"] {
+  const peers = driver.peers.all();
+  return {
+    connected: peers.length,
+    inbound: peers.filter(({ peer }) => !peer.outbound).length,
+    validators: peers.filter(({ validatorIndex }) => validatorIndex !== undefined).length,
+  };
+}
+
+function turnOf(
+  { turns, nodeId }: StatusOptions,
+  { nowMs }: ProcessStatus,
+): Pick<NodeStatus, "turn"> {
+  const turn = turns.read(nodeId, nowMs);
+  return turn === undefined ? {} : { turn: { ...turn, unsteady: [...turn.unsteady] } };
 }
 
 function signStateOf({ signer }: StatusOptions): "new" | "kept" | "lost" | null {

@@ -243,6 +243,12 @@ const History = z.strictObject({
 const Ops = z.strictObject({
   host: host("Address to listen on for metrics, probes and status").default("127.0.0.1"),
   port: port("Port for metrics, probes and status"),
+  takeTurns: z
+    .boolean()
+    .default(false)
+    .describe(
+      "Let /safe-to-stop also wait for this validator's turn. Set it if other parties run validators of this chain",
+    ),
 });
 
 const Admin = z.strictObject({

@@ -11,6 +11,8 @@ const hash = (what: string) =>
     .describe(what);
 const whole = (what: string) => z.int().min(0).describe(what);
 
+const nodeId = z.string().regex(/^[0-9a-f]{40}$/);
+
 export const SyncState = z.enum(["starting", "catchingUp", "caughtUp"]);
 
 export const NodeStatusSchema = z.object({
@@ -139,6 +141,32 @@ export const NodeStatusSchema = z.object({
         "While no peer keeps the next block that this node needs (SYNC_PRUNED), the lowest that one keeps; otherwise null",
       ),
   }),
+  turn: z
+    .object({
+      number: whole("Block time divided by lengthMs"),
+      lengthMs: z.int().min(1).describe("20 s plus ten empty-block intervals"),
+      windowMs: whole("The first part of the turn, in which its holder's party may begin a stop"),
+      elapsedMs: whole("Time since its start; above lengthMs while this node gets no blocks"),
+      holder: nodeId
+        .nullable()
+        .describe("Node id of its validator; null if this node has not seen its first block"),
+      own: whole(
+        "Number of this node's turn that is open or comes next; null without a vote",
+      ).nullable(),
+      unsteady: z
+        .array(nodeId)
+        .max(256)
+        .describe(
+          "Node ids of the validators that do not sign, or have signed for less than windowMs",
+        ),
+      isSilent: z
+        .boolean()
+        .describe("True if blocks have lacked this validator's votes for two thirds of a turn"),
+    })
+    .optional()
+    .describe(
+      "Whose turn it is to stop a validator, on a chain of several parties; absent until the process has committed a block",
+    ),
   store: z
     .object({
       baseHeight: whole("Lowest height whose block is kept; 1 if all are"),
