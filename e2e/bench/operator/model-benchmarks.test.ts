@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { fromRoot } from "../../tools/network/product-images.ts";
-import { GUARDS, RESTORE_FAULTS } from "./model-benchmarks.ts";
+import { GUARDS, PARTY_GUARDS, RESTORE_FAULTS } from "./model-benchmarks.ts";
 
 it("removes only guards that are in the operator's source", () => {
-  const stale = Object.values(GUARDS).filter(
+  const stale = Object.values({ ...GUARDS, ...PARTY_GUARDS }).filter(
     ([file, guard]) => !readFileSync(fromRoot("operator/src/plan", file), "utf8").includes(guard),
   );
   expect(stale).toEqual([]);

@@ -89,6 +89,29 @@ export const GUARDS = {
   "all sign before an experiment": ["permits/experiments.ts", " && signing.has(member.name)", ""],
 } as const;
 
+/** Like GUARDS, for the model of several parties. */
+export const PARTY_GUARDS = {
+  "a stop waits for the turn": ["consortium/turns.ts", "if (wait !== undefined)", "if (false)"],
+  "the turn is this party's": ["consortium/turns.ts", "=> member !== undefined", "=> true"],
+  "a validator that has just returned does not count": [
+    "consortium/turns.ts",
+    "returned <= spare",
+    "true",
+  ],
+  "an exit waits for the turn": ["membership/scaling.ts", "total < health.total ?", "false ?"],
+  "the budget is closed between turns": [
+    "consortium/turn-budget.ts",
+    "if (first === undefined) return held",
+    "if (first === undefined) return decision",
+  ],
+  "a drain asks the arbiter": ["consortium/turn-budget.ts", "quorate).allowed", "quorate)"],
+  "a validator that is cut off can be repaired": [
+    "permits/arbiter.ts",
+    "if (isCutOff(facts, subject))",
+    "if (false)",
+  ],
+} as const;
+
 const CUSTODY = "plan/keys/custody.ts";
 
 /** Files of operator/src, each with a text in it and its replacement. */
@@ -113,7 +136,8 @@ export const RESTORE_FAULTS: Faults = {
 };
 
 interface Model {
-  readonly program: string;
+  /** With its first arguments. */
+  readonly program: readonly string[];
   /** What the program counts, and how many a whole run has. */
   readonly unit: "states" | "histories";
   readonly count: number;
@@ -123,15 +147,21 @@ interface Model {
 }
 
 const PLANNER: Model = {
-  program: "operator/test/model/trial.ts",
+  program: ["operator/test/model/trial.ts", "one"],
   unit: "states",
   count: 1_000_000,
   faults: GUARDS,
   noticed: /./,
 };
 
+const PARTIES: Model = {
+  ...PLANNER,
+  program: ["operator/test/model/trial.ts", "parties"],
+  faults: PARTY_GUARDS,
+};
+
 const RESTORES: Model = {
-  program: "operator/test/model/restore-trial.ts",
+  program: ["operator/test/model/restore-trial.ts"],
   unit: "histories",
   count: 300,
   faults: RESTORE_FAULTS,
@@ -149,7 +179,7 @@ async function explore(
   say: Say,
   names = Object.keys(faults),
 ): Promise<SmallRun> {
-  const trial = (...args: readonly string[]) => resultOf<Trial>([program, ...args], say);
+  const trial = (...args: readonly string[]) => resultOf<Trial>([...program, ...args], say);
   const { failure, ...counts } = await trial(`${count}`);
   const failures: string[] = [];
   for (const name of failure === "" ? names : []) {
@@ -170,13 +200,25 @@ async function explore(
   };
 }
 
+/** The model of one party, then that of several. */
+async function explorePlanner(say: Say, scale: number): Promise<SmallRun> {
+  const one = await explore(PLANNER, PLANNER.count * scale, say);
+  const several = await explore(PARTIES, PARTIES.count * scale, say);
+  const figures = several.figures.map((each) => ({ ...each, name: `parties: ${each.name}` }));
+  return {
+    ...one,
+    figures: [...one.figures, ...figures],
+    detail: `${one.detail}; parties: ${several.detail}`,
+  };
+}
+
 export const MODEL_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "operator.planner",
     target:
-      "1,000,000 states: the operator never goes below quorum and reserve, every safe request ends, and each removed guard is noticed",
+      "1,000,000 states: the operator never goes below quorum and reserve, every safe request ends, and each removed guard is noticed; the same for the quorum with up to four parties",
     what: "the plan against a model of rollouts, scaling, drains, tasks, experiments, crashes and late responses",
-    measure: (say, scale) => explore(PLANNER, PLANNER.count * scale, say),
+    measure: explorePlanner,
     small: (say) => explore(PLANNER, 1_000, say, ["enough others sign"]),
   },
   {

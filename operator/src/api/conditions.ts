@@ -124,6 +124,7 @@ export const NETWORK_CONDITIONS = {
       ReserveHeld: "The chain survives one more failure.",
       NoReserve: "Too few validators are signing, or no blocks are being decided.",
       TooFewValidators: "Fewer than four validators tolerate no fault.",
+      PartyTooLarge: "One party of the consortium has a third or more of the validators.",
       DomainTooLarge: "One machine, zone or region has a third or more of the validators.",
       ProbesUnanswered: "Too few validators respond to determine the state.",
       ...NOT_APPLICABLE,
@@ -169,6 +170,8 @@ export const NETWORK_CONDITIONS = {
     reasons: {
       None: "No change is waiting, or only briefly.",
       QuorumReserve: "Too few other validators are signing.",
+      AwaitingTurn:
+        "A validator is stopped only in its party's turn. The message says when that begins.",
       ProbeUnanswered: "A member did not respond in time.",
       ...PAUSED,
       ExperimentRunning: "An experiment holds the permit. Wait for its verdict, or abort it.",
@@ -212,6 +215,8 @@ export const NETWORK_CONDITIONS = {
         "Removing the next validator's pod would lose its data. Save it first: docs/operations/recovery.md.",
       LastCompleteCopy:
         "The next validator to leave may have the last copy of the old blocks. Let an archive sync, or set spec.discardOldBlocksOf.",
+      AwaitingTurn:
+        "A validator leaves only in its party's turn. The message says when that begins.",
       RolloutOpen: "A member that was stopped for a rollout is not back yet.",
       QuorumReserve: "Too few other validators are signing.",
       FinalityDegraded: "No blocks are being decided.",

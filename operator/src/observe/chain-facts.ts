@@ -43,23 +43,29 @@ export function chainFactsOf(
   signedRecently: (maxAgeMs: number) => readonly (readonly string[])[],
 ): ChainFacts | undefined {
   if (state.state !== "Present" || list?.genesisHash !== state.genesis.hash) return undefined;
-  const own = new Set(state.genesis.roster.validators.map(({ publicKey }) => publicKey));
-  // A member whose key was rotated manually is still a member.
-  const others = votersIn(list)
-    .filter(({ publicKey, formerKey = "" }) => !own.has(publicKey) && !own.has(formerKey))
-    .map(({ publicKey }) => publicKey);
-  const signing = (maxAgeMs: number): number => {
-    const reported = signedRecently(maxAgeMs);
+  const names = new Map(state.genesis.roster.validators.map((each) => [each.publicKey, each.name]));
+  const signsWithin = (maxAgeMs: number): ((publicKey: string) => boolean) => {
+    const reported = signedRecently(maxAgeMs).map((keys) => new Set(keys));
     const believed = toleratedFaults(reported.length) + 1;
-    return others.filter((key) => reported.filter((keys) => keys.includes(key)).length >= believed)
-      .length;
+    return (publicKey) => reported.filter((keys) => keys.has(publicKey)).length >= believed;
   };
+  const [signs, signsNow] = [signsWithin(RECENT_MS), signsWithin(FRESH_MS)];
+  const validators = votersIn(list).map(({ publicKey, formerKey = "", nodeId, rewardsTo }) => ({
+    publicKey,
+    nodeId: nodeId ?? "",
+    owner: rewardsTo ?? "",
+    // A member whose key was rotated manually is still a member.
+    member: names.get(publicKey) ?? names.get(formerKey),
+    isSigning: signs(publicKey),
+  }));
+  const others = validators.filter(({ member }) => member === undefined);
   const { height, minValidators, setChanges, maxSetChanges, nextEpoch } = list;
   return {
     height,
+    validators,
     others: others.length,
-    othersSigning: signing(RECENT_MS),
-    othersSigningNow: signing(FRESH_MS),
+    othersSigning: others.filter(({ isSigning }) => isSigning).length,
+    othersSigningNow: others.filter(({ publicKey }) => signsNow(publicKey)).length,
     minValidators,
     setChanges,
     maxSetChanges,

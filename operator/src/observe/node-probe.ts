@@ -45,6 +45,7 @@ export interface NodeResponse {
   readonly signedRecently?: readonly string[];
   /** Absent from a node without rule changes. */
   readonly rules?: ReportedRules;
+  readonly turn?: ResponseFacts["turn"];
   readonly storage?: StorageFacts;
   readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
 }
@@ -98,6 +99,7 @@ const StatusSchema = z.object({
   faults: boundedArray(z.object({ id: z.string(), endsAtMs: z.number() }), MAX_FAULTS).optional(),
   rules: NodeStatusSchema.shape.rules,
   limitedPeer: NodeStatusSchema.shape.limitedPeer.catch(undefined),
+  turn: NodeStatusSchema.shape.turn.catch(undefined),
   self: z.object({
     lastSignedHeight: z.int().min(0).nullish(),
     signState: z.string().nullish(),
@@ -154,6 +156,7 @@ export async function askStatus(
     signedRecently: validators?.signedRecently ?? [],
     faults: parsed.data.faults,
     ...(store && { storage }),
+    ...(parsed.data.turn && { turn: parsed.data.turn }),
     ...(parsed.data.rules && { rules: parsed.data.rules }),
   };
 }

@@ -338,6 +338,7 @@ export function responseFactsOf(
             firstHeight: collected.firstHeight ?? status.height,
             aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
             rules: status.rules,
+            turn: status.turn,
             ...status.storage,
             finality: collected.finality,
           },

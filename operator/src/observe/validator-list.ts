@@ -27,6 +27,8 @@ export const ListSchema = z.object({
     z.object({
       publicKey: z.string(),
       formerKey: z.string().optional(),
+      nodeId: z.string().max(40).optional(),
+      rewardsTo: z.string().max(64).optional(),
       signsFrom: height.optional(),
       from: height.optional(),
       until: height.optional(),

@@ -76,6 +76,8 @@ export interface Findings {
   /** storage/storage.ts */
   readonly diskFull?: ConditionState | undefined;
   readonly storageRisk?: ConditionState | undefined;
+  /** consortium/turn-budget.ts: a drain waits for the party's turn. */
+  readonly drainTurn?: ConditionState | undefined;
   readonly drain?: {
     readonly wait: ConditionState | undefined;
     /** What happens to the validators on cordoned workers. */

@@ -3,6 +3,7 @@
  * milliseconds, relative to `nowMs`.
  */
 
+import type { Turn } from "@timecoin/protocol/turns";
 import type { NodeStatus as ReportedStatus } from "@timecoin/sdk/node/status-schema";
 import type { Rules } from "@timecoin/sdk/rules";
 import type { TimeCoinChaos } from "../api/chaos.ts";
@@ -196,6 +197,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly limitedPeer?: ReportedStatus["limitedPeer"];
   /** Undefined from a node without rule changes. */
   readonly rules?: ReportedRules | undefined;
+  /** Undefined until it has committed a block, and from a node without turns. */
+  readonly turn?: Turn | undefined;
   /** Read only from the witness of an upgrade. */
   readonly finality?: FinalityFacts | undefined;
 }
@@ -221,9 +224,22 @@ export type ChainState =
   /** Evidence has ejected it. */
   | "Ejected";
 
+/** A validator that votes, of this network or an external one. */
+export interface ChainValidator {
+  readonly publicKey: string;
+  readonly nodeId: string;
+  /** The address that gets its rewards. */
+  readonly owner: string;
+  /** Its name in this network; undefined for an external one. */
+  readonly member: string | undefined;
+  /** It is in the last certificates, by responses younger than RECENT_MS. */
+  readonly isSigning: boolean;
+}
+
 /** The chain's validator set, as more than a third of the members report it. */
 export interface ChainFacts {
   readonly height: number;
+  readonly validators?: readonly ChainValidator[];
   /** The number of external validators that vote. */
   readonly others: number;
   /** How many of them sign, by responses younger than RECENT_MS. */

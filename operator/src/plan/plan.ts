@@ -5,6 +5,7 @@
 
 import type { ConditionState } from "../api/condition.ts";
 import { imageName } from "../desired/member-image.ts";
+import { withTurnBudget } from "./consortium/turn-budget.ts";
 import type { Decision, UpgradeDecision } from "./decision.ts";
 import { budgetFigures } from "./drain/budget.ts";
 import { withDrain, withMovesDue } from "./drain/drain.ts";
@@ -60,6 +61,7 @@ const HELD_MS = 30_000;
 export function plan(facts: Facts): Decision {
   let decision = planRunning(withMovesDue(facts));
   // Each of these may withdraw actions and add its own finding. None changes the finding of another.
+  decision = withTurnBudget(facts, decision);
   decision = withDrain(facts, decision);
   decision = withLifecycle(facts, decision);
   decision = withTask(facts, decision);

@@ -109,6 +109,7 @@ const RULES: Readonly<Record<ConditionType, readonly Rule[]>> = {
     ({ specFault }) => specFault && { ...specFault, status: "True" },
     // DataAtRisk, then the reasons of plan/permits/arbiter.ts and rollout.ts.
     ({ rolloutWait, task }) => rolloutWait.status === "True" && !task?.coversRollout && rolloutWait,
+    ({ drainTurn, task }) => task === undefined && drainTurn,
     ({ drain, task }) => !task?.coversRollout && drain?.wait,
     ({ evictionRefused }) => evictionRefused,
     () => NOT_BLOCKED,
@@ -166,6 +167,7 @@ function ready({ quorate, change }: Inputs): ConditionState {
 
 const HOLD_UPS: ReadonlySet<string> = new Set([
   "QuorumReserve",
+  "AwaitingTurn",
   "ExperimentRunning",
   "TaskRunning",
 ]);

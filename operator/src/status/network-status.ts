@@ -24,6 +24,7 @@ import { isUpdated } from "../plan/upgrade/upgrade.ts";
 import { accessStatus } from "./access-status.ts";
 import { bucketReport } from "./backup-status.ts";
 import type { Assessment } from "./conditions.ts";
+import { consortiumStatus } from "./consortium-status.ts";
 import { networkKstatus } from "./network-kstatus.ts";
 import { summaryOf } from "./summary.ts";
 
@@ -66,6 +67,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...bucket.fields,
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
     quorum: quorumStatus(assessment),
+    ...consortiumStatus(facts, assessment),
     validators: {
       active: validators.length,
       replicas: validators.length,

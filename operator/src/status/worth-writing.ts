@@ -88,6 +88,10 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   // The pace is measured from one write to the next, so it must not cause one.
   doing: rest.doing === SLOW ? "Complete" : rest.doing,
   validators: rest.quorum?.total,
+  consortium: rest.consortium && {
+    turn: rest.consortium.turn,
+    parties: rest.consortium.parties.map((party) => ({ ...party, signing: undefined })),
+  },
   version: rest.version,
   upgrade: rest.upgrade,
   rules: rest.rules && { ...rest.rules, waiting: rest.rules.waiting !== undefined },

@@ -14,6 +14,9 @@ export const MIN_VALIDATORS = 4;
 
 export const quorumIn = (size: number) => size - Math.ceil(size / 3) + 1;
 
+/** All validators of the chain, in one cluster or in several. */
+type Validators = Readonly<Pick<Cluster, "seats" | "nowMs" | "canSign" | "responds">>;
+
 export class Chain {
   height = 100;
   blockAtMs = NOW_MS;
@@ -24,9 +27,9 @@ export class Chain {
   /** What the operator last read. */
   observed: ChainFacts = CHAIN;
   #waitedMs = 0;
-  readonly #cluster: Cluster;
+  readonly #cluster: Validators;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Validators) {
     this.#cluster = cluster;
   }
 

@@ -14,6 +14,8 @@ export interface Pod {
   restarts: number;
   /** It is ready but does not sign. */
   isSick: boolean;
+  /** It is ready, but has no link to the chain. */
+  isCutOff?: true;
   /** Until then it is ready, but neither signs nor responds. */
   thawsAtMs: number;
   /** Its worker is cordoned. */
@@ -32,6 +34,10 @@ export interface Seat {
   written: string;
   seen: string;
   pod: Pod | undefined;
+  /** A deleted pod, which runs until then. */
+  terminating?: { readonly pod: Pod; readonly untilMs: number; readonly isPlanned: boolean };
+  /** A planned stop has taken its vote, or is about to, and its next pod has not signed. */
+  isStopped?: boolean;
   /** Its volume cannot leave a cordoned worker. Its pod can still start there. */
   isBound?: true;
   isRegistered: boolean;
@@ -59,21 +65,37 @@ export class Cluster {
   budget: Budget = { minAvailable: 100, selector: {} };
   /** How long a pod takes to start. */
   startMs = 3_000;
+  /** How long a deleted pod goes on running. */
+  stopMs = 0;
   #pods = 0;
 
   /** The StatefulSet controller sees what was written. */
   control(): void {
     for (const seat of this.seats) {
       seat.seen = seat.written;
-      if (seat.seen.endsWith(NO_REPLICAS)) seat.pod = undefined;
+      if (seat.seen.endsWith(NO_REPLICAS)) this.stop(seat);
     }
+  }
+
+  /** Deletes its pod. */
+  stop(seat: Seat, isPlanned = true): void {
+    const { pod } = seat;
+    if (pod === undefined) return;
+    seat.isStopped ||= isPlanned && this.canSign(seat);
+    if (this.stopMs > 0 && this.isUp(seat))
+      seat.terminating = { pod, untilMs: this.nowMs + this.stopMs, isPlanned };
+    seat.pod = undefined;
   }
 
   /** A second passes, and missing pods are created. */
   tick(): void {
     this.nowMs += 1_000;
-    for (const seat of this.seats)
-      if (seat.seen !== "" && !seat.seen.endsWith(NO_REPLICAS)) seat.pod ??= this.#podOf(seat.seen);
+    for (const seat of this.seats) {
+      if ((seat.terminating?.untilMs ?? 0) <= this.nowMs) delete seat.terminating;
+      if (this.canSign(seat)) seat.isStopped = seat.terminating?.isPlanned === true;
+      const isWanted = seat.seen !== "" && !seat.seen.endsWith(NO_REPLICAS);
+      if (isWanted && seat.terminating === undefined) seat.pod ??= this.#podOf(seat.seen);
+    }
   }
 
   /** Whether the eviction API allows evicting this pod. */
@@ -84,20 +106,21 @@ export class Cluster {
   }
 
   /** Its pod runs and is ready. */
-  isUp({ pod }: Seat): boolean {
+  isUp({ pod }: Pick<Seat, "pod">): boolean {
     if (pod === undefined || pod.upAtMs > this.nowMs) return false;
     return !/:(missing|crash|fenced)/.test(pod.template);
   }
 
-  responds(seat: Seat): boolean {
+  responds(seat: Pick<Seat, "pod">): boolean {
     return this.isUp(seat) && (seat.pod?.thawsAtMs ?? 0) <= this.nowMs;
   }
 
   /** A node can sign two seconds after it serves. */
   canSign(seat: Seat): boolean {
-    const { pod } = seat;
-    if (pod === undefined || pod.isSick || pod.template.includes(":mute")) return false;
-    return this.responds(seat) && pod.upAtMs + 2_000 <= this.nowMs;
+    const pod = seat.pod ?? seat.terminating?.pod;
+    if (pod === undefined || pod.isSick || pod.isCutOff || pod.template.includes(":mute"))
+      return false;
+    return this.responds({ pod }) && pod.upAtMs + 2_000 <= this.nowMs;
   }
 
   #podOf(template: string): Pod {

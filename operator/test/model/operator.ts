@@ -5,14 +5,15 @@
  */
 
 import type { TimeCoinNetwork } from "../../src/api/network.ts";
+import type { NetworkSpecInput } from "../../src/api/network-spec.ts";
 import { validatorBudget } from "../../src/desired/budgets.ts";
 import { checkName } from "../../src/desired/check-pod.ts";
 import { imageOf } from "../../src/desired/member-image.ts";
 import type { Decision } from "../../src/plan/decision.ts";
-import type { CheckFacts, Facts, MemberFacts } from "../../src/plan/facts.ts";
+import type { ChainFacts, CheckFacts, Facts, MemberFacts } from "../../src/plan/facts.ts";
 import type { Assessment } from "../../src/status/conditions.ts";
 import { networkStatus } from "../../src/status/network-status.ts";
-import { assessed, genesisOf, healthyFacts, podOf } from "../facts-fixture.ts";
+import { assessed, genesisOf, healthyFacts, networkOf, podOf } from "../facts-fixture.ts";
 import type { Chain } from "./chain.ts";
 import { type Budget, type Cluster, NO_REPLICAS, type Seat } from "./cluster.ts";
 import type { Judge } from "./judge.ts";
@@ -25,11 +26,15 @@ const OPERATOR = { namespace: undefined, clusterDomain: "" };
 /** The writes of one reconcile, including the status. */
 export const WRITES = 6;
 
+export type Judging = Omit<Judge, "drain">;
+
 interface OperatorOptions {
   readonly cluster: Cluster;
   readonly chain: Chain;
   readonly holders: PermitHolders;
-  readonly judge: Judge;
+  readonly judge: Judging;
+  /** What it last read of the chain, if that is not `chain.observed`. */
+  readonly observed?: () => ChainFacts;
   readonly network: TimeCoinNetwork;
 }
 
@@ -54,6 +59,15 @@ export class Operator {
     }
   }
 
+  change(spec: Partial<NetworkSpecInput>): void {
+    const { network } = this;
+    this.network = {
+      ...network,
+      spec: networkOf({ spec }).spec,
+      generation: network.generation + 1,
+    };
+  }
+
   /** One reconcile. If `writes` is below WRITES, the operator crashes after that many. */
   reconcile(writes = WRITES): void {
     this.counts.states += 1;
@@ -70,6 +84,10 @@ export class Operator {
       () => this.#writeStatus(facts, decision),
     ];
     for (const act of acts.slice(0, writes)) act();
+  }
+
+  #observed(): ChainFacts {
+    return this.#options.observed?.() ?? this.#options.chain.observed;
   }
 
   #seat(name: string | undefined): Seat | undefined {
@@ -130,7 +148,7 @@ export class Operator {
     const losesVote = judge.hasVoteToLose(seat);
     if (losesVote) judge.stop(network, seat, "Rollout");
     if (!cluster.mayEvict(seat)) return;
-    seat.pod = undefined;
+    cluster.stop(seat);
     if (!losesVote || !chain.voters.includes(seat)) return;
     seat.awayFor = "Rollout";
     this.stops.push(seat.seen);
@@ -144,7 +162,7 @@ export class Operator {
     const seat = this.#seat(scale.member);
     // Like the controller, it rereads the chain, and the treasury pays for one request at a time.
     if (seat === undefined || chain.chainStateOf(seat) !== seat.observed) return;
-    if (chain.request !== undefined || chain.changes !== chain.observed.setChanges) return;
+    if (chain.request !== undefined || chain.changes !== this.#observed().setChanges) return;
     if (scale.kind === "Remove") {
       judge.removal(seat);
       cluster.seats = cluster.seats.filter((each) => each !== seat);
@@ -201,7 +219,7 @@ export class Operator {
   }
 
   #facts(): Facts {
-    const { cluster, chain, holders } = this.#options;
+    const { cluster, holders } = this.#options;
     const validators = cluster.seats.flatMap(({ base, isGuest }) => {
       const entry = GENESIS.validators[base.member.index];
       return entry === undefined ? [] : [isGuest ? { ...entry, isGuest } : entry];
@@ -213,7 +231,7 @@ export class Operator {
       nowMs: cluster.nowMs,
       network: this.network,
       genesis: { state: "Present", genesis: { ...GENESIS, roster } },
-      chain: chain.observed,
+      chain: this.#observed(),
       members: cluster.seats.map((seat) => this.#memberFacts(seat)),
       cordons: cluster.seats
         .filter(({ isBound, pod }) => isBound ?? pod?.isCordoned)

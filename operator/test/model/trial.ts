@@ -1,15 +1,18 @@
 /**
- * `node trial.ts STATES [FILE GUARD REPLACEMENT]`: random histories until the plan has decided on this many
+ * `node trial.ts one|parties STATES [FILE GUARD REPLACEMENT]`: random histories of one party or of several, until the
+ * plan has decided on this many
  * states, with one guard of a file of src/plan replaced while it is loaded. Prints a line of JSON. Run by the
  * benchmark operator.planner.
  */
 import type { Counts } from "./histories.ts";
 import { plantFault } from "./plant-fault.ts";
 
-const [states, file, guard = "", replacement = ""] = process.argv.slice(2);
+const [model, states, file, guard = "", replacement = ""] = process.argv.slice(2);
 if (file !== undefined) plantFault(`plan/${file}`, guard, replacement);
-const { checkHistories } = await import("./histories.ts");
-const numRuns = 50;
+const [checkHistories, numRuns] =
+  model === "parties"
+    ? [(await import("./party-histories.ts")).checkPartyHistories, 10]
+    : [(await import("./histories.ts")).checkHistories, 50];
 let counts: Counts | undefined;
 let histories = 0;
 let failure = "";

@@ -58,9 +58,7 @@ export class World {
 
   change(spec: Partial<NetworkSpecInput>): void {
     this.#spec = { ...this.#spec, ...spec };
-    const { network } = this.operator;
-    const next = { spec: networkOf({ spec: this.#spec }).spec, generation: network.generation + 1 };
-    this.operator.network = { ...network, ...next };
+    this.operator.change(this.#spec);
   }
 
   /** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */

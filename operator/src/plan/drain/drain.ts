@@ -73,7 +73,7 @@ export function withDrain(facts: Facts, decision: Decision): Decision {
  * `kubectl drain` evicts immediately after it cordons. So the budget is closed in advance, and admits only the eviction
  * that the operator makes in this reconcile.
  */
-function withBudgetHeld(decision: Decision): Decision {
+export function withBudgetHeld(decision: Decision): Decision {
   const { budget, evict } = decision;
   const going = evict === undefined || outsideBudget(budget).includes(evict.member);
   const withoutVote = going ? budget.withoutVote : [...budget.withoutVote, evict.member];

@@ -6,6 +6,7 @@
 
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
+import { partiesOf } from "../consortium/parties.ts";
 import {
   type Facts,
   isValidator,
@@ -204,10 +205,11 @@ function notStarted(facts: Facts, { height }: Health): ConditionState | undefine
 }
 
 /** The members cannot distinguish a halted chain from one that they cannot reach. */
-const whereToLook = ({ network }: Facts): string =>
-  isShared(network)
-    ? "; or the members have not caught up with the external validators: check spec.externalPeers"
-    : "";
+function whereToLook({ network }: Facts): string {
+  if (!isShared(network)) return "";
+  const field = network.spec.consortium === undefined ? "externalPeers" : "consortium.partners";
+  return `; or the members have not caught up with the external validators: check spec.${field}`;
+}
 
 /** The validators that do not know what their keys have signed, and so wait for blocks. */
 const lostStates = (facts: Facts) =>
@@ -298,6 +300,11 @@ export function faultTolerantState(
       reason: "NoReserve",
       message: "no block is decided: no further fault is tolerated",
     };
+  }
+  const party = partiesOf(facts).find((each) => each.validators.length > toleratedFaults(total));
+  if (party !== undefined) {
+    const message = `party ${party.name} has ${party.validators.length} of ${total} validators; its loss stops the chain. Give each party less than a third of them, which takes at least four parties`;
+    return { status: "False", reason: "PartyTooLarge", message };
   }
   const crowded = crowdedDomain(facts, toleratedFaults(total), (worker) => worker);
   if (crowded !== undefined) {

@@ -38,6 +38,8 @@ export interface ListedValidator {
   readonly publicKey: string;
   /** The key that it had before. */
   readonly formerKey?: string | undefined;
+  readonly nodeId?: string | undefined;
+  readonly rewardsTo?: string | undefined;
   readonly from?: number | undefined;
   readonly until?: number | undefined;
   readonly convictedAt?: number | undefined;

@@ -7,6 +7,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/retention.ts";
 import { firstSyncWait, hasLeft } from "../consortium/membership.ts";
+import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts } from "../facts.ts";
@@ -259,8 +260,11 @@ function changeOfSet(
   // A validator that has frozen just now still counts among `others` for a minute.
   const fresh = freshSignersBeside(facts, subject);
   const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
+  // A join takes no vote from the chain, so it needs no turn.
+  const turn = total < health.total ? turnWait(facts, subject, fresh - needed) : undefined;
+  const inTurn = turn === undefined ? change : waits(turn.message, turn.reason);
   return {
-    ...(fresh < needed ? waits(text, "ProbeUnanswered") : change),
+    ...(fresh < needed ? waits(text, "ProbeUnanswered") : inTurn),
     needsFreshResponses: true,
   };
 }

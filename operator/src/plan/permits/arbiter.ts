@@ -7,6 +7,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { isFenced } from "../../api/lifecycle-spec.ts";
 import { counted } from "../../api/wording.ts";
+import { isCutOff, turnWait } from "../consortium/turns.ts";
 import {
   type Facts,
   FRESH_MS,
@@ -46,6 +47,7 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   if (isShared(facts.network)) {
     // It has never reached the chain, and the pending change may be what it needs to connect.
     if (validResponse(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
+    if (isCutOff(facts, subject)) return { allowed: true };
     if (facts.chain === undefined)
       return blocked("ProbeUnanswered", "too few members report the validator set");
   }
@@ -72,7 +74,9 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   if (quorate.status !== "True") return blocked("FinalityDegraded", quorate.message);
   // The node's own check assumes the default reserve, so it would veto every stop under a smaller one.
   const hasSay = subject.pod?.ready === true && reserveOf(total, reserve) >= reserveOf(total);
-  return hasSay && !isJoiner ? nodeAgrees(subject) : { allowed: true };
+  const own: StopDecision = hasSay && !isJoiner ? nodeAgrees(subject) : { allowed: true };
+  const wait = own.allowed ? turnWait(facts, subject, othersSigning - needed) : undefined;
+  return wait === undefined ? own : { allowed: false, state: wait };
 }
 
 const MAX_NAMED = 5;

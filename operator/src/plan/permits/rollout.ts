@@ -8,6 +8,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { Disruption } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { counted } from "../../api/wording.ts";
+import { isTurnNear } from "../consortium/turns.ts";
 import type { Eviction } from "../decision.ts";
 import { isKeptForDrain, movedForDrain, replacedForDrain } from "../drain/drain.ts";
 import {
@@ -224,10 +225,14 @@ function withoutPermit(
     };
   }
   const stop = mayStop(facts, subject, quorate);
-  if (!stop.allowed) return { ...base, blocked: stop.state, needsFreshResponses: true };
+  // The steps before the eviction would use up the turn, so the permit comes shortly before it.
+  const isTurnNext = !stop.allowed && stop.state.reason === "AwaitingTurn" && isTurnNear(facts);
+  if (!(stop.allowed || isTurnNext))
+    return { ...base, blocked: stop.state, needsFreshResponses: true };
   const podUID = subject.pod?.uid ?? "";
   return {
     ...base,
+    ...(stop.allowed ? {} : { blocked: stop.state }),
     disruptions: [permitFor(facts, subject, podUID)],
     needsFreshResponses: true,
   };

@@ -8,6 +8,7 @@ import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
 import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/member-image.ts";
+import { hasPartnerReturned } from "../consortium/turns.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import { isKeptForDrain, lacksNode, replacedForDrain } from "../drain/drain.ts";
 import {
@@ -192,6 +193,10 @@ const SLOW_PERIODS = 2;
 function measuring(input: UpgradeInput, canaries: number): UpgradeDecision {
   const { facts, health, state, given, rest } = input;
   const { baseline } = state;
+  if (hasPartnerReturned(facts)) {
+    const text = "finality is measured once the partners' validators sign steadily";
+    return continues(input, text, { reading: undefined, slowPeriods: 0 });
+  }
   const witness = [...given, ...rest].findLast((each) => isVoter(each) && takesPart(health, each));
   const { reading, pace } = periodOf(facts, witness, state.reading);
   const text = `finality is measured ${baseline === undefined ? "before" : "with"} the canary`;

@@ -1,0 +1,52 @@
+/**
+ * Evictions by others bypass the arbiter. So a party's disruption budget is closed, except in its turn while a drain
+ * waits for a validator that the arbiter would let go. An operator that fails between turns leaves it closed.
+ */
+
+import { outsideBudget } from "../../desired/budgets.ts";
+import type { Decision } from "../decision.ts";
+import { withBudgetHeld } from "../drain/drain.ts";
+import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
+import { quorateState } from "../health/health.ts";
+import { mayStop } from "../permits/arbiter.ts";
+import { isTurnNear, takesTurns, windowWait } from "./turns.ts";
+
+/** The budget must close soon after the window does. */
+const TURN_CHECK_MS = 1_000;
+
+export function withTurnBudget(facts: Facts, decision: Decision): Decision {
+  // With Replace, the budget is always closed and the operator moves the validator itself.
+  if (!takesTurns(facts) || facts.network.spec.disruption.onDrain === "Replace") return decision;
+  const held = withBudgetHeld(decision);
+  const drained = drainedOf(facts, decision);
+  const [first] = drained;
+  if (first === undefined) return held;
+  const wait = windowWait(facts, first);
+  const isKnown = facts.cordonFault === undefined;
+  const findings = { ...decision.findings, drainTurn: isKnown ? wait : undefined };
+  if (!isTurnNear(facts)) return { ...held, findings };
+  const quorate = quorateState(facts, decision.health);
+  const isOpen =
+    wait === undefined &&
+    decision.evict === undefined &&
+    drained.every((each) => mayStop(facts, each, quorate).allowed);
+  return {
+    ...(isOpen ? decision : held),
+    findings,
+    needsFreshResponses: true,
+    requeueAfterMs: Math.min(decision.requeueAfterMs, TURN_CHECK_MS),
+  };
+}
+
+/** The validators of the budget that a drain may be waiting for: all, if the cordons are unknown. */
+function drainedOf(facts: Facts, { budget }: Decision): readonly MemberFacts[] {
+  const { members, cordons = [], cordonFault } = facts;
+  const outside = outsideBudget(budget);
+  return members
+    .filter((each) => isValidator(each) && each.pod?.ready === true)
+    .filter(({ member: { name } }) => !outside.includes(name))
+    .filter(
+      ({ member: { name } }) =>
+        cordonFault !== undefined || cordons.some(({ member }) => member === name),
+    );
+}
