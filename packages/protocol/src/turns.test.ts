@@ -52,7 +52,7 @@ it("opens no window without the turn's first block, or on old blocks", () => {
 });
 
 it("counts on a validator that was absent once it has signed for a window", () => {
-  const tracker = follow(follow(new Follower(1_000), [1, 20]), 21, 22, THREE);
+  const tracker = follow(follow(new Follower(1_000), [1, 20]), [21, 22], THREE);
   expect(tracker.read("d", 22_000).unsteady).toEqual([]);
   expect(follow(tracker, [23, 23], THREE).read("d", 23_000).unsteady).toEqual(["d"]);
   expect(follow(tracker, [24, 33], FOUR, THREE).read("d", 33_000).unsteady).toEqual(["d"]);
@@ -60,7 +60,7 @@ it("counts on a validator that was absent once it has signed for a window", () =
 });
 
 it("calls a validator silent after two thirds of a turn without its vote", () => {
-  const tracker = follow(follow(new Follower(1_000), [1, 20]), 21, 39, THREE);
+  const tracker = follow(follow(new Follower(1_000), [1, 20]), [21, 39], THREE);
   expect(tracker.read("d", 39_000).isSilent).toBe(false);
   expect(follow(tracker, [40, 40], THREE).read("d", 40_000).isSilent).toBe(true);
 });
