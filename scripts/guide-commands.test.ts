@@ -7,10 +7,15 @@ import { expect, it } from "vitest";
 
 const SETS_VARIABLES = "it only sets variables, as the tests do";
 const PARSED = "scripts/chaos-page.test.ts parses the command line";
+const FOUNDS =
+  "operator/src/controllers/network/keys/founding.test.ts runs the command on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
   "backup: Backup and restore": SETS_VARIABLES,
   "bucket: Backups in a bucket": SETS_VARIABLES,
+  "consortium-founding: Accept the genesis": FOUNDS,
+  "consortium-founding: Assemble the genesis": FOUNDS,
+  "consortium-founding: Publish your entry": FOUNDS,
   "consortium-peers: Move an address":
     "operator/src/controllers/network/peers/peers.test.ts moves ports on the fake API server",
   "install: Install": SETS_VARIABLES,

@@ -18,7 +18,7 @@ An option or argument in seconds or milliseconds also takes a [duration](config.
 
 ## Making a network by hand
 
-Each member creates its keys and its entry, and sends only the entry, so whoever creates the network needs no private key. The proofs in an entry are valid only for this chain id.
+Each member creates its keys and its entry, and sends only the entry, so whoever creates the network needs no private key. The proofs in an entry are valid only for this chain id. They cover neither owner nor tier, so each member checks the result with \`time-cli genesis inspect genesis.json --member FILE\`. Parties that do not trust each other [found a chain together](../operations/consortium-founding.md).
 
 \`\`\`sh
 time-cli keys generate validator-key.json

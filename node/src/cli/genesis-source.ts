@@ -2,8 +2,11 @@
 // entries written by `time-cli genesis member`, with proofs of possession, so no private key has to be shared.
 
 import { dirname, resolve } from "node:path";
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { holdingsOf, validatorDifference } from "@timecoin/protocol/consortium/difference";
+import { addressOf } from "@timecoin/protocol/crypto/address";
 import {
+  addressNetworkOf,
   formatGenesis,
   type Genesis,
   GenesisFileSchema,
@@ -49,6 +52,13 @@ export function readGenesisSource(path: string): GenesisSource {
   return { ...parsed.data, members };
 }
 
+/** Parses the value of `--allocation`. */
+export function allocationOf(text: string): { address: string; amount: string } {
+  const [address = "", amount, ...rest] = text.split("=");
+  if (amount !== undefined && rest.length === 0) return { address: address.trim(), amount };
+  throw new CodedError("CLI_USAGE", `--allocation ${text}: expected ADDRESS=AMOUNT`);
+}
+
 function readMember(path: string): unknown {
   const text = readText(path);
   try {
@@ -56,6 +66,22 @@ function readMember(path: string): unknown {
   } catch {
     throw invalid(path, "is not JSON; `time-cli genesis member` writes such files");
   }
+}
+
+/**
+ * No proof covers a member's owner and tier, so whoever creates the genesis can change them.
+ * @throws CodedError GENESIS_INVALID unless the genesis has the entry in this file.
+ */
+export function checkMember(genesis: Genesis, path: string): void {
+  const member = Shape.validators.element.safeParse(readMember(path));
+  if (!member.success) throw invalid(path, faultsOf(member.error));
+  const { validators } = holdingsOf(genesis);
+  // A member that names no owner earns for the address of its key, which the operator writes out.
+  const ofKey = addressOf(fromHex(member.data.publicKey, 32), addressNetworkOf(genesis.profile));
+  const hasOwner = validators.some(({ name, owner }) => name === member.data.name && owner);
+  const wanted = { ...member.data, owner: member.data.owner ?? (hasOwner ? ofKey : undefined) };
+  const difference = validatorDifference(validators, wanted, path);
+  if (difference !== undefined) throw new CodedError("GENESIS_INVALID", difference);
 }
 
 /** The genesis.json text of a source, checked in full. */

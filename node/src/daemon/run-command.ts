@@ -1,8 +1,10 @@
 // The commands of `timed`, and the process lifecycle of `timed run`. Signal handlers are installed
 // first, so a stop request during startup is honoured. Exit codes are in daemon-exit-codes.ts.
 
+import { dirname, join } from "node:path";
 import { CodedError, ok, orThrow, type Result } from "@timecoin/protocol/types/errors";
 import { NEWEST_RULES } from "@timecoin/protocol/types/rules";
+import { admittedByOption } from "@timecoin/runtime/founding-commands";
 import { repeatedSignal } from "@timecoin/runtime/repeated-signal";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
@@ -11,12 +13,14 @@ import { type Command } from "commander";
 import { namingFullDisk } from "../adapters/disk-full.ts";
 import { createLog, type NodeLog } from "../adapters/log.ts";
 import { describeConfig } from "../config/describe.ts";
+import { CONFIG_FILE_VARIABLE } from "../config/environment-layer.ts";
 import { addConfigFlags, configFlagsOf } from "../config/flags.ts";
 import { type ConfigRequest, loadConfig } from "../config/load.ts";
 import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./keys/init-command.ts";
+import { acceptFounding, type FoundingFiles } from "./keys/init-founding.ts";
 import { addMigrateCommand } from "./migration/migrate-command.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
 
@@ -32,20 +36,7 @@ export function addRunCommands(program: Command): void {
       false,
     );
   addConfigFlags(run).action(() => runNode(run));
-  const init = program
-    .command("init")
-    .description("create the sign state of a new validator, once, before its first start")
-    .option("-c, --config <file>", "configuration file (YAML)")
-    .option(
-      "--signed-up-to <height>",
-      "assert that the key signed nothing above this height, if its sign state is permanently lost",
-      wholeNumber(0, Number.MAX_SAFE_INTEGER - 1),
-    );
-  addConfigFlags(init).action(async () => {
-    const { signedUpTo } = init.opts<{ signedUpTo?: number }>();
-    const text = await initValidator(loadedConfig(init), signedUpTo);
-    process.stdout.write(`${text}\n`);
-  });
+  addInitCommand(program);
   const config = program
     .command("config")
     .description("print the effective configuration and where each value comes from")
@@ -57,6 +48,51 @@ export function addRunCommands(program: Command): void {
   addHaltCommands(program, (text) => process.stdout.write(text));
   addChainCommands(program);
   addMigrateCommand(program);
+}
+
+interface InitOptions extends Partial<FoundingFiles> {
+  readonly config?: string;
+  readonly signedUpTo?: number;
+}
+
+function addInitCommand(program: Command): void {
+  const init = program
+    .command("init")
+    .description("create the sign state of a new validator, once, before its first start")
+    .option("-c, --config <file>", "configuration file (YAML)")
+    .option(
+      "--signed-up-to <height>",
+      "assert that the key signed nothing above this height, if its sign state is permanently lost",
+      wholeNumber(0, Number.MAX_SAFE_INTEGER - 1),
+    )
+    .option(
+      "--founding <file>",
+      "first check that this founding file has this party's entry, and write the genesis and the peers file",
+    )
+    .addOption(admittedByOption())
+    .option(
+      "--party <file>",
+      "this party's entry; defaults to party.json beside the configuration",
+    );
+  addConfigFlags(init).action(async () => {
+    const options = init.opts<InitOptions>();
+    const [config, files] = [loadedConfig(init), foundingFilesOf(options)];
+    if (files !== undefined) process.stdout.write(`${acceptFounding(config, files, Date.now())}\n`);
+    process.stdout.write(`${await initValidator(config, options.signedUpTo)}\n`);
+  });
+}
+
+function foundingFilesOf({
+  founding,
+  admittedBy,
+  party,
+  config,
+}: InitOptions): FoundingFiles | undefined {
+  if ((founding ?? admittedBy ?? party) === undefined) return undefined;
+  if (founding === undefined || admittedBy === undefined)
+    throw new CodedError("CLI_USAGE", "a founding needs both --founding and --admitted-by");
+  const directory = dirname(config ?? process.env[CONFIG_FILE_VARIABLE] ?? ".");
+  return { founding, admittedBy, party: party ?? join(directory, "party.json") };
 }
 
 function requestOf(command: Command): ConfigRequest {

@@ -81,6 +81,12 @@ export function clientOf(
 export const urlOption = (flags: string, description: string, url: string): Option =>
   new Option(flags, description).default(url, JSON.stringify(shownUrl(url)));
 
+/** Parses an option that may be repeated. */
+export const collect = (value: string, list: readonly string[]): readonly string[] => [
+  ...list,
+  value,
+];
+
 /** One of `words`, as an option or argument. */
 export const oneOf =
   <T extends string>(words: readonly T[]) =>

@@ -1,4 +1,4 @@
-// `time-cli genesis …`: a member's entry, the genesis.json of a network, its hash and its contents.
+// `time-cli genesis …`: the entry of a member or a party, the genesis.json of a network, its hash and its contents.
 
 import { formatTime } from "@timecoin/protocol/codec/amount";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
@@ -13,20 +13,27 @@ import {
 } from "@timecoin/protocol/genesis";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
+import {
+  type AssembleOptions,
+  addAssemble,
+  PUBLIC_FILE_MODE,
+  readPartyEntry,
+  writeFounding,
+} from "@timecoin/runtime/founding-commands";
 import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import {
+  allocationOf,
+  checkMember,
   createGenesis,
   GenesisSource,
   readGenesisFile,
   readGenesisSource,
 } from "../genesis-source.ts";
-import { OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
-
-const PUBLIC_FILE_MODE = 0o644;
-const collect = (value: string, list: readonly string[]): readonly string[] => [...list, value];
+import { collect, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
+import { addParty } from "./party-command.ts";
 
 interface MemberOptions {
   readonly name: string;
@@ -85,12 +92,6 @@ interface CreateOptions {
   readonly member: readonly string[];
   readonly allocation: readonly string[];
   readonly out: string;
-}
-
-function allocationOf(text: string): { address: string; amount: string } {
-  const [address = "", amount, ...rest] = text.split("=");
-  if (amount !== undefined && rest.length === 0) return { address, amount };
-  throw new CodedError("CLI_USAGE", `--allocation ${text}: expected ADDRESS=AMOUNT`);
 }
 
 function sourceOf(options: CreateOptions): GenesisSource {
@@ -160,11 +161,26 @@ export function addGenesisCommands(program: Command, io: CliIo): void {
   const genesis = program.command("genesis").description("create and inspect genesis.json");
   addMember(genesis, io);
   addCreate(genesis, io);
+  addParty(genesis, io);
+  addAssemble(genesis).action(
+    (files: readonly string[], options: AssembleOptions, command: Command) => {
+      const { value, lines } = writeFounding(files.map(readPartyEntry), options, io.nowMs());
+      show(io, command, value, `${lines.join("\n")}\n`);
+    },
+  );
   genesis
     .command("inspect <file>")
     .description("check a genesis.json in full and show its contents")
-    .action((file: string, _options: unknown, command: Command) => {
-      show(io, command, summaryOf(readGenesisFile(file, io)));
+    .option(
+      "--member <file>",
+      "fail unless it has this entry's keys, owner and tier (repeatable)",
+      collect,
+      [],
+    )
+    .action((file: string, { member }: { member: readonly string[] }, command: Command) => {
+      const read = readGenesisFile(file, io);
+      for (const path of member) checkMember(read, path);
+      show(io, command, summaryOf(read));
     });
   genesis
     .command("hash <file>")

@@ -12,7 +12,7 @@ import type { CliIo } from "../cli-io.ts";
 import { readKeyring } from "../wallet-store.ts";
 import { oneOf, show } from "./command-tools.ts";
 
-const KEY_FILE_MODE = 0o600;
+export const KEY_FILE_MODE = 0o600;
 const FIELDS = ["publicKey", "nodeId", "testnetAddress", "mainnetAddress"] as const;
 
 /** What may be known of a key. */

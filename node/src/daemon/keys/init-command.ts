@@ -2,6 +2,9 @@
 // Whoever runs it asserts that the key has signed nothing under this genesis. The node must be
 // stopped.
 
+import { toHex } from "@timecoin/protocol/codec/hex";
+import { bondText, holdingsOf } from "@timecoin/protocol/consortium/difference";
+import type { Genesis } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
@@ -42,7 +45,10 @@ export async function initValidator(
       // The damaged log may have held a signature of the key, so only --signed-up-to may proceed
       // without it.
       if (chain.wal.damage !== undefined && signedUpTo === undefined) throw chain.wal.damage;
-      return describe(initKey(config, publicKey, chain, signedUpTo), config, signedUpTo);
+      const done = describe(initKey(config, publicKey, chain, signedUpTo), config, signedUpTo);
+      return [...(signedUpTo === undefined ? bondOf(chain.genesis, publicKey) : []), done].join(
+        "\n",
+      );
     } finally {
       chain.wal.close();
       await finished((done) => chain.store.close(done));
@@ -51,6 +57,12 @@ export async function initValidator(
     await lock.release();
   }
 }
+
+/** No proof covers the owner and the tier, so whoever wrote the genesis has chosen them. */
+const bondOf = (genesis: Genesis, publicKey: Uint8Array): readonly string[] =>
+  holdingsOf(genesis)
+    .validators.filter((each) => each.publicKey === toHex(publicKey))
+    .map((each) => `in the genesis, ${bondText(each)}`);
 
 function describe(
   outcome: InitOutcome,

@@ -32,6 +32,9 @@ export function holdingsOf({ validators, allocations, profile }: Genesis): Holdi
   };
 }
 
+export const bondText = ({ name, owner = "none", tier = "Bronze" }: Validator): string =>
+  `${name} has the owner ${owner} and the tier ${tier}`;
+
 const FIELDS: readonly (readonly [string, (validator: Validator) => string])[] = [
   ["validator key", ({ publicKey }) => publicKey],
   ["node key", ({ nodeKey }) => nodeKey],

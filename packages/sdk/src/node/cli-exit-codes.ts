@@ -48,6 +48,8 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   IDEMPOTENCY_MISMATCH: "usage",
   IDEMPOTENCY_UNKNOWN: "notFound",
   GENESIS_INVALID: "file",
+  PARTY_INVALID: "file",
+  FOUNDING_REFUSED: "file",
   CHAOS_EXPERIMENT: "usage",
   CHAOS_TARGET: "usage",
   CHAOS_QUORUM: "usage",

@@ -3,7 +3,7 @@
  * names first claims only if the genesis was awaited, and its entries name them (docs/adr/0094).
  */
 
-import { holdingsOf } from "@timecoin/protocol/consortium/difference";
+import { bondText, holdingsOf } from "@timecoin/protocol/consortium/difference";
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { firstFaults } from "@timecoin/protocol/types/errors";
 import type { GenesisFacts, GenesisValidatorFacts } from "../../../desired/context.ts";
@@ -86,10 +86,7 @@ function bondsOf(genesis: Genesis, members: readonly GenesisValidatorFacts[]): r
   const bonds = members.flatMap(({ name, publicKey }) =>
     validators
       .filter((each) => each.publicKey === publicKey)
-      .map(
-        ({ owner = "none", tier = "Bronze" }) =>
-          `${name} has the owner ${owner} and the tier ${tier}`,
-      ),
+      .map((each) => bondText({ ...each, name })),
   );
   return firstFaults(bonds);
 }

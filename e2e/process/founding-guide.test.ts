@@ -1,0 +1,85 @@
+// Four parties without Kubernetes found a chain, with the commands of docs/operations/consortium-founding.md.
+
+import { cpSync, mkdirSync, mkdtempDisposableSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { readStatus } from "@timecoin/sdk/ops-client";
+import { expect, it } from "vitest";
+import { blocksOf, installPrograms } from "../tools/network/guides.ts";
+import { DaemonProcess } from "../tools/processes/daemon-process.ts";
+import { freePort } from "../tools/processes/free-port.ts";
+import { run } from "../tools/run-command.ts";
+import { waitFor } from "../tools/wait-for.ts";
+
+const WAIT_MS = 60_000;
+const [makeEntry = "", init = "", start = ""] = blocksOf(
+  "consortium-founding",
+  "A party without Kubernetes",
+  3,
+);
+
+class Party extends DaemonProcess {
+  readonly folder: string;
+  readonly opsUrl: string;
+  readonly #env: Record<string, string>;
+
+  constructor(root: string, name: string, ports: { readonly p2p: number; readonly ops: number }) {
+    super(join(root, `${name}.log`));
+    this.folder = join(root, name);
+    this.opsUrl = `http://127.0.0.1:${ports.ops}`;
+    mkdirSync(this.folder);
+    this.#env = {
+      PATH: `${root}:${process.env["PATH"]}`,
+      PARTY: name,
+      CHAIN: "joint-1",
+      HOST: "127.0.0.1",
+      PORT: String(ports.p2p),
+      TIMECOIN_P2P_HOST: "127.0.0.1",
+      TIMECOIN_RPC_PORT: "0",
+      TIMECOIN_OPS_HOST: "127.0.0.1",
+      TIMECOIN_OPS_PORT: String(ports.ops),
+    };
+  }
+
+  async type(commands: string): Promise<string> {
+    const options = { cwd: this.folder, env: this.#env, timeoutMs: WAIT_MS };
+    return (await run("bash", ["-euc", commands], options)).stdout;
+  }
+
+  start(): void {
+    this.run("bash", ["-c", `cd '${this.folder}' && exec ${start}`], this.#env);
+  }
+}
+
+it("every party signs the first blocks", async () => {
+  using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-founding-"));
+  installPrograms(root.path);
+  const parties: Party[] = [];
+  for (const name of ["north", "east", "south", "west"])
+    parties.push(new Party(root.path, name, { p2p: await freePort(), ops: await freePort() }));
+  await Promise.all(parties.map((party) => party.type(makeEntry)));
+  const assembled = await parties[0]?.type(
+    "time-cli --json genesis assemble ../*/party.json --admitted-by north --empty-block-interval 200ms --out ../founding.json",
+  );
+  const { genesisHash } = JSON.parse(assembled ?? "") as { genesisHash: string };
+  for (const { folder } of parties)
+    cpSync(join(root.path, "founding.json"), join(folder, "founding.json"));
+  for (const printed of await Promise.all(parties.map((party) => party.type(init))))
+    expect(printed).toMatch(new RegExp(`genesis hash ${genesisHash}[^]*has signed nothing`));
+  try {
+    for (const party of parties) party.start();
+    for (const { opsUrl } of parties) {
+      const status = await waitFor("the party signs", WAIT_MS, async () => {
+        const now = await readStatus(opsUrl, 2_000);
+        const hasSigned = now !== undefined && now.self.lastSignedHeight > 0;
+        return hasSigned ? { done: now } : { waiting: now?.self.notSigning ?? "no block" };
+      });
+      expect([status.genesisHash, status.self.signState]).toEqual([
+        genesisHash,
+        expect.stringMatching(/new|kept/),
+      ]);
+    }
+  } finally {
+    await Promise.all(parties.map((party) => party.end("SIGKILL")));
+  }
+});

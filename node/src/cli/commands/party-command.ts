@@ -1,0 +1,163 @@
+// `time-cli genesis party`: the files of a party that founds a chain with one validator, and runs it by hand
+// (docs/adr/0094). No file is overwritten, and nothing is written unless the entry is valid.
+
+import { existsSync, mkdirSync } from "node:fs";
+import { join, relative } from "node:path";
+import { toHex } from "@timecoin/protocol/codec/hex";
+import {
+  formatPartyEntry,
+  type PartyEntry,
+  parsePartyEntry,
+  treasuryFunding,
+  validatorNameOf,
+} from "@timecoin/protocol/consortium/party-entry";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { generateKeyPair, type KeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import {
+  addressNetworkOf,
+  GenesisFileSchema,
+  type GenesisProfile,
+  genesisValidatorOf,
+} from "@timecoin/protocol/genesis";
+import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
+import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
+import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { type Command, Option } from "commander";
+import { stringify } from "yaml";
+import type { CliIo } from "../cli-io.ts";
+import { allocationOf } from "../genesis-source.ts";
+import { collect, show, warn } from "./command-tools.ts";
+import { KEY_FILE_MODE } from "./key-commands.ts";
+
+interface PartyOptions {
+  readonly party: string;
+  readonly chainId: string;
+  readonly profile: GenesisProfile;
+  readonly address?: string;
+  readonly owner?: string;
+  readonly tier: Tier;
+  readonly allocation: readonly string[];
+  readonly validatorKey?: string;
+  readonly nodeKey?: string;
+  readonly treasuryKey?: string;
+  readonly dir: string;
+}
+
+interface Key extends KeyPair {
+  readonly path: string;
+  readonly isNew: boolean;
+}
+
+type Keys = Readonly<Record<"validator" | "node" | "treasury", Key>>;
+
+/** A file that an option names must exist. One in the directory is used if it does. */
+function keyOf(io: CliIo, named: string | undefined, fallback: string): Key {
+  const path = named ?? fallback;
+  const isNew = named === undefined && !existsSync(path);
+  return { ...(isNew ? generateKeyPair(io.randomBytes(32)) : readKeyFile(path)), path, isNew };
+}
+
+function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): PartyEntry {
+  const { party, chainId, profile, tier } = options;
+  const treasuryAddress = addressOf(treasury.publicKey, addressNetworkOf(profile));
+  const seeds = { validatorSeed: validator.seed, nodeSeed: node.seed };
+  const keys = genesisValidatorOf(chainId, validatorNameOf(party, "val-0"), seeds);
+  const address = options.address?.trim().toLowerCase();
+  const entry = {
+    type: STORED_FORMATS.party,
+    party,
+    chainId,
+    profile,
+    validators: [{ ...keys, owner: options.owner?.trim() ?? treasuryAddress, tier }],
+    allocations: [
+      ...options.allocation.map(allocationOf),
+      ...treasuryFunding(profile, treasuryAddress),
+    ],
+    admissionKey: toHex(treasury.publicKey),
+    peers: address === undefined ? [] : [`${nodeIdOf(node.publicKey)}@${address}`],
+  };
+  return orThrow(parsePartyEntry(entry), "the entry of these options is invalid: ");
+}
+
+/** The node listens on the port of its address. Its paths are relative to the configuration. */
+function configOf({ profile, peers: [peer] }: PartyEntry, keys: Keys, dir: string): string {
+  const port = peer === undefined ? undefined : Number(peer.split(":").at(-1));
+  return stringify({
+    profile,
+    dataDir: "data",
+    genesisFile: "genesis.json",
+    keys: {
+      validatorKeyFile: relative(dir, keys.validator.path),
+      nodeKeyFile: relative(dir, keys.node.path),
+    },
+    p2p: { port, peersFile: "peers.txt" },
+    rpc: { host: "127.0.0.1" },
+    ops: { takeTurns: true },
+  });
+}
+
+function makeDirectory(path: string): void {
+  try {
+    mkdirSync(path, { recursive: true });
+  } catch (cause) {
+    throw new CodedError("CLI_FILE", `${path}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+function writeParty(io: CliIo, command: Command, options: PartyOptions): void {
+  const { dir } = options;
+  const files = { entry: join(dir, "party.json"), config: join(dir, "node.yaml") };
+  const taken = Object.values(files).find((path) => existsSync(path));
+  if (taken !== undefined) throw new CodedError("CLI_FILE_EXISTS", `${taken} exists`);
+  const keys = {
+    validator: keyOf(io, options.validatorKey, join(dir, "validator-key.json")),
+    node: keyOf(io, options.nodeKey, join(dir, "node-key.json")),
+    treasury: keyOf(io, options.treasuryKey, join(dir, "treasury-key.json")),
+  };
+  const entry = entryOf(options, keys);
+  makeDirectory(dir);
+  const made = Object.values(keys).filter(({ isNew }) => isNew);
+  for (const { path, seed } of made) writeNewFile(path, formatSeed(seed), KEY_FILE_MODE);
+  writeNewFile(files.config, configOf(entry, keys, dir), PUBLIC_FILE_MODE);
+  writeNewFile(files.entry, formatPartyEntry(entry), PUBLIC_FILE_MODE);
+  if (entry.peers.length === 0)
+    warn(io, command, "without --address, the other parties cannot dial this node");
+  if (keys.treasury.isNew)
+    warn(io, command, `the node does not need ${keys.treasury.path}: keep it on another machine`);
+  const owner = entry.validators[0]?.owner;
+  show(io, command, { party: entry.party, owner, ...files, newKeys: made.map(({ path }) => path) });
+}
+
+export function addParty(genesis: Command, io: CliIo): void {
+  genesis
+    .command("party")
+    .description(
+      "write the keys, the entry party.json and node.yaml of a party that founds a chain",
+    )
+    .requiredOption("--party <name>", "this party's name, in lowercase letters, digits and dashes")
+    .requiredOption("--chain-id <id>", "name of the chain")
+    .addOption(
+      new Option("--profile <profile>", "kind of network")
+        .choices(GenesisFileSchema.shape.profile.options)
+        .default("Testnet"),
+    )
+    .option("--address <host:port>", "where the other parties dial the node")
+    .option("--owner <address>", "gets the bond and the rewards; defaults to the treasury")
+    .addOption(
+      new Option("--tier <tier>", "1, 10 or 100 bonds, and rewards to match")
+        .choices(TIERS)
+        .default("Bronze"),
+    )
+    .option("--allocation <address=amount>", "initial coins, in TIME (repeatable)", collect, [])
+    .option("--validator-key <file>", "an existing key file that will sign votes")
+    .option("--node-key <file>", "an existing key file of the peer links")
+    .option(
+      "--treasury-key <file>",
+      "an existing key file that pays fees, and may admit validators",
+    )
+    .option("--dir <directory>", "where to write; key files that are there are used", ".")
+    .action((options: PartyOptions, command: Command) => writeParty(io, command, options));
+}

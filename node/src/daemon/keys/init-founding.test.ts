@@ -1,0 +1,117 @@
+// The files of `time-cli genesis party` and `assemble`, as `timed init --founding` checks them.
+
+import { randomBytes } from "node:crypto";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { PartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import { partyEntry } from "@timecoin/protocol/test/parties";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import { readPartyEntry } from "@timecoin/runtime/founding-commands";
+import { afterEach, beforeEach, expect, it } from "vitest";
+import { parsePeerList } from "../../adapters/ws-transport/addresses/peer-list.ts";
+import type { CliIo } from "../../cli/cli-io.ts";
+import { runCli } from "../../cli/program.ts";
+import { loadConfig } from "../../config/load.ts";
+import { acceptFounding, type FoundingFiles } from "./init-founding.ts";
+
+const EAST = partyEntry("east");
+const THIEF = EAST.validators[0]?.owner ?? "";
+let root: string;
+let entry: PartyEntry;
+let files = 0;
+
+const own = (name: string) => join(root, "north", name);
+
+async function cli(...args: readonly string[]) {
+  let text = "";
+  const print = (more: string) => void (text += more);
+  const io = { env: {}, out: print, err: print, randomBytes, nowMs: Date.now };
+  const code = await runCli(["genesis", ...args], io as Partial<CliIo> as CliIo, "1.2.3");
+  return { code, text };
+}
+
+const party = (...more: readonly string[]) =>
+  cli("party", "--party=north", "--chain-id=joint-1", `--dir=${own("")}`, ...more);
+
+function saved(value: unknown): string {
+  const path = join(root, `file-${files++}`);
+  writeFileSync(path, JSON.stringify(value));
+  return path;
+}
+
+async function assembled(north: PartyEntry, ...more: readonly string[]): Promise<string> {
+  const out = join(root, `file-${files++}`);
+  await cli("assemble", saved(north), saved(EAST), "--admitted-by=east", `--out=${out}`, ...more);
+  return out;
+}
+
+function accept(founding: string, more: Partial<FoundingFiles> = {}, env = {}): string {
+  const { config } = orThrow(loadConfig({ file: own("node.yaml"), env, directory: root }));
+  const given = { founding, party: own("party.json"), admittedBy: "east", ...more };
+  return acceptFounding(config, given, Date.now());
+}
+
+const withValidator = (fields: object): PartyEntry => ({
+  ...entry,
+  validators: entry.validators.map((each) => ({ ...each, ...fields })),
+});
+
+beforeEach(async () => {
+  root = mkdtempSync(join(tmpdir(), "timecoin-party-"));
+  await party("--address= North.Example:30100 ");
+  entry = readPartyEntry(own("party.json"));
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+it("writes the genesis and the peers once, and keeps them from another founding", async () => {
+  const founding = await assembled(entry);
+  expect(accept(founding)).toContain("genesis.json: written");
+  const { peers, badLines } = parsePeerList(readFileSync(own("peers.txt"), "utf8"));
+  expect(peers.map(({ address }) => address?.text)).toEqual([...entry.peers, ...EAST.peers]);
+  expect(badLines).toEqual([]);
+  expect(accept(founding)).toContain("genesis.json: exists, and is unchanged");
+  const other = await assembled(entry, "--max-silent-blocks=100");
+  expect(() => accept(other)).toThrow("the genesis of another chain");
+});
+
+it("writes nothing if the founding, the entry or the configuration does not fit", async () => {
+  const [good, stolen] = [await assembled(entry), await assembled(withValidator({ owner: THIEF }))];
+  const ofCluster = withValidator({ claim: "a-claim" });
+  const inCluster = await assembled(ofCluster);
+  expect(() => accept(stolen)).toThrow(`has the owner ${THIEF}`);
+  expect(() => accept(good, { admittedBy: "north" })).toThrow("admitted by east");
+  expect(() => accept(good, { party: saved(EAST) })).toThrow("has no validator with the key");
+  expect(() => accept(inCluster, { party: saved(ofCluster) })).toThrow("first start in a cluster");
+  expect(() => accept(good, {}, { TIMECOIN_PROFILE: "Devnet" })).toThrow(
+    "configuration says Devnet",
+  );
+  expect(() => accept(own("party.json"))).toThrow("is not the output of `assemble`");
+  expect([existsSync(own("genesis.json")), existsSync(own("peers.txt"))]).toEqual([false, false]);
+});
+
+it("`genesis party` overwrites nothing, uses the keys that are there, and writes no invalid entry", async () => {
+  expect(await party()).toEqual({ code: 3, text: expect.stringContaining("party.json exists") });
+  for (const name of ["party.json", "node.yaml"]) rmSync(own(name));
+  expect((await party("--address=no-port")).text).toContain("HOST:PORT");
+  expect((await party("--owner=TIME0")).text).toContain("owner");
+  expect(readdirSync(own(""))).toHaveLength(3);
+  await party(`--owner=${THIEF}`, "--tier=Gold");
+  expect(readPartyEntry(own("party.json")).validators).toEqual(
+    withValidator({ owner: THIEF, tier: "Gold" }).validators,
+  );
+});
+
+it("`genesis inspect --member` finds an owner or a tier that was changed", async () => {
+  accept(await assembled(entry));
+  const [member] = entry.validators;
+  const inspect = (fields: object) =>
+    cli("inspect", own("genesis.json"), `--member=${saved({ ...member, ...fields })}`);
+  expect((await inspect({})).code).toBe(0);
+  expect(await inspect({ owner: THIEF })).toEqual({
+    code: 3,
+    text: expect.stringContaining(`and ${THIEF} in`),
+  });
+  expect((await inspect({ owner: undefined })).text).toContain(`has the owner ${member?.owner}`);
+  expect((await inspect({ tier: "Gold" })).text).toContain("has the tier Bronze, and Gold");
+});
