@@ -34,6 +34,7 @@ export interface AcceptOptions {
   readonly entry?: string;
   /** A directory. */
   readonly manifests?: string;
+  readonly dryRun?: true;
   readonly timeoutMs: number;
 }
 
@@ -51,6 +52,7 @@ export async function accept(
       "say with --admitted-by who may admit later validators: the name of a party, a public key, or anyone",
     );
   const { value, lines } = checkFounding(founding, { entry, admittedBy }, Date.now());
+  if (options.dryRun) return { value, lines };
   const change = changeOf(name, founding, entry);
   if (options.manifests !== undefined) {
     const files = writeManifests(options.manifests, name, change);
@@ -77,7 +79,7 @@ async function ownSide(
 ): Promise<{ readonly network?: TimeCoinNetwork; readonly entry: PartyEntry }> {
   if (options.entry === undefined) return await publishedEntry(kubectl, name, options.timeoutMs);
   const entry = readPartyEntry(options.entry);
-  if (options.manifests !== undefined) return { entry };
+  if (options.manifests !== undefined || options.dryRun) return { entry };
   const network = await networkBy(kubectl, ["get", NETWORKS, name]);
   const { chain, consortium } = network.spec;
   if (chain.genesis.awaited !== undefined && consortium?.party === entry.party)

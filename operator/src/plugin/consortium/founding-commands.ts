@@ -64,6 +64,7 @@ function addAccept(consortium: Command, { connect, print }: ConsortiumTools): vo
       "check that a founding file has this party's entry, show its terms, and start with it",
     )
     .addOption(admittedByOption())
+    .addOption(new Option("--dry-run", "only check, and show the terms").conflicts("manifests"))
     .option("--manifests <directory>", "write a ConfigMap and a patch there, and change nothing")
     .option(
       "--entry <file>",

@@ -255,6 +255,8 @@ it("writes manifests that start the network, without a call of kubectl", async (
   const entry = await north.entry();
   const file = await assembled(entry);
   north.verbs.length = 0;
+  expect((await accept(file, "--dry-run")).text).toContain("genesis hash");
+  expect(new Set(north.verbs.splice(0))).toEqual(new Set(["get"]));
   const args = [`--entry=${saved(entry)}`, `--manifests=${folder}`];
   expect([(await accept(file, ...args)).code, north.verbs]).toEqual([0, []]);
   expect((await accept(file, ...args)).text).toContain("exists");
