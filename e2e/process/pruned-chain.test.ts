@@ -4,7 +4,10 @@
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
+import { BlockProver } from "@timecoin/operator/internal/observe/block-prover";
+import { systemClock } from "@timecoin/operator/kube/clock";
 import { connect } from "@timecoin/sdk";
+import { createRpcClient } from "@timecoin/sdk/rpc-client";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { LocalNetwork, type LocalNode } from "../tools/processes/local-network.ts";
 import { waitFor } from "../tools/wait-for.ts";
@@ -32,6 +35,18 @@ const untilLogged = (node: LocalNode, text: string, before = ""): Promise<void> 
   );
 const baseOf = async (node: LocalNode): Promise<number> =>
   (await node.rpc<{ baseHeight: number }>("getblockchaininfo")).baseHeight;
+
+/** The block that the operator of a small party proves through this member. */
+async function provenThrough(node: LocalNode, height: number, trust: string) {
+  const genesis = { hash: (await node.answer()).genesisHash, text: network.genesisText };
+  const task = { genesis, trusted: [trust] };
+  const prover = new BlockProver(systemClock);
+  prover.follow(task);
+  await prover.advance(() => [
+    { client: createRpcClient(rpcUrlOf(node.plan), { timeoutMs: WAIT_MS }), height },
+  ]);
+  return prover.follow(task);
+}
 
 beforeAll(async () => {
   network = await LocalNetwork.create(4, { emptyBlockIntervalMs: 150 });
@@ -88,6 +103,9 @@ it("lets a node that was down for long report that no peer has its next block, a
   await untilLogged(node, "joined by snapshot");
   await node.waitForHeight(height + 1, WAIT_MS);
   expect(await baseOf(node)).toBeGreaterThan(1);
+  expect(await provenThrough(node, height + 1, `${height}:${hash}`)).toBe(
+    `${height + 1}:${await network.node(0).rpc<string>("getblockhash", [height + 1])}`,
+  );
   const address = network.plan.accounts[0]?.address;
   const history = () => node.rpc<{ completeFrom: number }>("listpayments", [address]);
   await expect.poll(async () => (await history()).completeFrom).toBeGreaterThan(1);

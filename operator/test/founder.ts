@@ -13,6 +13,8 @@ export class Founder {
   readonly party: string;
   /** The verbs of the plugin's calls of kubectl. */
   readonly verbs: string[] = [];
+  /** What each of these calls was about. */
+  readonly plurals: string[] = [];
 
   private constructor(bench: OperatorBench, party: string) {
     this.bench = bench;
@@ -67,13 +69,21 @@ export class Founder {
   }
 
   async #kubectl(args: readonly string[], input = ""): Promise<string> {
-    const [verb = "", plural, name = "", , patch = ""] = args;
+    const [verb = "", plural = "", name = "", , patch = ""] = args;
     this.verbs.push(verb);
+    this.plurals.push(plural);
     if (verb === "apply") await this.give(JSON.parse(input) as KubeObject);
     if (verb === "patch")
       await this.patch((JSON.parse(patch.replace("--patch=", "")) as { spec: JsonObject }).spec);
+    if (plural === "timecoinnodes") {
+      const items = this.bench.names("TimeCoinNode");
+      return JSON.stringify({
+        items: items.map((each) => this.bench.object("TimeCoinNode", each)),
+      });
+    }
+    const kinds = { configmaps: "ConfigMap", secrets: "Secret" } as const;
     const object = this.bench.object(
-      plural === "configmaps" ? "ConfigMap" : "TimeCoinNetwork",
+      kinds[plural as keyof typeof kinds] ?? "TimeCoinNetwork",
       name,
     );
     return object === undefined ? "" : JSON.stringify(object);

@@ -13,7 +13,7 @@ import type { OperatorBench } from "./operator-bench.ts";
 export const FOUNDERS = [0, 1, 2, 3];
 const BANK_SEED = new Uint8Array(32).fill(200);
 const BANK = { seed: BANK_SEED, publicKey: publicKeyOf(BANK_SEED) };
-const BANK_ADDRESS = addressOf(BANK.publicKey, "testnet");
+export const BANK_ADDRESS = addressOf(BANK.publicKey, "testnet");
 
 /** The text of its genesis. The fake chain's blocks are a second apart, so they stay in the past. */
 export const jointGenesis = (parameters: object = {}, ageMs = 3_600_000): string =>

@@ -10,7 +10,14 @@ const partyName = text(
   "must be lowercase letters, digits and dashes, e.g. north-bank",
 );
 
-const PartnerSchema = z.object({
+export const trustedBlockText = () =>
+  text(
+    80,
+    /^[1-9][0-9]{0,14}:[0-9a-f]{64}$/,
+    "must be HEIGHT:HASH, with a hash of 64 lowercase hex digits",
+  );
+
+export const PartnerSchema = z.object({
   name: partyName.describe("Name of the party"),
   nodes: z
     .array(
@@ -36,11 +43,7 @@ export const ConsortiumSchema = z
       .optional()
       .describe("The other parties. A change restarts no member")
       .meta(mapByName),
-    trustedBlock: text(
-      80,
-      /^[1-9][0-9]{0,14}:[0-9a-f]{64}$/,
-      "must be HEIGHT:HASH, with a hash of 64 lowercase hex digits",
-    )
+    trustedBlock: trustedBlockText()
       .optional()
       .describe(
         "HEIGHT:HASH of a recent block, from the invitation of a party that joins later. Members without blocks then start from a snapshot, except archives and those with startFrom Genesis. A newer status.chain.trustedBlock takes its place",

@@ -46,6 +46,10 @@ export const PLUGIN_ERRORS = {
     "The operator has not published an entry for the network's current spec. Nothing was changed.",
     "Follow the message. The spec needs chain.genesis.awaited and consortium.party, and the operator must be running.",
   ),
+  PLUGIN_INVITATION: entry(
+    "The file is no valid invitation, or is for another chain or party. Nothing was changed.",
+    "Send your current entry to the holder of the admission key, and use the file that `consortium admit` writes.",
+  ),
   PLUGIN_NO_FAUCET: entry(
     "The network has no faucet. Nothing was paid.",
     "Set spec.faucet to {}, with the command in the message or where the spec is kept. No member restarts.",

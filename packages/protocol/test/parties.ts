@@ -9,7 +9,7 @@ import { genesisValidatorOf } from "../src/genesis.ts";
 import { orThrow } from "../src/types/errors.ts";
 import { STORED_FORMATS } from "../src/types/stored-formats.ts";
 
-const seedOf = (name: string): Uint8Array => sha256(new TextEncoder().encode(name));
+export const seedOf = (name: string): Uint8Array => sha256(new TextEncoder().encode(name));
 
 /** A party with one validator, on a Testnet. */
 export function partyEntry(party: string, chainId = "joint-1"): PartyEntry {

@@ -13,6 +13,7 @@ import { keepPodLabels } from "./drift/pod-labels.ts";
 import { keepRpcLabels } from "./drift/rpc-labels.ts";
 import { createKeys, settleGenesis } from "./keys/create-once.ts";
 import { grantFirstStarts, removeFirstStartPods } from "./keys/first-start.ts";
+import { renewEntry } from "./keys/publish-entry.ts";
 import { keepReservations } from "./keys/reserve.ts";
 import { followRotations } from "./keys/rotated-keys.ts";
 import { keepGroupObjects } from "./membership/group-objects.ts";
@@ -70,6 +71,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   await attempt("grant first starts", () => grantFirstStarts(options, view, decision));
   await attempt("restore the labels of a pod", () => keepPodLabels(options, view, object));
   await attempt("label the pods that serve RPC", () => keepRpcLabels(options, view));
+  await attempt("publish the entry", () => renewEntry(options, view, object));
   await attempt("keep the groups", () => keepGroupObjects(options, view));
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))

@@ -53,7 +53,12 @@ export interface MemberRequest {
   /** For `register`. Without it: Bronze. */
   readonly tier?: Tier;
   /** For `register`: the member's name, and the admission that the spec has for it, as 128 hex digits. */
-  readonly newcomer?: { readonly name: string; readonly admission: string | undefined };
+  readonly newcomer?: {
+    readonly name: string;
+    readonly admission: string | undefined;
+    /** In a consortium: the arguments that name its network to the plugin. */
+    readonly party?: string | undefined;
+  };
   readonly genesis: GenesisFacts;
   /** What the plan knew about the validator and the set. If the chain has changed since, nothing is sent. */
   readonly ruledOn?: { readonly chainState: ChainState; readonly setChanges: number | undefined };
@@ -220,6 +225,11 @@ function admissionFor(
   );
   if (own !== undefined) return admissionOf(signerOf(own.seed), fromHex(genesis.hash, 32), keys);
   if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
+  if (newcomer?.party !== undefined) {
+    const plugin = "kubectl timecoin consortium";
+    const text = `${newcomer.name} needs an admission. Send the holder of the admission key the output of: ${plugin} entry ${newcomer.party}. Then take its reply: ${plugin} join ${newcomer.party} invitation.json`;
+    throw new ScaleRefusal("AwaitingAdmission", text);
+  }
   const command = `time-cli validator admit ${toHex(keys.publicKey)} ${toHex(keys.nodeKey)} --admission-key FILE --genesis FILE`;
   const text = `${newcomer?.name} needs an admission. Put into validators.membership.admissions what the holder of the admission key gets from: ${command}`;
   throw new ScaleRefusal("AwaitingAdmission", text);

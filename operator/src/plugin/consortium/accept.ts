@@ -2,31 +2,21 @@
  * `consortium accept`: checks a founding file against this party's entry, and gives it to the network, or writes the
  * manifests that do. The operator makes the same checks again before it starts a member.
  */
-import { existsSync, mkdirSync } from "node:fs";
-import { join } from "node:path";
 import { admissionKeyOf } from "@timecoin/protocol/consortium/acceptance";
 import { type Founding, formatParties } from "@timecoin/protocol/consortium/founding";
 import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis } from "@timecoin/protocol/genesis";
-import { reasonOf } from "@timecoin/protocol/types/errors";
-import {
-  checkFounding,
-  PUBLIC_FILE_MODE,
-  readFounding,
-  readPartyEntry,
-} from "@timecoin/runtime/founding-commands";
-import { writeNewFile } from "@timecoin/runtime/local-files";
-import { stringify } from "yaml";
-import { API_VERSION, NETWORK_KIND, type TimeCoinNetwork } from "../../api/network.ts";
+import { checkFounding, readFounding, readPartyEntry } from "@timecoin/runtime/founding-commands";
+import type { TimeCoinNetwork } from "../../api/network.ts";
 import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { PARTIES_KEY } from "../../desired/party-entry.ts";
 import { sha256Of } from "../../observe/genesis-reader.ts";
-import { patchArgs } from "../changes.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
 import { NETWORKS, networkBy } from "../view.ts";
 import { publishedEntry } from "./published-entry.ts";
+import { applyChange, writeManifests } from "./spec-change.ts";
 
 export interface AcceptOptions {
   readonly admittedBy?: string;
@@ -64,10 +54,7 @@ export async function accept(
     return { value, lines: [...lines, `${name} has this genesis already; nothing is changed`] };
   if (network?.status.chain !== undefined)
     throw new PluginError("PLUGIN_USAGE", `network ${name} already has a genesis`);
-  const input = JSON.stringify(change.configMap);
-  // A client-side apply keeps a copy in an annotation, which a large genesis does not fit.
-  await kubectl.run(["apply", "--server-side", "--force-conflicts", "--filename=-"], { input });
-  await kubectl.run(patchArgs(name, JSON.stringify({ spec: change.spec })));
+  await applyChange(kubectl, name, change);
   return { value, lines: [...lines, `${name}: the members start with this genesis`] };
 }
 
@@ -104,27 +91,4 @@ function changeOf(network: string, founding: Founding, own: PartyEntry) {
     configMap: { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data },
     spec: { chain: { genesis }, consortium: { partners } },
   };
-}
-
-function writeManifests(
-  directory: string,
-  name: string,
-  { configMap, spec }: ReturnType<typeof changeOf>,
-): readonly string[] {
-  const patch = { apiVersion: API_VERSION, kind: NETWORK_KIND, metadata: { name }, spec };
-  const manifests = new Map<string, object>([
-    [join(directory, `${name}-founding.yaml`), configMap],
-    [join(directory, `${name}-patch.yaml`), patch],
-  ]);
-  const taken = [...manifests.keys()].find((path) => existsSync(path));
-  if (taken !== undefined) throw new PluginError("PLUGIN_FILE", `${taken} exists`);
-  try {
-    mkdirSync(directory, { recursive: true });
-  } catch (error) {
-    throw new PluginError("PLUGIN_FILE", reasonOf(error));
-  }
-  // Kubernetes reads YAML 1.1, in which a party named "no" would be a boolean.
-  for (const [path, manifest] of manifests)
-    writeNewFile(path, stringify(manifest, { version: "1.1", lineWidth: 0 }), PUBLIC_FILE_MODE);
-  return [...manifests.keys()];
 }

@@ -2,8 +2,10 @@
 import type { Command } from "commander";
 import type { ConsortiumTools } from "./consortium-tools.ts";
 import { addFoundingCommands } from "./founding-commands.ts";
+import { addMembershipCommands } from "./membership-commands.ts";
 
 export function addConsortium(program: Command, tools: ConsortiumTools): void {
   const consortium = program.command("consortium").description("share a chain with other parties");
   addFoundingCommands(consortium, tools);
+  addMembershipCommands(consortium, tools);
 }

@@ -16,6 +16,7 @@ export const STORED_FORMATS = {
   genesis0: "timecoin/genesis/0",
   genesis1: "timecoin/genesis/1",
   halt: "timecoin/halt/1",
+  invitation: "timecoin/invitation/1",
   key: "timecoin/ed25519/1",
   party: "timecoin/party/1",
   payment: "timecoin/payment/1",

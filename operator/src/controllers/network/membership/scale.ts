@@ -125,7 +125,11 @@ async function request(
       treasury,
       firstTreasury,
       tier: tierOfGroup(network.spec.validators, subject.member.group),
-      newcomer: { name, admission: admissions.find((each) => each.name === name)?.signature },
+      newcomer: {
+        name,
+        admission: admissions.find((each) => each.name === name)?.signature,
+        party: network.spec.consortium && `${network.name} -n ${network.namespace}`,
+      },
       genesis,
       ruledOn: { chainState: subject.chainState, setChanges: view.facts.chain?.setChanges },
     });

@@ -1,0 +1,199 @@
+/** What a party of a running chain does for another: `add-partner`, `invite` and `admit`. */
+import { existsSync } from "node:fs";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { nodeIdIn, nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
+import { addressOf } from "@timecoin/protocol/crypto/address";
+import { admissionOf } from "@timecoin/protocol/crypto/member-request";
+import { type KeyPair, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import { addressNetworkOf, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
+import { orThrow } from "@timecoin/protocol/types/errors";
+import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
+import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { type Consortium, MAX_PARTNERS } from "../../api/consortium-spec.ts";
+import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
+import { genesisName } from "../../desired/names.ts";
+import { TREASURY_KEY_FILE } from "../../desired/treasury-secret.ts";
+import type { KubeObject } from "../../kube/types.ts";
+import { fileIn } from "../../observe/key-custody.ts";
+import { secretNameOf } from "../../observe/treasury-key.ts";
+import { PluginError } from "../errors.ts";
+import type { Output } from "../output.ts";
+import { type View, warningsOf } from "../view.ts";
+import { formatInvitation, type Invitation } from "./invitation.ts";
+import { carryOut } from "./spec-change.ts";
+
+type Parties = Invitation["parties"];
+
+export interface PartnerOptions {
+  /** Also if the entry has none of the nodes that the partner of its name has. */
+  readonly replace?: true;
+  readonly manifests?: string;
+}
+
+export interface AdmitOptions extends PartnerOptions {
+  readonly out: string;
+  readonly admissionKey?: string;
+}
+
+const usage = (message: string): PluginError => new PluginError("PLUGIN_USAGE", message);
+
+export function consortiumOf({ network }: Pick<View, "network">): Consortium {
+  const { consortium } = network.spec;
+  if (consortium !== undefined) return consortium;
+  throw usage(`network ${network.name} is no party: set spec.consortium.party`);
+}
+
+/** This party as a partner would list it. */
+function ownParty(view: View): Parties[number] {
+  const { peers = [] } = view.network.status.endpoints ?? {};
+  const ids = view.members.flatMap(({ role, nodeID }) =>
+    role === "Validator" && nodeID !== undefined ? [nodeID] : [],
+  );
+  const hidden = ids.filter((id) => peers.every((peer) => nodeIdIn(peer) !== id));
+  return { name: consortiumOf(view).party, nodes: [...peers, ...hidden] };
+}
+
+/** The partners with the party of this entry. */
+function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions): Parties {
+  const { party, partners = [] } = consortiumOf(view);
+  const { id, profile } = view.network.spec.chain;
+  if (entry.chainId !== id || entry.profile !== profile)
+    throw usage(
+      `the entry is for the ${entry.profile} ${entry.chainId}, and this is the ${profile} ${id}`,
+    );
+  if (entry.party === party) throw usage(`the entry has this party's own name, ${party}`);
+  const added = { name: entry.party, nodes: [...nodesOf(entry)] };
+  const ids = new Set(added.nodes.map(nodeIdIn));
+  const overlaps = ({ nodes }: Parties[number]) => nodes.some((node) => ids.has(nodeIdIn(node)));
+  const others = partners.filter(({ name }) => name !== added.name);
+  const holder = [ownParty(view), ...others].find(overlaps);
+  if (holder !== undefined) throw usage(`the entry lists a node of party ${holder.name}`);
+  if (others.length >= MAX_PARTNERS) throw usage(`a party has at most ${MAX_PARTNERS} partners`);
+  const known = partners.find(({ name }) => name === added.name);
+  if (known === undefined) return [...partners, added];
+  if (replace !== true && !overlaps(known))
+    throw usage(
+      `partner ${known.name} has none of the entry's nodes. If the entry is really theirs, add --replace`,
+    );
+  return partners.map((each) => (each === known ? added : each));
+}
+
+/** A warning if the chain would halt without this party. */
+function sizeWarnings({ network: { status } }: View, { party, validators }: PartyEntry): string[] {
+  const present = status.consortium?.parties.find(({ name }) => name === party)?.validators ?? 0;
+  const total = (status.quorum?.total ?? 0) - present + validators.length;
+  if (status.quorum === undefined || 3 * validators.length < total) return [];
+  return [
+    `warning: ${party} would have ${validators.length} of ${total} validators, a third or more, so the chain would halt without it`,
+  ];
+}
+
+function setPartners(view: View, partners: Parties, party: string, options: PartnerOptions) {
+  const to = { kubectl: view.kubectl, name: view.network.name, manifests: options.manifests };
+  return carryOut(to, { spec: { consortium: { partners } } }, `${party} is a partner`);
+}
+
+export async function addPartner(
+  view: View,
+  entry: PartyEntry,
+  options: PartnerOptions,
+): Promise<Output> {
+  const partners = partnersWith(view, entry, options);
+  const done = await setPartners(view, partners, entry.party, options);
+  return { value: { partners }, lines: [...sizeWarnings(view, entry), done] };
+}
+
+async function invitationOf(view: View, partners: Parties): Promise<Invitation> {
+  const { name, status } = view.network;
+  const { trustedBlock } = status.chain ?? {};
+  if (trustedBlock === undefined)
+    throw usage(
+      `network ${name} has no status.chain.trustedBlock. It gets one within two minutes of its first block`,
+    );
+  const found = await view.kubectl.run(["get", "configmaps", genesisName(name), "--output=json"]);
+  const text = (JSON.parse(found) as KubeObject).data?.[GENESIS_KEY] ?? "";
+  const genesis = orThrow(parseGenesis(text), `ConfigMap ${genesisName(name)}: `);
+  return { trustedBlock, parties: [ownParty(view), ...partners], admissions: [], genesis };
+}
+
+function written(view: View, invitation: Invitation, file: string): Output {
+  writeNewFile(file, formatInvitation(invitation), PUBLIC_FILE_MODE);
+  const { trustedBlock, genesis } = invitation;
+  const genesisHash = toHex(genesisHashOf(genesis));
+  return {
+    value: { file, genesisHash, trustedBlock, admitted: invitation.admissions.map((a) => a.name) },
+    lines: [
+      ...warningsOf(view.network),
+      `genesis hash ${genesisHash}`,
+      `trusted block ${trustedBlock}`,
+      `wrote ${file}: send it to the other party`,
+    ],
+  };
+}
+
+export async function invite(view: View, file: string): Promise<Output> {
+  return written(view, await invitationOf(view, consortiumOf(view).partners ?? []), file);
+}
+
+async function treasuryKeyOf(view: View): Promise<KeyPair> {
+  const name = secretNameOf(view);
+  const secret = await view.kubectl.run(["get", "secrets", name, "--output=json"]);
+  const file = fileIn(JSON.parse(secret) as KubeObject, TREASURY_KEY_FILE);
+  if (!file.ok) throw usage(`Secret ${name} ${file.reason}`);
+  return { seed: file.seed, publicKey: publicKeyOf(file.seed) };
+}
+
+/** None if anyone may join. */
+async function admissionsOf(
+  view: View,
+  { validators }: PartyEntry,
+  {
+    genesisHash,
+    keyFile,
+  }: { readonly genesisHash: Uint8Array; readonly keyFile?: string | undefined },
+): Promise<Invitation["admissions"]> {
+  const { name, status } = view.network;
+  if (status.rules?.parameters === undefined)
+    throw usage(`network ${name} has not reported the chain's rules yet`);
+  const { admissionKey } = status.rules;
+  if (admissionKey === undefined) return [];
+  const { seed, publicKey } =
+    keyFile === undefined ? await treasuryKeyOf(view) : readKeyFile(keyFile);
+  try {
+    if (toHex(publicKey) !== admissionKey)
+      throw usage(
+        `${keyFile ?? "this party's treasury"} does not have the chain's admission key ${admissionKey}. Its holder runs admit, with --admission-key if it is a file. Every other party runs add-partner`,
+      );
+    const signer = { publicKey, sign: (message: Uint8Array) => signWithSeed(seed, message) };
+    return validators.map((each) => {
+      const keys = { publicKey: fromHex(each.publicKey, 32), nodeKey: fromHex(each.nodeKey, 32) };
+      const signature = toHex(admissionOf(signer, genesisHash, keys));
+      return { name: each.name, publicKey: each.publicKey, signature };
+    });
+  } finally {
+    seed.fill(0);
+  }
+}
+
+export async function admit(view: View, entry: PartyEntry, options: AdmitOptions): Promise<Output> {
+  const { out, admissionKey: keyFile } = options;
+  if (existsSync(out)) throw new PluginError("PLUGIN_FILE", `${out} exists`);
+  const partners = partnersWith(view, entry, options);
+  const invitation = await invitationOf(view, partners);
+  const genesisHash = genesisHashOf(invitation.genesis);
+  const admissions = await admissionsOf(view, entry, { genesisHash, keyFile });
+  const done = await setPartners(view, partners, entry.party, options);
+  const { value, lines } = written(view, { ...invitation, admissions }, out);
+  // The admission key that an entry offers is its treasury's.
+  const treasury = addressOf(fromHex(entry.admissionKey, 32), addressNetworkOf(entry.profile));
+  return {
+    value: { ...(value as object), treasury },
+    lines: [
+      ...sizeWarnings(view, entry),
+      ...admissions.map(({ name, publicKey }) => `admitted ${name}, key ${publicKey}`),
+      done,
+      `its treasury ${treasury} pays the bonds and fees`,
+      ...lines,
+    ],
+  };
+}
