@@ -68,6 +68,8 @@ export class FakeCluster implements NodeProbe {
   readonly stalls: string[] = [];
   /** External validators by public key, and whether each signs. */
   readonly outsiders = new Map<string, boolean>();
+  /** The node id of the validator whose turn has just begun. Without one, the nodes report no turn. */
+  turnHolder: string | undefined;
   /** Picks a new pod's worker by the pod's name; "" for unschedulable. Defaults to one of seven. */
   schedule: ((pod: string) => string) | undefined;
   #addresses = 0;
@@ -229,6 +231,7 @@ export class FakeCluster implements NodeProbe {
       ...(this.alone.has(name) ? { isAlone: true } : {}),
       limitedPeer: this.limitedPeers.get(name),
       nextKey: this.holdsOneKey ? undefined : (this.#nextKeys.get(pod.metadata.uid ?? "") ?? null),
+      ...(this.turnHolder && { turn: { ...NEW_TURN, holder: this.turnHolder } }),
       isCaughtUp: height === chain.head.height,
       membersHash: await chain.membersHash(),
       signedRecently: chain.voters.filter((key) => this.outsiders.get(key) !== false),
@@ -354,6 +357,16 @@ const UNSCHEDULABLE: JsonObject = {
   conditions: [
     { type: "PodScheduled", status: "False", reason: "Unschedulable", message: "no node fits" },
   ],
+};
+
+const NEW_TURN = {
+  number: 1,
+  lengthMs: 30_000,
+  windowMs: 10_000,
+  elapsedMs: 0,
+  own: null,
+  unsteady: [],
+  isSilent: false,
 };
 
 const REVISION_LABEL = "controller-revision-hash";

@@ -18,6 +18,7 @@ import {
 import { entryOf, importAs, seedsOf } from "../../../../test/key-holder.ts";
 import { OperatorBench } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
+import { parseNode } from "../../../api/node.ts";
 import { sha256Of } from "../../../observe/genesis-reader.ts";
 
 type Spec = Partial<NetworkSpecInput>;
@@ -141,6 +142,8 @@ describe("a party that leaves", () => {
   it("takes its validators out one at a time, adds none, and can come back", async () => {
     await join(2);
     apply({ leaving: true }, { validators: { replicas: 2 } });
+    await runUntil(bench, () => bench.condition("Progressing").message.includes("the turn of"));
+    bench.cluster.turnHolder = parseNode(bench.object("TimeCoinNode", "demo-val-0")).status.nodeID;
     const sizes = new Set<number>();
     await runUntil(bench, () => {
       sizes.add(chainOf(bench).voters.length);
