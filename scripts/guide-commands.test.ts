@@ -9,6 +9,8 @@ const SETS_VARIABLES = "it only sets variables, as the tests do";
 const PARSED = "scripts/chaos-page.test.ts parses the command line";
 const FOUNDS =
   "operator/src/controllers/network/keys/founding.test.ts runs the command on the fake API server";
+const PATCHES_PARTY =
+  "operator/src/controllers/network/membership/party.test.ts makes this change on the fake API server";
 /** By "PAGE: HEADING". */
 const EXEMPT: Readonly<Record<string, string>> = {
   "backup: Backup and restore": SETS_VARIABLES,
@@ -16,6 +18,12 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "consortium-founding: Accept the genesis": FOUNDS,
   "consortium-founding: Assemble the genesis": FOUNDS,
   "consortium-founding: Publish your entry": FOUNDS,
+  "consortium-membership: Join":
+    "operator/src/plugin/consortium/membership.test.ts runs these commands on the fake API server",
+  "consortium-membership: Join without Kubernetes":
+    "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
+  "consortium-membership: Leave": PATCHES_PARTY,
+  "consortium-membership: Remove a lost party": PATCHES_PARTY,
   "consortium-peers: Move an address":
     "operator/src/controllers/network/peers/peers.test.ts moves ports on the fake API server",
   "install: Install": SETS_VARIABLES,
