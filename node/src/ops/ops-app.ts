@@ -81,7 +81,9 @@ const FIRST_START_REPLIES: Readonly<Record<FirstStartOutcome, Reply>> = {
 };
 
 function routesOf({ facts, metrics, takesTurns }: OpsAppOptions): ReadonlyMap<string, Route> {
-  const mayStop = takesTurns === true ? safeToStopInTurn : safeToStop;
+  const startMs = facts.nowMs();
+  const mayStop = (status: NodeStatus, nowMs: number): Verdict =>
+    takesTurns === true ? safeToStopInTurn(status, nowMs, startMs) : safeToStop(status, nowMs);
   const metricsText = shared(() => metrics.text());
   return new Map<string, Route>([
     ["/livez", () => probeReply({ ok: true, reason: "the event loop is running" })],

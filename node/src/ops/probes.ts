@@ -69,12 +69,12 @@ export function safeToStop(status: NodeStatus, nowMs: number): Verdict {
   return others >= needed ? yes(sum) : no(sum);
 }
 
-/** Like `safeToStop`, on a chain whose other validators are stopped by other parties (docs/adr/0094). */
-export function safeToStopInTurn(status: NodeStatus, nowMs: number): Verdict {
+/** Like `safeToStop`, on a chain whose other validators are stopped by other parties (docs/adr/0094). `startMs`: when the process started. */
+export function safeToStopInTurn(status: NodeStatus, nowMs: number, startMs: number): Verdict {
   const { self, validators, turn, lastCommitAtMs } = status;
   const alone = safeToStop(status, nowMs);
   if (!self.validator) return alone;
-  if (lastCommitAtMs !== null && nowMs - lastCommitAtMs > cutOffMsOf(status.emptyBlockIntervalMs))
+  if (nowMs - (lastCommitAtMs ?? startMs) > cutOffMsOf(status.emptyBlockIntervalMs))
     return yes("has committed no block for two turns, so it needs no turn");
   if (turn === undefined || !(alone.ok || turn.isSilent)) return alone;
   if (!turn.isSilent && holderOfWindow(turn) !== self.nodeId) {

@@ -59,7 +59,8 @@ export const SETTING_OWNERS: Readonly<Record<string, Refusal>> = {
   "history.enabled": field("spec.history.enabled"),
   "ops.host": OPERATOR,
   "ops.port": PORT,
-  "ops.takeTurns": field("spec.consortium"),
+  "ops.takeTurns":
+    "is for nodes that are run by hand; with spec.consortium, the operator takes the turns",
   "ops.adminTokenFile": ADMIN,
   "admin.tokenFile": ADMIN,
   "admin.walletKeyFile": ADMIN,

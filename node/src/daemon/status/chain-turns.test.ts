@@ -32,7 +32,7 @@ function probeOn(network: DriverNetwork) {
       { ...about, ...watches, sync: new SyncState(chain, () => false) },
       { ...process, faults: [] },
     );
-    return safeToStopInTurn(NodeStatusSchema.parse(status), nowMs);
+    return safeToStopInTurn(NodeStatusSchema.parse(status), nowMs, 0);
   };
 }
 

@@ -2,14 +2,14 @@
 
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Turn, TurnTracker } from "@timecoin/protocol/turns";
-import type { Certificate, CertifiedBlock, ValidatorSet } from "@timecoin/protocol/types/chain";
+import type { Certificate, CertifiedBlock } from "@timecoin/protocol/types/chain";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 
 export class ChainTurns {
   readonly #chain: Pick<ChainState, "validatorsAt">;
   readonly #tracker: TurnTracker;
-  /** A node id costs a hash, and the set seldom changes. */
-  readonly #ids = new WeakMap<ValidatorSet, readonly string[]>();
+  /** By node key, because a node id costs a hash. */
+  readonly #ids = new WeakMap<Uint8Array, string>();
 
   constructor(chain: Pick<ChainState, "validatorsAt">, emptyBlockIntervalMs: number) {
     this.#chain = chain;
@@ -35,9 +35,12 @@ export class ChainTurns {
   }
 
   #idsAt(height: number): readonly string[] {
-    const set = this.#chain.validatorsAt(height);
-    const ids = this.#ids.get(set) ?? set.map(({ nodeKey }) => nodeIdOf(nodeKey));
-    this.#ids.set(set, ids);
-    return ids;
+    return this.#chain.validatorsAt(height).map(({ nodeKey }) => {
+      const known = this.#ids.get(nodeKey);
+      if (known !== undefined) return known;
+      const id = nodeIdOf(nodeKey);
+      this.#ids.set(nodeKey, id);
+      return id;
+    });
   }
 }

@@ -15,7 +15,12 @@ import { DISK_GUIDE, hasFullDisk } from "../../plan/health/failing.ts";
 import { healthOf, quorateState, validResponse } from "../../plan/health/health.ts";
 import { hasLostVolume, lostVolumeAdvice } from "../../plan/health/lost-volume.ts";
 import { canEverStopOne, toleratedFaults } from "../../plan/health/quorum.ts";
-import { isMeantDown, isReportedHalted, rpcWarnings } from "../../plan/permits/tasks.ts";
+import {
+  isMeantDown,
+  isReportedHalted,
+  mayHaveBlocks,
+  rpcWarnings,
+} from "../../plan/permits/tasks.ts";
 import { lacksOldBlocks } from "../../plan/storage/copies.ts";
 import { unfinishedMove } from "../../plan/storage/transfer.ts";
 import { describeChoice, restoreOfAll, withoutBucket } from "./bucket-restore.ts";
@@ -149,6 +154,10 @@ function snapshotOf({ facts, spec, findings, subject }: ProposalInput): Proposal
       `claim ${spec.backup?.claimName} holds a backup already. Name another one. If you have emptied it, remove its annotation ${LAST_HASH_ANNOTATION}`,
     );
   if ((claim?.signsFor ?? "") === "") return waiting(`${name} has no data yet`);
+  if (facts.members.length === 1 && takesVote(facts, spec, subject))
+    return refused(
+      `no other member would show whether the chain needs ${name} while it is down. Add a full node, or back up to a bucket, which stops no member`,
+    );
   if (findings.backup === "NoClass")
     return refused(`StorageClass ${spec.backup?.storageClassName} does not exist`);
   return {
@@ -182,7 +191,7 @@ function restoreOf(input: ProposalInput): Proposal {
   // Enough that at least one of them is honest.
   const needed = toleratedFaults(health.total) + 1;
   const deletesClaim = spec.newClaim === true ? claim?.uid : undefined;
-  if (deletesClaim !== undefined && copies < needed)
+  if (deletesClaim !== undefined && mayHaveBlocks(facts, subject) && copies < needed)
     return unsafe(
       `the claim of ${name} may hold the only copy of a block: ${counted(needed, "other member")} must be ready and have all blocks, and ${counted(copies, "does", "do")}. A Restore without newClaim sets the old chain aside instead`,
     );

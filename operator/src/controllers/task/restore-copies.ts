@@ -3,6 +3,7 @@
 import type { TaskSpec } from "../../api/task.ts";
 import { discardAdvice, discardsOldBlocks } from "../../desired/retention.ts";
 import type { Facts, MemberFacts } from "../../plan/facts.ts";
+import { othersOf } from "../../plan/keys/external-validators.ts";
 import { guardsOldBlocks, mayBeLastCopy } from "../../plan/storage/copies.ts";
 import type { Findings } from "./findings.ts";
 
@@ -30,6 +31,8 @@ export function copiesBeside(
     const fault = `${name} may have the last copy of the old blocks. Let another archive sync, or restore ${name} from a backup. ${discardAdvice(spec)}`;
     return { copies, fault };
   }
+  // The partners have the chain. Too few copies are known, so the member's own is set aside and not deleted.
+  if (spec.consortium !== undefined && othersOf(facts) > 0) return { copies, fault: undefined };
   if (isPruned && source === "PeerSnapshot") {
     const fault = `no other member is ready and has the newest blocks. Start one, or restore ${name} from a backup`;
     return { copies, fault: current === 0 ? fault : undefined };

@@ -29,6 +29,7 @@ export function withTurnBudget(facts: Facts, decision: Decision): Decision {
   const isOpen =
     wait === undefined &&
     decision.evict === undefined &&
+    decision.disruptions.length === 0 &&
     drained.every((each) => mayStop(facts, each, quorate).allowed);
   return {
     ...(isOpen ? decision : held),

@@ -1,10 +1,14 @@
 // Several operators that share only a chain, each with the real plan and the nodes' real turns.
 
 import { describe, expect, it } from "vitest";
+import { assessed, healthyFacts, outdated, withMembers } from "../../../test/facts-fixture.ts";
 import { Consortium, type Party } from "../../../test/model/consortium.ts";
 import { checkPartyHistories } from "../../../test/model/party-histories.ts";
+import { isCutOff } from "./turns.ts";
 
 const TURN_S = 30;
+const TURN = { number: 1, lengthMs: 30_000, windowMs: 10_000, holder: null, own: 2, unsteady: [] };
+const ALONE = { consortium: { party: "north" }, validators: { replicas: 1 } };
 const FOUR = [1, 1, 1, 1];
 
 const stopsOf = ({ parties }: Consortium) => parties.map(({ operator }) => operator.stops.length);
@@ -28,13 +32,13 @@ describe("four parties", () => {
     expect([stopsOf(world), world.mostDown]).toEqual([FOUR, 1]);
   });
 
-  it("that upgrade at once do not blame their image for a partner's restart", () => {
+  it.each([8_000, 90_000])("do not blame their image for a partner's restart of %i ms", (ms) => {
     const world = new Consortium(FOUR);
     for (const party of world.parties) {
-      party.cluster.startMs = 8_000;
+      party.cluster.startMs = ms;
       party.change({ image: { repository: "r", tag: "good" }, upgrade: { observe: "25s" } });
     }
-    world.run(9 * TURN_S);
+    world.run(30 * TURN_S);
     const stable = world.parties.map(({ operator }) => operator.network.status.upgrade);
     expect(stable).toEqual(FOUR.map(() => ({ stable: "r:good" })));
     expect([stopsOf(world), world.mostDown]).toEqual([FOUR, 1]);
@@ -77,6 +81,25 @@ it.each([
   party.change({ restartedAt: "now" });
   world.run(seconds);
   expect(party.seat(0).pod).not.toBe(pod);
+});
+
+it.each([
+  ["is cut off", { commitAgeMs: 61_000 }, true],
+  ["is far behind", { turn: { ...TURN, elapsedMs: 100_000, isSilent: true } }, true],
+  ["is unready and has missed one probe", { ageMs: 2_100 }, false],
+  ["was cut off, and may be back", { ageMs: 2_100, commitAgeMs: 61_000 }, false],
+])("decides whether a validator that %s needs no turn", (_, fields, isExempt) => {
+  const facts = withMembers(healthyFacts({ spec: ALONE }), ({ pod, response, ...member }) => ({
+    ...member,
+    pod: pod && { ...pod, ready: false },
+    response: response && { ...response, ...fields },
+  }));
+  expect(facts.members.map((each) => isCutOff(facts, each))).toEqual([isExempt]);
+});
+
+it("says that an image without turns must be upgraded first", () => {
+  const facts = withMembers(healthyFacts({ spec: { consortium: ALONE.consortium } }), outdated);
+  expect(assessed(facts).conditions.DisruptionBlocked.message).toContain("knows no turns");
 });
 
 it("keeps the quorum in random histories of up to four parties, and ends every change", () => {

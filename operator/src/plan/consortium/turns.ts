@@ -15,6 +15,7 @@ import {
   hasSignedSinceRestart,
   type MemberFacts,
   RECENT_MS,
+  STALE_MS,
 } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { toleratedFaults } from "../health/quorum.ts";
@@ -53,17 +54,24 @@ const LEAD_MS = 15_000;
 export const isTurnNear = (facts: Facts): boolean => (nextOwnTurn(facts)?.inMs ?? 0) <= LEAD_MS;
 
 /**
- * It has long committed no block, so the chain is halted or goes on without it. Its party may have no other member that
- * sees the chain, and the pending change may be what connects it again.
+ * It has long had no current block: the chain is halted, or goes on without it. Its party may have no other member that
+ * sees the chain, and the pending change may be what connects it again or lets it catch up.
  */
 export function isCutOff(facts: Facts, subject: MemberFacts): boolean {
-  const { pod } = subject;
+  const { pod, member } = subject;
   if (!takesTurns(facts) || pod === undefined) return false;
   const limitMs = cutOffMsOf(emptyBlockMsOf(facts));
   const unchangedMs = facts.nowMs - Math.max(pod.createdAtMs, pod.readyTurnedAtMs ?? 0);
-  const response = validResponse(facts, subject, FRESH_MS);
-  if (response === undefined) return !pod.ready && unchangedMs > limitMs;
-  return (response.commitAgeMs ?? unchangedMs) > limitMs;
+  const response = validResponse(facts, subject, STALE_MS);
+  if (response === undefined) {
+    const isSeen = facts.chain?.validators?.some(
+      (one) => one.member === member.name && one.isSigning,
+    );
+    return !pod.ready && unchangedMs > limitMs && isSeen !== true;
+  }
+  const { ageMs, commitAgeMs = unchangedMs, turn } = response;
+  const isFarBehind = turn?.isSilent === true && turn.elapsedMs > limitMs + turn.lengthMs;
+  return ageMs <= FRESH_MS && (commitAgeMs > limitMs || isFarBehind);
 }
 
 /**
@@ -117,9 +125,14 @@ function returnedValidators(facts: Facts): readonly ChainValidator[] {
   );
 }
 
-function awaitingTurn(facts: Facts, { member }: MemberFacts): ConditionState {
+function awaitingTurn(facts: Facts, { member, response }: MemberFacts): ConditionState {
   const next = nextOwnTurn(facts);
-  const when = next === undefined ? "" : `, which begins at ${rfc3339(next.atMs)}`;
+  const lacksTurns = response?.commitAgeMs !== undefined && response.turn === undefined;
+  const when = lacksTurns
+    ? ", but its image knows no turns. Remove spec.consortium, upgrade the image, and set it again"
+    : next === undefined
+      ? ""
+      : `, which begins at ${rfc3339(next.atMs)}`;
   const message = `${member.name} waits for the turn of ${facts.network.spec.consortium?.party}${when}`;
   return { status: "True", reason: "AwaitingTurn", message };
 }
@@ -127,3 +140,11 @@ function awaitingTurn(facts: Facts, { member }: MemberFacts): ConditionState {
 /** Another party's validator has just returned, so the pace of the last blocks says nothing about this network. */
 export const hasPartnerReturned = (facts: Facts): boolean =>
   takesTurns(facts) && returnedValidators(facts).some(({ member }) => member === undefined);
+
+/** A slow chain may be due to that validator. */
+export const isPartnerDown = (facts: Facts): boolean =>
+  takesTurns(facts) && (facts.chain?.othersSigning ?? 0) < (facts.chain?.others ?? 0);
+
+/** The steps before a stop would use up the window, so a rollout or a task gets its permit shortly before it. */
+export const isTurnNext = (facts: Facts, { reason }: ConditionState): boolean =>
+  reason === "AwaitingTurn" && isTurnNear(facts);

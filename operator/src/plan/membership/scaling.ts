@@ -260,8 +260,10 @@ function changeOfSet(
   // A validator that has frozen just now still counts among `others` for a minute.
   const fresh = freshSignersBeside(facts, subject);
   const text = `a set of ${total} needs ${counted(needed, "other that signs", "others that sign")}, and ${counted(fresh, "has", "have")} confirmed that just now`;
-  // A join takes no vote from the chain, so it needs no turn.
-  const turn = total < health.total ? turnWait(facts, subject, fresh - needed) : undefined;
+  // A join takes no vote from the chain. Under Manual, the user chooses the moment of an exit.
+  const isManual = facts.network.spec.validators.membership.mode === "Manual";
+  const turn =
+    !isManual && total < health.total ? turnWait(facts, subject, fresh - needed) : undefined;
   const inTurn = turn === undefined ? change : waits(turn.message, turn.reason);
   return {
     ...(fresh < needed ? waits(text, "ProbeUnanswered") : inTurn),

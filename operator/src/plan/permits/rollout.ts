@@ -8,7 +8,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import type { Disruption } from "../../api/network-status.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";
 import { counted } from "../../api/wording.ts";
-import { isTurnNear } from "../consortium/turns.ts";
+import { isTurnNext } from "../consortium/turns.ts";
 import type { Eviction } from "../decision.ts";
 import { isKeptForDrain, movedForDrain, replacedForDrain } from "../drain/drain.ts";
 import {
@@ -225,9 +225,7 @@ function withoutPermit(
     };
   }
   const stop = mayStop(facts, subject, quorate);
-  // The steps before the eviction would use up the turn, so the permit comes shortly before it.
-  const isTurnNext = !stop.allowed && stop.state.reason === "AwaitingTurn" && isTurnNear(facts);
-  if (!(stop.allowed || isTurnNext))
+  if (!(stop.allowed || isTurnNext(facts, stop.state)))
     return { ...base, blocked: stop.state, needsFreshResponses: true };
   const podUID = subject.pod?.uid ?? "";
   return {

@@ -9,6 +9,7 @@ import { rfc3339 } from "../../api/rfc3339.ts";
 import { isApproved, type TimeCoinTask } from "../../api/task.ts";
 import { isHeldByTask, type TaskPermit } from "../../api/task-permit.ts";
 import { servesRpc } from "../../desired/rpc-servers.ts";
+import { isTurnNext, takesTurns } from "../consortium/turns.ts";
 import type { Decision } from "../decision.ts";
 import { pendingChange } from "../decision.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
@@ -187,14 +188,17 @@ export function whyNotAdopted(
     action === "RecoverQuorum" || (isBroken && (action === "Restore" || action === "Move"));
   if (Progressing.status === "True" && !repairs)
     return `network ${network.name} is not at rest: ${Progressing.message}`;
-  return subjects.map((each) => whyNotStop(facts, task, each)).find((why) => why !== undefined);
+  return subjects
+    .map((each) => whyNotStop(facts, task, each, "Soon"))
+    .find((why) => why !== undefined);
 }
 
-/** Why the task may not stop this member now; undefined if it may. */
+/** Why the task may not stop this member; undefined if it may. `Soon` allows for a turn that is about to begin. */
 export function whyNotStop(
   all: Facts,
   { spec, status }: TimeCoinTask,
   subject: MemberFacts,
+  when: "Now" | "Soon" = "Now",
 ): string | undefined {
   if (spec.successor !== undefined) return whyNotEnd(all, subject);
   const { network } = all;
@@ -208,7 +212,8 @@ export function whyNotStop(
   const fault = nextKeyFault(facts, subject, subject.nextIdentity);
   if (spec.action === "RotateKey" && fault !== undefined) return fault;
   const { isEmpty = false, keepsOldChain = false } = status.plan ?? {};
-  const losesData = spec.action === "Restore" && claim !== undefined && !isEmpty && !keepsOldChain;
+  const losesData =
+    spec.action === "Restore" && mayHaveBlocks(facts, subject) && !isEmpty && !keepsOldChain;
   if (losesData && mayBeLastCopy(facts, subject))
     return `${member.name} may have the last copy of the old blocks now. It waits until an archive has them`;
   if (losesData && quorate.status !== "True")
@@ -225,9 +230,14 @@ export function whyNotStop(
   if (isLost && quorate.status !== "True") return undefined;
   const stop = mayStop(facts, subject, quorate);
   if (stop.allowed) return undefined;
+  if (when === "Soon" && isTurnNext(facts, stop.state)) return undefined;
   const other = isRunning ? "" : `. To back up ${member.name} while it is down, fence it first`;
   return `${stop.state.message}${other}`;
 }
+
+/** A party cannot show that its partners have the blocks. So its claim is given up only if the volume is gone. */
+export const mayHaveBlocks = (facts: Facts, { claim }: MemberFacts): boolean =>
+  claim !== undefined && !(takesTurns(facts) && claim.isLost === true);
 
 /** A chain that ends needs no quorum. But a pod with the last copy of a claim or key may be what saves the chain. */
 export function whyNotEnd(facts: Facts, subject: MemberFacts): string | undefined {

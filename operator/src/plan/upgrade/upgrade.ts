@@ -8,7 +8,7 @@ import { isFenced } from "../../api/lifecycle-spec.ts";
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { shareOf } from "../../api/wording.ts";
 import { imageName, imageOf, isPromoted, ownImageOf } from "../../desired/member-image.ts";
-import { hasPartnerReturned } from "../consortium/turns.ts";
+import { hasPartnerReturned, isPartnerDown } from "../consortium/turns.ts";
 import type { UpgradeDecision } from "../decision.ts";
 import { isKeptForDrain, lacksNode, replacedForDrain } from "../drain/drain.ts";
 import {
@@ -209,6 +209,10 @@ function measuring(input: UpgradeInput, canaries: number): UpgradeDecision {
   if (baseline === undefined) return measured({ baseline: pace });
   const slowdown = slowdownOf(facts, baseline, pace);
   if (slowdown === undefined) return measured({ canariesPassed: canaries, slowPeriods: 0 });
+  if (isPartnerDown(facts)) {
+    const wait = `a partner's validator does not sign, which may be why ${slowdown}. It is measured again`;
+    return continues(input, wait, { reading, slowPeriods: 0 });
+  }
   // The slowdown may come from an abandoned image that is still running. Replace that first.
   const suspect = rest.find((each) => hasAbandonedImage(facts.network, each));
   if (suspect !== undefined) return gives(input, suspect);

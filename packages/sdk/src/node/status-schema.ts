@@ -150,9 +150,9 @@ export const NodeStatusSchema = z.object({
       holder: nodeId
         .nullable()
         .describe("Node id of its validator; null if this node has not seen its first block"),
-      own: whole(
-        "Number of this node's turn that is open or comes next; null without a vote",
-      ).nullable(),
+      own: whole("Number of a turn")
+        .nullable()
+        .describe("Number of this node's turn that is open or comes next; null without a vote"),
       unsteady: z
         .array(nodeId)
         .max(256)
