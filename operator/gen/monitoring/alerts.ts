@@ -8,6 +8,7 @@
  *   a partner's silence nor a wait for a turn or for the genesis pages.
  */
 
+import { turnMsOf } from "@timecoin/protocol/turns";
 import { MEMBER, NETWORK, quantile, selectorIn } from "./promql.ts";
 
 /** Placeholders, which the chart fills from its values. */
@@ -68,6 +69,7 @@ const IN_CONSORTIUM = operator("network_party_info");
 /** None of this party's members can report on a chain that the partners may continue. */
 const CHAIN_UNKNOWN = `${quorate("ProbesUnanswered")} and on (${NETWORK}) ${IN_CONSORTIUM}`;
 const AWAITS_TURN = condition("network", "DisruptionBlocked", 'reason="AwaitingTurn"');
+const TURN_SECONDS = `${turnMsOf(0) / 1_000} + ${turnMsOf(1) - turnMsOf(0)} * ${perNetwork(EMPTY_INTERVAL)}`;
 const PARTY = `${NETWORK}, party`;
 const KEY_REASONS = "KeyMissing|StateLost|DuplicateKey|GenesisMismatch|DataAtRisk";
 
@@ -353,7 +355,7 @@ export const ALERTS = {
       ),
       // Every party has a turn within as many turns as there are validators.
       `or ${perNetwork(operator("network_disruption_blocked_seconds"))}`,
-      `    > ${perNetwork(VALIDATORS)} * (20 + 10 * ${perNetwork(EMPTY_INTERVAL)})`,
+      `    > ${perNetwork(VALIDATORS)} * (${TURN_SECONDS})`,
       `  and on (${NETWORK}) ${AWAITS_TURN}`,
     ],
   },

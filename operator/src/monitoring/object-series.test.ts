@@ -174,8 +174,6 @@ it("counts a stop as planned until its rollout is blocked or its task has failed
   ]);
   const blocked = conditions(["DisruptionBlocked", "True", "MemberNotStarting"]);
   expect(await stops({ networks: [network({ disruptions, ...blocked })] })).toEqual([]);
-  const waiting = conditions(["DisruptionBlocked", "True", "AwaitingTurn"]);
-  expect(await stops({ networks: [network({ disruptions, ...waiting })] })).toHaveLength(1);
   const permit = { name: "turn", uid: "turn", action: "RotateKey", members: ["val-1"], held: [] };
   const networks = [network({ task: permit })];
   expect(

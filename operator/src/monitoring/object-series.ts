@@ -125,8 +125,7 @@ function* plannedStops(network: NetworkHead, tasks: readonly Series[]): Generato
     1,
   ];
   const isBlocked = status.conditions?.some(
-    ({ type, status: value, reason }) =>
-      type === "DisruptionBlocked" && value === "True" && reason !== "AwaitingTurn",
+    (condition) => condition.type === "DisruptionBlocked" && condition.status === "True",
   );
   if (isBlocked !== true)
     yield* (status.disruptions ?? []).map(({ member }) => stop(member, "Rollout"));

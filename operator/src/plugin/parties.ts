@@ -53,7 +53,12 @@ export function turnText({ consortium }: NetworkStatus, nowMs: number): string {
     leftMs > 0
       ? `${holder} has the turn for another ${spanText(leftMs)}`
       : `the last reported turn, of ${holder}, ended ${spanText(-leftMs)} ago`;
-  if (ownAt === undefined) return `${current}; this party has no validator, and needs no turn`;
+  if (ownAt === undefined) {
+    const votes = consortium.parties.some(
+      ({ kind, validators }) => kind === "Own" && validators > 0,
+    );
+    return `${current}; ${votes ? "no validator of this party reports its turn" : "this party has no validator"}`;
+  }
   const waitMs = Date.parse(ownAt) - nowMs;
   return waitMs > 0
     ? `${current}; this party's turn begins in ${spanText(waitMs)}`

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { FakeDisks } from "../../test/fake-disks.ts";
+import { Founder } from "../../test/founder.ts";
 import { OperatorBench } from "../../test/operator-bench.ts";
 import { parseNetwork } from "../api/network.ts";
 import { KINDS } from "../kube/kinds.ts";
@@ -116,6 +117,19 @@ it("shows a consortium's parties as text, and the wait for this party's turn", a
     expect((await plugin(...line.split(" "))).text, line).toContain(wait);
   report({ party: "north", endsAt: inMinutes(-300), ownAt: inMinutes(-600) });
   expect((await plugin("status", "demo")).text).toContain("of north, ended 5 h ago");
+  report({ party: "south", endsAt: inMinutes(300) });
+  expect((await plugin("status", "demo")).text).toContain("no validator of this party reports");
+});
+
+it("reports no margin and no start while a party awaits its genesis", async () => {
+  await bench.close();
+  const north = await Founder.start("north");
+  ({ bench } = north);
+  await north.apply();
+  const { text } = await plugin("status", "demo");
+  expect(text).toContain("AwaitingGenesis");
+  expect(text).not.toContain("margin");
+  expect((await plugin("plan", "demo")).text).toContain("once this party has accepted a genesis");
 });
 
 it("shows each member's free space and days left", async () => {

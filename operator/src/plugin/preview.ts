@@ -157,6 +157,9 @@ function stepsOf(
   const hasPods = now.members.some(({ pod }) => pod !== undefined);
   if (spec.suspend) return hasPods ? [{ action: "stop", subject: "all", why: "spec.suspend" }] : [];
   if (heightProgress(now)?.reason === "ImageWithheld") return [];
+  const { awaited, from } = spec.chain.genesis;
+  if (awaited !== undefined && from === undefined)
+    return [{ action: "start", subject: "all", why: "once this party has accepted a genesis" }];
   if (!hasPods) return [{ action: "start", subject: "all", why: "none has a pod" }];
   const isUpgrade = status.upgrade !== undefined && status.upgrade.stable !== imageName(spec.image);
   const upgrade = isUpgrade ? upgradeSteps(now, end) : [];

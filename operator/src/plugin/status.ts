@@ -27,16 +27,13 @@ function conditionRows(status: NetworkStatus, trouble: string | undefined): stri
 
 export function showStatus({ network, members }: View): Output {
   const { name, namespace, spec, status } = network;
-  const { quorum, chain, expiresAt } = status;
+  const { chain, expiresAt } = status;
   const party = spec.consortium?.party;
   const warnings = warningsOf(network);
   const trouble = troubleIn(status);
-  const margin =
-    quorum &&
-    `${quorum.margin} (${quorum.signing} of ${quorum.total} ${quorum.signing === 1 ? "signs" : "sign"}, ${counted(quorum.needed, "is", "are")} needed, reserve ${quorum.reserve})`;
   const figures = [
     ["state", trouble],
-    ["margin", margin],
+    ["margin", marginText(status, party !== undefined)],
     ["turn", status.consortium && turnText(status, Date.now())],
     ["height", chain?.height && `${chain.height} at ${chain.observedAt}`],
     ["rules", status.rules && rulesText(status.rules)],
@@ -68,6 +65,15 @@ export function showStatus({ network, members }: View): Output {
       ...columns([...figures, ...conditionRows(status, trouble)]),
     ],
   };
+}
+
+function marginText(status: NetworkStatus, isParty: boolean): string | undefined {
+  const { quorum, doing } = status;
+  if (quorum === undefined || doing === "AwaitingGenesis") return undefined;
+  if (isParty && conditionIn(status, "Quorate")?.status !== "True")
+    return "not known, because only new blocks show the partners' votes";
+  const { margin, signing, total, needed, reserve } = quorum;
+  return `${margin} (${signing} of ${total} ${signing === 1 ? "signs" : "sign"}, ${counted(needed, "is", "are")} needed, reserve ${reserve})`;
 }
 
 function treeOf(status: NetworkStatus, members: readonly MemberView[]): string[] {

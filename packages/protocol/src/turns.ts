@@ -6,7 +6,8 @@
  */
 
 /** A turn lasts long enough for a stop, and for the blocks that show it. */
-const turnMsOf = (emptyBlockIntervalMs: number): number => 20_000 + 10 * emptyBlockIntervalMs;
+export const turnMsOf = (emptyBlockIntervalMs: number): number =>
+  20_000 + 10 * emptyBlockIntervalMs;
 
 /** A validator that has committed no block for this long may be stopped at any time. */
 export const cutOffMsOf = (emptyBlockIntervalMs: number): number =>

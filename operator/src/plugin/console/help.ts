@@ -39,6 +39,7 @@ function rowsOf(
   return [
     [["Paused"], "Let the operator go on", unset("paused")],
     [["Suspended"], "Start the members again", unset("suspend")],
+    [["AwaitingGenesis"], "Print this party's entry", `timecoin consortium entry ${name}`],
     [["Held"], "Give the image to all members", `timecoin promote ${name}`],
     [
       ["ExperimentRunning"],

@@ -8,8 +8,8 @@ const listed = ["active", "active", "leaving", "active", "left", "active"].map((
   state,
 }));
 const partners = [
-  { name: "south", nodeIds: ["n0", "n1", "n2"] },
   { name: "east", nodeIds: ["n2", "n3", "n4"] },
+  { name: "south", nodeIds: ["n0", "n1", "n2"] },
 ];
 const parties = new Parties(
   { members, consortium: { party: "north", partners, parties: [], turn: "" } },

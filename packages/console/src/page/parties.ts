@@ -34,8 +34,8 @@ export class Parties {
     if (consortium === undefined) return;
     const own: Operated = { kind: "Own", party: consortium.party };
     const byNodeId = new Map<string | undefined, Operated>();
-    // The first partner that lists a node has it, and none can claim a member.
-    for (const { name, nodeIds } of consortium.partners.toReversed())
+    // As for the operator, the last partner that lists a node has it, and none can claim a member.
+    for (const { name, nodeIds } of consortium.partners)
       for (const nodeId of nodeIds) byNodeId.set(nodeId, { kind: "Partner", party: name });
     for (const { nodeId } of members) byNodeId.set(nodeId, own);
     for (const { publicKey, nodeId } of listed)
