@@ -7,8 +7,9 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
 import type { Peer, ScoredPenalty, Timer, Transport, TransportEvents } from "../../ports.ts";
-import { isListedAt } from "./addresses/address-entry.ts";
+import { isFromFile, isListedAt } from "./addresses/address-entry.ts";
 import { Dialler } from "./addresses/dialler.ts";
+import { systemNameServers } from "./addresses/direct-lookup.ts";
 import { DialNames } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
 import type { PeerAddress } from "./addresses/peer-address.ts";
@@ -56,6 +57,7 @@ export class WsTransport implements Transport {
   #listedSelf: PeerAddress | undefined;
   /** A link may have begun with another address in this node's hello. */
   #hasMoved = false;
+  #hasPeersFile = false;
   #table: LinkTable | undefined;
   #sweep: Timer | undefined;
   #port = 0;
@@ -93,6 +95,7 @@ export class WsTransport implements Transport {
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,
+      listedLinks: () => this.#listedLinks(),
       bannedUntil: (peerId) =>
         options.isCutOff?.(peerId)
           ? options.clock.monotonicMs() + LOOK_AGAIN_MS
@@ -132,6 +135,7 @@ export class WsTransport implements Transport {
     const { protectedPeers } = this.#gate;
     const selfId = this.#options.identity.nodeId;
     const before = this.#ownAddress();
+    this.#hasPeersFile = true;
     const self = peers.find(({ id }) => id === selfId);
     this.#listedSelf = self?.advertised ?? self?.address;
     this.#hasMoved ||= this.#table !== undefined && this.#ownAddress() !== before;
@@ -286,6 +290,7 @@ export class WsTransport implements Transport {
         clock,
         groupsOf: this.#gate.groupsOf,
         isExpected: (ip) => this.#gate.isExpected(ip),
+        isAssured: (ip) => this.#hasPeersFile && this.#gate.protectedPeers.isOfValidator(ip),
         knownTimeoutMs: () => this.#gate.knownHandshakeMs(this.#limits),
         banOf: (ip) => this.#gate.isolation.addressBan(ip),
         dropped: (pending, reason, detail) => listener.dropped(pending, reason, detail),
@@ -312,12 +317,26 @@ export class WsTransport implements Transport {
     }
   }
 
+  #isFromFile(peerId: string): boolean {
+    const entry = this.#addresses.book.get(peerId);
+    return entry !== undefined && isFromFile(entry);
+  }
+
+  #listedLinks(): number | undefined {
+    if (!this.#hasPeersFile) return undefined;
+    return this.peers().filter(({ id, outbound }) => outbound && this.#isFromFile(id)).length;
+  }
+
   #dial(address: PeerAddress): void {
     const { identity, clock } = this.#options;
     const { protectedPeers, groupsOf } = this.#gate;
     const version = this.#addresses.book.get(address.id)?.version ?? this.#newest;
     const isConfigured = isListedAt(this.#addresses.book.get(address.id), address);
-    const name = this.#names.begin(isConfigured, protectedPeers.has(address.id));
+    const isOnlyListed = this.#isFromFile(address.id) && !protectedPeers.isValidator(address.id);
+    const file = this.#hasPeersFile
+      ? { isOnlyListed, clock, nameServers: systemNameServers }
+      : undefined;
+    const name = this.#names.begin(isConfigured, protectedPeers.has(address.id), file);
     const context = {
       identity,
       clock,

@@ -2,7 +2,7 @@
  * The members' outside addresses and the partners' nodes, with what is wrong in them. A fault costs only the address
  * that it concerns, so that no partner's mistake stops a member, a repair or the other peers.
  */
-import { parseIp } from "@timecoin/protocol/types/ip-range";
+import { isPeerHost, NO_PEER_HOST } from "@timecoin/protocol/types/peer-host";
 import { RESERVED_ANNOTATIONS } from "../../api/access-spec.ts";
 import { nodeIdIn } from "../../api/consortium-spec.ts";
 import { type NetworkSpec, VALIDATOR_GROUP } from "../../api/network-spec.ts";
@@ -77,7 +77,7 @@ function memberFault(spec: NetworkSpec, member: Member): string | undefined {
     return `${name} needs a port under members, because firstPort numbers only the validators`;
   if (address.port > MAX_PORT)
     return `${name} would have the port ${address.port}, which is above ${MAX_PORT}; lower firstPort, or give it a port under members`;
-  if (!isHost(address.host)) return `the host of ${name}, ${address.host}, ${NO_HOST}`;
+  if (!isPeerHost(address.host)) return `the host of ${name}, ${address.host}, ${NO_PEER_HOST}`;
   const { annotations = {} } = spec.expose.p2p?.members?.find((each) => each.name === name) ?? {};
   const isReserved = Object.keys(annotations).some((key) => key.startsWith("timecoin.dev/"));
   return isReserved ? `${name}: ${RESERVED_ANNOTATIONS}` : undefined;
@@ -92,16 +92,6 @@ function unknownMemberFaults({ expose, fullNodes }: NetworkSpec): readonly strin
       ({ name }) =>
         `${FIELD}.members: ${name} is in no group of spec.fullNodes, and validators are named ${VALIDATOR_GROUP}-N`,
     );
-}
-
-const NO_HOST = "is neither a DNS name nor an IP address";
-const LABEL = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
-
-function isHost(host: string): boolean {
-  if (host.startsWith("[")) return host.includes(":") && parseIp(host.slice(1, -1)) !== undefined;
-  if (/^[0-9.]+$/.test(host)) return parseIp(host) !== undefined;
-  const labels = host.replace(/\.$/, "").split(".");
-  return host.length <= 253 && labels.every((label) => LABEL.test(label));
 }
 
 export interface PartnerPeers {
@@ -148,7 +138,7 @@ function nodeAddressFault(node: string): string | undefined {
   const colon = address.lastIndexOf(":");
   if (Number(address.slice(colon + 1)) > MAX_PORT)
     return `whose port is above ${MAX_PORT}; correct it`;
-  return isHost(address.slice(0, colon)) ? undefined : `whose host ${NO_HOST}; correct it`;
+  return isPeerHost(address.slice(0, colon)) ? undefined : `whose host ${NO_PEER_HOST}; correct it`;
 }
 
 /** What a partner lists for this network: every validator, and the exposed full nodes. */

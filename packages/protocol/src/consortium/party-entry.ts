@@ -8,6 +8,7 @@ import { nodeIdOf, type PossessionCheck } from "../crypto/pure-keys.ts";
 import { type GenesisFile, GenesisFileSchema, parseGenesis } from "../genesis.ts";
 import { fail, faultsOf, ok, type Result } from "../types/errors.ts";
 import { MAX_ALLOCATIONS, MAX_PEER_ADDRESS_BYTES } from "../types/limits.ts";
+import { hostIn, isPeerHost, NO_PEER_HOST } from "../types/peer-host.ts";
 import { STORED_FORMATS, whyOtherVersion } from "../types/stored-formats.ts";
 import { TIERS } from "../types/tiers.ts";
 
@@ -17,15 +18,7 @@ export const ANYONE = "anyone";
 /** Validators and other peers of one party, together. */
 const MAX_NODES = 100;
 
-const LABEL = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
-const PEER = new RegExp(
-  `^[0-9a-f]{40}@(${LABEL}(\\.${LABEL})*\\.?|\\[[0-9a-f:]{2,39}\\]):[1-9][0-9]{0,4}$`,
-);
-
-function hasValidHost(peer: string): boolean {
-  const [, bracketed] = /\[(.*)\]/.exec(peer) ?? [];
-  return bracketed === undefined || z.ipv6().safeParse(bracketed).success;
-}
+const PEER = /^[0-9a-f]{40}@[a-z0-9.:[\]-]+:[1-9][0-9]{0,4}$/;
 
 const { chainId, profile, validators, allocations } = GenesisFileSchema.shape;
 
@@ -62,7 +55,7 @@ const PartyEntrySchema = z.strictObject({
         .max(MAX_PEER_ADDRESS_BYTES, { abort: true })
         .regex(PEER, { error: "must be NODEID@HOST:PORT in lower case", abort: true })
         .refine((peer) => Number(peer.split(":").at(-1)) <= 65_535, "has a port above 65535")
-        .refine(hasValidHost, "has no IPv6 address in its brackets"),
+        .refine((peer) => isPeerHost(hostIn(peer)), `has a host that ${NO_PEER_HOST}`),
     )
     .max(MAX_NODES),
 });

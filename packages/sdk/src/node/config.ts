@@ -135,7 +135,11 @@ const P2p = z.strictObject({
     128,
     "Maximum inbound links from untrusted peers; validators and configured peers have separate slots",
   ),
-  maxOutbound: count(1024, 64, "Maximum outbound links"),
+  maxOutbound: count(
+    1024,
+    64,
+    "Maximum outbound links, apart from those to addresses in peersFile",
+  ),
   maxPerIp: count(1024, 8, "Maximum inbound links from untrusted peers at one IP address"),
   maxPerNetwork: count(
     1024,

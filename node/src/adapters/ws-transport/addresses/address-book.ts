@@ -224,7 +224,8 @@ export class AddressBook {
 const isSameListing = (a: Listing, b: Listing): boolean =>
   a.address.text === b.address.text &&
   a.advertised?.text === b.advertised?.text &&
-  a.followsPeer === b.followsPeer;
+  a.followsPeer === b.followsPeer &&
+  a.isFromFile === b.isFromFile;
 
 /**
  * The entry to evict: not linked or being dialled, with the most failures, then the oldest last

@@ -9,6 +9,8 @@ export interface Listing {
   readonly advertised?: PeerAddress | undefined;
   /** While the address fails, the one that the peer gives for itself is tried, too. */
   readonly followsPeer?: boolean;
+  /** It is from the peers file, where a partner may list any node without proof. */
+  readonly isFromFile?: boolean;
 }
 
 export interface AddressEntry {
@@ -50,6 +52,8 @@ export interface AddressEntry {
 }
 
 export const isConfigured = ({ listing }: AddressEntry): boolean => listing !== undefined;
+
+export const isFromFile = ({ listing }: AddressEntry): boolean => listing?.isFromFile === true;
 
 /** Whether the configuration names this very address, and not only its node id. */
 export const isListedAt = (entry: AddressEntry | undefined, { text }: PeerAddress): boolean =>

@@ -12,6 +12,10 @@
 //   protected peers back off for at most a second (longer if more than five are missing).
 // - Untrusted peers are dialled at a bounded rate and at random: first a source, then one of its
 //   addresses, so a source gains nothing by advertising many.
+// - Whatever a partner lists in the peers file, and whatever those nodes do, the other validators
+//   are dialled within seconds, and every listed node in its turn. So links to listed nodes do not
+//   count towards maxOutbound, those that are no validators have dial slots of their own, and on a
+//   node with a peers file no dial holds a slot for more than SLOT_MS.
 //
 // One timer serves the earliest due address.
 
@@ -19,7 +23,8 @@ import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Random, Timer } from "../../../ports.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { AddressBook } from "./address-book.ts";
-import { type AddressEntry, isConfigured } from "./address-entry.ts";
+import { type AddressEntry, isConfigured, isFromFile } from "./address-entry.ts";
+import { DialSlots } from "./dial-slots.ts";
 import type { PeerAddress } from "./peer-address.ts";
 
 export interface DiallerOptions {
@@ -43,6 +48,8 @@ export interface DiallerOptions {
   readonly isValidator: boolean;
   /** The number of open outbound links. */
   readonly outboundLinks: () => number;
+  /** How many of them lead to nodes of the peers file. Undefined if there is no such file. */
+  readonly listedLinks?: () => number | undefined;
   /** A validator of the chain. The book knows the configured peers. */
   readonly isProtected: (peerId: string) => boolean;
   /** The node ids of the validators, in the order in which they lead from now on. */
@@ -65,21 +72,30 @@ const HURRY_EVERY_MS = 1_000;
  * up yet.
  */
 const NO_QUORUM_MS_PER_MISSING_PEER = 200;
+const SLOT_MS = 1_000;
 
 export class Dialler {
   readonly #options: DiallerOptions;
   readonly #untrustedDials: TokenBucket;
   #timer: Timer | undefined;
+  readonly #slots: DialSlots;
+  /** For the nodes of the peers file that are not known to be validators. */
+  readonly #listedSlots: DialSlots;
   #dialing = 0;
+  /** The dials to nodes of the peers file; a part of #dialing. */
+  readonly #listedDials = new Set<string>();
   /** Outbound links, counted at each wake. */
   #outbound = 0;
+  #listedLinks: number | undefined;
   #isRunning = false;
   /** Keeps a flapping peer from triggering a redial of all the others each time. */
   #hurryFromMs = -Infinity;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
-    const { untrustedDialsPerSec, untrustedDialsAtOnce } = options.limits;
+    const { untrustedDialsPerSec, untrustedDialsAtOnce, maxDialing } = options.limits;
+    this.#slots = new DialSlots(maxDialing);
+    this.#listedSlots = new DialSlots(Math.ceil(maxDialing / 2));
     const nowMs = options.clock.monotonicMs();
     this.#untrustedDials = new TokenBucket(untrustedDialsPerSec, untrustedDialsAtOnce, nowMs);
   }
@@ -130,6 +146,9 @@ export class Dialler {
   dialled(peerId: string, group: string | undefined): void {
     const { book, clock } = this.#options;
     this.#dialing--;
+    this.#listedDials.delete(peerId);
+    this.#slots.release(peerId);
+    this.#listedSlots.release(peerId);
     const entry = book.get(peerId);
     if (entry !== undefined) {
       entry.isDialing = false;
@@ -169,6 +188,14 @@ export class Dialler {
     return isConfigured(entry) || this.#options.isProtected(entry.address.id);
   }
 
+  #isOnlyListed(entry: AddressEntry): boolean {
+    return isFromFile(entry) && !this.#options.isProtected(entry.address.id);
+  }
+
+  #slotsFor(entry: AddressEntry): DialSlots {
+    return this.#isOnlyListed(entry) ? this.#listedSlots : this.#slots;
+  }
+
   /** Dials what is due and sets the timer for what comes next. */
   wake(): void {
     this.#timer?.cancel();
@@ -176,14 +203,17 @@ export class Dialler {
     if (!this.#isRunning) return;
     const { clock } = this.#options;
     this.#outbound = this.#options.outboundLinks();
+    this.#listedLinks = this.#options.listedLinks?.();
     const nowMs = clock.monotonicMs();
+    this.#slots.releaseOverdue(nowMs);
+    this.#listedSlots.releaseOverdue(nowMs);
     const { sure, untrusted, nextMs } = this.#due(nowMs);
     for (const entry of this.#inOrder(sure)) {
       // Without capacity, the dialler wakes again when a link or dial ends.
-      if (this.#hasCapacity(this.#targetFor(entry))) this.#dial(entry);
+      if (this.#mayDial(entry)) this.#dial(entry);
     }
     const untrustedMs = this.#dialUntrusted(untrusted, nowMs);
-    const wakeMs = Math.min(nextMs, untrustedMs);
+    const wakeMs = Math.min(nextMs, untrustedMs, this.#slots.freeAtMs, this.#listedSlots.freeAtMs);
     if (wakeMs === Infinity || this.#timer !== undefined) return;
     this.#timer = clock.startTimer(wakeMs - nowMs, () => this.wake());
   }
@@ -209,7 +239,7 @@ export class Dialler {
     let nextMs = Infinity;
     for (const entry of book.entries()) {
       if (entry.linkedSinceMs !== undefined || entry.isDialing) continue;
-      if (!this.#hasCapacity(this.#targetFor(entry))) continue;
+      if (!this.#mayDial(entry)) continue;
       const isAnchor = entry.isAnchor && entry.failures === 0;
       const isSure = isAnchor || this.#isProtected(entry);
       if (!isSure && isGroupFull(entry.group)) continue;
@@ -228,7 +258,7 @@ export class Dialler {
    */
   #dialUntrusted(untrusted: readonly AddressEntry[], nowMs: number): number {
     const left = new Set(untrusted);
-    while (left.size > 0 && this.#hasCapacity(this.#options.limits.targetPeers)) {
+    while (left.size > 0 && this.#isBelowTarget()) {
       const waitMs = this.#untrustedDials.take(0, nowMs);
       if (waitMs > 0) return nowMs + waitMs;
       const entry = this.#draw([...left]);
@@ -264,6 +294,10 @@ export class Dialler {
   #dial(entry: AddressEntry): void {
     entry.isDialing = true;
     this.#dialing++;
+    const { id } = entry.address;
+    if (isFromFile(entry)) this.#listedDials.add(id);
+    const slotMs = this.#listedLinks === undefined ? Infinity : SLOT_MS;
+    this.#slotsFor(entry).take(id, this.#options.clock.monotonicMs() + slotMs);
     this.#options.dial(entry.address);
   }
 
@@ -271,23 +305,29 @@ export class Dialler {
     return Math.max(entry.nextDialMs, this.#options.bannedUntil(entry.address.id) ?? 0);
   }
 
-  /** The number of outbound links at which this address is no longer dialled. */
-  #targetFor(entry: AddressEntry): number {
+  #mayDial(entry: AddressEntry): boolean {
+    if (this.#slotsFor(entry).isFull) return false;
+    if (isFromFile(entry)) return true;
     const { limits, isValidator } = this.#options;
     const isNeeded = isValidator ? this.#isProtected(entry) : isConfigured(entry);
-    return isNeeded ? limits.maxOutbound : limits.targetPeers;
+    if (!isNeeded) return this.#isBelowTarget();
+    const listed = (this.#listedLinks ?? 0) + this.#listedDials.size;
+    return this.#outbound + this.#dialing - listed < limits.maxOutbound;
   }
 
-  #hasCapacity(target: number): boolean {
-    const { limits } = this.#options;
-    if (this.#dialing >= limits.maxDialing) return false;
-    return this.#outbound + this.#dialing < Math.min(target, limits.maxOutbound);
+  /** Whether a peer that is not needed may be dialled. */
+  #isBelowTarget(): boolean {
+    const { targetPeers, maxOutbound } = this.#options.limits;
+    return (
+      !this.#slots.isFull && this.#outbound + this.#dialing < Math.min(targetPeers, maxOutbound)
+    );
   }
 
   #noQuorumBackoffMs(): number {
     const { book, limits } = this.#options;
     const missing = [...book.entries()].filter(
-      (entry) => entry.linkedSinceMs === undefined && this.#isProtected(entry),
+      (entry) =>
+        entry.linkedSinceMs === undefined && this.#isProtected(entry) && !this.#isOnlyListed(entry),
     );
     const sharedMs = Math.min(limits.maxBackoffMs, missing.length * NO_QUORUM_MS_PER_MISSING_PEER);
     return Math.max(limits.maxNoQuorumBackoffMs, sharedMs);
@@ -295,7 +335,8 @@ export class Dialler {
 
   #postpone(entry: AddressEntry): void {
     const { clock, limits, random, lacksQuorum } = this.#options;
-    const sureMs = lacksQuorum() ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
+    const isUrgent = lacksQuorum() && !this.#isOnlyListed(entry);
+    const sureMs = isUrgent ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
     const mostMs = this.#isProtected(entry) ? sureMs : limits.maxUntrustedBackoffMs;
     const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
     const [byte = 0] = random.bytes(1);

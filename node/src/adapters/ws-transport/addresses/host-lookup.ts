@@ -1,14 +1,17 @@
 // Name resolution for dials, limited to one lookup at a time for configured peers and one for all
 // others. getaddrinfo blocks a thread of the pool (four by default) that LevelDB and the file
 // system also use, so dozens of slow lookups would delay block commits. Untrusted peers can
-// advertise names that never resolve, hence the separate queues.
+// advertise names that never resolve, hence the separate queues. So can a partner in the peers
+// file: its nodes wait with the others unless they are validators, and see direct-lookup.ts.
 //
 // The queues are bounded: an overflow fails with EAI_AGAIN, and the dialler retries. Results are
 // never cached, because a pod's address changes when it restarts.
 
 import { lookup } from "node:dns";
 import type { LookupFunction } from "node:net";
+import type { Clock } from "../../../ports.ts";
 import type { PeerLimits } from "../limits.ts";
+import { type NameServers, withDirectLookup } from "./direct-lookup.ts";
 
 const MAX_WAITING = 64;
 
@@ -50,6 +53,14 @@ function oneAtATime(resolve: LookupFunction): (isOver: () => boolean) => LookupF
 
 type NameLimits = Pick<PeerLimits, "nameTimeoutMs" | "maxDialing">;
 
+/** For a dial of a node that has a peers file. */
+interface WithPeersFile {
+  /** The peer is in that file, and is not known to be a validator. */
+  readonly isOnlyListed: boolean;
+  readonly clock: Clock;
+  readonly nameServers: () => NameServers;
+}
+
 interface DialName {
   readonly options: { readonly lookup: LookupFunction; readonly nameTimeoutMs?: number };
   /** Call when the dial ends. */
@@ -72,16 +83,22 @@ export class DialNames {
     this.#lookups = peerLookups(resolve);
   }
 
-  begin(isConfigured: boolean, isProtected: boolean): DialName {
+  begin(isConfigured: boolean, isProtected: boolean, file?: WithPeersFile): DialName {
     const { nameTimeoutMs, maxDialing } = this.#limits;
     const isLong = !isConfigured && isProtected && this.#longDials < maxDialing / 2;
     let isOver = false;
     if (isLong) this.#longDials++;
-    const lookup = this.#lookups(isConfigured, () => isOver);
+    const queued = this.#lookups(isConfigured && file?.isOnlyListed !== true, () => isOver);
+    const direct =
+      file !== undefined && isProtected
+        ? withDirectLookup(queued, file.clock, file.nameServers)
+        : undefined;
+    const lookup = direct?.lookup ?? queued;
     return {
       options: isConfigured || isLong ? { lookup, nameTimeoutMs } : { lookup },
       end: () => {
         isOver = true;
+        direct?.cancel();
         if (isLong) this.#longDials--;
       },
     };

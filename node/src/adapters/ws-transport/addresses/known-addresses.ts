@@ -53,7 +53,8 @@ export class KnownAddresses {
   /** Replaces the listings of the peers file. They take precedence over `configured`. */
   list(listings: readonly Listing[]): void {
     const fixed = this.#options.configured.map((address) => ({ address }));
-    const wanted = new Map([...fixed, ...listings].map((each) => [each.address.id, each]));
+    const fromFile = listings.map((listing) => ({ ...listing, isFromFile: true }));
+    const wanted = new Map([...fixed, ...fromFile].map((each) => [each.address.id, each]));
     for (const entry of this.book.entries())
       if (isConfigured(entry) && !wanted.has(entry.address.id)) this.book.forget(entry);
     for (const { address, ...details } of wanted.values()) this.book.configure(address, details);

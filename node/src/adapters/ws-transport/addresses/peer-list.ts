@@ -3,6 +3,7 @@
 // node id, because a wrong path may lead to a file of secrets.
 
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { hostIn, isPeerHost, NO_PEER_HOST } from "@timecoin/protocol/types/peer-host";
 import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 
 export const MAX_LISTED_PEERS = 2_048;
@@ -59,6 +60,13 @@ function add(peers: Map<string, ListedPeer>, peer: ListedPeer): string | undefin
   return undefined;
 }
 
+/** Stricter about hosts than p2p.peers. */
+function parseListedAddress(text: string): Result<PeerAddress, "PEER_ADDRESS_INVALID"> {
+  const address = parsePeerAddress(text);
+  if (!address.ok || isPeerHost(hostIn(text))) return address;
+  return fail("PEER_ADDRESS_INVALID", `the host "${address.value.host}" ${NO_PEER_HOST}`);
+}
+
 function parseLine(text: string): Result<ListedPeer, "PEER_ADDRESS_INVALID"> {
   const id = LEADING_ID.exec(text)?.[0];
   if (id === undefined)
@@ -67,10 +75,10 @@ function parseLine(text: string): Result<ListedPeer, "PEER_ADDRESS_INVALID"> {
   const [first = "", option, ...more] = text.split(/\s+/, 3);
   if (first === id || more.length > 0 || option?.startsWith(ADVERTISE) === false)
     return fail("PEER_ADDRESS_INVALID", `only ${ADVERTISE}host:port may follow nodeId@host:port`);
-  const address = parsePeerAddress(first);
+  const address = parseListedAddress(first);
   if (!address.ok) return address;
   if (option === undefined) return ok({ id, address: address.value });
-  const advertised = parsePeerAddress(`${id}@${option.slice(ADVERTISE.length)}`);
+  const advertised = parseListedAddress(`${id}@${option.slice(ADVERTISE.length)}`);
   return advertised.ok
     ? ok({ id, address: address.value, advertised: advertised.value })
     : advertised;

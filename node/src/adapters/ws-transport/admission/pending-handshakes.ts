@@ -4,6 +4,7 @@
 // - A new connection always gets a slot. If all are taken, it evicts the oldest silent connection
 //   of the address group that holds the most.
 // - The addresses of protected peers have reserved slots and a separate handshake rate.
+// - An assured address has a few slots and handshakes that no other address can use up.
 // - TLS starts only after the other side has sent a byte, and at a bounded rate.
 
 import type { Socket } from "node:net";
@@ -45,6 +46,8 @@ export interface PendingOptions {
   readonly groupsOf: IpGrouping;
   /** Whether a validator or a configured peer is known at this address. */
   readonly isExpected: (ip: IpGroups) => boolean;
+  /** Whether it is a validator's address, on a node whose partners can fill the reserve. */
+  readonly isAssured?: (ip: IpGroups) => boolean;
   /** The timeout for reserved slots and cluster addresses; handshakeTimeoutMs by default. */
   readonly knownTimeoutMs?: () => number;
   readonly banOf: (ip: IpGroups) => Ban | undefined;
@@ -54,11 +57,15 @@ export interface PendingOptions {
 
 /** The rate for an automatically banned address, which a validator may share. */
 const BANNED: Share = { ofAddress: 1, ofGroup: Infinity };
+/** The rate, and the number of slots, of an assured address. */
+const ASSURED: Share = { ofAddress: 2, ofGroup: Infinity };
 
 export class PendingHandshakes {
   readonly #options: PendingOptions;
   readonly #rate: HandshakeRate;
   readonly #reservedRate: HandshakeRate;
+  /** Bounded by the number of validators. */
+  readonly #assuredRate = new HandshakeRate(Infinity);
   /** The oldest first. */
   readonly #entries = new Map<Socket, Entry>();
 
@@ -101,6 +108,7 @@ export class PendingHandshakes {
     if (entry === undefined) return false;
     entry.hasSpoken = true;
     const nowMs = clock.monotonicMs();
+    if (this.#options.isAssured?.(ip) && this.#assuredRate.allow(ip, ASSURED, nowMs)) return true;
     if (isReserved && this.#reservedRate.allow(ip, UNSHARED, nowMs)) return true;
     if (banOf(ip) !== undefined) return this.#rate.allow(ip, BANNED, nowMs);
     if (ip.isCluster) return this.#rate.allow(ip, UNSHARED, nowMs);
@@ -127,6 +135,7 @@ export class PendingHandshakes {
       all++;
       if (entry.ip.address === ip.address) ofAddress++;
     }
+    if (ofAddress < ASSURED.ofAddress && this.#options.isAssured?.(ip)) return true;
     return all < limits.reservedHandshakes && ofAddress < limits.maxPendingPerIp;
   }
 

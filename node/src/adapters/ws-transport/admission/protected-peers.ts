@@ -89,6 +89,12 @@ export class ProtectedPeers {
     this.#addresses.set(peerId, [...others, ip.address].slice(-MAX_ADDRESSES));
   }
 
+  isOfValidator(ip: IpGroups): boolean {
+    for (const id of this.#validators)
+      if (this.#addresses.get(id)?.includes(ip.address)) return true;
+    return false;
+  }
+
   isExpected(ip: IpGroups): boolean {
     for (const [id, known] of this.#addresses) {
       if (known.includes(ip.address) && this.has(id)) return true;
