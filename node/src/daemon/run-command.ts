@@ -77,8 +77,12 @@ function addInitCommand(program: Command): void {
   addConfigFlags(init).action(async () => {
     const options = init.opts<InitOptions>();
     const [config, files] = [loadedConfig(init), foundingFilesOf(options)];
-    if (files !== undefined) process.stdout.write(`${acceptFounding(config, files, Date.now())}\n`);
-    process.stdout.write(`${await initValidator(config, options.signedUpTo)}\n`);
+    const { signedUpTo } = options;
+    const report =
+      files === undefined
+        ? await initValidator(config, signedUpTo)
+        : await acceptFounding(config, { ...files, signedUpTo }, Date.now());
+    process.stdout.write(`${report}\n`);
   });
 }
 

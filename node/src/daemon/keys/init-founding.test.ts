@@ -46,7 +46,7 @@ async function assembled(north: PartyEntry, ...more: readonly string[]): Promise
   return out;
 }
 
-function accept(founding: string, more: Partial<FoundingFiles> = {}, env = {}): string {
+function accept(founding: string, more: Partial<FoundingFiles> = {}, env = {}): Promise<string> {
   const { config } = orThrow(loadConfig({ file: own("node.yaml"), env, directory: root }));
   const given = { founding, party: own("party.json"), admittedBy: "east", ...more };
   return acceptFounding(config, given, Date.now());
@@ -66,27 +66,66 @@ afterEach(() => rmSync(root, { recursive: true }));
 
 it("writes the genesis and the peers once, and keeps them from another founding", async () => {
   const founding = await assembled(entry);
-  expect(accept(founding)).toContain("genesis.json: written");
+  expect(await accept(founding)).toContain("genesis.json: written");
   const { peers, badLines } = parsePeerList(readFileSync(own("peers.txt"), "utf8"));
   expect(peers.map(({ address }) => address?.text)).toEqual([...entry.peers, ...EAST.peers]);
   expect(badLines).toEqual([]);
-  expect(accept(founding)).toContain("genesis.json: exists, and is unchanged");
+  expect(await accept(founding)).toContain("genesis.json: exists, and is unchanged");
   const other = await assembled(entry, "--max-silent-blocks=100");
-  expect(() => accept(other)).toThrow("the genesis of another chain");
+  await expect(accept(other)).rejects.toThrow("the genesis of another chain");
+});
+
+it("does not replace a lost sign state, unless it is told what the key has signed", async () => {
+  const founding = await assembled(entry);
+  await accept(founding);
+  rmSync(own("data"), { recursive: true });
+  await expect(accept(founding)).rejects.toThrow("the key may have signed");
+  expect(existsSync(own("data"))).toBe(false);
+  expect(await accept(founding, { signedUpTo: 7 })).toContain("signs above height 7");
+});
+
+it("can be repeated if it stopped before or after the sign state", async () => {
+  const founding = await assembled(entry);
+  writeFileSync(own("genesis.json.pending"), "{");
+  const unwritable = { TIMECOIN_P2P_PEERS_FILE: own("party.json/peers.txt") };
+  await expect(accept(founding, {}, unwritable)).rejects.toThrow("party.json");
+  expect([existsSync(own("data/sign-state")), existsSync(own("genesis.json"))]).toEqual([
+    true,
+    false,
+  ]);
+  expect(await accept(founding)).toContain("genesis.json: written");
+});
+
+it("keeps the sign state of a chain that it leaves as advised, and returns to", async () => {
+  const [first, second] = [await assembled(entry), await assembled(entry, "--max-silent-blocks=0")];
+  async function changeTo(founding: string): Promise<string> {
+    await expect(accept(founding)).rejects.toThrow("except the files sign-state*");
+    const data = readdirSync(own("data")).filter((name) => !name.startsWith("sign-state"));
+    for (const name of ["genesis.json", "peers.txt", ...data.map((each) => `data/${each}`)])
+      rmSync(own(name), { recursive: true });
+    return await accept(founding);
+  }
+  await accept(first);
+  expect(await changeTo(second)).toContain("The key has signed nothing");
+  expect(await changeTo(first)).toContain("already has a sign state");
 });
 
 it("writes nothing if the founding, the entry or the configuration does not fit", async () => {
   const [good, stolen] = [await assembled(entry), await assembled(withValidator({ owner: THIEF }))];
   const ofCluster = withValidator({ claim: "a-claim" });
   const inCluster = await assembled(ofCluster);
-  expect(() => accept(stolen)).toThrow(`has the owner ${THIEF}`);
-  expect(() => accept(good, { admittedBy: "north" })).toThrow("admitted by east");
-  expect(() => accept(good, { party: saved(EAST) })).toThrow("has no validator with the key");
-  expect(() => accept(inCluster, { party: saved(ofCluster) })).toThrow("first start in a cluster");
-  expect(() => accept(good, {}, { TIMECOIN_PROFILE: "Devnet" })).toThrow(
+  await expect(accept(stolen)).rejects.toThrow(`has the owner ${THIEF}`);
+  await expect(accept(good, { admittedBy: "north" })).rejects.toThrow("admitted by east");
+  await expect(accept(good, { party: saved(EAST) })).rejects.toThrow(
+    "has no validator with the key",
+  );
+  await expect(accept(inCluster, { party: saved(ofCluster) })).rejects.toThrow(
+    "first start in a cluster",
+  );
+  await expect(accept(good, {}, { TIMECOIN_PROFILE: "Devnet" })).rejects.toThrow(
     "configuration says Devnet",
   );
-  expect(() => accept(own("party.json"))).toThrow("is not the output of `assemble`");
+  await expect(accept(own("party.json"))).rejects.toThrow("is not the output of `assemble`");
   expect([existsSync(own("genesis.json")), existsSync(own("peers.txt"))]).toEqual([false, false]);
 });
 
@@ -103,7 +142,7 @@ it("`genesis party` overwrites nothing, uses the keys that are there, and writes
 });
 
 it("`genesis inspect --member` finds an owner or a tier that was changed", async () => {
-  accept(await assembled(entry));
+  await accept(await assembled(entry));
   const [member] = entry.validators;
   const inspect = (fields: object) =>
     cli("inspect", own("genesis.json"), `--member=${saved({ ...member, ...fields })}`);

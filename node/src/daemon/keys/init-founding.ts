@@ -1,11 +1,15 @@
-// `timed init --founding`: checks a founding file against this party's entry, and writes the genesis and the peers file
-// (docs/adr/0094). A refusal writes nothing, and no file is overwritten.
+// `timed init --founding`: checks a founding file against this party's entry, and writes the sign state, the peers file
+// and the genesis (docs/adr/0094). A refusal writes nothing, and no file is overwritten.
+//
+// The genesis file appears last, and no node runs without it. So an interrupted call can be repeated, and a genesis
+// file without a sign state means that the state was lost.
 
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis } from "@timecoin/protocol/genesis";
+import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
 import {
   checkFounding,
@@ -15,36 +19,66 @@ import {
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
+import { systemDisk } from "../../adapters/disk.ts";
 import { readPublicKey } from "../../adapters/signer/seed-file.ts";
+import {
+  asidePath,
+  readSignState,
+  sameOwner,
+  signStatePath,
+} from "../../adapters/signer/sign-state-file.ts";
 import { hashesOf, readGenesis } from "../genesis-file.ts";
+import { initValidator } from "./init-command.ts";
+
+const UNCHANGED = "exists, and is unchanged";
 
 export interface FoundingFiles {
   readonly founding: string;
   /** This party's entry. */
   readonly party: string;
   readonly admittedBy: string;
+  readonly signedUpTo?: Height | undefined;
 }
 
 /**
  * Returns the terms and what was written, for the user.
- * @throws CodedError FOUNDING_REFUSED, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE.
+ * @throws CodedError FOUNDING_REFUSED, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE, and as initValidator does.
  */
-export function acceptFounding(config: NodeConfig, files: FoundingFiles, nowMs: number): string {
+export async function acceptFounding(
+  config: NodeConfig,
+  files: FoundingFiles,
+  nowMs: number,
+): Promise<string> {
   const founding = readFounding(files.founding);
   const entry = readPartyEntry(files.party);
   const { value, lines } = checkFounding(founding, { entry, admittedBy: files.admittedBy }, nowMs);
-  const fault = nodeFault(config, entry, files.party) ?? genesisFault(config, value.genesisHash);
+  const fault =
+    nodeFault(config, entry, files.party) ??
+    genesisFault(config, value.genesisHash) ??
+    (files.signedUpTo === undefined ? lostStateFault(config, value.genesisHash) : undefined);
   if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);
   const { genesisFile, p2p } = config;
   const partners = founding.parties.filter(({ party }) => party !== entry.party);
   const peers = [entry, ...partners].flatMap((each) => [`# ${each.party}`, ...nodesOf(each)]);
-  const written = [
-    writeOnce(genesisFile, formatGenesis(founding.genesis)),
-    p2p.peersFile === undefined
-      ? "warning: p2p.peersFile is not set, so list the partners in p2p.peers"
-      : writeOnce(p2p.peersFile, `${peers.join("\n")}\n`),
-  ];
-  return [...lines, ...written].join("\n");
+  const isNew = !existsSync(genesisFile);
+  const pending = `${genesisFile}.pending`;
+  try {
+    if (existsSync(pending)) rmSync(pending);
+    if (isNew) writeOnce(pending, formatGenesis(founding.genesis));
+    const state = await initValidator(
+      isNew ? { ...config, genesisFile: pending } : config,
+      files.signedUpTo,
+    );
+    const ofPeers =
+      p2p.peersFile === undefined
+        ? "warning: p2p.peersFile is not set, so list the partners in p2p.peers"
+        : writeOnce(p2p.peersFile, `${peers.join("\n")}\n`);
+    if (isNew) renameSync(pending, genesisFile);
+    const ofGenesis = `${genesisFile}: ${isNew ? "written" : UNCHANGED}`;
+    return [...lines, ofGenesis, ofPeers, state].join("\n");
+  } finally {
+    if (existsSync(pending)) rmSync(pending);
+  }
 }
 
 /** Why the configured node is not a validator of this entry. */
@@ -68,16 +102,31 @@ function nodeFault(
   return `the chain has the profile ${entry.profile}, and the configuration says ${profile}`;
 }
 
-function genesisFault({ genesisFile, genesisHash }: NodeConfig, hash: string): string | undefined {
+function genesisFault(
+  { genesisFile, genesisHash, dataDir }: NodeConfig,
+  hash: string,
+): string | undefined {
   if ((genesisHash ?? hash) !== hash)
     return `the genesis hash is ${hash}, and the configuration says ${genesisHash}`;
   if (!existsSync(genesisFile)) return undefined;
   if (hashesOf(readGenesis(genesisFile)).some((each) => toHex(each) === hash)) return undefined;
-  return `${genesisFile} is the genesis of another chain. If that chain is not needed, remove this file, the peers file and the data directory`;
+  return `${genesisFile} is the genesis of another chain. If that chain is not needed, remove this file, the peers file, and everything in ${dataDir} except the files sign-state*. They keep the key from signing twice if it returns to that chain`;
+}
+
+function lostStateFault(
+  { genesisFile, dataDir, keys }: NodeConfig,
+  hash: string,
+): string | undefined {
+  if (!existsSync(genesisFile) || keys.validatorKeyFile === undefined) return undefined;
+  const owner = { genesisHash: fromHex(hash, 32), publicKey: readPublicKey(keys.validatorKeyFile) };
+  const path = signStatePath(dataDir);
+  const states = [path, asidePath(path, owner)].map((each) => readSignState(each, systemDisk));
+  if (states.some((state) => state !== undefined && sameOwner(state, owner))) return undefined;
+  return `${genesisFile} already has this genesis, and ${dataDir} has no sign state of the key for it, so the key may have signed. Start the node with \`timed run\`: it signs once the others have decided further blocks. If the key has certainly signed nothing above a height (0 if it has never run), add --signed-up-to HEIGHT`;
 }
 
 function writeOnce(path: string, text: string): string {
-  if (existsSync(path)) return `${path}: exists, and is unchanged`;
+  if (existsSync(path)) return `${path}: ${UNCHANGED}`;
   try {
     mkdirSync(dirname(path), { recursive: true });
   } catch (cause) {
