@@ -47,7 +47,7 @@ export const addAssemble = (parent: Command): Command =>
     .addOption(admittedByOption().makeOptionMandatory())
     .option(
       "--max-silent-blocks <count>",
-      "remove a validator that signs none of this many blocks: at least 100, or 0 for never; defaults to the empty blocks of a day",
+      "remove a validator that signs none of this many blocks, and is silent for as many empty-block intervals: at least 100, or 0 for never; defaults to the empty blocks of a day",
       wholeNumber(0, 100_000_000),
     )
     .option(

@@ -124,6 +124,21 @@ describe("the assembly", () => {
     expect(reasonOf(assemble(OTHERS, CHOICES))).toContain("(east, south, west)");
   });
 
+  it("shows the bonds, and warns of a higher tier and of a quick removal", () => {
+    const gold = found([withValidator({ tier: "Gold" }), ...OTHERS]);
+    expect(termsOf(gold).parties.map(({ bonds }) => bonds)).toEqual([
+      "1000",
+      "100000",
+      "1000",
+      "1000",
+    ]);
+    expect(warningsOf(gold, 1_000).join()).toMatch(
+      /Gold validator of north .* 100000 TIME.* 100 times/,
+    );
+    const hasty = found([NORTH, ...OTHERS], { maxSilentBlocks: 100, emptyBlockIntervalMs: 100 });
+    expect(warningsOf(hasty, 1_000)).toEqual([expect.stringContaining("10 s of silence")]);
+  });
+
   it("warns of a large party, and of parameters that were edited", () => {
     expect(warningsOf(found([NORTH, EAST, WEST]), 1_000)[0]).toContain("east has 1 of 3");
     const costly = edited(({ genesis }) => Object.assign(genesis.parameters ?? {}, { minFee: 7 }));

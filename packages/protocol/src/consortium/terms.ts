@@ -2,40 +2,74 @@
 
 import { formatTime, parseTime } from "../codec/amount.ts";
 import { toHex } from "../codec/hex.ts";
-import { GenesisFileSchema, genesisHashOf } from "../genesis.ts";
+import { type Genesis, GenesisFileSchema, genesisHashOf } from "../genesis.ts";
 import { DEFAULT_EVIDENCE_AGE_MS } from "../ledger/params.ts";
+import { BONDS_OF_TIER, bondOfTier, TIERS } from "../types/tiers.ts";
 import { admissionKeyOf, admitterOf } from "./acceptance.ts";
 import { type Founding, foundingParameters } from "./founding.ts";
-import { ANYONE, type PartyEntry } from "./party-entry.ts";
+import type { PartyEntry } from "./party-entry.ts";
 
 /** Clocks differ by less. */
 const CLOCK_SKEW_MS = 60_000;
 /** The largest time that a Date holds. */
 const LAST_MS = 8.64e15;
+/** An outage can easily last longer. */
+const SHORT_SILENCE_MS = 6 * 3_600_000;
 
 function coinsOf({ allocations }: PartyEntry): string {
   const amounts = allocations.map(({ amount }) => parseTime(amount));
   return formatTime(amounts.reduce((sum, each) => sum + (each.ok ? each.value : 0n), 0n));
 }
 
+/** The parameters that matter most to a party. The bond is that of a Bronze validator, in TIME. */
+export function mainParametersOf({ parameters }: Genesis) {
+  const {
+    rulesVersion = 1,
+    minBlockMs,
+    emptyBlockIntervalMs,
+    minValidators,
+    maxSilentBlocks,
+  } = parameters;
+  const validatorBond = formatTime(parameters.validatorBond);
+  return {
+    rulesVersion,
+    minBlockMs,
+    emptyBlockIntervalMs,
+    minValidators,
+    maxSilentBlocks,
+    validatorBond,
+  };
+}
+
 export function termsOf(founding: Founding) {
   const { genesis, parties } = founding;
-  const { rulesVersion = 1, minBlockMs, emptyBlockIntervalMs } = genesis.parameters;
-  const { minValidators, maxSilentBlocks } = genesis.parameters;
+  const bondsOf = (validators: PartyEntry["validators"]): string =>
+    formatTime(
+      validators.reduce(
+        (sum, { tier }) => sum + bondOfTier(tier, genesis.parameters.validatorBond),
+        0n,
+      ),
+    );
   return {
     chainId: genesis.chainId,
     profile: genesis.profile,
     time: new Date(Math.min(genesis.timeMs, LAST_MS)).toISOString(),
     admittedBy: admitterOf(founding, admissionKeyOf(founding)),
-    parameters: { rulesVersion, minBlockMs, emptyBlockIntervalMs, minValidators, maxSilentBlocks },
+    parameters: mainParametersOf(genesis),
     parties: parties.map((entry) => ({
       party: entry.party,
       validators: entry.validators.length,
       coins: coinsOf(entry),
+      bonds: bondsOf(entry.validators),
       addresses: entry.peers.map((peer) => peer.split("@")[1]).join(" "),
     })),
     validators: parties.flatMap(({ validators }) =>
-      validators.map(({ name, tier, owner }) => ({ name, tier, owner })),
+      validators.map((each) => ({
+        name: each.name,
+        tier: each.tier,
+        bond: bondsOf([each]),
+        owner: each.owner,
+      })),
     ),
     genesisHash: toHex(genesisHashOf(genesis)),
   };
@@ -53,13 +87,40 @@ export function warningsOf(founding: Founding, nowMs: number): readonly string[]
   );
   if (hidden.length > 0)
     warnings.push(`no node of ${hidden.join(", ")} can be dialed: the entry has no address`);
-  if (admissionKeyOf(founding) === ANYONE)
-    warnings.push("anyone who locks a bond may join, and silent validators can halt the chain");
-  if (genesis.parameters.maxSilentBlocks === 0)
-    warnings.push("maxSilentBlocks is 0, so the validators of a lost party stay in the set");
+  warnings.push(...tierWarnings(founding), ...membershipWarnings(genesis));
   if (genesis.timeMs > nowMs + CLOCK_SKEW_MS)
     warnings.push("the time of the genesis is in the future, and no block is decided before it");
   return [...warnings, ...editedParameters(founding)];
+}
+
+/** What a party should know of how validators join and are removed. */
+export function membershipWarnings({ parameters }: Genesis): readonly string[] {
+  const { admissionKey, maxSilentBlocks, emptyBlockIntervalMs } = parameters;
+  const silenceMs = maxSilentBlocks * emptyBlockIntervalMs;
+  const warnings: string[] = [];
+  if (admissionKey === undefined)
+    warnings.push("anyone who locks a bond may join, and silent validators can halt the chain");
+  if (maxSilentBlocks === 0)
+    warnings.push("maxSilentBlocks is 0, so the validators of a lost party stay in the set");
+  else if (silenceMs < SHORT_SILENCE_MS)
+    warnings.push(
+      `a validator is removed permanently after as little as ${Math.round(silenceMs / 1_000)} s of silence (maxSilentBlocks x emptyBlockIntervalMs), and usually after a day`,
+    );
+  return warnings;
+}
+
+/** Each party chooses its own tiers, and no founder pays for its bond. */
+function tierWarnings({ parties, genesis }: Founding): readonly string[] {
+  const partiesOf = (tier: string) =>
+    parties.filter(({ validators }) => validators.some((each) => each.tier === tier));
+  const [lowest = "Bronze", ...higher] = TIERS.filter((tier) => partiesOf(tier).length > 0);
+  return higher.map((tier) => {
+    const names = partiesOf(tier)
+      .map(({ party }) => party)
+      .join(", ");
+    const bond = formatTime(bondOfTier(tier, genesis.parameters.validatorBond));
+    return `the tiers differ: each ${tier} validator of ${names} gets a bond of ${bond} TIME from the genesis, which its owner can withdraw, and ${BONDS_OF_TIER[tier] / BONDS_OF_TIER[lowest]} times the rewards of a ${lowest} one`;
+  });
 }
 
 /** The parameters that `assemble` has no option for, and would have set to another value. */
