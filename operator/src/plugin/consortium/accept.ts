@@ -2,10 +2,11 @@
  * `consortium accept`: checks a founding file against this party's entry, and gives it to the network, or writes the
  * manifests that do. The operator makes the same checks again before it starts a member.
  */
-import { admissionKeyOf } from "@timecoin/protocol/consortium/acceptance";
+import { admissionKeyOf, lateStartersOf } from "@timecoin/protocol/consortium/acceptance";
 import { type Founding, formatParties } from "@timecoin/protocol/consortium/founding";
 import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis } from "@timecoin/protocol/genesis";
+import { CodedError, firstFaults } from "@timecoin/protocol/types/errors";
 import { checkFounding, readFounding, readPartyEntry } from "@timecoin/runtime/founding-commands";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
@@ -16,7 +17,7 @@ import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
 import { NETWORKS, networkBy } from "../view.ts";
 import { publishedEntry } from "./published-entry.ts";
-import { applyChange, writeManifests } from "./spec-change.ts";
+import { applyChange, howToBeginAgain, writeManifests } from "./spec-change.ts";
 
 export interface AcceptOptions {
   readonly admittedBy?: string;
@@ -25,6 +26,8 @@ export interface AcceptOptions {
   /** A directory. */
   readonly manifests?: string;
   readonly dryRun?: true;
+  /** The chain runs, so validators on other claims than the founding names can sign later. */
+  readonly restored?: true;
   readonly timeoutMs: number;
 }
 
@@ -42,6 +45,13 @@ export async function accept(
       "say with --admitted-by who may admit later validators: the name of a party, a public key, or anyone",
     );
   const { value, lines } = checkFounding(founding, { entry, admittedBy }, Date.now());
+  const running = network?.status.chain?.genesisHash;
+  if (running !== undefined && running !== value.genesisHash)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `network ${name} already has another genesis. ${howToBeginAgain(name)}`,
+    );
+  if (running === undefined && !options.restored) refuseOtherClaims(founding, entry);
   if (options.dryRun) return { value, lines };
   const change = changeOf(name, founding, entry);
   if (options.manifests !== undefined) {
@@ -49,13 +59,20 @@ export async function accept(
     const done = `wrote ${files.join(" and ")}; nothing is changed in the cluster`;
     return { value: { ...value, files }, lines: [...lines, done] };
   }
-  const running = network?.status.chain?.genesisHash;
   if (running === value.genesisHash)
     return { value, lines: [...lines, `${name} has this genesis already; nothing is changed`] };
-  if (network?.status.chain !== undefined)
-    throw new PluginError("PLUGIN_USAGE", `network ${name} already has a genesis`);
   await applyChange(kubectl, name, change);
   return { value, lines: [...lines, `${name}: the members start with this genesis`] };
+}
+
+/** Such validators wait for blocks, which a new chain may never decide without them. */
+function refuseOtherClaims(founding: Founding, entry: PartyEntry): void {
+  const late = lateStartersOf(founding, entry);
+  if (late.length === 0) return;
+  throw new CodedError(
+    "FOUNDING_REFUSED",
+    `the founding names other claims for ${firstFaults(late).join(", ")}, so they would sign only after the others have decided ten blocks. If the chain has not started, have it assembled again from the current entry. If it runs, add --restored`,
+  );
 }
 
 /** The network is not read if the entry is a file, and nothing is to change. */

@@ -65,6 +65,10 @@ function addAccept(consortium: Command, { connect, print }: ConsortiumTools): vo
     )
     .addOption(admittedByOption())
     .addOption(new Option("--dry-run", "only check, and show the terms").conflicts("manifests"))
+    .option(
+      "--restored",
+      "accept although this party has other claims than the founding names; only if the chain already runs",
+    )
     .option("--manifests <directory>", "write a ConfigMap and a patch there, and change nothing")
     .option(
       "--entry <file>",

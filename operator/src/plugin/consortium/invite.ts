@@ -6,7 +6,7 @@ import { addressOf } from "@timecoin/protocol/crypto/address";
 import { admissionOf } from "@timecoin/protocol/crypto/member-request";
 import { type KeyPair, publicKeyOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
 import { addressNetworkOf, genesisHashOf, parseGenesis } from "@timecoin/protocol/genesis";
-import { orThrow } from "@timecoin/protocol/types/errors";
+import { firstFaults, orThrow } from "@timecoin/protocol/types/errors";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
 import { type Consortium, MAX_PARTNERS } from "../../api/consortium-spec.ts";
@@ -20,12 +20,18 @@ import { PluginError } from "../errors.ts";
 import type { Output } from "../output.ts";
 import { type View, warningsOf } from "../view.ts";
 import { formatInvitation, type Invitation } from "./invitation.ts";
+import {
+  changeLines,
+  type PartnerChange,
+  partnerChangeOf,
+  replacementsOf,
+} from "./partner-change.ts";
 import { carryOut } from "./spec-change.ts";
 
 type Parties = Invitation["parties"];
 
 export interface PartnerOptions {
-  /** Also if the entry has none of the nodes that the partner of its name has. */
+  /** Also if the entry moves or drops a node of the partner of its name. */
   readonly replace?: true;
   readonly manifests?: string;
 }
@@ -53,8 +59,15 @@ function ownParty(view: View): Parties[number] {
   return { name: consortiumOf(view).party, nodes: [...peers, ...hidden] };
 }
 
+interface Listing {
+  readonly partners: Parties;
+  readonly change: PartnerChange;
+  /** The change and its warnings, for the user. */
+  readonly report: readonly string[];
+}
+
 /** The partners with the party of this entry. */
-function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions): Parties {
+function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions): Listing {
   const { party, partners = [] } = consortiumOf(view);
   const { id, profile } = view.network.spec.chain;
   if (entry.chainId !== id || entry.profile !== profile)
@@ -70,21 +83,38 @@ function partnersWith(view: View, entry: PartyEntry, { replace }: PartnerOptions
   if (holder !== undefined) throw usage(`the entry lists a node of party ${holder.name}`);
   if (others.length >= MAX_PARTNERS) throw usage(`a party has at most ${MAX_PARTNERS} partners`);
   const known = partners.find(({ name }) => name === added.name);
-  if (known === undefined) return [...partners, added];
-  if (replace !== true && !overlaps(known))
+  const change = partnerChangeOf(known?.nodes ?? [], entry);
+  const replaced = replacementsOf(change);
+  if (replace !== true && replaced.length > 0)
     throw usage(
-      `partner ${known.name} has none of the entry's nodes. If the entry is really theirs, add --replace`,
+      `for partner ${added.name}, the entry ${firstFaults(replaced).join(", ")}. Anyone can write an entry in its name. If ${added.name} confirms this one, add --replace`,
     );
-  return partners.map((each) => (each === known ? added : each));
+  return {
+    partners: known
+      ? partners.map((each) => (each === known ? added : each))
+      : [...partners, added],
+    change,
+    report: [
+      ...changeLines(change, added.name, known !== undefined),
+      ...sizeWarnings(view, entry, change),
+    ],
+  };
 }
 
 /** A warning if the chain would halt without this party. */
-function sizeWarnings({ network: { status } }: View, { party, validators }: PartyEntry): string[] {
+function sizeWarnings(
+  { network: { status } }: View,
+  { party, validators }: PartyEntry,
+  change: PartnerChange,
+): string[] {
   const present = status.consortium?.parties.find(({ name }) => name === party)?.validators ?? 0;
-  const total = (status.quorum?.total ?? 0) - present + validators.length;
-  if (status.quorum === undefined || 3 * validators.length < total) return [];
+  // An entry may list the present validators only among its peers.
+  const kept = present - change.dropped.length;
+  const count = Math.max(validators.length, kept + change.validators.length);
+  const total = (status.quorum?.total ?? 0) - present + count;
+  if (status.quorum === undefined || 3 * count < total) return [];
   return [
-    `warning: ${party} would have ${validators.length} of ${total} validators, a third or more, so the chain would halt without it`,
+    `warning: ${party} would have ${count} of ${total} validators, a third or more, so the chain would halt without it`,
   ];
 }
 
@@ -98,9 +128,9 @@ export async function addPartner(
   entry: PartyEntry,
   options: PartnerOptions,
 ): Promise<Output> {
-  const partners = partnersWith(view, entry, options);
+  const { partners, change, report } = partnersWith(view, entry, options);
   const done = await setPartners(view, partners, entry.party, options);
-  return { value: { partners }, lines: [...sizeWarnings(view, entry), done] };
+  return { value: { partners, change }, lines: [...report, done] };
 }
 
 async function invitationOf(view: View, partners: Parties): Promise<Invitation> {
@@ -178,7 +208,7 @@ async function admissionsOf(
 export async function admit(view: View, entry: PartyEntry, options: AdmitOptions): Promise<Output> {
   const { out, admissionKey: keyFile } = options;
   if (existsSync(out)) throw new PluginError("PLUGIN_FILE", `${out} exists`);
-  const partners = partnersWith(view, entry, options);
+  const { partners, change, report } = partnersWith(view, entry, options);
   const invitation = await invitationOf(view, partners);
   const genesisHash = genesisHashOf(invitation.genesis);
   const admissions = await admissionsOf(view, entry, { genesisHash, keyFile });
@@ -187,9 +217,9 @@ export async function admit(view: View, entry: PartyEntry, options: AdmitOptions
   // The admission key that an entry offers is its treasury's.
   const treasury = addressOf(fromHex(entry.admissionKey, 32), addressNetworkOf(entry.profile));
   return {
-    value: { ...(value as object), treasury },
+    value: { ...(value as object), treasury, change },
     lines: [
-      ...sizeWarnings(view, entry),
+      ...report,
       ...admissions.map(({ name, publicKey }) => `admitted ${name}, key ${publicKey}`),
       done,
       `its treasury ${treasury} pays the bonds and fees`,

@@ -3,19 +3,34 @@
  * admissions, so a later invitation can change neither its partners nor what it trusts.
  */
 import { toHex } from "@timecoin/protocol/codec/hex";
-import { type PartyEntry, validatorNameOf } from "@timecoin/protocol/consortium/party-entry";
+import {
+  ANYONE,
+  type PartyEntry,
+  validatorNameOf,
+} from "@timecoin/protocol/consortium/party-entry";
+import { mainParametersOf, membershipWarnings } from "@timecoin/protocol/consortium/terms";
 import { formatGenesis, genesisHashOf } from "@timecoin/protocol/genesis";
+import { formatForPeople } from "@timecoin/runtime/pure/print";
 import { MAX_PARTNERS } from "../../api/consortium-spec.ts";
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { GENESIS_KEY } from "../../desired/genesis-config-map.ts";
 import { sha256Of } from "../../observe/genesis-reader.ts";
+import { awaitsGenesis } from "../../plan/keys/founding.ts";
 import type { Kubectl } from "../kubectl.ts";
 import type { Output } from "../output.ts";
 import { NETWORKS, networkBy } from "../view.ts";
 import { type Invitation, readInvitation, refusedInvitation } from "./invitation.ts";
 import { consortiumOf } from "./invite.ts";
-import { lastEntry } from "./published-entry.ts";
-import { carryOut, type SpecChange } from "./spec-change.ts";
+import { lastEntry, publishedEntry } from "./published-entry.ts";
+import { carryOut, howToBeginAgain, type SpecChange } from "./spec-change.ts";
+
+export interface JoinOptions {
+  /** A directory. */
+  readonly manifests?: string;
+  readonly dryRun?: true;
+}
+
+const ENTRY_TIMEOUT_MS = 30_000;
 
 interface Newcomer {
   readonly network: TimeCoinNetwork;
@@ -32,10 +47,9 @@ function mismatchOf(
   const { id, profile } = network.spec.chain;
   if (genesis.chainId !== id || genesis.profile !== profile)
     return `it is for the ${genesis.profile} ${genesis.chainId}, and spec.chain names the ${profile} ${id}`;
-  const hash = toHex(genesisHashOf(genesis));
+  if (genesis.parameters.faultInjection)
+    return "its genesis allows faultInjection, which a chain of several parties must not";
   const { chain } = network.status;
-  if ((chain?.genesisHash ?? hash) !== hash)
-    return `it has the genesis ${hash}, and network ${network.name} already has another`;
   const keys = new Map(entry?.validators.map(({ name, publicKey }) => [name, publicKey]));
   const stray = admissions.find(({ name, publicKey }) => keys.get(name) !== publicKey);
   if (stray !== undefined)
@@ -74,42 +88,81 @@ function warningsOf({ network, party }: Newcomer, invitation: Invitation): reado
   const canDial = invitation.parties.some(
     ({ name, nodes }) => name !== party && nodes.some((node) => node.includes("@")),
   );
+  const earlier = network.spec.consortium?.trustedBlock ?? invitation.trustedBlock;
   return [
+    ...membershipWarnings(invitation.genesis),
+    earlier !== invitation.trustedBlock &&
+      "a member's pod keeps the earlier trusted block until it exits with TRUST_OLD, or you delete it",
     isIgnored &&
       "awaited.owner and allocations apply only to founders: the treasury owns the bonds",
     !canDial && "no partner has an address, so the partners must dial this party",
   ].filter((warning) => warning !== false);
 }
 
+/** The parameters are those of the genesis. A vote may have changed them since. */
+function termsOf({ party }: Newcomer, { genesis, parties }: Invitation) {
+  const { admissionKey } = genesis.parameters;
+  return {
+    chainId: genesis.chainId,
+    profile: genesis.profile,
+    genesisParameters: {
+      ...mainParametersOf(genesis),
+      admissionKey: admissionKey ? toHex(admissionKey) : ANYONE,
+    },
+    partners: parties
+      .filter(({ name }) => name !== party)
+      .map(({ name, nodes }) => ({ name, nodes: nodes.join(" ") })),
+  };
+}
+
+async function newcomerOf(kubectl: Kubectl, name: string): Promise<Newcomer> {
+  const network = await networkBy(kubectl, ["get", NETWORKS, name]);
+  const { party } = consortiumOf({ network });
+  // It gets its keys and its treasury only while it awaits the genesis. A current entry proves that it has them.
+  if (awaitsGenesis(network))
+    return { party, ...(await publishedEntry(kubectl, name, ENTRY_TIMEOUT_MS)) };
+  return { network, party, entry: await lastEntry(kubectl, network) };
+}
+
 export async function join(
   kubectl: Kubectl,
   { name, file }: { readonly name: string; readonly file: string },
-  manifests: string | undefined,
+  { manifests, dryRun }: JoinOptions,
 ): Promise<Output> {
   const invitation = readInvitation(file);
-  const network = await networkBy(kubectl, ["get", NETWORKS, name]);
-  const { party } = consortiumOf({ network });
-  const newcomer = { network, party, entry: await lastEntry(kubectl, network) };
+  const newcomer = await newcomerOf(kubectl, name);
   const mismatch = mismatchOf(newcomer, invitation);
   if (mismatch !== undefined) throw refusedInvitation(file, mismatch);
-  const change = changeOf(newcomer, invitation);
-  const { trustedBlock } = invitation;
   const genesisHash = toHex(genesisHashOf(invitation.genesis));
+  if ((newcomer.network.status.chain?.genesisHash ?? genesisHash) !== genesisHash)
+    throw refusedInvitation(
+      file,
+      `it has the genesis ${genesisHash}, and network ${name} already has another. ${howToBeginAgain(name)}`,
+    );
+  const change = changeOf(newcomer, invitation);
+  const isJoining = "consortium" in change.spec;
+  const { trustedBlock } = invitation;
   const admitted = invitation.admissions.map((each) => each.name);
-  const warnings = warningsOf(newcomer, invitation);
-  const value = { genesisHash, trustedBlock, admitted, warnings };
-  const to = { kubectl, name, manifests };
-  if (Object.keys(change.spec).length === 0)
-    return { value, lines: [`${name} has blocks, and ${file} admits nobody; nothing is changed`] };
-  if (!("consortium" in change.spec))
-    return { value, lines: [await carryOut(to, change, `${admitted.join(", ")} may register`)] };
-  const done = "the members sync, and the validators join once they are admitted and funded";
+  const warnings = isJoining ? warningsOf(newcomer, invitation) : [];
+  const terms = termsOf(newcomer, invitation);
+  const value = { ...terms, genesisHash, trustedBlock, admitted, warnings };
+  const finish = async (done: string): Promise<string> =>
+    dryRun ? "nothing is changed" : await carryOut({ kubectl, name, manifests }, change, done);
+  if (!isJoining) {
+    const kept = `${name} has blocks, so it keeps its partners and what it trusts. \`consortium add-partner\` corrects a partner. Blocks from a false invitation cannot be corrected. ${howToBeginAgain(name)}`;
+    const done =
+      admitted.length === 0
+        ? `${file} admits nobody; nothing is changed`
+        : await finish(`${admitted.join(", ")} may register`);
+    return { value, lines: [kept, done] };
+  }
   const lines = [
+    ...formatForPeople(terms).trimEnd().split("\n"),
     ...warnings.map((warning) => `warning: ${warning}`),
     `genesis hash ${genesisHash}`,
     `trusted block ${trustedBlock}`,
-    "Compare both with a second party: `time-cli get-block-hash HEIGHT` shows its hash of that block.",
-    await carryOut(to, change, done),
+    "Compare both, and the partners, with a second party: `time-cli get-block-hash HEIGHT` shows its hash of that block.",
+    await finish("the members sync, and the validators join once they are admitted and funded"),
   ];
   return { value, lines };
 }

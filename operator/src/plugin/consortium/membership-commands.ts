@@ -5,7 +5,7 @@ import type { Target } from "../kubectl.ts";
 import { viewOf } from "../view.ts";
 import type { ConsortiumTools } from "./consortium-tools.ts";
 import { type AdmitOptions, addPartner, admit, invite } from "./invite.ts";
-import { join } from "./join.ts";
+import { type JoinOptions, join } from "./join.ts";
 
 type Given = AdmitOptions & Target;
 
@@ -32,7 +32,7 @@ function addPartnerCommands(consortium: Command, { connect, print }: ConsortiumT
     [adding, addPartner],
   ] as const) {
     command
-      .option("--replace", "replace a partner of that name that has none of the entry's nodes")
+      .option("--replace", "also if the entry moves or drops a node of the partner of that name")
       .addOption(manifestsOption())
       .action(async (network: string, file: string) => {
         const given = command.optsWithGlobals<Given>();
@@ -56,9 +56,10 @@ export function addMembershipCommands(consortium: Command, tools: ConsortiumTool
   const joining = consortium
     .command("join <network> <invitation>")
     .description("join the chain of an invitation, or take its admissions for later validators")
+    .addOption(new Option("--dry-run", "only check, and show the terms").conflicts("manifests"))
     .addOption(manifestsOption());
   joining.action(async (name: string, file: string) => {
-    const given = joining.optsWithGlobals<Given>();
-    print(await join(connect(given), { name, file }, given.manifests));
+    const given = joining.optsWithGlobals<JoinOptions & Target>();
+    print(await join(connect(given), { name, file }, given));
   });
 }

@@ -124,6 +124,28 @@ it("gives a partner's name to other nodes only on request, and reads no Secret f
   expect(north.plurals).not.toContain("secrets");
 });
 
+it("moves a partner's node only on request, and shows a validator that is added in its name", async () => {
+  const validators = SIXTH.validators.map((each) => ({ ...each, name: "val-1.east" }));
+  const inEastsName = (peers: readonly string[]) =>
+    saved({ ...SIXTH, party: "east", validators, peers });
+  const moved = inEastsName(EAST.peers.map((peer) => peer.replace("east.", "sixth.")));
+  await expectRefused(north, ["add-partner", "demo", moved], `moves node ${EAST.peers[0]} to`);
+  await expectRefused(north, ["admit", "demo", moved, `--out=${newPath()}`], "--replace");
+  const grown = inEastsName([...EAST.peers, ...SIXTH.peers]);
+  const text = await succeed(north, "add-partner", "demo", grown, `--manifests=${newPath()}`);
+  expect(text).toContain(`adds node ${SIXTH.peers[0]}`);
+  expect(text).toContain("existing partner east gets new validators: val-1.east");
+  expect(text).toContain("east would have 2 of 5");
+});
+
+it("shows the terms of an invitation without joining", async () => {
+  fifth.verbs.length = 0;
+  const text = await succeed(fifth, "join", "demo", invitation, "--dry-run");
+  expect(text).toMatch(/validatorBond: +1000\n +admissionKey: +[0-9a-f]{64}\n/);
+  expect(text).toContain(EAST.peers[0]);
+  expect(new Set(fifth.verbs)).toEqual(new Set(["get"]));
+});
+
 it.each<[string, (file: Record<string, unknown[]>) => unknown]>([
   ["is not JSON", () => "{"],
   ["is not an invitation", () => SIXTH],
@@ -131,6 +153,13 @@ it.each<[string, (file: Record<string, unknown[]>) => unknown]>([
   ["must be HEIGHT:HASH", (file) => ({ ...file, trustedBlock: "1:00 --old-trust" })],
   ["must be NODEID", (file) => ({ ...file, parties: [{ name: "a", nodes: ["\u001b[2J"] }] })],
   ["is listed twice", (file) => ({ ...file, parties: [file["parties"], file["parties"]].flat() })],
+  [
+    "allows faultInjection",
+    (file) =>
+      JSON.stringify(file)
+        .replace('"parameters":{', '"parameters":{"faultInjection":true,')
+        .replace('"faultInjection":false,', ""),
+  ],
   ["the genesis is invalid", (file) => ({ ...file, genesis: {} })],
   [
     "not in the entry of fifth",
@@ -172,5 +201,5 @@ it("joins from a snapshot, waits for funds, and has a later validator admitted",
 it("invites without admitting, and a party that has blocks takes nothing from that", async () => {
   const out = newPath();
   await succeed(north, "invite", "demo", `--out=${out}`);
-  expect(await succeed(north, "join", "demo", out)).toContain("nothing is changed");
+  expect(await succeed(north, "join", "demo", out)).toMatch(/To begin again.*nothing is changed/s);
 });

@@ -6,9 +6,14 @@ import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
 import { stringify } from "yaml";
 import { API_VERSION, NETWORK_KIND } from "../../api/network.ts";
+import { genesisName } from "../../desired/names.ts";
 import { patchArgs } from "../changes.ts";
 import { PluginError } from "../errors.ts";
 import type { Kubectl } from "../kubectl.ts";
+
+/** The genesis of a network cannot change, and neither can the blocks on its claims. */
+export const howToBeginAgain = (name: string): string =>
+  `To begin again, delete the network, its claims and ConfigMap ${genesisName(name)}, apply the spec that awaits a genesis, and follow its status (docs/operations/consortium-founding.md#begin-again)`;
 
 export interface SpecChange {
   /** The ConfigMap that the patched spec names. */

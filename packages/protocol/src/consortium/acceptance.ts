@@ -51,11 +51,16 @@ export function firstStartersOf(founding: Founding, own: PartyEntry): PartyEntry
   );
 }
 
+/** The names of the other validators of `own`. */
+export function lateStartersOf(founding: Founding, own: PartyEntry): readonly string[] {
+  const starters = firstStartersOf(founding, own);
+  return own.validators.filter((each) => !starters.includes(each)).map(({ name }) => name);
+}
+
 /** The differences from this entry that are no reason to refuse. */
 export function entryWarnings(founding: Founding, own: PartyEntry): readonly string[] {
   const { peers = [] } = entryIn(founding, own.party) ?? {};
-  const starters = firstStartersOf(founding, own);
-  const late = own.validators.filter((each) => !starters.includes(each)).map(({ name }) => name);
+  const late = lateStartersOf(founding, own);
   const warnings: string[] = [];
   if (peers.toSorted().join() !== own.peers.toSorted().join())
     warnings.push(
@@ -63,7 +68,7 @@ export function entryWarnings(founding: Founding, own: PartyEntry): readonly str
     );
   if (late.length > 0)
     warnings.push(
-      `the founding names other claims for ${late.join(", ")}. A validator on another claim signs only after the others have decided ten blocks. If the chain has not started, assemble it again from the current entry`,
+      `the founding names other claims for ${late.join(", ")}. A validator on another claim signs only after the others have decided ten blocks`,
     );
   return warnings;
 }

@@ -271,6 +271,34 @@ it("writes manifests that start the network, without a call of kubectl", async (
   expectFirstStart();
 });
 
+it("accepts other claims only as restored, and can then begin again as it is told", async () => {
+  const { bench } = north;
+  await north.apply();
+  const entry = await north.entry();
+  const validators = entry.validators.map((each) => ({ ...each, claim: "an-earlier-claim" }));
+  const outdated = await assembled({ ...entry, validators });
+  north.verbs.length = 0;
+  expect(await accept(outdated)).toEqual({ code: 1, text: expect.stringContaining("--restored") });
+  expect(new Set(north.verbs)).toEqual(new Set(["get"]));
+  expect((await accept(outdated, "--restored")).code).toBe(0);
+  await bench.converge();
+  expect((await accept(outdated)).text).toContain("has this genesis already");
+  expect((await accept(await assembled(entry))).text).toContain("To begin again");
+
+  const uid = network()?.metadata.uid ?? "";
+  bench.reapplyNetwork({ spec: north.spec() });
+  bench.remove("ConfigMap", "demo-genesis");
+  bench.remove("PersistentVolumeClaim", "demo-val-0-data");
+  await bench.collect(uid);
+  bench.restart();
+  await bench.converge();
+  expect(accepted().message).toContain("kubectl annotate");
+  bench.askToBeginAgain();
+  await bench.converge();
+  await found();
+  expect(isFirstStart(bench, "val-0")).toBe(true);
+});
+
 describe("the final spec in an empty cluster", () => {
   /** Returns the Secrets of the lost cluster. Git has the spec and the ConfigMap of `from`. */
   async function loseCluster(): Promise<readonly KubeObject[]> {
