@@ -28,7 +28,7 @@ import type {
   WorkloadFacts,
 } from "../plan/facts.ts";
 import { isFirstClaim } from "../plan/facts.ts";
-import { needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
+import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
 import type { ProofTask } from "./block-prover.ts";
@@ -61,6 +61,7 @@ import type { LiveObjects, Observation, ObserveOptions } from "./observation.ts"
 import { withKeptPins, withoutPin } from "./pins.ts";
 import { reservationsOf } from "./reservations.ts";
 import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "./stores.ts";
+import { isConfirmedBy, type KnownList } from "./validator-list.ts";
 
 /**
  * Everything that the plan needs. Undefined until the members and the cordons have been queried once: before that, a
@@ -168,7 +169,7 @@ export function factsFrom(options: FactSources, found: Found): Observation {
   const list = options.collector.listOf(key);
   const chainStates = chainStatesOf(genesis, list);
   const current = currentKeysOf(genesis, list);
-  const read = { ...found, options, network, key, chainStates, current };
+  const read = { ...found, options, network, key, chainStates, current, list };
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
     network,
@@ -224,6 +225,7 @@ interface ReadContext extends Identities {
   readonly key: string;
   readonly live: LiveObjects;
   readonly genesis: GenesisState;
+  readonly list: KnownList | undefined;
   readonly chainStates: ReadonlyMap<string, ChainState>;
   readonly current: ReadonlySet<string> | undefined;
 }
@@ -242,8 +244,14 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
   ];
   const claimFacts = claim && sizedClaimFactsOf(claim);
   const transfer = live.claims.get(transferName(network.name, member.name));
+  const { genesis, network: owner, list, options } = read;
+  const awaitsTrust =
+    genesis.state === "Present" &&
+    mustAwaitTrust(owner, member, { genesis: genesis.genesis, claim: claimFacts });
+  const collected = options.collector.responseOf(read.key, member.name, pod?.metadata.uid ?? "");
   return {
     member,
+    ...(isConfirmedBy(list, collected?.status) && { confirmsList: true }),
     chainState: read.chainStates.get(member.name) ?? "Unknown",
     isKeyCurrent: read.current?.has(member.name),
     identity,
@@ -252,9 +260,9 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     ...(transfer && { transfer: transferFactsOf(transfer) }),
     workload: statefulSet && workloadFacts(statefulSet),
     wanted: undefined,
-    pod: pod && podFacts(pod, statefulSet, mountsMadeAt, claimFacts),
+    pod: pod && podFacts(pod, statefulSet, mountsMadeAt, { claim: claimFacts, awaitsTrust }),
     ...responseFactsOf(
-      read.options.collector.responseOf(read.key, member.name, pod?.metadata.uid ?? ""),
+      collected,
       read.options.clock.monotonicMs(),
       isFirstClaim(read.genesis, member, claimFacts),
     ),
@@ -271,10 +279,12 @@ function podFacts(
   pod: KubeObject,
   statefulSet: KubeObject | undefined,
   mountsMadeAt: readonly (string | undefined)[],
-  claim: ClaimFacts | undefined,
+  { claim, awaitsTrust }: { readonly claim: ClaimFacts | undefined; readonly awaitsTrust: boolean },
 ): PodFacts {
-  const facts = podFactsOf(pod);
-  const stray = lacksTrust(pod) || (statefulSet !== undefined && isStray(pod, statefulSet));
+  const waits = awaitsTrust && lacksTrust(pod);
+  const facts: PodFacts = { ...podFactsOf(pod), ...(waits && { awaitsTrust: true }) };
+  const stray =
+    (lacksTrust(pod) && !waits) || (statefulSet !== undefined && isStray(pod, statefulSet));
   // The kubelet reads an immutable Secret or ConfigMap once. A pod that crashes on a wrong one never sees the right one.
   const crashes = !facts.running && !facts.deleting && facts.restarts > 0;
   const stale = crashes && mountsMadeAt.some((time) => Date.parse(time ?? "") > facts.createdAtMs);

@@ -112,6 +112,15 @@ export function isListCurrent(list: KnownList | undefined, status: NodeResponse)
   );
 }
 
+/** Whether this response shows that the list is the chain's present one. A node without peers cannot know that. */
+export function isConfirmedBy(
+  list: KnownList | undefined,
+  status: NodeResponse | undefined,
+): boolean {
+  if (list === undefined || status?.membersHash !== list.hash) return false;
+  return status.isCaughtUp === true && status.height > 0 && status.isAlone !== true;
+}
+
 /** Rules from a member that lags would look like a later vote, so the newer ones stay. */
 export function withNewestRules(list: KnownList, before: KnownList | undefined): KnownList {
   const known = before?.genesisHash === list.genesisHash ? before.rules : undefined;

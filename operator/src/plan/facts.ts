@@ -99,6 +99,8 @@ export interface PodFacts {
    * key or genesis, it lacks a trusted block, or it has `--init`.
    */
   readonly templateHash: string;
+  /** Its node asks for a trusted block, and the operator has none. It is replaced once there is one. */
+  readonly awaitsTrust?: true;
   /** The hash of its template.settings, if it has any. */
   readonly settingsHash?: string;
   /** Its node prunes no block above this height. */
@@ -263,6 +265,8 @@ export interface MemberFacts {
   readonly chainState: ChainState;
   /** The chain has the roster's key, and no successor of it. Undefined while unknown. */
   readonly isKeyCurrent?: boolean | undefined;
+  /** Its node has caught up, and has the list from which the chain states are taken. */
+  readonly confirmsList?: true;
   readonly identity: IdentityFacts;
   /** The Secret of its next key. It is read only while the pod or the task's permit has that key. */
   readonly nextIdentity?: IdentityFacts | undefined;

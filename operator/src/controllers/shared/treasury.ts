@@ -91,10 +91,7 @@ export async function whyNoTreasury(
 }
 
 /** Only before the network has its genesis: later a new key would hide that the money of the old one is lost. */
-export async function createTreasury(
-  options: TreasuryOptions,
-  context: BuildContext,
-): Promise<void> {
+async function createTreasury(options: TreasuryOptions, context: BuildContext): Promise<void> {
   const { network } = context;
   if (network.spec.validators.membership.treasurySecretRef !== undefined) return;
   if ((await findTreasury(options, context)) !== undefined) return;

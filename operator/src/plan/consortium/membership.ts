@@ -1,21 +1,43 @@
 /** Where a party is in joining or leaving its chain (docs/adr/0094). */
 import type { NetworkSpec } from "../../api/network-spec.ts";
-import { type ChainState, type Facts, isValidator } from "../facts.ts";
+import { type ChainState, type Facts, isValidator, STALE_MS } from "../facts.ts";
+import { validResponse } from "../health/health.ts";
 
 export const isLeaving = ({ consortium }: NetworkSpec): boolean => consortium?.leaving === true;
 
 const OUTSIDE: ReadonlySet<ChainState> = new Set(["New", "Left", "Ejected"]);
 
+/** Below the height at which a validator joined, its key is New. So that state counts only on a current list. */
+function leavingWait(facts: Facts): string | undefined {
+  const { network, members } = facts;
+  const unsure = members.find(({ chainState }) => chainState === "New");
+  if (!isLeaving(network.spec) || unsure === undefined) return undefined;
+  if (members.some((each) => each.confirmsList && validResponse(facts, each, STALE_MS)))
+    return undefined;
+  return `${unsure.member.name} may still have a vote: no member has caught up with the chain`;
+}
+
 /** Whether the party was asked to leave, and the chain no longer counts on any of its validators. */
-export const hasLeft = ({ network, members }: Facts): boolean =>
-  isLeaving(network.spec) &&
-  members.filter(isValidator).every(({ chainState }) => OUTSIDE.has(chainState));
+export const hasLeft = (facts: Facts): boolean =>
+  isLeaving(facts.network.spec) &&
+  leavingWait(facts) === undefined &&
+  facts.members.filter(isValidator).every(({ chainState }) => OUTSIDE.has(chainState));
 
 export const LEFT_TEXT =
   "this party has left the chain, and the network can be deleted. Keep the key of the bonds' owner: they return to it once evidence has expired";
 
+/** What a party waits for before its validators can join or leave; undefined if nothing. */
+export const syncWait = (facts: Facts): string | undefined =>
+  trustWait(facts) ?? firstSyncWait(facts) ?? leavingWait(facts);
+
+function trustWait({ members }: Facts): string | undefined {
+  const waiting = members.find(({ pod }) => pod?.awaitsTrust);
+  if (waiting === undefined) return undefined;
+  return `${waiting.member.name} needs a trusted block to sync (TRUST_OLD). Set spec.consortium.trustedBlock to a recent block that two partners confirm`;
+}
+
 /** What a party that joins later waits for while none of its members has a block; undefined afterwards. */
-export function firstSyncWait({ network, members }: Facts): string | undefined {
+function firstSyncWait({ network, members }: Facts): string | undefined {
   const block = network.spec.consortium?.trustedBlock;
   if (block === undefined || (network.status.chain?.height ?? 0) > 0) return undefined;
   if (members.some(({ response }) => (response?.height ?? 0) > 0)) return undefined;

@@ -68,12 +68,27 @@ interface TrustFacts {
   readonly asksForTrust: boolean;
 }
 
+/**
+ * Whether a member whose node asks for a trusted block must wait for one. A party syncs from nodes that others run, and
+ * these could show it a false history. On a first claim the genesis has to do, because the chain may have no block yet.
+ */
+export function mustAwaitTrust(
+  network: Pick<BuildContext["network"], "spec" | "status">,
+  member: Member,
+  { genesis, claim }: Omit<TrustFacts, "asksForTrust">,
+): boolean {
+  if (network.spec.consortium === undefined) return false;
+  if (claim !== undefined && genesis.firstClaims[member.name] === claim.uid) return false;
+  return trustedBlocksOf(network, genesis.hash).length === 0;
+}
+
 /** What the member's next pod trusts; undefined if it needs nothing but the genesis and its own blocks. */
 export function trustFor(
   network: BuildContext["network"],
   member: Member,
   { genesis, claim, asksForTrust }: TrustFacts,
 ): Trust | undefined {
+  if (mustAwaitTrust(network, member, { genesis, claim })) return undefined;
   const block = newestOf(trustedBlocksOf(network, genesis.hash));
   const isEmpty = (claim?.signsFor ?? "") === "";
   const isFounder = claim !== undefined && genesis.firstClaims[member.name] === claim.uid;

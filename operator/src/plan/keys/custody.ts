@@ -14,7 +14,7 @@ import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "..
 import { validResponse } from "../health/health.ts";
 import { isInTransfer } from "../storage/transfer.ts";
 import { awaitsFirstStart } from "./first-start.ts";
-import { awaitsGenesis, hasAcceptedGenesis } from "./founding.ts";
+import { awaitsGenesis, hasPartyGenesis } from "./founding.ts";
 import { importsKeys } from "./imported.ts";
 
 /** Validators whose claim existed when the genesis was created, and is gone now. */
@@ -81,7 +81,7 @@ export function keysToCreate(facts: Facts): readonly MemberFacts[] {
   return facts.members.filter((member) => {
     if (member.identity.state !== "Missing") return false;
     if (!isValidator(member)) return true;
-    if (importsKeys(facts.network) || hasAcceptedGenesis(facts.network)) return false;
+    if (importsKeys(facts.network) || hasPartyGenesis(facts.network)) return false;
     return facts.genesis.state === "Missing" && !hasLostGenesis(facts);
   });
 }

@@ -2,7 +2,8 @@
  * A network that founds its chain with other parties (docs/adr/0094).
  *
  * 1. Until `from` is set, it has keys, claims and Services, and no pod. Its spec can still change, and its entry follows.
- * 2. Once `from` is set, no founding key is generated: the genesis could not name it, and a restore may bring the right one.
+ * 2. Once `from` is set, no party generates its first keys or its treasury, whether it founds or joins: no genesis or
+ * admission names them, and a restore may bring the right ones.
  */
 
 import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
@@ -21,6 +22,10 @@ export const awaitsGenesis = ({ spec: { chain } }: Network): boolean =>
 
 export const hasAcceptedGenesis = ({ spec: { chain } }: Network): boolean =>
   chain.genesis.awaited !== undefined && chain.genesis.from !== undefined;
+
+/** A party that has accepted a founding or an invitation. */
+export const hasPartyGenesis = ({ spec: { chain, consortium } }: Network): boolean =>
+  consortium !== undefined && chain.genesis.from !== undefined;
 
 /** Why no entry can be made for this spec; undefined if one can. */
 export function awaitedFault(network: Network): string | undefined {
@@ -44,11 +49,14 @@ export function awaitedFault(network: Network): string | undefined {
 /** A check of Accepted. While it fails, nothing is created that would be in the way of a restore. */
 export function foundingKeysPresent(facts: Facts): ConditionState | undefined {
   const { network, genesis, members } = facts;
-  if (genesis.state !== "Missing" || !hasAcceptedGenesis(network) || importsKeys(network))
+  if (genesis.state !== "Missing" || !hasPartyGenesis(network) || importsKeys(network))
     return undefined;
   const keyless = members.find((each) => isValidator(each) && each.identity.state === "Missing");
   if (keyless === undefined) return undefined;
-  const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it, as docs/operations/restore.md says. If validators.replicas has grown since the entry, undo that. To found a new chain, remove spec.chain.genesis.from`;
+  const anew = hasAcceptedGenesis(network)
+    ? "To found a new chain, remove spec.chain.genesis.from"
+    : "To join as a newcomer, replace spec.chain.genesis.from with awaited: {}, and send the entry";
+  const message = `Secret ${keysName(network.name, keyless.member)} is not there, and no key is generated for a genesis that exists. Restore it and the treasury, as docs/operations/restore.md says. If validators.replicas has grown since the entry, undo that. ${anew}`;
   return { status: "False", reason: "KeyMissing", message };
 }
 

@@ -6,7 +6,7 @@
 import type { ConditionState } from "../../api/condition.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { discardAdvice } from "../../desired/retention.ts";
-import { firstSyncWait, hasLeft } from "../consortium/membership.ts";
+import { hasLeft, syncWait } from "../consortium/membership.ts";
 import { turnWait } from "../consortium/turns.ts";
 import type { ScaleStep } from "../decision.ts";
 import { mayHideReplacement } from "../drain/drain.ts";
@@ -86,7 +86,7 @@ export function planScaling(facts: Facts, input: ScalingInput): ScalingDecision 
   if (facts.genesis.state !== "Present") return AT_REST;
   // The last one stays without a vote, because the operator sees the chain through it.
   if (hasLeft(facts) && validators.length <= 1) return AT_REST;
-  const syncing = firstSyncWait(facts);
+  const syncing = syncWait(facts);
   if (syncing !== undefined) return { ...AT_REST, progress: syncing };
   const gap = gapOf(facts, validators, input.health);
   if (facts.chain === undefined && isClosed(gap)) return AT_REST;

@@ -20,7 +20,6 @@ import { hasAcceptedGenesis } from "../../../plan/keys/founding.ts";
 import type { NetworkView } from "../../shared/build.ts";
 import { contextOf } from "../../shared/build.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
-import { createTreasury } from "../../shared/treasury.ts";
 
 /** The validators of the network with their newest keys; undefined if a Secret has gone meanwhile. */
 async function firstMembersOf(
@@ -47,10 +46,6 @@ export async function copyGenesis(
   if ("fault" in source) throw new TerminalError(source.fault);
   const firstMembers = await firstMembersOf(options, view);
   if (firstMembers === undefined) return;
-  // A founder has had its treasury since it published its entry.
-  const { consortium, chain } = view.facts.network.spec;
-  if (consortium !== undefined && chain.genesis.awaited === undefined)
-    await createTreasury(options, contextOf(options, view));
   const rosterText = formatRoster(firstRoster(firstMembers));
   const genesis = { ...source, firstMembers, rosterText };
   try {

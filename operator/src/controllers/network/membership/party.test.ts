@@ -16,9 +16,11 @@ import {
   signWith,
 } from "../../../../test/joint-chain.ts";
 import { entryOf, importAs, seedsOf } from "../../../../test/key-holder.ts";
-import { OperatorBench } from "../../../../test/operator-bench.ts";
+import { OperatorBench, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { parseNode } from "../../../api/node.ts";
+import { NODE_CONTAINER } from "../../../desired/pod-part-rules.ts";
+import type { KubeObject } from "../../../kube/types.ts";
 import { sha256Of } from "../../../observe/genesis-reader.ts";
 
 type Spec = Partial<NetworkSpecInput>;
@@ -53,6 +55,10 @@ async function start(text: string, party: Party = {}, more: Spec = {}): Promise<
   const metadata = { name: "given", namespace: "chain" };
   const data = { "genesis.json": text };
   await bench.createForeign("ConfigMap", { apiVersion: "v1", kind: "ConfigMap", metadata, data });
+  const chain = { id: "demo-1", profile: "Testnet", genesis: { awaited: {} } } as const;
+  const awaiting = { chain, consortium: { party: "fifth" }, validators: { replicas: 1 }, ...more };
+  bench.applyNetwork({ spec: awaiting });
+  await bench.converge();
   apply(party, more);
   await runUntil(bench, () => bench.names("ConfigMap").includes("demo-genesis"));
 }
@@ -138,7 +144,65 @@ describe("the trusted block of a small party", () => {
   });
 });
 
+it("waits for a trusted block, and does not sync without one", async () => {
+  bench.cluster.mute.add("demo-val-0-0");
+  await start(jointGenesis({}, MONTH_MS));
+  await runFor(bench, 4);
+  const uid = () => bench.object("Pod", "demo-val-0-0")?.metadata.uid;
+  const first = uid();
+  const containerStatuses = [{ name: NODE_CONTAINER, state: { terminated: { exitCode: 72 } } }];
+  const refuse = async () => {
+    bench.change("Pod", "demo-val-0-0", (pod) => ({
+      ...pod,
+      status: { ...pod.status, conditions: [], containerStatuses },
+    }));
+    for (let i = 0; i < 3; i++) await bench.reconcile();
+  };
+  await refuse();
+  expect(bench.condition("Progressing").message).toContain("Set spec.consortium.trustedBlock");
+  expect(JSON.stringify(bench.object("StatefulSet", "demo-val-0"))).not.toContain("--old-trust");
+  expect(uid()).toBe(first);
+  const trustedBlock = `7:${"ab".repeat(32)}`;
+  apply({ trustedBlock });
+  await refuse();
+  await runUntil(bench, () => argsOf("val-0")?.includes(trustedBlock));
+});
+
+it("generates no key and no treasury for its final spec in an empty cluster", async () => {
+  await start(jointGenesis());
+  const { metadata, ...keys } = bench.object("Secret", "demo-val-0-keys") as KubeObject;
+  for (const kind of [...OWNED, "Pod", "TimeCoinKeyReservation"] as const)
+    for (const name of bench.names(kind).filter((each) => each !== "given"))
+      if (bench.object(kind, name) !== undefined) bench.remove(kind, name);
+  bench.reapplyNetwork({ spec: networkIn(bench).spec as Spec });
+  bench.restart();
+  await runFor(bench, 3);
+  expect(bench.condition("Accepted")).toMatchObject({
+    reason: "KeyMissing",
+    message: expect.stringContaining("Restore it and the treasury"),
+  });
+  expect(bench.names("Secret")).toEqual([]);
+  const { name = "", namespace = "" } = metadata;
+  await bench.createForeign("Secret", { ...keys, metadata: { name, namespace } });
+  await runUntil(bench, () => bench.names("ConfigMap").includes("demo-genesis"));
+  expect(bench.names("Secret")).toEqual([name]);
+});
+
 describe("a party that leaves", () => {
+  it("has not left while its key is new only to a member that syncs", async () => {
+    await start(jointGenesis());
+    await runUntil(bench, () => refusal().reason === "TreasuryEmpty");
+    bench.cluster.behind.set("demo-val-0-0", 1);
+    await runFor(bench, 3);
+    apply({ leaving: true });
+    await runFor(bench, 3);
+    expect(status().doing).not.toBe("Left");
+    expect(bench.condition("Progressing").message).toContain("may still have a vote");
+    expect(bench.names("StatefulSet")).toEqual(["demo-val-0"]);
+    bench.cluster.behind.clear();
+    await runUntil(bench, () => status().doing === "Left");
+  });
+
   it("takes its validators out one at a time, adds none, and can come back", async () => {
     await join(2);
     apply({ leaving: true }, { validators: { replicas: 2 } });
