@@ -75,7 +75,7 @@ it("writes the genesis and the peers once, and keeps them from another founding"
   await expect(accept(other)).rejects.toThrow("the genesis of another chain");
 });
 
-it("does not replace a lost sign state, unless it is told what the key has signed", async () => {
+it("does not replace a lost sign state, except with --signed-up-to", async () => {
   const founding = await assembled(entry);
   await accept(founding);
   rmSync(own("data"), { recursive: true });

@@ -271,7 +271,7 @@ it("writes manifests that start the network, without a call of kubectl", async (
   expectFirstStart();
 });
 
-it("accepts other claims only as restored, and can then begin again as it is told", async () => {
+it("accepts other claims only as restored, and can then begin again as advised", async () => {
   const { bench } = north;
   await north.apply();
   const entry = await north.entry();
