@@ -26,6 +26,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "consortium-membership: Remove a lost party": PATCHES_PARTY,
   "consortium-peers: Move an address":
     "operator/src/controllers/network/peers/peers.test.ts moves ports on the fake API server",
+  "consortium-tutorial: Tutorial: four parties, one chain":
+    "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
   "restore: Restore into a new cluster": SETS_VARIABLES,
@@ -41,7 +43,7 @@ const tests = globSync([
   "e2e/{cluster,image,process}/*.test.ts",
   "operator/src/plugin/*.test.ts",
   "e2e/bench/clusters/*.ts",
-  "e2e/tools/network/{plugin-console,restore-guide}.ts",
+  "e2e/tools/network/{consortium-tutorial,plugin-console,restore-guide}.ts",
 ]).map(read);
 
 const pages = globSync([

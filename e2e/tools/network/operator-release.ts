@@ -70,6 +70,12 @@ export async function ensureOperator(
   return product;
 }
 
+/** Loads both images and installs the CRDs, for operators that the caller installs. */
+export async function installWithoutOperator(cluster: Cluster, progress: Progress): Promise<void> {
+  await installChart({ cluster, progress }, fromRoot("charts/timecoin-crds"), []);
+  for (const image of [nodeImage(), operatorImage()]) await provide(cluster, image);
+}
+
 const KEY = "timecoin-release-key";
 const CHARTS = ["timecoin-crds", "timecoin-operator"];
 const RECORDS = `owner=helm,name in (${CHARTS.join(",")})`;

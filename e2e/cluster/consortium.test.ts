@@ -1,0 +1,151 @@
+// docs/operations/consortium-tutorial.md: four parties, each with its own namespace and operator, share one chain.
+// The tests continue each other, as the page's sections do.
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import {
+  ConsortiumTutorial,
+  FOUNDERS,
+  NETWORK,
+  POD,
+} from "../tools/network/consortium-tutorial.ts";
+import { NetworkHandle } from "../tools/network/network-handle.ts";
+import { dialedBy } from "../tools/network/pod-sockets.ts";
+import { DirectAccess } from "./direct-access.ts";
+import { outagesDuring } from "./pod-outages.ts";
+import { useCluster } from "./setup.ts";
+
+interface Block {
+  readonly timeMs: number;
+  /** A digit for each validator: 1 if it has signed. */
+  readonly signed: string;
+}
+
+const fixture = useCluster("consortium");
+const folder = mkdtempSync(join(tmpdir(), "timecoin-consortium-"));
+let tutorial: ConsortiumTutorial;
+
+const networkOf = (party: string) =>
+  new NetworkHandle(new DirectAccess(tutorial.cluster, party), NETWORK);
+
+beforeAll(async () => {
+  const { kube } = fixture();
+  tutorial = new ConsortiumTutorial(kube.cluster, folder);
+  const left = await kube.run(["get", "namespaces", ...FOUNDERS, "--ignore-not-found"]);
+  if (left.stdout !== "") await tutorial.cleanUp();
+});
+
+afterAll(async () => {
+  await tutorial.cleanUp();
+  rmSync(folder, { recursive: true });
+});
+
+it("gives each party an operator that sees only its own namespace", async () => {
+  await tutorial.installOperators();
+  await tutorial.applyNetworks();
+  for (const [index, party] of FOUNDERS.entries()) {
+    const account = `--as=system:serviceaccount:${party}:timecoin-operator`;
+    const rightsIn = async (namespace = "") =>
+      (await networkOf(namespace).kube.run(["auth", "can-i", "--list", account])).stdout;
+    const [own, partner] = [await rightsIn(party), await rightsIn(FOUNDERS.at(index - 1))];
+    for (const kind of [/^secrets /m, /^pods /m, /^configmaps /m, /^timecoinnetworks\./m]) {
+      expect(own).toMatch(kind);
+      expect(partner).not.toMatch(kind);
+    }
+  }
+});
+
+it("refuses a genesis with a changed owner, in the plugin and in the operator", async () => {
+  await tutorial.publishEntries();
+  await tutorial.assemble();
+  const { stdout, stderr } = await tutorial.tryForgedGenesis();
+  const [owner, thief] = [
+    tutorial.validatorIn("east").owner,
+    tutorial.validatorIn("east-forged").owner,
+  ];
+  expect(thief).not.toBe(owner);
+  expect(stdout).toContain("east has refused it");
+  expect(stderr).toMatch(new RegExp(`FOUNDING_REFUSED.*${thief}.*${owner}`, "s"));
+  const east = networkOf("east");
+  expect(await east.kube.find("configmap", `${NETWORK}-founding`)).toBeUndefined();
+
+  // With the forged entry as its reference, the plugin finds no difference.
+  await tutorial.shell(
+    'kubectl timecoin consortium accept "$NETWORK" forged.json -n east --admitted-by north --entry east-forged.json',
+  );
+  await expect.poll(() => east.refusal()).toMatch(new RegExp(`${thief}.*${owner}`));
+  expect(await east.kube.find("configmap", `${NETWORK}-genesis`)).toBeUndefined();
+  expect(await east.pods()).toEqual([]);
+});
+
+it("founds one chain, on which a payment becomes final", async () => {
+  const accepted = await tutorial.accept();
+  const status = await tutorial.waitForChain();
+  for (const party of FOUNDERS) {
+    const { genesisHash, validators } = await networkOf(party).nodeStatus(POD);
+    expect(accepted).toContain(`genesis hash ${genesisHash}`);
+    expect(validators.count).toBe(4);
+    expect(status).toContain(party);
+  }
+  expect(await tutorial.pay()).toContain("10025");
+});
+
+it("links every two validators through a node port, and in no other way", async () => {
+  const nodePorts: string[] = [];
+  for (const party of FOUNDERS) {
+    const { kube } = networkOf(party);
+    const [service] = (await kube.list("services")).filter(
+      ({ spec }) => spec?.["type"] === "NodePort",
+    );
+    const [port] = (service?.spec?.["ports"] ?? []) as readonly { nodePort: number }[];
+    const [pod] = await networkOf(party).pods();
+    nodePorts.push(`${String(pod?.status?.["hostIP"])}:${port?.nodePort}`);
+  }
+  const links = async () => {
+    const dialed = await Promise.all(FOUNDERS.map((party) => dialedBy(networkOf(party).kube, POD)));
+    const pairs = dialed.flatMap((sockets, from) =>
+      sockets
+        .filter(({ isOpen }) => isOpen)
+        .map(({ address }) => {
+          const to = nodePorts.indexOf(address);
+          return to === -1 ? address : `${Math.min(from, to)}-${Math.max(from, to)}`;
+        }),
+    );
+    return pairs.toSorted();
+  };
+  await expect.poll(links).toEqual(["0-1", "0-2", "0-3", "1-2", "1-3", "2-3"]);
+});
+
+it("restarts all four on one request each, and never has two down together", async () => {
+  const north = networkOf("north");
+  const first = await north.height();
+  const outages = await outagesDuring(tutorial.cluster, { network: NETWORK, count: 4 }, () =>
+    tutorial.restartAll(),
+  );
+  expect(outages.map(({ namespace }) => namespace).toSorted()).toEqual(FOUNDERS.toSorted());
+  expect(outages.filter(({ alsoDown }) => alsoDown.length > 0)).toEqual([]);
+
+  // The commits show the same: three went on without the one that stopped, and it signed again before the next did.
+  const last = await north.waitForHeight((await north.height()) + 2, 60_000);
+  const blocks: Block[] = [];
+  for (let height = first; height <= last; height++)
+    blocks.push(await north.rpc<Block>("getblock", [height]));
+  const signedBetween = (fromMs: number, untilMs: number) =>
+    blocks.filter(({ timeMs }) => fromMs <= timeMs && timeMs < untilMs).map(({ signed }) => signed);
+  for (const [index, { namespace, fromMs, untilMs }] of outages.entries()) {
+    expect(signedBetween(fromMs, untilMs), namespace).toContain(await signedWithout(namespace));
+    const next = outages[index + 1];
+    if (next) expect(signedBetween(untilMs, next.fromMs), namespace).toContain("1111");
+  }
+});
+
+/** The field `signed` of a block that all but this party have signed. */
+async function signedWithout(party: string): Promise<string> {
+  const { members } = await networkOf("north").rpc<{ members: readonly { publicKey: string }[] }>(
+    "getvalidators",
+  );
+  const own = tutorial.validatorIn(party).publicKey;
+  return members.map(({ publicKey }) => (publicKey === own ? "0" : "1")).join("");
+}

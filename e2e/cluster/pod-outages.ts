@@ -1,0 +1,68 @@
+// When the members of a network were down, in all namespaces of a cluster. One watch reports the changes of their pods
+// in the order in which the API server stored them, so no outage is missed and none seems to overlap another.
+
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import { endWithThisProcess } from "../tools/child-processes.ts";
+import type { KubectlTarget } from "../tools/cluster/kubectl.ts";
+import { waitFor } from "../tools/wait-for.ts";
+
+const FIELDS = [
+  "{.type}",
+  "{.object.metadata.namespace}",
+  "{.object.metadata.deletionTimestamp}",
+  '{.object.status.conditions[?(@.type=="Ready")].status}',
+];
+const WAIT_MS = 120_000;
+
+export interface Outage {
+  readonly namespace: string;
+  /** The namespaces whose member was down when this one stopped. */
+  readonly alsoDown: readonly string[];
+  /** From the request to stop until the new pod is ready, as `Date.now()`. */
+  readonly fromMs: number;
+  untilMs: number;
+}
+
+/** Runs `change` on a network with one ready member in each of `count` namespaces, and waits until all are ready again. */
+export async function outagesDuring(
+  { kubectlPath, kubeconfigPath, context }: KubectlTarget,
+  { network, count }: { readonly network: string; readonly count: number },
+  change: () => Promise<void>,
+): Promise<readonly Outage[]> {
+  const target = ["--kubeconfig", kubeconfigPath, "--context", context];
+  const pods = ["pods", "-A", "-l", `timecoin.dev/network=${network},timecoin.dev/member`];
+  const watch = ["--watch", "--output-watch-events", "-o", `jsonpath=${FIELDS.join(",")}{"\\n"}`];
+  const args = [...target, "get", ...pods, ...watch];
+  const child = spawn(kubectlPath, args, { stdio: ["ignore", "pipe", "inherit"] });
+  endWithThisProcess(child);
+  const closed = once(child, "close");
+  const up = new Set<string>();
+  const outages: Outage[] = [];
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const [type, namespace = "", deletedAt, ready] = line.split(",");
+    const open = outages.filter(({ untilMs }) => untilMs === Infinity);
+    if (type !== "DELETED" && deletedAt === "" && ready === "True") {
+      up.add(namespace);
+      for (const one of open) if (one.namespace === namespace) one.untilMs = Date.now();
+    } else if (up.delete(namespace)) {
+      const alsoDown = open.map((one) => one.namespace);
+      outages.push({ namespace, alsoDown, fromMs: Date.now(), untilMs: Infinity });
+    }
+  });
+  const untilAllUp = () =>
+    waitFor("the watch reports all members as ready", WAIT_MS, () =>
+      Promise.resolve(up.size === count ? { done: true } : { waiting: `only ${[...up].join()}` }),
+    );
+  try {
+    await untilAllUp();
+    await change();
+    await untilAllUp();
+    if (child.exitCode !== null) throw new Error("the watch on the pods has ended early");
+    return outages;
+  } finally {
+    child.kill();
+    await closed;
+  }
+}
