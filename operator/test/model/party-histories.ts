@@ -1,7 +1,7 @@
 /** Random histories of the model in consortium.ts. Each must be safe, and every change in it must complete. */
 import * as fc from "fast-check";
 import { MIN_VALIDATORS } from "./chain.ts";
-import type { Pod } from "./cluster.ts";
+import type { Pod, Seat } from "./cluster.ts";
 import { Consortium, type Party } from "./consortium.ts";
 import type { Counts } from "./histories.ts";
 import { WRITES } from "./operator.ts";
@@ -54,12 +54,20 @@ const EVENTS = {
   cutOff: onPod(() => ({ isCutOff: true })),
   drain: (_, party, __, member) => party.drain(member),
   task: (_, party, __, member) => party.holders.applyTask("Snapshot", party.seat(member)),
-  /** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
-  scale: ({ chain }, party, dice) => {
-    const { seats } = party.cluster;
-    if (seats.some((seat) => seat.observed === "Voting" && !chain.comingVoters.includes(seat)))
-      return;
-    scale(party, 1 + (dice % 3));
+  scale: (world, party, dice) => rescale(world, party, 1 + (dice % 3)),
+  /** One party scales down while another's validator stops, and a third one's is frozen. */
+  exitInStop: (world, party, dice, member) => {
+    const [stopping, frozen] = [world.party(dice), world.party(dice + 1).seat(member).pod];
+    if (frozen !== undefined) frozen.thawsAtMs = world.nowMs + 150_000;
+    stopping.cluster.stopMs = 6_000;
+    stopping.change({ restartedAt: `${world.nowMs}` });
+    for (let i = 0; i < 140 && !world.seats.some(({ terminating }) => terminating); i++)
+      world.run(1);
+    rescale(world, party, 1);
+    world.run(6);
+  },
+  drainAll: ({ parties }, _, __, member) => {
+    for (const party of parties) party.drain(member);
   },
   /** A silent validator recovers just as its operator stops it, while the others wait to restart theirs. */
   recoverInStop: (world, party, _, member) => {
@@ -79,6 +87,13 @@ const imageOf = (tag: string) => ({ repository: "registry.example/timed", tag })
 
 const scale = (party: Party, replicas: number): void =>
   party.change({ validators: { replicas, allowNoFaultTolerance: true } });
+
+/** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
+function rescale({ chain }: Consortium, party: Party, replicas: number): void {
+  const isLeaving = (seat: Seat) =>
+    seat.observed === "Voting" && !chain.comingVoters.includes(seat);
+  if (!party.cluster.seats.some(isLeaving)) scale(party, replicas);
+}
 
 const ALL: Record<keyof typeof PACE | keyof typeof EVENTS, Event> = { ...PACE, ...EVENTS };
 const namesOf = <T extends object>(events: T) => Object.keys(events) as (keyof T)[];

@@ -103,8 +103,8 @@ it("says that an image without turns must be upgraded first", () => {
 });
 
 it("keeps the quorum in random histories of up to four parties, and ends every change", () => {
-  const first = checkPartyHistories({ numRuns: 5, seed: 28 });
-  const { experiments, ...counts } = checkPartyHistories({ numRuns: 5, seed: 46 }, first);
+  const first = checkPartyHistories({ numRuns: 5, seed: 30 });
+  const { experiments, ...counts } = checkPartyHistories({ numRuns: 5, seed: 45 }, first);
   expect(experiments).toBe(0);
   expect(Object.values(counts)).not.toContain(0);
 });
