@@ -73,7 +73,7 @@ export default defineConfig({
       project("process", 600_000, { ...BUNDLED, maxWorkers: 6 }),
       project("image", 600_000, { maxWorkers: 3 }),
       // The CPU requests of their pods limit the workers on a cluster (e2e/cluster/README.md).
-      project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 2 }),
+      project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
       project("cluster", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
     ],
   },

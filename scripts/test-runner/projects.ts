@@ -30,11 +30,12 @@ const INTEGRATION = [
 /** Its verdicts depend on how long blocks take. */
 const PROCESS_ALONE = ["e2e/process/chaos.test.ts"];
 /**
- * So do those of the cluster's chaos test, which also kills the operator. One light file at a time runs beside it.
+ * So do those of the cluster's chaos test, which also kills the operator. Beside it run the consortium, which has
+ * operators of its own and mostly waits for turns, and one light file at a time.
  * A file that keeps cores busy outside the cluster, as admission.test.ts does, would starve its members.
  */
 const CLUSTER_CHAOS = [
-  "e2e/cluster/{chaos,deletion,kube-conformance,network-life,scaling}.test.ts",
+  "e2e/cluster/{chaos,consortium,deletion,kube-conformance,network-life,scaling}.test.ts",
 ];
 
 export const PROJECTS = {
@@ -102,7 +103,7 @@ export const LONGEST_E2E = [
   ...filesIn("process", "console", "validators-guide", "bucket", "four-daemons"),
   ...filesIn("process", "sdk-guide", "rules-guide", "surface", "migrating-guide"),
   ...filesIn("process", "wallet-guide", "key-overlap", "backup", "first-start", "alerts"),
-  ...filesIn("cluster", "chaos", "network-life", "scaling", "deletion"),
+  ...filesIn("cluster", "chaos", "consortium", "network-life", "scaling", "deletion"),
   ...filesIn("cluster", "upgrading", "tasks", "groups", "keys", "recovery"),
   ...filesIn("cluster", "drift", "admission", "restore"),
 ];
