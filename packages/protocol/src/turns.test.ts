@@ -65,12 +65,12 @@ it("calls a validator silent after two thirds of a turn without its vote", () =>
   expect(follow(tracker, [40, 40], THREE).read("d", 40_000).isSilent).toBe(true);
 });
 
-it("counts on a validator whose votes always come late, and on none after a halt", () => {
+it("counts on a validator whose votes always come late, and on none after a pause", () => {
   const tracker = follow(new Follower(1_000), [1, 20], THREE, FOUR);
   expect(tracker.read("d", 20_000).unsteady).toEqual([]);
-  const block = { height: 21, timestampMs: 81_000, validators: FOUR };
-  tracker.add({ ...block, signers: FOUR, parentSigners: FOUR }, 81_000);
-  expect(tracker.read("d", 81_000).unsteady.toSorted()).toEqual(FOUR.toSorted());
+  const block = { height: 21, timestampMs: 26_000, validators: FOUR };
+  tracker.add({ ...block, signers: FOUR, parentSigners: FOUR }, 26_000);
+  expect(tracker.read("d", 26_000).unsteady.toSorted()).toEqual(FOUR.toSorted());
 });
 
 it("never opens two validators' windows within two thirds of a turn, whatever nodes have seen", () => {

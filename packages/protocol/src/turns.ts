@@ -29,7 +29,7 @@ export interface Turn {
   readonly holder: string | null;
   /** The number of this node's turn that is open or comes next; null without a vote. */
   readonly own: number | null;
-  /** The validators that are absent, or have signed for less than `windowMs` since they were. No stop may count on them. */
+  /** The validators that are absent, or have signed for less than `windowMs` since they were or the chain paused. No stop may count on them. */
   readonly unsteady: readonly string[];
   /**
    * The chain has gone on without this node's votes for two thirds of a turn. No stop that counted on it is still under
@@ -89,9 +89,7 @@ export class TurnTracker {
     if (parent === undefined) this.#holder = null;
     else if (number > this.#numberOf(parent))
       this.#holder = validators.toSorted()[number % validators.length] ?? null;
-    // Any validator may have been stopped during a halt.
-    if (parent === undefined || timestampMs - parent.timestampMs > this.#lengthMs)
-      this.#presence.clear();
+    if (parent === undefined) this.#presence.clear();
     this.#head = { ...block, seenAtMs: nowMs };
     this.#notePresence(block, parent);
   }
@@ -134,6 +132,9 @@ export class TurnTracker {
       for (const id of this.#presence.keys())
         if (!validators.includes(id)) this.#presence.delete(id);
     if (parent !== undefined) this.#noteSigners(block.parentSigners, parent);
+    // Any validator may have been stopped during a pause, and the last certificates would still have it.
+    if (parent !== undefined && block.timestampMs - parent.timestampMs > this.#windowMs / 2)
+      for (const presence of this.#presence.values()) presence.firstMs = undefined;
     this.#noteSigners(block.signers, block);
     for (const presence of this.#presence.values())
       if (isAbsent(presence, block, this.#absentMs)) presence.firstMs = undefined;
