@@ -51,7 +51,7 @@ class Party extends DaemonProcess {
   }
 }
 
-it("every party signs the first blocks", async () => {
+it("every party signs the first blocks, and none is initialized again after a loss", async () => {
   using root = mkdtempDisposableSync(join(tmpdir(), "timecoin-founding-"));
   installPrograms(root.path);
   const parties: Party[] = [];
@@ -82,4 +82,6 @@ it("every party signs the first blocks", async () => {
   } finally {
     await Promise.all(parties.map((party) => party.end("SIGKILL")));
   }
+  const lost = parties[0]?.type("rm -r data; timed init --config node.yaml 2>&1 || true");
+  expect(await lost).toContain("INIT_STATE_LOST");
 });

@@ -20,7 +20,7 @@ import { addChainCommands } from "./backup/chain-command.ts";
 import { type Daemon, startDaemon } from "./daemon.ts";
 import { addHaltCommands } from "./halt-command.ts";
 import { initValidator } from "./keys/init-command.ts";
-import { acceptFounding, type FoundingFiles } from "./keys/init-founding.ts";
+import { acceptFounding, type FoundingFiles, refuseLostState } from "./keys/init-founding.ts";
 import { addMigrateCommand } from "./migration/migrate-command.ts";
 import { writeTerminationMessage } from "./termination-message.ts";
 
@@ -78,6 +78,9 @@ function addInitCommand(program: Command): void {
     const options = init.opts<InitOptions>();
     const [config, files] = [loadedConfig(init), foundingFilesOf(options)];
     const { signedUpTo } = options;
+    // A party's first start is that of --founding, which writes the genesis after the sign state.
+    if (config.ops.takeTurns && files === undefined && signedUpTo === undefined)
+      refuseLostState(config);
     const report =
       files === undefined
         ? await initValidator(config, signedUpTo)

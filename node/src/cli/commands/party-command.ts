@@ -3,6 +3,7 @@
 
 import { existsSync, mkdirSync } from "node:fs";
 import { join, relative } from "node:path";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import {
   formatPartyEntry,
@@ -66,6 +67,16 @@ function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): Pa
   const seeds = { validatorSeed: validator.seed, nodeSeed: node.seed };
   const keys = genesisValidatorOf(chainId, validatorNameOf(party, "val-0"), seeds);
   const address = options.address?.trim().toLowerCase();
+  if (
+    address !== undefined &&
+    (!/^\S+:[1-9]\d*$/.test(address) || /^(0\.0\.0\.0|\[::\]):|\//.test(address))
+  )
+    throw new CodedError("PARTY_INVALID", "--address must be a HOST:PORT that partners can dial");
+  if ([validator, node].some(({ publicKey }) => equalBytes(publicKey, treasury.publicKey)))
+    throw new CodedError(
+      "PARTY_INVALID",
+      "the treasury's key owns coins, so it must not be a key that the node holds",
+    );
   const entry = {
     type: STORED_FORMATS.party,
     party,

@@ -132,7 +132,8 @@ it("writes nothing if the founding, the entry or the configuration does not fit"
 it("`genesis party` overwrites nothing, uses the keys that are there, and writes no invalid entry", async () => {
   expect(await party()).toEqual({ code: 3, text: expect.stringContaining("party.json exists") });
   for (const name of ["party.json", "node.yaml"]) rmSync(own(name));
-  expect((await party("--address=no-port")).text).toContain("HOST:PORT");
+  for (const address of ["no-port", "host:0", "http://host:1", "0.0.0.0:1"])
+    expect((await party(`--address=${address}`)).text).toContain("--address must be a HOST:PORT");
   expect((await party("--owner=TIME0")).text).toContain("owner");
   expect(readdirSync(own(""))).toHaveLength(3);
   await party(`--owner=${THIEF}`, "--tier=Gold");

@@ -6,7 +6,7 @@
 
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
-import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
+import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodesOf, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import type { Height } from "@timecoin/protocol/types/chain";
@@ -42,7 +42,7 @@ export interface FoundingFiles {
 
 /**
  * Returns the terms and what was written, for the user.
- * @throws CodedError FOUNDING_REFUSED, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE, and as initValidator does.
+ * @throws CodedError FOUNDING_REFUSED, INIT_STATE_LOST, PARTY_INVALID, INIT_WITHOUT_KEY, CLI_FILE, and as initValidator does.
  */
 export async function acceptFounding(
   config: NodeConfig,
@@ -52,11 +52,9 @@ export async function acceptFounding(
   const founding = readFounding(files.founding);
   const entry = readPartyEntry(files.party);
   const { value, lines } = checkFounding(founding, { entry, admittedBy: files.admittedBy }, nowMs);
-  const fault =
-    nodeFault(config, entry, files.party) ??
-    genesisFault(config, value.genesisHash) ??
-    (files.signedUpTo === undefined ? lostStateFault(config, value.genesisHash) : undefined);
+  const fault = nodeFault(config, entry, files.party) ?? genesisFault(config, value.genesisHash);
   if (fault !== undefined) throw new CodedError("FOUNDING_REFUSED", fault);
+  if (files.signedUpTo === undefined) refuseLostState(config);
   const { genesisFile, p2p } = config;
   const partners = founding.parties.filter(({ party }) => party !== entry.party);
   const peers = [entry, ...partners].flatMap((each) => [`# ${each.party}`, ...nodesOf(each)]);
@@ -113,16 +111,21 @@ function genesisFault(
   return `${genesisFile} is the genesis of another chain. If that chain is not needed, remove this file, the peers file, and everything in ${dataDir} except the files sign-state*. They keep the key from signing twice if it returns to that chain`;
 }
 
-function lostStateFault(
-  { genesisFile, dataDir, keys }: NodeConfig,
-  hash: string,
-): string | undefined {
-  if (!existsSync(genesisFile) || keys.validatorKeyFile === undefined) return undefined;
-  const owner = { genesisHash: fromHex(hash, 32), publicKey: readPublicKey(keys.validatorKeyFile) };
+/** @throws CodedError INIT_STATE_LOST if the genesis file exists, and the key has no sign state for it. */
+export function refuseLostState({ genesisFile, dataDir, keys }: NodeConfig): void {
+  if (!existsSync(genesisFile) || keys.validatorKeyFile === undefined) return;
+  const publicKey = readPublicKey(keys.validatorKeyFile);
   const path = signStatePath(dataDir);
-  const states = [path, asidePath(path, owner)].map((each) => readSignState(each, systemDisk));
-  if (states.some((state) => state !== undefined && sameOwner(state, owner))) return undefined;
-  return `${genesisFile} already has this genesis, and ${dataDir} has no sign state of the key for it, so the key may have signed. Start the node with \`timed run\`: it signs once the others have decided further blocks. If the key has certainly signed nothing above a height (0 if it has never run), add --signed-up-to HEIGHT`;
+  const hasState = hashesOf(readGenesis(genesisFile)).some((genesisHash) => {
+    const owner = { genesisHash, publicKey };
+    const states = [path, asidePath(path, owner)].map((each) => readSignState(each, systemDisk));
+    return states.some((state) => state !== undefined && sameOwner(state, owner));
+  });
+  if (hasState) return;
+  throw new CodedError(
+    "INIT_STATE_LOST",
+    `${genesisFile} exists, and ${dataDir} has no sign state of the key for it, so the key may have signed. If it has certainly signed nothing above a height (0 if it has never run), add --signed-up-to HEIGHT`,
+  );
 }
 
 function writeOnce(path: string, text: string): string {

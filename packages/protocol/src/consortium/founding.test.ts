@@ -142,7 +142,9 @@ describe("the assembly", () => {
   it("warns of a large party, and of parameters that were edited", () => {
     expect(warningsOf(found([NORTH, EAST, WEST]), 1_000)[0]).toContain("east has 1 of 3");
     const costly = edited(({ genesis }) => Object.assign(genesis.parameters ?? {}, { minFee: 7 }));
-    expect(warningsOf(orThrow(costly), 1_000)).toEqual(["minFee is 7, and usually 1000"]);
+    expect(warningsOf(orThrow(costly), 1_000)).toEqual([
+      "minFee is 0.00000007 TIME, and usually 0.00001 TIME",
+    ]);
     const late = found([NORTH, ...OTHERS], { timeMs: Number.MAX_SAFE_INTEGER });
     expect([termsOf(late).time, ...warningsOf(late, 1_000)].join()).toMatch(/275760.*future/);
   });

@@ -87,6 +87,11 @@ export function warningsOf(founding: Founding, nowMs: number): readonly string[]
   );
   if (hidden.length > 0)
     warnings.push(`no node of ${hidden.join(", ")} can be dialed: the entry has no address`);
+  const addresses = parties.flatMap(({ peers }) =>
+    peers.flatMap((peer) => peer.split("@").slice(1)),
+  );
+  const shared = new Set(addresses.filter((each, index) => addresses.indexOf(each) !== index));
+  for (const address of shared) warnings.push(`several nodes have the address ${address}`);
   warnings.push(...tierWarnings(founding), ...membershipWarnings(genesis));
   if (genesis.timeMs > nowMs + CLOCK_SKEW_MS)
     warnings.push("the time of the genesis is in the future, and no block is decided before it");
@@ -123,6 +128,9 @@ function tierWarnings({ parties, genesis }: Founding): readonly string[] {
   });
 }
 
+const valueText = (value: unknown): string =>
+  typeof value === "bigint" ? `${formatTime(value)} TIME` : String(value);
+
 /** The parameters that `assemble` has no option for, and would have set to another value. */
 function editedParameters({ genesis: { parameters, validators } }: Founding): readonly string[] {
   const usual = GenesisFileSchema.shape.parameters.parse({
@@ -132,5 +140,8 @@ function editedParameters({ genesis: { parameters, validators } }: Founding): re
   const found = new Map<string, unknown>(Object.entries(parameters));
   return Object.entries(usual)
     .filter(([name, value]) => found.has(name) && found.get(name) !== value)
-    .map(([name, value]) => `${name} is ${String(found.get(name))}, and usually ${String(value)}`);
+    .map(
+      ([name, value]) =>
+        `${name} is ${valueText(found.get(name))}, and usually ${valueText(value)}`,
+    );
 }

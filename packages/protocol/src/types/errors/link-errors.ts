@@ -166,6 +166,10 @@ export const LINK_ERRORS = {
     "The node was started without a sign state, so what its key has signed is unknown.",
     "If data was lost and the chain is running, do nothing: the node resumes signing consensus.doubleSignCheckHeight blocks after it has caught up. For a new validator, stop the node, run `timed init --signed-up-to 0`, and start it. In general, if the key has certainly signed nothing above height H, run `timed init --signed-up-to H`.",
   ),
+  INIT_STATE_LOST: entry(
+    "A party's node has its genesis and no sign state for it, so its key may have signed. Nothing was changed.",
+    "Start the node with `timed run`, and on an old or pruned chain with --trust. It signs ten blocks after it has caught up.",
+  ),
   INIT_WITHOUT_KEY: entry(
     "The configuration has no validator key, so there is no sign state to initialize.",
     "Set keys.validatorKeyFile if this node should be a validator. A full node needs no `timed init`.",
