@@ -18,14 +18,9 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "consortium-founding: Accept the genesis": FOUNDS,
   "consortium-founding: Assemble the genesis": FOUNDS,
   "consortium-founding: Publish your entry": FOUNDS,
-  "consortium-membership: Join":
-    "operator/src/plugin/consortium/membership.test.ts runs these commands on the fake API server",
   "consortium-membership: Join without Kubernetes":
     "it only unpacks a file; e2e/process/joining-guide.test.ts starts a node with --trust",
   "consortium-membership: Leave": PATCHES_PARTY,
-  "consortium-membership: Remove a lost party": PATCHES_PARTY,
-  "consortium-peers: Move an address":
-    "operator/src/controllers/network/peers/peers.test.ts moves ports on the fake API server",
   "consortium-tutorial: Tutorial: four parties, one chain":
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
   "install: Install": SETS_VARIABLES,

@@ -9,6 +9,7 @@ import { CHAOS_MESH_BENCHMARK } from "./chaos/mesh.ts";
 import { CHAOS_MUTATION_BENCHMARK } from "./chaos/mutation.ts";
 import { CHAOS_OVERHEAD_BENCHMARK } from "./chaos/overhead.ts";
 import { BACKUP_BENCHMARK } from "./clusters/backup.ts";
+import { CLUSTER_CONSORTIUM } from "./clusters/consortium.ts";
 import { DISK_FULL_BENCHMARK } from "./clusters/disk-full.ts";
 import { CLUSTER_GITOPS } from "./clusters/gitops.ts";
 import { CLUSTER_PLATFORMS } from "./clusters/platforms.ts";
@@ -61,6 +62,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_RESTORE,
   BACKUP_BENCHMARK,
   CLUSTER_UPGRADE,
+  CLUSTER_CONSORTIUM,
   RULES_UPGRADE_BENCHMARK,
   FAIRNESS_BENCHMARK,
   CLUSTER_PLATFORMS,

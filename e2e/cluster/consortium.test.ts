@@ -105,13 +105,11 @@ it("links every two validators through a node port, and in no other way", async 
   }
   const links = async () => {
     const dialed = await Promise.all(FOUNDERS.map((party) => dialedBy(networkOf(party).kube, POD)));
-    const pairs = dialed.flatMap((sockets, from) =>
-      sockets
-        .filter(({ isOpen }) => isOpen)
-        .map(({ address }) => {
-          const to = nodePorts.indexOf(address);
-          return to === -1 ? address : `${Math.min(from, to)}-${Math.max(from, to)}`;
-        }),
+    const pairs = dialed.flatMap((addresses, from) =>
+      addresses.map((address) => {
+        const to = nodePorts.indexOf(address);
+        return to === -1 ? address : `${Math.min(from, to)}-${Math.max(from, to)}`;
+      }),
     );
     return pairs.toSorted();
   };

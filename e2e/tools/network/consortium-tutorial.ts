@@ -90,7 +90,7 @@ export class ConsortiumTutorial {
     variables: Variables = {},
     parties = this.#parties,
   ): Promise<RunResult> {
-    const script = [
+    const preamble = [
       "set -eu",
       // A port-forward would outlive a failed command.
       "trap 'kill $(jobs -p) 2> /dev/null || true' EXIT",
@@ -98,9 +98,10 @@ export class ConsortiumTutorial {
       ...blocksOf(PAGE, "Name the parties"),
       `PARTIES=(${parties.join(" ")})`,
       ...Object.entries(variables).map(([name, value]) => `${name}=${quoted(value)}`),
-      commands,
     ];
-    return await run("bash", ["-c", script.join("\n")], {
+    // A failure quotes the start of the arguments, which should be the commands.
+    return await run("bash", ["-c", `eval "$PREAMBLE"\n${commands}`], {
+      env: { PREAMBLE: preamble.join("\n") },
       cwd: this.folder,
       timeoutMs: TIMEOUT_MS,
     });

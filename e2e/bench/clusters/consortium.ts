@@ -1,0 +1,101 @@
+// cluster.consortium: four parties found a chain by docs/operations/consortium-tutorial.md, each on its own kind
+// cluster, and consortium-events.ts then happens to it under load. Links go from pod to node port over kind's Docker
+// network. The clusters are deleted at the end, unless KEEP_CLUSTERS is set.
+
+import { disposableFolder } from "../../tools/cluster/cache.ts";
+import { deleteCluster, ensureCluster } from "../../tools/cluster/cluster.ts";
+import { FOUNDERS } from "../../tools/network/consortium-tutorial.ts";
+import { variantSpec } from "../../tools/network/image-variants.ts";
+import { KubeGateway } from "../../tools/network/kube-gateway.ts";
+import { installWithoutOperator } from "../../tools/network/operator-release.ts";
+import { nodeImage, operatorImage } from "../../tools/network/product-images.ts";
+import { Progress } from "../../tools/progress.ts";
+import type { Benchmark, Say } from "../benchmark.ts";
+import { describeFigure, type Figure } from "../figure.ts";
+import { ConsortiumEvents, type Parties } from "./consortium-events.ts";
+import { TX_PER_SEC, underLoad } from "./consortium-load.ts";
+import { Party } from "./consortium-party.ts";
+import { demandKind } from "./steps.ts";
+
+const FROZEN_MS = 120_000;
+
+const clusterOf = (party: string): string => `timecoin-${party}`;
+
+/** Creates the clusters one after another, and founds the chain. Returns the tag of the next image too. */
+async function found(folder: string, progress: Progress) {
+  const next = variantSpec("next");
+  const images = [nodeImage().spec, operatorImage().spec, next];
+  const create = async (name: string): Promise<Party> => {
+    const cluster = await ensureCluster({ name: clusterOf(name), yes: true, progress, images });
+    await installWithoutOperator(cluster, progress);
+    await cluster.loadImage(next.image);
+    const party = new Party(name, cluster, folder);
+    await party.removeLeftovers();
+    await party.tutorial.installOperators();
+    await party.tutorial.applyNetworks();
+    return party;
+  };
+  const [north, east, south, west] = [
+    await create("north"),
+    await create("east"),
+    await create("south"),
+    await create("west"),
+  ];
+  const fifth = new Party("fifth", east.tutorial.cluster, folder);
+  await fifth.removeLeftovers();
+  const tutorials = [north, east, south, west].map(({ tutorial }) => tutorial);
+  await progress.step("consortium", "founding the chain", async () => {
+    for (const tutorial of tutorials) await tutorial.publishEntries();
+    await north.tutorial.assemble();
+    for (const tutorial of tutorials) await tutorial.accept();
+    for (const tutorial of tutorials) await tutorial.waitForChain();
+  });
+  const parties: Parties = { north, east, south, west, fifth };
+  return { parties, tag: next.image.slice(next.image.lastIndexOf(":") + 1) };
+}
+
+/** `first` runs on the new chain, before the load. */
+async function measure<T>(
+  say: Say,
+  frozenMs: number,
+  first: (events: ConsortiumEvents) => Promise<T>,
+): Promise<{ readonly figures: readonly Figure[]; readonly control: T }> {
+  demandKind("this benchmark creates, freezes and deletes kind clusters");
+  const progress = new Progress();
+  using folder = disposableFolder("consortium");
+  await using cleanup = new AsyncDisposableStack();
+  for (const name of process.env["KEEP_CLUSTERS"] ? [] : FOUNDERS)
+    cleanup.defer(async () => void (await deleteCluster(clusterOf(name), progress)));
+  const { parties, tag } = await found(folder.path, progress);
+  const open = async ({ network }: Party) =>
+    cleanup.adopt(await KubeGateway.open(network), (gateway) => gateway.close());
+  const { north, east, south } = parties;
+  const entries = [await open(north), await open(east), await open(south)] as const;
+  const events = new ConsortiumEvents(parties, entries[0]);
+  const control = await first(events);
+  const steps = {
+    "all four upgrade": () => events.upgrade(tag),
+    "west moves its address": () => events.move(),
+    "west is frozen": () => events.freeze(frozenMs),
+    "a fifth party joins": () => events.join(),
+    "west is deleted, and the others remove it": () => events.loseCluster(),
+  };
+  const figures = await underLoad(north, entries, async () => {
+    const all: Figure[] = [];
+    for (const [what, step] of Object.entries(steps)) {
+      const taken = await progress.step("consortium", what, step);
+      say(taken.map(describeFigure).join("; "));
+      all.push(...taken);
+    }
+    return all;
+  });
+  return { figures, control };
+}
+
+export const CLUSTER_CONSORTIUM: Benchmark = {
+  name: "cluster.consortium",
+  target: "no gap over 5 s, no payment lost, and no restart for a new address",
+  what: `four parties on four kind clusters, at ${TX_PER_SEC} payments a second: all upgrade at once, an address moves, a cluster is frozen for 2 minutes, a fifth party joins, and a cluster is deleted and its validator removed`,
+  measure: (say) => measure(say, FROZEN_MS, () => Promise.resolve()),
+  small: (say) => measure(say, 10_000, (events) => events.freezeTwo()),
+};
