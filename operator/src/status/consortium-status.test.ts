@@ -1,7 +1,7 @@
 import type { Rules } from "@timecoin/sdk/rules";
 import { expect, it } from "vitest";
 import { assessed, CHAIN, healthyFacts, publicKeyOf } from "../../test/facts-fixture.ts";
-import { missingApprovalsText } from "../plan/consortium/parties.ts";
+import { missingApprovalsText, rivalsText } from "../plan/consortium/parties.ts";
 import { networkStatus } from "./network-status.ts";
 
 const idOf = (index: number) => publicKeyOf(index).slice(0, 40);
@@ -47,9 +47,16 @@ it("is not fault tolerant while one party has a third of the validators", () => 
   });
 });
 
+it("counts a validator that is not listed yet for the partner with the same owner", () => {
+  const { message } = assessed(factsWith(["a", "b", "c", "a"])).conditions.FaultTolerant;
+  expect(message).toContain("party east has 2 of 5 validators");
+});
+
 it("names the other parties whose approval is missing", () => {
   const facts = factsWith(["a", "b", "c", "c"]);
   const approvals = [1, 3].map((index) => ({ publicKey: publicKeyOf(index) }));
   const chain = { ...facts.chain, rules: { proposals: [{ id: "p", approvals }] } as Rules };
   expect(missingApprovalsText({ ...facts, chain }, "p")).toBe("south, c");
+  expect(rivalsText({ ...facts, chain }, "p")).toBe("");
+  expect(rivalsText({ ...facts, chain }, "q")).toContain("the approval of east, c");
 });

@@ -19,7 +19,7 @@ import type { RulesSpec, RulesStatus } from "../../api/rules-spec.ts";
 import { counted } from "../../api/wording.ts";
 import { imageOf } from "../../desired/member-image.ts";
 import { changeOfSpec } from "../../desired/rule-change.ts";
-import { missingApprovalsText } from "../consortium/parties.ts";
+import { missingApprovalsText, rivalsText } from "../consortium/parties.ts";
 import { type Facts, type MemberFacts, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";
 import { newestOf, supportText } from "./chain-rules.ts";
@@ -161,7 +161,7 @@ function approving(facts: Facts, rules: Rules, wish: ChangeView): Vote {
   const from =
     parties === ""
       ? "external validators:"
-      : `${parties}. A party approves by setting the same spec.rules, or with`;
+      : `${parties}${rivalsText(facts, wish.id)}. A party approves by setting the same spec.rules, or with`;
   const message = `${count}; ${rules.quorum - approvals} more must come from ${from} time-cli governance approve ${wish.id} --key PAYER --validator-key FILE`;
   return busy("AwaitingApprovals", message);
 }
