@@ -83,7 +83,7 @@ export class TurnTracker {
 
   /** @param nowMs the node's clock. */
   add(block: TurnBlock, nowMs: number): void {
-    const { height, timestampMs, validators } = block;
+    const { height, validators } = block;
     const parent = this.#head?.height === height - 1 ? this.#head : undefined;
     const number = this.#numberOf(block);
     if (parent === undefined) this.#holder = null;
