@@ -70,7 +70,7 @@ export default defineConfig({
       project("integration-simulated", 1_800_000, SHARED),
       project("integration", 180_000, SHARED),
       project("process-alone", 300_000, { ...ALONE, ...BUNDLED, maxConcurrency: 3 }),
-      project("process", 600_000, { ...BUNDLED, maxWorkers: 6 }),
+      project("process", 600_000, { ...BUNDLED, maxWorkers: 4 }),
       project("image", 600_000, { maxWorkers: 3 }),
       // The CPU requests of their pods limit the workers on a cluster (e2e/cluster/README.md).
       project("cluster-chaos", 900_000, { ...ON_CLUSTER, maxWorkers: 3 }),
