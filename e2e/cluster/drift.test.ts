@@ -6,7 +6,7 @@ import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { beforeAll, describe, expect, it } from "vitest";
 import type { KubeAccess, KubeJson } from "../tools/network/kube-access.ts";
 import { NetworkHandle } from "../tools/network/network-handle.ts";
-import { waitFor } from "../tools/wait-for.ts";
+import { waitFor, waitWhileProgressing } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const NETWORK_LABEL = "timecoin.dev/network";
@@ -154,17 +154,18 @@ describe("a network that somebody edits", LIMITS, () => {
 
   const parts = () => partsOf(fixture().kube);
 
-  const waitForParts = (what: string, timeoutMs: number, view = (part = ""): string => part) =>
-    waitFor(what, timeoutMs, async () => {
-      const now = await parts();
-      const changed = [...before].filter(([name, part]) => view(now.get(name)) !== view(part));
-      return changed.length === 0
-        ? { done: undefined }
-        : { waiting: changed.map(([name]) => name).join(", ") };
-    });
+  const compareParts = async (view = (part = ""): string => part) => {
+    const now = await parts();
+    const changed = [...before].filter(([name, part]) => view(now.get(name)) !== view(part));
+    if (changed.length === 0) return { done: undefined };
+    const blocked = await network().condition("DisruptionBlocked");
+    const names = changed.map(([name]) => name).join(", ");
+    return { waiting: `${names}; DisruptionBlocked: ${blocked?.reason}` };
+  };
 
   const isAsBefore = async (): Promise<void> => {
-    await waitForParts("every part is as it was", WAIT_MS);
+    // The repairs and a whole rollout restart members one after another.
+    await waitWhileProgressing("every part is as it was", WAIT_MS, compareParts);
     await network().waitForCondition("Ready", "True", WAIT_MS);
     await network().waitForCondition("DisruptionBlocked", "False", WAIT_MS);
   };
@@ -186,7 +187,7 @@ describe("a network that somebody edits", LIMITS, () => {
       // A rollout may have taken the pod away just now.
       const outcome = () => edit(args).then(({ exitCode, stderr }) => exitCode && stderr);
       await expect.poll(async () => `${await outcome()}`).toMatch(/^0$|is invalid|denied request/);
-      await waitForParts(`${args.join(" ")} is repaired`, REPAIR_MS, withoutRollout);
+      await waitFor(`${args.join(" ")} is repaired`, REPAIR_MS, () => compareParts(withoutRollout));
       await isNotFalselyReady();
     }
     for (const args of EDITS.slice(SINGLE_EDITS)) await edit(args);
