@@ -383,6 +383,8 @@ export const CHAOS_CONDITIONS = {
       Refused:
         "The API server rejected a schedule's request to create or delete a run. The message quotes it.",
       NoFaultInjection: "The network's genesis does not allow fault injection.",
+      SharedChain:
+        "The network has spec.consortium, and an experiment needs all validators in one network.",
       NoChaosMesh:
         "A fault has via: ChaosMesh, but Chaos Mesh is not installed or the operator may not use it.",
       PolicyForbids: "The network's spec.chaos.policy forbids it.",

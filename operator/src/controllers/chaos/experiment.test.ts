@@ -333,6 +333,12 @@ describe("an experiment", () => {
 
   it.each([
     ["NoFaultInjection", { chain: { id: "demo-1", profile: "Testnet" } }, {}],
+    ["SharedChain", { consortium: { party: "north" } }, {}],
+    [
+      "SharedChain",
+      { consortium: { party: "north" }, chain: { id: "demo-1", profile: "Testnet" } },
+      {},
+    ],
     ["PolicyForbids", { chaos: { policy: "Forbidden" } }, {}],
     ["PolicyForbids", {}, { allowQuorumLoss: true }],
     ["PolicyForbids", {}, { steps: stepsOf({ byzantine: { behaviour: "DoubleVote" } }) }],

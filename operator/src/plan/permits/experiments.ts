@@ -48,6 +48,12 @@ export function experimentRefusal(
   { steps, allowQuorumLoss }: ExperimentSpec,
 ): ConditionState | undefined {
   const { name, spec } = network;
+  if (spec.consortium !== undefined) {
+    return refused(
+      "SharedChain",
+      `network ${name} is a party of a consortium, and an experiment can neither wait for turns nor observe the partners' validators. Run it on a network of your own. To test the loss of a member here, fence it, which waits for the party's turn: kubectl timecoin fence ${name} MEMBER`,
+    );
+  }
   if (!hasFaultInjection(network)) {
     return refused(
       "NoFaultInjection",
