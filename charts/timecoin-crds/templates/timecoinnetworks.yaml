@@ -5514,6 +5514,11 @@ spec:
                           type: integer
                           minimum: 0
                           description: Voting power that must still approve it
+                        after:
+                          type: integer
+                          minimum: 0
+                          description: "Only with spec.consortium: activation height of the last change that was decided
+                            before its first approval. A later one has outvoted it"
                       required:
                         - id
                         - approvals
@@ -5613,6 +5618,39 @@ spec:
                           - signing
                       description: The parties that have validators, and all partners
                       x-kubernetes-list-type: atomic
+                    proposals:
+                      description: The open proposals for a change of the rules, those with the most approvals first
+                      x-kubernetes-list-type: atomic
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          id:
+                            type: string
+                            maxLength: 64
+                            description: What `time-cli governance approve` takes
+                          change:
+                            type: string
+                            maxLength: 512
+                            description: What spec.rules must name to approve it
+                          missing:
+                            type: integer
+                            minimum: 0
+                            description: Voting power that must still approve it
+                          missingFrom:
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 64
+                            description: The parties with a validator that does not approve it
+                            x-kubernetes-list-type: atomic
+                        required:
+                          - id
+                          - change
+                          - missing
+                          - missingFrom
                     turn:
                       description: Who may stop a validator. Absent while no blocks are decided
                       type: object

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { atomic, dateTime } from "./schema-parts.ts";
 
 export const MAX_PARTIES = 64;
+export const MAX_PROPOSALS = 8;
 
 const count = (what: string) => z.int().min(0).describe(what);
 
@@ -21,12 +22,29 @@ const PartySchema = z.object({
 
 export type PartyStatus = z.output<typeof PartySchema>;
 
+const ProposalSchema = z.object({
+  id: z.string().max(64).describe("What `time-cli governance approve` takes"),
+  change: z.string().max(512).describe("What spec.rules must name to approve it"),
+  missing: count("Voting power that must still approve it"),
+  missingFrom: z
+    .array(z.string().max(64))
+    .max(MAX_PARTIES)
+    .describe("The parties with a validator that does not approve it")
+    .meta(atomic),
+});
+
 export const ConsortiumStatusSchema = z
   .object({
     parties: z
       .array(PartySchema)
       .max(MAX_PARTIES)
       .describe("The parties that have validators, and all partners")
+      .meta(atomic),
+    proposals: z
+      .array(ProposalSchema)
+      .max(MAX_PROPOSALS)
+      .optional()
+      .describe("The open proposals for a change of the rules, those with the most approvals first")
       .meta(atomic),
     turn: z
       .object({

@@ -121,6 +121,9 @@ export const RulesStatusSchema = z.object({
       id: changeId.describe("What external validators pass to `time-cli governance approve`"),
       approvals: whole("Voting power that approves it"),
       missing: whole("Voting power that must still approve it"),
+      after: whole(
+        "Only with spec.consortium: activation height of the last change that was decided before its first approval. A later one has outvoted it",
+      ).optional(),
     })
     .optional()
     .describe("The change that spec.rules asks for, until it is scheduled"),

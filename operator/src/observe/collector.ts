@@ -82,6 +82,8 @@ interface Tracked {
   readonly responses: Map<string, CollectedResponse>;
   /** The chain's list of validators as it was known last. */
   list: KnownList | undefined;
+  /** Other parties may open a vote, which /status does not show. */
+  followsVotes: boolean;
   readonly prover: BlockProver;
   askedAtMs: number;
   asking: boolean;
@@ -147,10 +149,15 @@ export class NodeCollector {
   }
 
   /** Sets the pods of a network that are probed. */
-  track(networkKey: string, targets: readonly CollectorTarget[]): void {
+  track(
+    networkKey: string,
+    targets: readonly CollectorTarget[],
+    { followsVotes = false } = {},
+  ): void {
     const known = this.#networks.get(networkKey);
     if (known !== undefined) {
       known.targets = targets;
+      known.followsVotes = followsVotes;
       return;
     }
     this.#networks.set(networkKey, {
@@ -158,6 +165,7 @@ export class NodeCollector {
       attention: "Attentive",
       responses: new Map(),
       list: undefined,
+      followsVotes,
       prover: new BlockProver(this.#options.clock),
       askedAtMs: Number.NEGATIVE_INFINITY,
       asking: false,
@@ -320,11 +328,12 @@ export class NodeCollector {
       }));
   }
 
-  /** At rest, the list is read only if it has changed. */
+  /** At rest, the list is read only if it has changed, or for the votes of other parties. */
   async #readList(tracked: Tracked): Promise<void> {
     const [source] = agreeingIn(tracked);
     if (source === undefined) return;
-    if (isListCurrent(tracked.list, source.status) && tracked.attention === "Relaxed") return;
+    const isAtRest = tracked.attention === "Relaxed" && !tracked.followsVotes;
+    if (isAtRest && isListCurrent(tracked.list, source.status)) return;
     const list = await readList(this.#options.probe.rpc(source.target), source);
     if (list !== undefined) tracked.list = withNewestRules(list, tracked.list);
   }

@@ -74,7 +74,8 @@ export async function observeForPlan(
 ): Promise<Observation | undefined> {
   const observation = await observe(options, network, from);
   const { key, facts } = observation;
-  options.collector.track(key, targetsOf(observation));
+  const followsVotes = network.spec.consortium !== undefined;
+  options.collector.track(key, targetsOf(observation), { followsVotes });
   if (!options.collector.hasAsked(key) || awaitsCordons(options, network)) return undefined;
   const reservations = await reservationsOf(options, observation);
   const sourceFault = await sourceFaultOf(options, facts);

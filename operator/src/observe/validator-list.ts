@@ -1,7 +1,7 @@
 /**
  * Reads the chain's validator list and rules from one member. The list is accepted only if more than a third of the
- * members report the same hash, so a Byzantine or isolated member cannot change it. At rest it is not requested, because /status shows
- * whether it has changed.
+ * members report the same hash, so a Byzantine or isolated member cannot change it.
+ * At rest only a party requests it, because /status shows whether it has changed, but no open vote.
  */
 import {
   listDigest,

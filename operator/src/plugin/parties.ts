@@ -3,6 +3,7 @@
 import { printable } from "@timecoin/runtime/pure/print";
 import type { PartyStatus } from "../api/consortium-status.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
+import { counted } from "../api/wording.ts";
 import { columns } from "./output.ts";
 import { conditionIn } from "./view.ts";
 
@@ -73,7 +74,14 @@ function noteOf({ validators, signing = validators, isTooLarge }: PartyReport): 
   return notes.filter(Boolean).join("; ");
 }
 
-/** The table of `status`, after an empty line. Nothing if the status has no parties. */
+const proposalLines = ({ consortium }: NetworkStatus): readonly string[] =>
+  (consortium?.proposals ?? []).flatMap(({ id, change, missing, missingFrom }) => [
+    "",
+    `proposal ${id}: ${change}`,
+    `  needs ${counted(missing, "more approval")}, from: ${missingFrom.map((name) => printable(name)).join(", ")}`,
+  ]);
+
+/** The table of `status` and the open proposals, after an empty line. Nothing if the status has no parties. */
 export function partyLines(status: NetworkStatus): readonly string[] {
   const parties = partiesOf(status);
   if (parties.length === 0) return [];
@@ -87,5 +95,9 @@ export function partyLines(status: NetworkStatus): readonly string[] {
     noteOf(party),
   ]);
   const head = ["PARTY", "KIND", "VALIDATORS", "SIGNING"];
-  return ["", ...columns([[...head, ...(hasProposal ? ["APPROVALS MISSING"] : [])], ...rows])];
+  return [
+    "",
+    ...columns([[...head, ...(hasProposal ? ["APPROVALS MISSING"] : [])], ...rows]),
+    ...proposalLines(status),
+  ];
 }

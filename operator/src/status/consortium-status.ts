@@ -1,11 +1,12 @@
-/** Builds status.consortium: the parties of the chain, and whose turn it is. */
+/** Builds status.consortium: the parties of the chain, their open votes, and whose turn it is. */
 
-import { type ConsortiumStatus, MAX_PARTIES } from "../api/consortium-status.ts";
+import { type ConsortiumStatus, MAX_PARTIES, MAX_PROPOSALS } from "../api/consortium-status.ts";
 import type { NetworkStatus } from "../api/network-status.ts";
 import { rfc3339 } from "../api/rfc3339.ts";
 import { approvalsOf, type Party, partiesOf } from "../plan/consortium/parties.ts";
 import { nextOwnTurn, reportedTurns } from "../plan/consortium/turns.ts";
 import { type Facts, RECENT_MS } from "../plan/facts.ts";
+import { changeText } from "../plan/rules/parameters.ts";
 import type { Assessment } from "./conditions.ts";
 
 export function consortiumStatus(
@@ -24,7 +25,25 @@ export function consortiumStatus(
     ).length,
     ...(proposal === undefined ? {} : { approvals: approvalsOf(facts, party, proposal) }),
   }));
-  return { consortium: { parties, ...turnOf(facts, all) } };
+  return { consortium: { parties, ...proposalsOf(facts, all), ...turnOf(facts, all) } };
+}
+
+function proposalsOf(facts: Facts, parties: readonly Party[]): Pick<ConsortiumStatus, "proposals"> {
+  const rules = facts.chain?.rules;
+  if (rules === undefined || rules.proposals.length === 0) return {};
+  const proposals = rules.proposals
+    .toSorted((a, b) => b.power - a.power)
+    .slice(0, MAX_PROPOSALS)
+    .map((proposal) => ({
+      id: proposal.id,
+      change: changeText(proposal),
+      missing: Math.max(0, rules.quorum - proposal.power),
+      missingFrom: parties
+        .filter((party) => approvalsOf(facts, party, proposal.id) < party.validators.length)
+        .slice(0, MAX_PARTIES)
+        .map(({ name }) => name),
+    }));
+  return { proposals };
 }
 
 function turnOf(facts: Facts, parties: readonly Party[]): Pick<ConsortiumStatus, "turn"> {

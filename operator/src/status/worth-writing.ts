@@ -90,6 +90,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   validators: rest.quorum?.total,
   consortium: rest.consortium && {
     turn: rest.consortium.turn,
+    proposals: rest.consortium.proposals,
     parties: rest.consortium.parties.map((party) => ({ ...party, signing: undefined })),
   },
   version: rest.version,

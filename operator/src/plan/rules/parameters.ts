@@ -59,6 +59,22 @@ export const parametersText = (parameters: ShownParameters = {}): string =>
     return value === undefined ? [] : [`${name} ${valueText(name, value)}`];
   }).join(", ");
 
+/** What spec.rules must name to approve this change. */
+export const changeText = ({
+  version,
+  parameters,
+  admissionKey,
+  activationHeight,
+}: ChangeView): string =>
+  [
+    `version ${version}`,
+    parametersText(shown(parameters)),
+    admissionKey && `admissionKey ${admissionKey}`,
+    activationHeight > 0 && `activationHeight ${activationHeight}`,
+  ]
+    .filter(Boolean)
+    .join(", ");
+
 export interface RuleDifference {
   readonly name: string;
   /** Undefined if the status does not have it. */

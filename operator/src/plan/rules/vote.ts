@@ -1,7 +1,7 @@
 /**
  * Brings the chain to spec.rules: returns the validator that approves next, or what the vote waits for. The step
  * follows from the spec and the chain. Only `status.rules.reached` is remembered, so that the operator does not undo a
- * later vote of others.
+ * later vote of others, and a party's `proposal.after`, so that it does not keep paying for a vote that it has lost.
  */
 
 import { isTorsionFree } from "@timecoin/protocol/crypto/pure-keys";
@@ -79,7 +79,10 @@ export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undef
   const wasReached = facts.network.status.rules?.reached === wish.id;
   const kept = wasReached ? { reached: wish.id } : {};
   const rules = facts.chain?.rules;
-  if (rules === undefined) return { ...kept, ...withoutRules(facts, wish, wasReached) };
+  if (rules === undefined) {
+    const proposal = rememberedProposal(facts, wish);
+    return { ...kept, ...(proposal && { proposal }), ...withoutRules(facts, wish, wasReached) };
+  }
   const difference = differenceOf(rules.active, wish);
   if (difference === undefined)
     return differenceOf(comingOf(rules), wish) === undefined ? { reached: wish.id } : kept;
@@ -90,14 +93,41 @@ export function planVote(facts: Facts, spec: RulesSpec, obstacle: string | undef
   const overruled = `a later vote has overruled spec.rules: the chain has ${difference}. Make the spec match it. To vote again, set a new spec.rules.activationHeight`;
   const fault = wasReached ? overruled : whyImpossible(rules, wish);
   if (fault !== undefined) return { ...kept, ...refused(fault) };
-  const approvals = proposalOf(rules, wish)?.power ?? 0;
-  const proposal = { id: wish.id, approvals, missing: Math.max(0, rules.quorum - approvals) };
+  const proposal = proposalStatus(facts, rules, wish);
+  if (isOutvoted(rules, proposal)) {
+    const message = `this party is outvoted: a quorum has approved other rules, from height ${lastDecided(rules)} on. It pays for no further approval unless another party approves spec.rules. Make them match status.rules, or remove them. To propose them again, remove them and then set them again`;
+    return { proposal, ...refused(message) };
+  }
   const wait =
     obstacle === undefined
       ? supportWait(facts, wish, rules.missingSupport)
       : busy("Voting", `the vote on spec.rules waits: ${obstacle}`);
   return { proposal, ...(wait ?? approving(facts, rules, wish)) };
 }
+
+type ProposalStatus = NonNullable<RulesStatus["proposal"]>;
+
+/** The activation height of the last change that a quorum has approved. */
+const lastDecided = ({ active, scheduled }: Rules): number =>
+  scheduled?.activationHeight ?? active.since;
+
+function rememberedProposal({ network }: Facts, { id }: ChangeView): ProposalStatus | undefined {
+  const proposal = network.status.rules?.proposal;
+  return proposal?.id === id && proposal.after !== undefined ? proposal : undefined;
+}
+
+function proposalStatus(facts: Facts, rules: Rules, wish: ChangeView): ProposalStatus {
+  const approvals = proposalOf(rules, wish)?.power ?? 0;
+  const status = { id: wish.id, approvals, missing: Math.max(0, rules.quorum - approvals) };
+  if (facts.network.spec.consortium === undefined) return status;
+  const after =
+    rememberedProposal(facts, wish)?.after ?? (approvals > 0 ? lastDecided(rules) : undefined);
+  return after === undefined ? status : { ...status, after };
+}
+
+/** A decision ends all approvals. So one that exists now is newer, and has opened the vote again. */
+const isOutvoted = (rules: Rules, { approvals, after }: ProposalStatus): boolean =>
+  approvals === 0 && after !== undefined && after !== lastDecided(rules);
 
 /** No member has returned the rules: their image has no rule changes, or they do not respond. */
 function withoutRules(facts: Facts, wish: ChangeView, wasReached: boolean): Vote {

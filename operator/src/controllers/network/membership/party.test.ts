@@ -1,7 +1,8 @@
 // A party that joins a running chain, trusts its blocks, and leaves it. The ledger and the certificates are real.
 
-import { toHex } from "@timecoin/protocol/codec/hex";
+import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { lightBlockAt } from "@timecoin/sdk/follow-chain";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
@@ -22,6 +23,7 @@ import { parseNode } from "../../../api/node.ts";
 import { NODE_CONTAINER } from "../../../desired/pod-part-rules.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { sha256Of } from "../../../observe/genesis-reader.ts";
+import { partyLines } from "../../../plugin/parties.ts";
 
 type Spec = Partial<NetworkSpecInput>;
 type Party = Omit<NonNullable<Spec["consortium"]>, "party">;
@@ -256,4 +258,73 @@ it("three of four lower maxSilentBlocks while the fourth is silent", async () =>
   }
   await runUntil(bench, () => status().rules?.parameters?.maxSilentBlocks === 100);
   expect(status().quorum).toMatchObject({ total: 4, signing: 3 });
+});
+
+describe("a vote of the parties", () => {
+  const changeTo = (maxSilentBlocks: bigint) => ({
+    version: 2,
+    activationHeight: 0,
+    parameters: { maxSilentBlocks },
+  });
+  const rules = { version: 2, parameters: { maxSilentBlocks: 100 } };
+  const waiting = () => status().rules?.waiting ?? "";
+  const paid = () => bench.events.filter(({ reason }) => reason === "RulesApproved").length;
+
+  async function loseVote(): Promise<void> {
+    await runFounder({ maxSilentBlocks: 86_400 });
+    apply({}, { ...IMPORTED, rules });
+    await runUntil(bench, () => waiting().includes("Pay to"));
+    await payTo(bench, addressIn(waiting()), 10n);
+    await runUntil(bench, () => status().rules?.proposal?.missing === 2);
+    for (const number of [0, 1, 2]) {
+      await approveAs(bench, number, changeTo(200n));
+      await runFor(bench, 1);
+    }
+    await runFor(bench, 6);
+  }
+
+  it("shows in the status of a party at rest without spec.rules", async () => {
+    await runFounder({ maxSilentBlocks: 86_400 });
+    const partners = ["north", "east", "south"].map((name, number) => ({
+      name,
+      nodes: [nodeIdOf(fromHex(entryOf(number).nodeKey, 32))],
+    }));
+    apply({ partners }, IMPORTED);
+    await runFor(bench, 4);
+    await approveAs(bench, 1, changeTo(100n));
+    await runFor(bench, 3);
+    expect(status().consortium?.proposals).toMatchObject([
+      {
+        change: "version 2, maxSilentBlocks 100",
+        missing: 2,
+        missingFrom: ["fifth", "north", "south"],
+      },
+    ]);
+    expect(partyLines(status()).join("\n")).toContain(
+      "2 more approvals, from: fifth, north, south",
+    );
+    expect(status().doing).toBe("Complete");
+  });
+
+  it("costs an outvoted party nothing more until a partner approves its rules", async () => {
+    await loseVote();
+    bench.cluster.mute.add("demo-val-0-0");
+    bench.restart();
+    await runFor(bench, 2);
+    bench.cluster.mute.clear();
+    await runFor(bench, 6);
+    expect([paid(), status().doing]).toEqual([1, "RulesRefused"]);
+    expect(waiting()).toContain("this party is outvoted");
+    await approveAs(bench, 0, changeTo(100n));
+    await runUntil(bench, () => status().rules?.proposal?.missing === 1);
+  });
+
+  it("opens again if the outvoted party sets its rules again", async () => {
+    await loseVote();
+    apply({}, IMPORTED);
+    await runFor(bench, 2);
+    apply({}, { ...IMPORTED, rules });
+    await runUntil(bench, () => status().doing === "AwaitingApprovals");
+    expect(paid()).toBe(2);
+  });
 });
