@@ -120,7 +120,7 @@ export const DEFINITIONS: readonly Definition[] = [
     columns: [
       { name: "Ready", type: "string", jsonPath: conditionPath("Ready") },
       { name: "Quorate", type: "string", jsonPath: conditionPath("Quorate") },
-      { name: "Margin", type: "integer", jsonPath: ".status.quorum.margin" },
+      { name: "Margin", type: "integer", jsonPath: ".status.quorum.knownMargin" },
       { name: "Validators", type: "string", jsonPath: ".status.validators.summary" },
       { name: "Doing", type: "string", jsonPath: ".status.doing" },
       { name: "Height", type: "integer", jsonPath: ".status.chain.height" },

@@ -36,7 +36,7 @@ spec:
           jsonPath: .status.conditions[?(@.type=="Quorate")].status
         - name: Margin
           type: integer
-          jsonPath: .status.quorum.margin
+          jsonPath: .status.quorum.knownMargin
         - name: Validators
           type: string
           jsonPath: .status.validators.summary
@@ -5910,6 +5910,9 @@ spec:
                     margin:
                       type: integer
                       description: signing minus needed. Below 0 no block is decided
+                    knownMargin:
+                      description: The same, but absent while a party of a consortium cannot see its partners' votes
+                      type: integer
                     reserve:
                       type: integer
                       minimum: 0

@@ -50,6 +50,12 @@ export const CORRECTED_DEFAULTS: readonly CorrectedDefault[] = [
     notedAs: "the column DOING",
   },
   {
+    entries: ["crds TimeCoinNetwork v1alpha1 column Margin"],
+    now: { jsonPath: ".status.quorum.knownMargin", priority: 0 },
+    reason: "It showed -3 on a healthy chain while a party's only member was down.",
+    notedAs: "the column MARGIN",
+  },
+  {
     entries: ["http rpc idle timeout in seconds"],
     now: 620,
     reason: "Load balancers reuse an idle connection for up to 600 s, and fail if it was closed.",

@@ -116,6 +116,12 @@ export const NetworkStatusSchema = z.object({
       needed: count("Voting power needed to decide a block"),
       signing: count("Voting power that signed within the last 3 heights"),
       margin: z.int().describe("signing minus needed. Below 0 no block is decided"),
+      knownMargin: z
+        .int()
+        .optional()
+        .describe(
+          "The same, but absent while a party of a consortium cannot see its partners' votes",
+        ),
       reserve: count("Additional validators that may fail during a planned disruption"),
       allowedDisruptions: count("Members that may be stopped now"),
     })

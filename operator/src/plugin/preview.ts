@@ -285,7 +285,8 @@ function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const { progress } = planUpgrade(facts, healthOf(facts), quorate);
   if (progress?.status === "False" || progress?.reason === "RollingBack") return [progress.message];
   // Only the operator knows which external validators are signing.
-  if (status.quorum?.total !== status.validators?.active || spec.consortium !== undefined)
+  if (spec.consortium !== undefined) return [`margin ${status.quorum?.knownMargin ?? "not known"}`];
+  if (status.quorum?.total !== status.validators?.active)
     return [`margin ${status.quorum?.margin}`];
   const ruling = mayStop(facts, first, quorate);
   const { name } = first.member;

@@ -66,7 +66,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
     ...(assessment.faucet === undefined ? {} : { faucet: assessment.faucet }),
     ...bucket.fields,
     ...(expiryMs === undefined ? {} : { expiresAt: rfc3339(expiryMs) }),
-    quorum: quorumStatus(assessment),
+    quorum: quorumStatus(facts, assessment),
     ...consortiumStatus(facts, assessment),
     validators: {
       active: validators.length,
@@ -159,14 +159,20 @@ function rulesStatus({ rules, findings: { vote } }: Assessment): Pick<NetworkSta
   return { rules: { ...rules.status, ...(vote && { waiting: vote.message.slice(0, 2048) }) } };
 }
 
-function quorumStatus({ health, conditions }: Assessment): NonNullable<NetworkStatus["quorum"]> {
+function quorumStatus(
+  { network }: Facts,
+  { health, conditions }: Assessment,
+): NonNullable<NetworkStatus["quorum"]> {
   const { total, needed, reserve } = health;
   const { signing, margin } = quorumFigures(health, conditions.Quorate);
+  // Only new blocks show the partners' votes.
+  const isKnown = network.spec.consortium === undefined || conditions.Quorate.status === "True";
   return {
     total,
     needed,
     signing,
     margin,
+    ...(isKnown && { knownMargin: margin }),
     reserve,
     allowedDisruptions: Math.max(0, margin - reserve),
   };

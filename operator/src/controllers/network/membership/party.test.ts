@@ -328,3 +328,13 @@ describe("a vote of the parties", () => {
     expect(paid()).toBe(2);
   });
 });
+
+it("shows no margin while its only member does not respond", async () => {
+  await runFounder({});
+  expect(status().quorum?.knownMargin).toBe(1);
+  bench.cluster.mute.add("demo-val-0-0");
+  bench.elapse(120_000);
+  await runUntil(bench, () => bench.condition("Quorate").status === "Unknown");
+  expect(status().quorum).toHaveProperty("total", 4);
+  expect(status().quorum).not.toHaveProperty("knownMargin");
+});
