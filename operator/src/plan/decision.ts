@@ -76,7 +76,7 @@ export interface Findings {
   /** storage/storage.ts */
   readonly diskFull?: ConditionState | undefined;
   readonly storageRisk?: ConditionState | undefined;
-  /** consortium/turn-budget.ts: a drain waits for the party's turn. */
+  /** consortium/turn-budget.ts: a drain waits for the party's turn, or for a partner's validator. */
   readonly drainTurn?: ConditionState | undefined;
   readonly drain?: {
     readonly wait: ConditionState | undefined;

@@ -3,12 +3,15 @@
  * waits for a validator that the arbiter would let go. An operator that fails between turns leaves it closed.
  */
 
+import type { ConditionState } from "../../api/condition.ts";
 import { outsideBudget } from "../../desired/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { withBudgetHeld } from "../drain/drain.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
-import { quorateState } from "../health/health.ts";
+import { quorateState, signersOf } from "../health/health.ts";
+import { stopRuleOf } from "../membership/gap.ts";
 import { mayStop } from "../permits/arbiter.ts";
+import { partiesOf } from "./parties.ts";
 import { isTurnNear, takesTurns, windowWait } from "./turns.ts";
 
 /** The budget must close soon after the window does. */
@@ -23,7 +26,10 @@ export function withTurnBudget(facts: Facts, decision: Decision): Decision {
   if (first === undefined) return held;
   const wait = windowWait(facts, first);
   const isKnown = facts.cordonFault === undefined;
-  const findings = { ...decision.findings, drainTurn: isKnown ? wait : undefined };
+  const findings = {
+    ...decision.findings,
+    drainTurn: isKnown ? whyDrainWaits(facts, decision, first) : undefined,
+  };
   if (!isTurnNear(facts)) return { ...held, findings };
   const quorate = quorateState(facts, decision.health);
   const isOpen =
@@ -37,6 +43,24 @@ export function withTurnBudget(facts: Facts, decision: Decision): Decision {
     needsFreshResponses: true,
     requeueAfterMs: Math.min(decision.requeueAfterMs, TURN_CHECK_MS),
   };
+}
+
+/** No turn helps while the chain cannot spare the validator. drain.ts reports the causes other than a partner. */
+function whyDrainWaits(
+  facts: Facts,
+  { health }: Decision,
+  subject: MemberFacts,
+): ConditionState | undefined {
+  if (quorateState(facts, health).status !== "True") return undefined;
+  const { name } = subject.member;
+  const others = signersOf(health) - Number(health.signing.has(name));
+  if (others >= stopRuleOf(facts, health, health.reserve).needed) return windowWait(facts, subject);
+  const silent = partiesOf(facts).find(
+    ({ kind, validators }) => kind !== "Own" && validators.some(({ isSigning }) => !isSigning),
+  );
+  if (silent === undefined) return undefined;
+  const message = `no drain may evict ${name} while a validator of party ${silent.name} does not sign: docs/runbooks/partner-silent.md`;
+  return { status: "True", reason: "DrainWaits", message };
 }
 
 /** The validators of the budget that a drain may be waiting for: all, if the cordons are unknown. */

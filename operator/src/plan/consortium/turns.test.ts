@@ -108,3 +108,20 @@ it("keeps the quorum in random histories of up to four parties, and ends every c
   expect(experiments).toBe(0);
   expect(Object.values(counts)).not.toContain(0);
 });
+
+it("names the turn for a drain only if the chain can spare the validator", () => {
+  const world = new Consortium(FOUR);
+  const party = beforeTurn(world, 3 * TURN_S);
+  party.drain(0);
+  world.run(10);
+  expect(party.condition("DisruptionBlocked")?.reason).toBe("AwaitingTurn");
+  Object.assign(world.party(1).seat(0).pod ?? {}, { isSick: true });
+  world.run(TURN_S);
+  for (let seconds = 0; seconds < 4 * TURN_S; seconds += 5) {
+    world.run(5);
+    expect(party.condition("DisruptionBlocked")).toMatchObject({
+      reason: "DrainWaits",
+      message: expect.stringContaining("does not sign"),
+    });
+  }
+});
