@@ -90,7 +90,8 @@ spec:
                 paused:
                   default: false
                   description: The operator makes no changes to this network, but keeps reporting its status. Only a
-                    change of template.storage.deletionPolicy still takes effect
+                    change of template.storage.deletionPolicy still takes effect, and a party of a
+                    consortium keeps its disruption budget closed
                   type: boolean
                 ttl:
                   description: The operator deletes the network this long after its creation. Keys and claims follow

@@ -12,7 +12,7 @@ export const LIFECYCLE_FIELDS = {
     .boolean()
     .default(false)
     .describe(
-      "The operator makes no changes to this network, but keeps reporting its status. Only a change of template.storage.deletionPolicy still takes effect",
+      "The operator makes no changes to this network, but keeps reporting its status. Only a change of template.storage.deletionPolicy still takes effect, and a party of a consortium keeps its disruption budget closed",
     ),
   ttl: duration("1m", "8760h")
     .optional()

@@ -9,6 +9,7 @@ import { awaitsCrd } from "../shared/old-crd.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import type { Work } from "./apply.ts";
 import { applyMembers, applyShared } from "./apply.ts";
+import { closeBudget } from "./drain/close-budget.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { keepRpcLabels } from "./drift/rpc-labels.ts";
 import { createKeys, settleGenesis } from "./keys/create-once.ts";
@@ -39,7 +40,8 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const isIdle = spec.paused || awaitsCrd(facts.network);
   if (isIdle || decision.findings.accepted.status !== "True")
     await refusals.isDone(restoreReplicas(options, facts.network));
-  if (!isIdle) {
+  if (isIdle) await refusals.isDone(closeBudget(options, view, work));
+  else {
     await attempt("remove restored pods", () => removeFirstStartPods(options, view, decision));
     await attempt("limit pruning", () => keepArchivedHeights(options, view));
   }

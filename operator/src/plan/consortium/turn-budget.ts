@@ -4,8 +4,9 @@
  */
 
 import type { ConditionState } from "../../api/condition.ts";
-import { outsideBudget } from "../../desired/budgets.ts";
+import { outsideBudget, type ValidatorBudgetInput } from "../../desired/budgets.ts";
 import type { Decision } from "../decision.ts";
+import { budgetFigures } from "../drain/budget.ts";
 import { withBudgetHeld } from "../drain/drain.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { quorateState, signersOf } from "../health/health.ts";
@@ -43,6 +44,15 @@ export function withTurnBudget(facts: Facts, decision: Decision): Decision {
     needsFreshResponses: true,
     requeueAfterMs: Math.min(decision.requeueAfterMs, TURN_CHECK_MS),
   };
+}
+
+/**
+ * The budget of a party whose operator takes no action. It admits no eviction of the decision, and also covers the
+ * members whose data is at risk, because their own budget is not written then.
+ */
+export function closedBudget(facts: Facts, { health }: Decision): ValidatorBudgetInput {
+  const budget = budgetFigures(facts, health);
+  return { ...budget, needed: budget.active, kept: [], keptSigning: 0 };
 }
 
 /** No turn helps while the chain cannot spare the validator. drain.ts reports the causes other than a partner. */

@@ -21,6 +21,7 @@ import { OperatorBench, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { parseNode } from "../../../api/node.ts";
 import { NODE_CONTAINER } from "../../../desired/pod-part-rules.ts";
+import { KINDS } from "../../../kube/kinds.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 import { sha256Of } from "../../../observe/genesis-reader.ts";
 import { partyLines } from "../../../plugin/parties.ts";
@@ -337,4 +338,22 @@ it("shows no margin while its only member does not respond", async () => {
   await runUntil(bench, () => bench.condition("Quorate").status === "Unknown");
   expect(status().quorum).toHaveProperty("total", 4);
   expect(status().quorum).not.toHaveProperty("knownMargin");
+});
+
+it("closes an open budget when it is paused, and recreates none", async () => {
+  const budget = () => bench.object("PodDisruptionBudget", "demo-validators")?.spec;
+  bench.cluster.schedule = () => "old";
+  await runFounder({});
+  const closed = budget();
+  const metadata = { name: "old", uid: "old" };
+  const object = { apiVersion: "v1", kind: "Node", metadata, spec: { unschedulable: true } };
+  bench.fake.table.put({ kind: KINDS.Node, object, ownership: new Map() });
+  bench.cluster.turnHolder = parseNode(bench.object("TimeCoinNode", "demo-val-0")).status.nodeID;
+  await runUntil(bench, () => budget()?.["minAvailable"] === 0);
+  apply({}, { ...IMPORTED, paused: true, restartedAt: "2030-01-01T00:00:00Z" });
+  await runFor(bench, 1);
+  expect([budget(), closed?.["minAvailable"]]).toEqual([closed, 1]);
+  bench.remove("PodDisruptionBudget", "demo-validators");
+  await runFor(bench, 2);
+  expect(budget()).toBeUndefined();
 });
