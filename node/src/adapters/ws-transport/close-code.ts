@@ -27,6 +27,7 @@ export type CloseReason = keyof typeof WIRE_CODES;
 export type LinkEnd =
   | CloseReason
   | "PEER_CLOSED"
+  | "PEER_SILENT"
   | "PEER_HANDSHAKE_TIMEOUT"
   | "PEER_HANDSHAKE_FAILED"
   | "PEER_UNREACHABLE";

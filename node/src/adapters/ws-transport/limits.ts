@@ -30,6 +30,8 @@ export const DEFAULT_PEER_LIMITS = {
   nameTimeoutMs: 30_000,
   /** A link with queued frames that makes no write progress for this long is dropped. */
   stallTimeoutMs: 5_000,
+  /** A link that delivers no byte for this long is dropped. Twice the longest time between two pings. */
+  idleTimeoutMs: 120_000,
   /** Frames waiting for one peer, all classes; consensus frames above it drop the link. */
   maxSendBufferBytes: 8 * 1024 * 1024,
   /** Bulk frames (blocks, transactions, addresses) waiting for one peer; more are refused. */

@@ -176,6 +176,10 @@ export class LinkTable {
     for (const link of this.#links) link.checkStalled();
   }
 
+  checkSilent(periodMs: number): void {
+    for (const link of this.#links) link.checkSilent(periodMs);
+  }
+
   /** Closes every link and emits no more events. Calls `done` once all links are gone. */
   stop(done: () => void): void {
     this.#stopped = true;

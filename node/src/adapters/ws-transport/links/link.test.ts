@@ -5,6 +5,7 @@ import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { helloOf } from "../../../../test/raw-peer.ts";
+import { pingIntervalMs } from "../../../driver/peers/heartbeat.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { DEFAULT_PEER_LIMITS } from "../limits.ts";
 import { type Channel, Link } from "./link.ts";
@@ -175,4 +176,45 @@ it("never holds a frame of a validator, and hands on what was held when a peer b
   expect(handed).toEqual(upTo(20));
   for (let i = 20; i < 200; i++) receive(i);
   expect(handed).toEqual(upTo(200));
+});
+
+describe("a silent link", () => {
+  const PING = 0x40;
+  const { idleTimeoutMs } = DEFAULT_PEER_LIMITS;
+
+  function sweep(link: Link, forMs: number): void {
+    for (let ms = 0; ms < forMs; ms += 1_000) link.checkSilent(1_000);
+  }
+
+  it("ends without a penalty, and any byte starts the wait again", () => {
+    const { link, charged, receive, receivePart } = openLink(0);
+    receive(0, PING);
+    sweep(link, idleTimeoutMs - 1_000);
+    receivePart(1);
+    sweep(link, idleTimeoutMs - 1_000);
+    expect(link.open).toBe(true);
+    sweep(link, 1_000);
+    expect([link.open, charged]).toEqual([false, []]);
+  });
+
+  it("stays if the peer has never pinged, as while it loads a snapshot", () => {
+    const { link, receive } = openLink(0);
+    receive(0);
+    sweep(link, 2 * idleTimeoutMs);
+    expect(link.open).toBe(true);
+  });
+
+  it("stays if this node was stalled, or does not read", () => {
+    const { link, clock, ws, receive } = openLink(0);
+    receive(0, PING);
+    clock.advance(2 * idleTimeoutMs);
+    sweep(link, 1_000);
+    ws.pause();
+    sweep(link, 2 * idleTimeoutMs);
+    expect(link.open).toBe(true);
+  });
+
+  it("outlasts two pings of the largest set", () => {
+    expect(idleTimeoutMs).toBeGreaterThanOrEqual(2 * pingIntervalMs(10_000));
+  });
 });

@@ -1,9 +1,10 @@
 // One authenticated link: a WebSocket over TLS with a verified hello. It prioritizes outgoing
-// frames, throttles a fast sender through TCP backpressure, detects a peer that does not read, and
-// ends exactly once with one reason. Nothing is delivered after it ends.
+// frames, throttles a fast sender through TCP backpressure, detects a peer that does not read or
+// is gone, and ends exactly once with one reason. Nothing is delivered after it ends.
 
 import type { TLSSocket } from "node:tls";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
+import { frameTypeOf } from "@timecoin/protocol/codec/frames";
 import { MAX_FRAME_BYTES } from "@timecoin/protocol/types/limits";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { RawData, WebSocket } from "ws";
@@ -90,6 +91,9 @@ export class Link {
   #resumeTimer: Timer | undefined;
   #graceTimer: Timer | undefined;
   #progress = { writes: 0, atMs: 0 };
+  /** A peer that has pinged keeps doing so. One that loads a snapshot neither pings nor responds to pings. */
+  #hasPinged = false;
+  #silentMs = 0;
   /** Set once; a later close code from the peer does not change it. */
   #reason: CloseReason | undefined;
   #ended = false;
@@ -169,6 +173,18 @@ export class Link {
     }
   }
 
+  /**
+   * Drops the link after idleTimeoutMs without a byte. It adds up the periods between the calls and
+   * reads no clock, so that a stall of this process does not count against the peer.
+   */
+  checkSilent(periodMs: number): void {
+    if (!this.open || !this.#hasPinged || this.channel.ws.isPaused) return;
+    this.#silentMs += periodMs;
+    if (this.#silentMs < this.#limits.idleTimeoutMs) return;
+    this.channel.ws.terminate();
+    this.#end("PEER_SILENT");
+  }
+
   /** Ends the link with the closing handshake; ws cuts it off after closeTimeout. Not yet `ended`. */
   close(reason: CloseReason): void {
     if (!this.open) return;
@@ -210,6 +226,7 @@ export class Link {
       this.#events.misbehaved(this, MALFORMED_POINTS, "a frame that is empty or text");
       return;
     }
+    this.#hasPinged ||= frameTypeOf(bytes) === "ping";
     this.#take(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
     if (this.#held.length === 0) this.#buffer.emptied();
   };
@@ -220,6 +237,7 @@ export class Link {
    */
   readonly #onChunk = (chunk: Buffer): void => {
     if (this.#ended) return;
+    this.#silentMs = 0;
     this.#charge(chunk.length + FRAME_COST_BYTES);
     if (this.#isProtected()) return;
     this.#buffer.received(chunk.length + FRAME_COST_BYTES);

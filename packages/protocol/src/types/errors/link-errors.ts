@@ -56,6 +56,10 @@ export const LINK_ERRORS = {
     "The peer read its messages too slowly and was disconnected.",
     "Check the peer's CPU and the network. The link reconnects automatically.",
   ),
+  PEER_SILENT: entry(
+    "The peer sent nothing for two minutes and was disconnected.",
+    "Check whether the peer's host runs and can be reached. The link reconnects automatically.",
+  ),
   PEER_BANNED: entry(
     "The peer is refused: temporarily because it broke a rule, or permanently because p2p.refuse lists it.",
     "The log gives the reason at the time of the ban, which expires automatically. Or remove the peer from p2p.refuse.",
