@@ -6,7 +6,6 @@ import { lookup } from "node:dns";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { systemClock } from "@timecoin/node/internal/adapters/system-clock";
-import { parsePeerAddress } from "@timecoin/node/peer-links/addresses/peer-address";
 import { dialPeer } from "@timecoin/node/peer-links/handshake/dial";
 import { PROTOCOL_VERSION } from "@timecoin/node/peer-links/handshake/hello";
 import {
@@ -15,6 +14,7 @@ import {
 } from "@timecoin/node/peer-links/handshake/node-identity";
 import { ipGrouping } from "@timecoin/node/peer-links/ip-groups";
 import type { Channel } from "@timecoin/node/peer-links/links/link";
+import { parsePeerAddress } from "@timecoin/runtime/peer-address";
 
 /** The node that is attacked. */
 export interface Target {

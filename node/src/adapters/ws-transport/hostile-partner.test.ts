@@ -1,6 +1,7 @@
 // Whatever one partner lists or does, the other validators link again within seconds, and a node
 // that does not know the validators reaches the honest ones. The clock and the network are virtual.
 import { Socket } from "node:net";
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../../test/memory/seeded-random.ts";
 import { VirtualClock } from "../../../test/memory/virtual-clock.ts";
@@ -8,7 +9,6 @@ import { AddressBook } from "./addresses/address-book.ts";
 import { Dialler } from "./addresses/dialler.ts";
 import { type NameServers, withDirectLookup } from "./addresses/direct-lookup.ts";
 import { DialNames } from "./addresses/host-lookup.ts";
-import type { PeerAddress } from "./addresses/peer-address.ts";
 import { parsePeerList } from "./addresses/peer-list.ts";
 import { PendingHandshakes } from "./admission/pending-handshakes.ts";
 import { ipGrouping } from "./ip-groups.ts";

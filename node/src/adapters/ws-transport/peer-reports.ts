@@ -2,10 +2,10 @@
 // code. Lines that untrusted peers can cause are throttled.
 
 import type { Ban } from "@timecoin/protocol/types/bans";
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import { LogThrottle } from "@timecoin/runtime/pure/log-throttle";
 import type { Clock, Log, Metrics, Peer } from "../../ports.ts";
 import { type AddressEntry, isListedAt } from "./addresses/address-entry.ts";
-import type { PeerAddress } from "./addresses/peer-address.ts";
 import type { LinkEnd } from "./close-code.ts";
 import type { InboundRefusal } from "./handshake/listener.ts";
 import type { BanCause } from "./isolation/isolation.ts";

@@ -2,8 +2,8 @@
 
 import type { LookupFunction } from "node:net";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
+import { type PeerAddress, parseHostPort, parsePeerAddress } from "@timecoin/runtime/peer-address";
 import type { Clock, Log, Metrics, PeerRole, Random } from "../../ports.ts";
-import { type PeerAddress, parseHostPort, parsePeerAddress } from "./addresses/peer-address.ts";
 import type { NodeIdentity } from "./handshake/node-identity.ts";
 import type { PeerLimits } from "./limits.ts";
 

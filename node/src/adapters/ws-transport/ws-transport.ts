@@ -6,13 +6,13 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Bans } from "@timecoin/protocol/types/bans";
 import { fail } from "@timecoin/protocol/types/errors";
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import type { Peer, ScoredPenalty, Timer, Transport, TransportEvents } from "../../ports.ts";
 import { isFromFile, isListedAt } from "./addresses/address-entry.ts";
 import { Dialler } from "./addresses/dialler.ts";
 import { systemNameServers } from "./addresses/direct-lookup.ts";
 import { DialNames } from "./addresses/host-lookup.ts";
 import { KnownAddresses } from "./addresses/known-addresses.ts";
-import type { PeerAddress } from "./addresses/peer-address.ts";
 import type { ListedPeer } from "./addresses/peer-list.ts";
 import { PendingHandshakes } from "./admission/pending-handshakes.ts";
 import { type CloseReason, type LinkEnd, wireCode } from "./close-code.ts";

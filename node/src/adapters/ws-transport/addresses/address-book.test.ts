@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type PeerAddress, parsePeerAddress } from "@timecoin/runtime/peer-address";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, it } from "vitest";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { ipGrouping } from "../ip-groups.ts";
 import { AddressBook, type BookLimits } from "./address-book.ts";
 import { AdvertisementRate, addressesToShare } from "./known-addresses.ts";
-import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
 
 const DAY_MS = 86_400_000;

@@ -6,10 +6,10 @@
 // and no randomness; the dialler supplies both.
 
 import type { UnixMs } from "@timecoin/protocol/types/chain";
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import type { PeerLimits } from "../limits.ts";
 import { type AddressEntry, isConfigured, type Listing, newEntry } from "./address-entry.ts";
 import { Buckets } from "./buckets.ts";
-import type { PeerAddress } from "./peer-address.ts";
 
 export type BookLimits = Pick<PeerLimits, "maxKnown" | "maxTried">;
 

@@ -1,6 +1,6 @@
 // One node id's entry in the address book: its address, who advertised it, and its dial history.
 
-import type { PeerAddress } from "./peer-address.ts";
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 
 /** What the configuration says of a peer that is dialled. */
 export interface Listing {

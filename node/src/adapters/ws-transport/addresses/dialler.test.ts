@@ -1,10 +1,10 @@
+import { type PeerAddress, parsePeerAddress } from "@timecoin/runtime/peer-address";
 import { describe, expect, it } from "vitest";
 import { SeededRandom } from "../../../../test/memory/seeded-random.ts";
 import { VirtualClock } from "../../../../test/memory/virtual-clock.ts";
 import { DEFAULT_PEER_LIMITS, type PeerLimits } from "../limits.ts";
 import { AddressBook } from "./address-book.ts";
 import { Dialler } from "./dialler.ts";
-import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 
 const idOf = (number: number): string => number.toString(16).padStart(40, "0");
 const addressOf = (number: number, host = "host"): PeerAddress => {

@@ -19,13 +19,13 @@
 //
 // One timer serves the earliest due address.
 
+import type { PeerAddress } from "@timecoin/runtime/peer-address";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { Clock, Random, Timer } from "../../../ports.ts";
 import type { PeerLimits } from "../limits.ts";
 import type { AddressBook } from "./address-book.ts";
 import { type AddressEntry, isConfigured, isFromFile } from "./address-entry.ts";
 import { DialSlots } from "./dial-slots.ts";
-import type { PeerAddress } from "./peer-address.ts";
 
 export interface DiallerOptions {
   readonly book: AddressBook;

@@ -3,6 +3,7 @@
 
 import { join } from "node:path";
 import { MAX_PEER_ADDRESSES } from "@timecoin/protocol/types/limits";
+import { type PeerAddress, parsePeerAddress } from "@timecoin/runtime/peer-address";
 import { BoundedMap } from "@timecoin/runtime/pure/bounded-map";
 import { TokenBucket } from "@timecoin/runtime/pure/token-bucket";
 import type { ProtectedPeers } from "../admission/protected-peers.ts";
@@ -11,7 +12,6 @@ import type { PeerLimits } from "../limits.ts";
 import type { WsTransportOptions } from "../transport-options.ts";
 import { AddressBook } from "./address-book.ts";
 import { type AddressEntry, isConfigured, type Listing } from "./address-entry.ts";
-import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
 import { SavedAddresses } from "./saved-addresses.ts";
 
 const FILE = "peers.json";

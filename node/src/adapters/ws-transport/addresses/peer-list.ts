@@ -4,7 +4,7 @@
 
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
 import { hostIn, isPeerHost, NO_PEER_HOST } from "@timecoin/protocol/types/peer-host";
-import { type PeerAddress, parsePeerAddress } from "./peer-address.ts";
+import { type PeerAddress, parsePeerAddress } from "@timecoin/runtime/peer-address";
 
 export const MAX_LISTED_PEERS = 2_048;
 

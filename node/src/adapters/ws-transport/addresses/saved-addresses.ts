@@ -5,12 +5,12 @@
 
 import { MAX_PEER_ADDRESS_BYTES } from "@timecoin/protocol/types/limits";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import { parsePeerAddress } from "@timecoin/runtime/peer-address";
 import * as z from "zod";
 import type { Clock, Log } from "../../../ports.ts";
 import { SavedFile } from "../../saved-file.ts";
 import type { AddressBook } from "./address-book.ts";
 import { type AddressEntry, isConfigured } from "./address-entry.ts";
-import { parsePeerAddress } from "./peer-address.ts";
 
 const FORMAT = STORED_FORMATS.peers;
 const MAX_BYTES = 2 * 1024 * 1024;

@@ -6,9 +6,9 @@ import { connect as connectTcp, isIP, type LookupFunction, type Socket } from "n
 import { connect, type TLSSocket } from "node:tls";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import { formatPeerAddress, type PeerAddress } from "@timecoin/runtime/peer-address";
 import { WebSocket } from "ws";
 import type { Clock, Timer } from "../../../ports.ts";
-import { formatPeerAddress, type PeerAddress } from "../addresses/peer-address.ts";
 import type { LinkEnd } from "../close-code.ts";
 import type { IpGrouping, IpGroups } from "../ip-groups.ts";
 import { WS_LIMITS } from "../limits.ts";

@@ -2,8 +2,8 @@ import "reflect-metadata";
 import { webcrypto } from "node:crypto";
 import { X509CertificateGenerator } from "@peculiar/x509";
 import { openSigningKey } from "@timecoin/protocol/crypto/keys";
+import { selfSignedCertificate } from "@timecoin/runtime/self-signed";
 import { expect, it } from "vitest";
-import { selfSignedCertificate } from "./self-signed.ts";
 
 const ED25519 = { name: "Ed25519" };
 const base64url = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64url");

@@ -3,8 +3,8 @@
 // frames, disconnected. A superseded link keeps delivering while it drains beside the current one.
 
 import { rangeOf } from "@timecoin/protocol/types/ip-range";
+import { formatPeerAddress, parseHostPort } from "@timecoin/runtime/peer-address";
 import type { Clock, Peer, TransportEvents } from "../../../ports.ts";
-import { formatPeerAddress, parseHostPort } from "../addresses/peer-address.ts";
 import { type Slot, slotToEvict } from "../admission/eviction.ts";
 import type { CloseReason, LinkEnd } from "../close-code.ts";
 import type { PeerLimits } from "../limits.ts";
