@@ -54,6 +54,13 @@ export interface ValidatorRequest {
   }) => Uint8Array;
 }
 
+/** The same with a key that signs asynchronously. */
+export interface AsyncValidatorRequest extends Pick<ValidatorRequest, "locked"> {
+  readonly payloadFor: (
+    ...context: Parameters<ValidatorRequest["payloadFor"]>
+  ) => Uint8Array | Promise<Uint8Array>;
+}
+
 /** @deprecated Use ValidatorRequest. */
 export type Asking = ValidatorRequest;
 
@@ -90,7 +97,7 @@ export interface DraftTerms {
   readonly reserved?: ReadonlySet<string>;
   /** Pins the network, and the values of genesis outputs. */
   readonly genesis: Genesis | undefined;
-  readonly validatorRequest?: ValidatorRequest;
+  readonly validatorRequest?: AsyncValidatorRequest;
   /** @deprecated Use validatorRequest. */
   readonly asking?: ValidatorRequest;
   /** Only this many of the largest coins are considered. Default: 10,000. */
@@ -291,7 +298,7 @@ export async function draftTransfer(request: DraftRequest): Promise<Draft> {
   const { coins, ...made } = await choose(request, payers);
   const [firstInput] = made.body.inputs;
   invariant(firstInput !== undefined, "a payment spends something");
-  const payload = validatorRequest?.payloadFor({ genesisHash, headHash, firstInput });
+  const payload = await validatorRequest?.payloadFor({ genesisHash, headHash, firstInput });
   const body = payload === undefined ? made.body : { ...made.body, payload };
   const inputs = await proven(coins, request, payers);
   return { ...made, genesisHash, network, body, inputs, locked: validatorRequest?.locked ?? 0n };

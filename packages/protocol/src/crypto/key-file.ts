@@ -35,6 +35,9 @@ export function loadSeed(
   if (text.includes(STORED_FORMATS.wallet)) {
     return damaged("it is a wallet file, and a plain key file is needed here");
   }
+  if (text.includes(STORED_FORMATS.keyReference)) {
+    return damaged("it refers to a key in a signer, and a plain key file is needed here");
+  }
   if (text.length > MAX_KEY_FILE_CHARACTERS) {
     return damaged(`longer than ${MAX_KEY_FILE_CHARACTERS} characters, so it is not a key file`);
   }

@@ -14,6 +14,7 @@ import { FAUCET_ERRORS } from "./errors/faucet-errors.ts";
 import { HISTORY_ERRORS } from "./errors/history-errors.ts";
 import { LINK_ERRORS } from "./errors/link-errors.ts";
 import { PAYMENT_ERRORS } from "./errors/payment-errors.ts";
+import { SIGNER_ERRORS } from "./errors/signer-errors.ts";
 import { WALLET_ERRORS } from "./errors/wallet-errors.ts";
 import { shortened } from "./user-text.ts";
 
@@ -26,6 +27,7 @@ export const ERRORS = {
   ...FAUCET_ERRORS,
   ...CONSOLE_ERRORS,
   ...LINK_ERRORS,
+  ...SIGNER_ERRORS,
   ...BACKUP_ERRORS,
   ...CHAOS_ERRORS,
 } as const satisfies Record<string, ErrorEntry>;

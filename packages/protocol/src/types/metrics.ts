@@ -2,6 +2,7 @@
 // docs/reference/metrics.md are derived from this table, and the Metrics port accepts no other
 // name. Peer ids never become labels: 50 nodes would create 2,500 series per metric.
 
+import { SIGNER_FAILURES } from "./errors/signer-errors.ts";
 import { ERRORS, type ErrorCode } from "./errors.ts";
 
 export const METRIC_PREFIX = "timecoin_";
@@ -118,6 +119,14 @@ export const METRICS = {
   double_sign_refused_total: counter("Signatures that the double-sign guard refused.", {
     code: ["SIGN_REGRESSION", "SIGN_CONFLICT"],
   }),
+  signer_failing: gauge("1 while the validator's signer gives no signatures; 0 with a local key."),
+  signer_failures_total: counter(
+    "Requests to the signer that brought no signature, by error code.",
+    {
+      code: SIGNER_FAILURES,
+    },
+  ),
+  signer_request_seconds: histogram("Time from a request to the signer until its signature.", WORK),
   // blocks and finality
   block_height: gauge("Height of the last committed block."),
   block_timestamp_seconds: gauge("Time of the last committed block; 0 before the first block."),

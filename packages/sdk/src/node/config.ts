@@ -79,7 +79,9 @@ const ADVERTISE = /^(\[[0-9a-fA-F:.]+\]|[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9_.]
 const TRUST = /^[1-9]\d{0,14}:[0-9a-fA-F]{64}$/;
 
 const Keys = z.strictObject({
-  validatorKeyFile: filePath("Key file for signing votes; omit it for a full node").optional(),
+  validatorKeyFile: filePath(
+    "Key file for signing votes, or a key reference if a signer holds the key; omit it for a full node",
+  ).optional(),
   nextValidatorKeyFile: filePath(
     "Key file that replaces validatorKeyFile after `time-cli validator rotate`. The node holds both keys, and signs each height with the one that the chain lists",
   ).optional(),

@@ -1,5 +1,6 @@
 // The token that grants a running validator its first start (docs/adr/0080). Only a holder of the
-// validator key can compute it, and it is valid for one process on one chain.
+// validator key can compute it, or of the node key if a signer holds the validator key. It is valid
+// for one process on one chain.
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
@@ -14,9 +15,9 @@ export interface FirstStartChallenge {
 }
 
 export function firstStartToken(
-  validatorSeed: Uint8Array,
+  seed: Uint8Array,
   { genesisHash, nonce }: FirstStartChallenge,
 ): string {
   const message = new TextEncoder().encode(`timecoin/first-start ${genesisHash} ${nonce}`);
-  return toHex(hmac(sha256, validatorSeed, message));
+  return toHex(hmac(sha256, seed, message));
 }

@@ -106,6 +106,22 @@ export const NodeStatusSchema = z.object({
       .describe(
         "The nonce for POST /first-start, while the sign state is lost and nothing shows that the key has signed; otherwise null. Absent before 0.2.0",
       ),
+    signer: z
+      .object({
+        address: z.string().describe("ID@HOST:PORT"),
+        problem: z
+          .object({
+            code: z.string().describe("Error code"),
+            reason: z.string().describe("What failed"),
+          })
+          .nullable()
+          .describe("Why it gives no signatures; null if it does"),
+        delayMs: whole("How long the last signature took")
+          .nullable()
+          .describe("How long the last signature took; null before the first"),
+      })
+      .optional()
+      .describe("The signer that holds the validator key or the next one; absent with local keys"),
     notSigning: z
       .string()
       .nullable()
