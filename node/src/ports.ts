@@ -15,6 +15,7 @@ import type {
   UnixMs,
 } from "@timecoin/protocol/types/chain";
 import type { Result } from "@timecoin/protocol/types/errors";
+import type { SignerFailure } from "@timecoin/protocol/types/errors/signer-errors";
 import type {
   BlockCommit,
   ChainHead,
@@ -156,8 +157,17 @@ export interface SignPosition {
   readonly step: SignStep;
 }
 
+/** Negative if `a` is signed before `b`. */
+export const comparePositions = (a: SignPosition, b: SignPosition): number =>
+  a.height - b.height || a.round - b.round || a.step - b.step;
+
+export const positionText = ({ height, round, step }: SignPosition): string =>
+  `height ${height}, round ${round}, step ${step}`;
+
 export interface SignRequest extends SignPosition {
   readonly signBytes: Uint8Array;
+  /** The signature, if it comes from RemoteKeys. It is guarded and stored like a local one. */
+  readonly signature?: Uint8Array;
 }
 
 export type SignRefusal = "SIGN_REGRESSION" | "SIGN_CONFLICT";
@@ -195,6 +205,21 @@ export interface DurableSigner extends Signer {
 
 /** @deprecated Use DurableSigner. */
 export type LastingSigner = DurableSigner;
+
+export interface RemoteRequest extends SignRequest {
+  readonly publicKey: Uint8Array;
+  /** The last signature in the node's sign state. */
+  readonly after: SignPosition | undefined;
+}
+
+export type RemoteResult = Result<Uint8Array, SignRefusal | SignerFailure>;
+
+/** The validator keys that `timed signer` holds for this node (docs/adr/0095). */
+export interface RemoteKeys {
+  holds(publicKey: Uint8Array): boolean;
+  /** Calls `done` once, later and within a time limit. A signature is valid. After a failure, it may still have been made. */
+  request(request: RemoteRequest, done: (result: RemoteResult) => void): void;
+}
 
 /** The node key. It signs no vote, so it has no guard. */
 export interface NodeSigner {

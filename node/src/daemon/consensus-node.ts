@@ -24,6 +24,7 @@ type DriverPorts =
   | "wal"
   | "transport"
   | "signer"
+  | "remoteKeys"
   | "identity"
   | "startNonce"
   | "metrics"

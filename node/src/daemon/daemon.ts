@@ -24,6 +24,7 @@ import type { NodeLog } from "../adapters/log.ts";
 import { createMetrics, type PromMetrics } from "../adapters/metrics.ts";
 import { refuseIfMoved } from "../adapters/move-markers.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import type { SignerLink } from "../adapters/signer/signer-link.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import { systemRandom } from "../adapters/system-random.ts";
 import { SpareCores } from "../adapters/verify-threads/spare-cores.ts";
@@ -51,6 +52,7 @@ import { freeSpaceForStart } from "./disk/free-space.ts";
 import { handOver, takeOver } from "./hand-over.ts";
 import { FirstStart } from "./keys/first-start.ts";
 import { openSigners, type Signers } from "./keys/open-signer.ts";
+import { openSignerLink } from "./keys/open-signer-link.ts";
 import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
 import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
@@ -134,6 +136,7 @@ export async function startDaemon(options: DaemonOptions): Promise<Daemon> {
 /** Everything that is opened before the node is assembled. */
 interface Opened extends OpenChain, OpenTrust, Tools, Signers {
   readonly identity: NodeIdentity;
+  readonly remoteKeys: SignerLink | undefined;
   readonly firstStart: FirstStart;
   readonly transport: WsTransport;
   /** The transport as the node uses it: wrapped for fault injection, if that is enabled. */
@@ -270,6 +273,8 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
   const identity = openNodeIdentity(readSeedFile(config.keys.nodeKeyFile).seed);
   const tools = { config, log, metrics: createMetrics({ runtime: true }) };
   measureAtStart(tools, chain.genesis);
+  const remoteKeys = await openSignerLink(config, { ...chain, ...tools, clock: systemClock });
+  if (remoteKeys !== undefined) steps.add("signer", () => remoteKeys.close());
   const faults = await loadFaults(tools, chain);
   const isValidator = signer !== undefined;
   const transport = await openTransport({ ...chain, ...tools, identity, isValidator, faults });
@@ -289,6 +294,7 @@ async function openAll(options: DaemonOptions, steps: ShutdownSteps): Promise<Op
     ...tools,
     ...signers,
     identity,
+    remoteKeys,
     firstStart: new FirstStart({ ...chain, ...tools, ...signers }),
     transport,
     links,
@@ -350,7 +356,7 @@ function assemble(
   const about = { version, nodeId: identity.nodeId, genesis, genesisHash };
   const status = (): NodeStatus =>
     nodeStatus(
-      { ...about, ...node, signers, turns, sync },
+      { ...about, ...node, signers, turns, sync, remoteKeys: opened.remoteKeys },
       processStatus(opened, lifecycle, upkeep),
     );
   const stopping = lifecycle.stopping.signal;

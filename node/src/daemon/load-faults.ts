@@ -4,9 +4,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { DiskState } from "@timecoin/chaos/plan/fault-spec";
-import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import { openValidatorKey, readKeyReference } from "../adapters/signer/seed-file.ts";
 import { signStatePath } from "../adapters/signer/sign-state-file.ts";
 import { systemClock } from "../adapters/system-clock.ts";
 import type { DataFiles } from "../faults/disk-harm.ts";
@@ -61,7 +60,8 @@ export async function loadFaults(
   if (!genesis.parameters.faultInjection || config.admin.tokenFile === undefined) return undefined;
   const { Faults: Loaded } = await import("../faults/open-faults.ts");
   const keyFile = config.keys.validatorKeyFile;
-  const key = keyFile === undefined ? undefined : openSigningKey(readSeedFile(keyFile).seed);
-  const disk = { files: filesIn(config.dataDir), state: diskStateOf(chain, key !== undefined) };
+  const isLocal = keyFile !== undefined && readKeyReference(keyFile) === undefined;
+  const key = isLocal ? openValidatorKey(keyFile) : undefined;
+  const disk = { files: filesIn(config.dataDir), state: diskStateOf(chain, keyFile !== undefined) };
   return new Loaded({ clock: systemClock, log, metrics, genesisHash, key, disk });
 }

@@ -13,6 +13,7 @@ import type {
   Log,
   Metrics,
   NodeSigner,
+  RemoteKeys,
   Snapshots,
   Store,
   Transport,
@@ -34,6 +35,8 @@ export interface DriverOptions {
   readonly snapshots?: Snapshots | undefined;
   /** Undefined for a node without a vote. */
   readonly signer: DurableSigner | undefined;
+  /** Undefined if the validator keys are local. */
+  readonly remoteKeys?: RemoteKeys | undefined;
   readonly identity: NodeSigner;
   /** 64 random bits, new at each start and never 0. They distinguish a fresh height report from a replayed one. */
   readonly startNonce: bigint;

@@ -194,6 +194,11 @@ export class Driver implements DriverCallbacks {
     this.#parts.effects.releaseSigns();
   }
 
+  onSignerFree(): void {
+    this.#parts.gossip.decidedPrecommits.release();
+    this.#parts.effects.releaseSigns();
+  }
+
   onTimeout(timeout: FiredTimeout): void {
     const { reach, timers, pace, loop, waits } = this.#parts;
     if (waits.postpones(timeout)) return;

@@ -12,6 +12,7 @@ import type { Gossip } from "./gossip/gossip.ts";
 import type { Outbound } from "./peers/outbound.ts";
 import type { Reachability } from "./peers/reachability.ts";
 import type { RuleSupport } from "./peers/rule-support.ts";
+import type { RemoteSigning } from "./safety/remote-signing.ts";
 import type { SignHold } from "./safety/sign-hold.ts";
 import { SignQueue } from "./safety/sign-queue.ts";
 import { Signing } from "./safety/signing.ts";
@@ -39,6 +40,7 @@ export interface EffectsOptions {
   readonly waits: Pick<RoundWaits, "started" | "voted">;
   readonly leaders: Pick<LiveLeaders, "unexplainedFailures">;
   readonly signer: Signer | undefined;
+  readonly remote: RemoteSigning | undefined;
   readonly gossip: Gossip;
   readonly sync: Pick<Sync, "catchUp">;
   readonly reach: Pick<Reachability, "onStall">;

@@ -21,6 +21,7 @@ import { RuleSupport } from "./peers/rule-support.ts";
 import { VoterLinks } from "./peers/voter-links.ts";
 import { Warnings } from "./peers/warnings.ts";
 import { haltOnDivergence, haltOnFork } from "./safety/halt.ts";
+import { RemoteSigning, type RemoteSigningListener } from "./safety/remote-signing.ts";
 import { type HoldListener, Safety } from "./safety/safety.ts";
 import { Sync } from "./sync/sync.ts";
 import { LiveLeaders } from "./timing/live-leaders.ts";
@@ -33,9 +34,7 @@ import { TxFlow } from "./transactions/tx-flow.ts";
 import { TxRelay } from "./transactions/tx-relay.ts";
 
 /** What the parts call back on the driver. */
-export interface DriverCallbacks extends CoreListener, HoldListener {
-  /** Runs one entry into the driver. If it throws, the node stops. */
-  guard(work: () => void): void;
+export interface DriverCallbacks extends CoreListener, HoldListener, RemoteSigningListener {
   onTimeout(timeout: FiredTimeout): void;
   onDecided(certified: CertifiedBlock, blockHash: Uint8Array): void;
   onWritten(error: Error | undefined, next: () => void): void;
@@ -89,7 +88,7 @@ export function buildParts(options: DriverOptions, driver: DriverCallbacks) {
 
 /** The ports, the core and the peer links, which all features use. */
 function buildShared(options: DriverOptions, driver: DriverCallbacks) {
-  const { transport, chain, metrics, log, consensus, pacing } = options;
+  const { transport, chain, metrics, log, consensus, pacing, signer, remoteKeys } = options;
   // Timers run under the guard, so that none fires after the node has stopped.
   const clock: Clock = {
     nowMs: () => options.clock.nowMs(),
@@ -111,6 +110,8 @@ function buildShared(options: DriverOptions, driver: DriverCallbacks) {
     outbound,
     warnings,
     voters,
+    remote:
+      signer && remoteKeys && new RemoteSigning({ ...options, signer, remoteKeys, clock }, driver),
     support: new RuleSupport({ ...options, peers, outbound }),
     reach: new Reachability({ clock, chain, peers, outbound }),
     requester: new BlockRequester({ clock, outbound }),

@@ -23,7 +23,7 @@ export interface OpenFaultsOptions {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly genesisHash: Uint8Array;
-  /** The validator key, for Byzantine faults; undefined on a full node. */
+  /** The validator key, for Byzantine faults; undefined on a full node, and if a signer holds it. */
   readonly key: SigningKey | undefined;
   /** Absent if the node has no data directory. */
   readonly disk?: { readonly files: DataFiles; readonly state: () => DiskState };
@@ -45,7 +45,7 @@ export class Faults {
     this.#machine = new NodeFaults(options.clock, this.#hits);
     const refusal = ({ byzantine }: Fault): string | undefined =>
       byzantine !== undefined && options.key === undefined
-        ? "this node has no validator key, which a Byzantine fault needs"
+        ? "this node has no validator key, which a Byzantine fault needs: it is a full node, or a signer holds the key"
         : undefined;
     this.active = new ActiveFaults({
       ...options,

@@ -6,7 +6,7 @@ import { bug, edit, type PlantedBug } from "../planted-bug.ts";
 /** Removes the sync after the write of each of the two copies. */
 const UNSYNCED_SIGN_STATE = ["0", "COPY_BYTES"].map((offset) => {
   const write = `      disk.write(file, copy, ${offset});\n`;
-  return edit("adapters/signer/sign-state-file.ts", `${write}      disk.sync(file);\n`, write);
+  return edit("adapters/signer/two-copies.ts", `${write}      disk.sync(file);\n`, write);
 });
 
 export const DRIVER_BUGS: readonly PlantedBug[] = [
@@ -128,8 +128,8 @@ export const DRIVER_BUGS: readonly PlantedBug[] = [
     ),
     edit(
       "driver/safety/sign-queue.ts",
-      "      this.#waiting.shift();\n      this.#sign(first);",
-      "      this.#waiting.pop();\n      this.#sign(first);",
+      "      this.#waiting.shift();\n      if (fetched",
+      "      this.#waiting.pop();\n      if (fetched",
     ),
   ),
   bug(

@@ -10,12 +10,12 @@
 //   the key starts with a lost state without needing a floor.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { openSigningKey, type SigningKey } from "@timecoin/protocol/crypto/keys";
+import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import type { DurableSigner, SignPosition, SignRequest, SignResult } from "../../ports.ts";
 import { type Disk, systemDisk } from "../disk.ts";
-import { readSeedFile } from "./seed-file.ts";
+import { openValidatorKey } from "./seed-file.ts";
 import { guardSigning, type LastSignature } from "./sign-guard.ts";
 import type { SignState } from "./sign-state.ts";
 import {
@@ -57,8 +57,7 @@ export interface FileSigner extends DurableSigner {
  * SIGN_STATE_OLD unless minHeight is given.
  */
 export function openFileSigner(options: FileSignerOptions): FileSigner {
-  const { seed } = readSeedFile(options.keyPath, options.disk);
-  const key = openSigningKey(seed);
+  const key = openValidatorKey(options.keyPath, options.disk);
   try {
     return guardKey(key, options);
   } catch (error) {
@@ -108,7 +107,7 @@ class StateGuardedSigner implements FileSigner {
     if (!verdict.sign) return verdict.result;
     const { height, round, step } = request;
     const signBytes = Uint8Array.from(request.signBytes);
-    const signature = this.#key.sign(signBytes);
+    const signature = request.signature ?? this.#key.sign(signBytes);
     this.#keep({ ...this.#state, last: { height, round, step, signBytes, signature } });
     return { ok: true, signature };
   }

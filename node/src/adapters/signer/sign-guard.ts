@@ -2,7 +2,7 @@
 // its in-memory twin share it, so the simulator tests the rule that the daemon runs.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import type { SignRequest, SignResult } from "../../ports.ts";
+import { comparePositions, positionText, type SignRequest, type SignResult } from "../../ports.ts";
 
 /** The last signature that this key released, or may have released. */
 export interface LastSignature extends SignRequest {
@@ -39,13 +39,6 @@ export function guardSigning(
     ? { sign: false, result: { ok: true, signature: last.signature } }
     : refuse("SIGN_CONFLICT", `other bytes were signed at ${positionText(last)}`);
 }
-
-function comparePositions(a: SignRequest, b: SignRequest): number {
-  return a.height - b.height || a.round - b.round || a.step - b.step;
-}
-
-const positionText = ({ height, round, step }: SignRequest): string =>
-  `height ${height}, round ${round}, step ${step}`;
 
 function refuse(code: "SIGN_REGRESSION" | "SIGN_CONFLICT", reason: string): GuardVerdict {
   return { sign: false, result: { ok: false, code, reason } };

@@ -1,20 +1,14 @@
-// Reads and writes the sign state file. It holds the state twice, in separate disk blocks. Each
-// signature writes and syncs the first copy, then the second. So after a power failure one copy is
-// intact, and an intact first copy is never older than the second. A new file, or one that changes
-// owner, is written in full: synced, renamed over the old one, and its directory synced.
+// The node's sign state files: the main one, and those that are set aside.
 
 import { join } from "node:path";
-import { concatBytes, equalBytes } from "@timecoin/protocol/codec/bytes";
+import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Height } from "@timecoin/protocol/types/chain";
-import { CodedError, reasonOf } from "@timecoin/protocol/types/errors";
-import {
-  refuseOtherVersion,
-  STORED_FORMATS,
-  typeInJson,
-} from "@timecoin/protocol/types/stored-formats";
-import { type Disk, replaceDurably } from "../disk.ts";
-import { decodeSignState, encodeSignState, MAX_STATE_BYTES, type SignState } from "./sign-state.ts";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
+import type { Disk } from "../disk.ts";
+import { decodeSignState, encodeSignState, type SignState } from "./sign-state.ts";
+import { readCopies, updateCopies, writeCopies } from "./two-copies.ts";
 
 /** Whose signatures a state is about, and for which chain. */
 export type Owner = Pick<SignState, "genesisHash" | "publicKey">;
@@ -25,58 +19,20 @@ export const sameOwner = (a: Owner, b: Owner): boolean =>
 /** The path of the sign state in a data directory. */
 export const signStatePath = (dataDir: string): string => join(dataDir, "sign-state");
 
-/** A whole block of the disk, so that no write touches both copies. */
-const COPY_BYTES = MAX_STATE_BYTES;
-
-/** A human-readable line, padded with spaces to the end of the block. */
-function copyOf(state: SignState): Uint8Array {
-  const copy = new Uint8Array(COPY_BYTES).fill(" ".charCodeAt(0));
-  copy.set(encodeSignState(state));
-  copy[COPY_BYTES - 1] = "\n".charCodeAt(0);
-  return copy;
-}
-
 /**
  * Undefined if there is no file. Version 0.1 wrote a single unpadded copy.
- * @throws CodedError SIGN_STATE_DAMAGED if neither copy is intact, FORMAT_VERSION, SIGN_DISK.
+ * @throws CodedError SIGN_STATE_DAMAGED, FORMAT_VERSION, SIGN_DISK.
  */
-export function readSignState(path: string, disk: Disk): SignState | undefined {
-  const bytes = onDisk(path, "read", () => disk.read(path));
-  if (bytes === undefined) return undefined;
-  const first = decodeSignState(bytes.subarray(0, COPY_BYTES));
-  const decoded = first.ok ? first : decodeSignState(bytes.subarray(COPY_BYTES));
-  if (decoded.ok) return decoded.value;
-  // Another release changes the version in both copies. Damage leaves it in one.
-  const text = new TextDecoder().decode(bytes);
-  if (!text.includes(`"${STORED_FORMATS.signState}"`))
-    refuseOtherVersion(path, STORED_FORMATS.signState, typeInJson(text.split("\n", 1).join()));
-  throw new CodedError("SIGN_STATE_DAMAGED", `${path}: ${decoded.reason}`, { details: { path } });
-}
+export const readSignState = (path: string, disk: Disk): SignState | undefined =>
+  readCopies(path, disk, STORED_FORMATS.signState, decodeSignState);
 
 /** A new file, durable when it returns. @throws CodedError SIGN_DISK. */
-export function writeSignState(path: string, state: SignState, disk: Disk): void {
-  const twice = concatBytes(copyOf(state), copyOf(state));
-  onDisk(path, "write", () => replaceDurably(disk, path, twice));
-}
+export const writeSignState = (path: string, state: SignState, disk: Disk): void =>
+  writeCopies(path, encodeSignState(state), disk);
 
-/**
- * Updates the file in place, because a new file per signature is many times slower (docs/adr/0031).
- * @throws CodedError SIGN_DISK.
- */
-export function updateSignState(path: string, state: SignState, disk: Disk): void {
-  const copy = copyOf(state);
-  onDisk(path, "write", () => {
-    const file = disk.open(path);
-    try {
-      disk.write(file, copy, 0);
-      disk.sync(file);
-      disk.write(file, copy, COPY_BYTES);
-      disk.sync(file);
-    } finally {
-      disk.close(file);
-    }
-  });
-}
+/** In place, and durable when it returns. @throws CodedError SIGN_DISK. */
+export const updateSignState = (path: string, state: SignState, disk: Disk): void =>
+  updateCopies(path, encodeSignState(state), disk);
 
 /** Where a state is set aside while the main file belongs to another genesis or key. */
 export function asidePath(path: string, { genesisHash, publicKey }: Owner): string {
@@ -105,15 +61,4 @@ export function signStateMissing(
   return new CodedError("SIGN_STATE_MISSING", `${path}: ${what}${trace}`, {
     details: { path, height: seenHeight },
   });
-}
-
-function onDisk<T>(path: string, what: string, action: () => T): T {
-  try {
-    return action();
-  } catch (cause) {
-    throw new CodedError("SIGN_DISK", `${path}: cannot ${what}: ${reasonOf(cause)}`, {
-      cause,
-      details: { path },
-    });
-  }
 }

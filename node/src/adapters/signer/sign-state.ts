@@ -105,4 +105,4 @@ function parseJson(text: string): unknown {
   }
 }
 
-const checksum = (text: string): string => crc32(text).toString(16).padStart(8, "0");
+export const checksum = (text: string): string => crc32(text).toString(16).padStart(8, "0");

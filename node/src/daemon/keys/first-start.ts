@@ -1,4 +1,4 @@
-// Lets the holder of the validator key tell a running node that the key has never signed, as
+// Lets the holder of a validator's keys tell a running node that the key has never signed, as
 // `timed init` tells a stopped one (docs/adr/0080). The grant names a nonce that only this process
 // knows, so no stored or copied grant starts another process. It never overrides a floor, a
 // signature that was found, or a damaged log.
@@ -7,7 +7,7 @@ import { toHex } from "@timecoin/protocol/codec/hex";
 import { orThrow } from "@timecoin/protocol/types/errors";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { firstStartToken } from "@timecoin/sdk/node/first-start";
-import { readSeedFile } from "../../adapters/signer/seed-file.ts";
+import { readKeyReference, readSeedFile } from "../../adapters/signer/seed-file.ts";
 import { systemRandom } from "../../adapters/system-random.ts";
 import type { Driver } from "../../driver/driver.ts";
 import { BearerToken } from "../../ops/bearer-token.ts";
@@ -29,12 +29,13 @@ export class FirstStart {
   constructor(options: FirstStartOptions) {
     this.#options = options;
     const { config, signer, nextSigner, genesis, genesisHash, wal } = options;
-    const { validatorKeyFile } = config.keys;
+    const { validatorKeyFile, nodeKeyFile } = config.keys;
     if (validatorKeyFile === undefined || signer?.isLost !== true) return;
     if (nextSigner !== undefined || wal.damage !== undefined) return;
     if (memberOf(genesis, signer.publicKey) === undefined) return;
     const nonce = toHex(systemRandom.bytes(16));
-    const { seed } = readSeedFile(validatorKeyFile);
+    const isLocal = readKeyReference(validatorKeyFile) === undefined;
+    const { seed } = readSeedFile(isLocal ? validatorKeyFile : nodeKeyFile);
     const token = firstStartToken(seed, { genesisHash: toHex(genesisHash), nonce });
     seed.fill(0);
     this.#challenge = { nonce, token: orThrow(BearerToken.read(token)) };

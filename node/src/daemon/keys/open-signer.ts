@@ -3,13 +3,12 @@
 
 import { rmSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
-import { openSigningKey } from "@timecoin/protocol/crypto/keys";
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
 import { type FileSigner, openFileSigner } from "../../adapters/signer/file-signer.ts";
 import { type InitOutcome, initSignState } from "../../adapters/signer/init-sign-state.ts";
 import { guardNextKey } from "../../adapters/signer/next-key.ts";
-import { readPublicKey, readSeedFile } from "../../adapters/signer/seed-file.ts";
+import { openValidatorKey, readPublicKey } from "../../adapters/signer/seed-file.ts";
 import { asidePath, signStatePath } from "../../adapters/signer/sign-state-file.ts";
 import type { Log } from "../../ports.ts";
 import type { OpenChain } from "../open-chain.ts";
@@ -55,9 +54,7 @@ export function openSigners(options: SignerOptions, chain: OpenChain): Signers {
   rmSync(asidePath(statePath, { genesisHash, publicKey: signer.publicKey }), { force: true });
   const nextPath = nextKeyFileOf(config);
   const nextSigner =
-    nextPath === undefined
-      ? undefined
-      : guardNextKey(openSigningKey(readSeedFile(nextPath).seed), signer, state);
+    nextPath === undefined ? undefined : guardNextKey(openValidatorKey(nextPath), signer, state);
   const holdBlocks = config.consensus.doubleSignCheckHeight;
   const isLost = signer.isLost && nextSigner?.last === undefined;
   // A key unknown to the chain has no signatures to lose, and has already been reported.

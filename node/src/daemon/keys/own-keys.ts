@@ -10,7 +10,7 @@ import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import type { Member } from "@timecoin/protocol/types/validator-state";
 import { foreignAccess } from "@timecoin/runtime/local-files";
 import type { NodeConfig } from "@timecoin/sdk/node/config";
-import { readPublicKey } from "../../adapters/signer/seed-file.ts";
+import { readKeyReference, readPublicKey } from "../../adapters/signer/seed-file.ts";
 import type { Log, Store } from "../../ports.ts";
 
 /** The genesis validator with this key. For one that joined later, see joinedWith. */
@@ -81,6 +81,6 @@ export function warnOfOpenFile(path: string, code: ErrorCode, log: Pick<Log, "wa
 
 function publicKeyIn(path: string, log: Log): Uint8Array {
   const publicKey = readPublicKey(path);
-  warnOfOpenFile(path, "KEY_FILE_OPEN", log);
+  if (readKeyReference(path) === undefined) warnOfOpenFile(path, "KEY_FILE_OPEN", log);
   return publicKey;
 }

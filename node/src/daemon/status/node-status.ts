@@ -10,6 +10,7 @@ import { isBeforeVotes, NEWEST_RULES, rulesVersionOf } from "@timecoin/protocol/
 import type { ValidatorState } from "@timecoin/protocol/types/validator-state";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
 import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
+import type { SignerLink } from "../../adapters/signer/signer-link.ts";
 import type { ChainState } from "../../driver/chain/chain-state.ts";
 import type { Driver } from "../../driver/driver.ts";
 import { lowestKeptAbove } from "../../driver/sync/pruned-peers.ts";
@@ -53,6 +54,7 @@ export interface StatusOptions {
   readonly signer: Pick<DurableSigner, "publicKey" | "last" | "isLost"> | undefined;
   /** The next validator key, if the node has one. */
   readonly nextKey?: Uint8Array | undefined;
+  readonly remoteKeys?: Pick<SignerLink, "status" | "holds"> | undefined;
   readonly chain: ChainState;
   readonly driver: Driver;
   readonly signers: RecentSigners;
@@ -119,6 +121,7 @@ export function nodeStatus(options: StatusOptions, lifecycle: ProcessStatus): No
       signsFrom: signing.fromHeight,
       signState: signStateOf(options),
       firstStartNonce: lifecycle.firstStartNonce ?? null,
+      ...(options.remoteKeys && { signer: options.remoteKeys.status }),
       notSigning: notSigning(options),
       clockOffsetMs: signing.clockOffsetMs ?? null,
     },
@@ -161,9 +164,11 @@ function signStateOf({ signer }: StatusOptions): "new" | "kept" | "lost" | null 
   return signer.last === undefined ? "new" : "kept";
 }
 
-function notSigning({ chain, driver, signer }: StatusOptions): string | null {
-  if (chain.selfIndex !== undefined) return driver.signing.refusal ?? null;
+function notSigning({ chain, driver, signer, remoteKeys }: StatusOptions): string | null {
   if (signer === undefined) return null;
+  const problem = remoteKeys?.holds(signer.publicKey) === true ? remoteKeys.status.problem : null;
+  if (chain.selfIndex !== undefined)
+    return driver.signing.refusal ?? (problem && `${problem.code}: ${problem.reason}`);
   const { height, validatorState } = chain.head;
   const own = validatorState.members.find(({ validator }) => chain.isSelf(validator.publicKey));
   return whyNoVote(own, height + 1);

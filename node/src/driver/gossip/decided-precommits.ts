@@ -5,7 +5,8 @@
 // It cannot harm agreement: the block is durable here, and no other block can get a polka in the round of its commit or
 // in a later one. The signature passes the sign hold and the double-sign guard like any other.
 //
-// Bound: one signature per block, and none for a block that the chain no longer counts.
+// Bound: one signature per block, and none for a block that the chain no longer counts. MAX_WAITING blocks wait for a
+// signer, and the votes of the current height wait behind them.
 
 import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
@@ -18,16 +19,20 @@ import {
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import { RECENT_BLOCKS } from "@timecoin/protocol/types/limits";
 import type { DurableSigner, SignStep } from "../../ports.ts";
+import type { SignVote } from "../core/sign-position.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
+import type { RemoteSigning } from "../safety/remote-signing.ts";
 import type { SignHold } from "../safety/sign-hold.ts";
 import { Signing, type SigningOptions } from "../safety/signing.ts";
 import type { UncountedPrecommits } from "./uncounted-precommits.ts";
 
 const PRECOMMIT_STEP: SignStep = 3;
+const MAX_WAITING = 2;
 
 export interface DecidedPrecommitsOptions extends SigningOptions {
   readonly signer: DurableSigner | undefined;
+  readonly remote: Pick<RemoteSigning, "fetch" | "hasFetched"> | undefined;
   readonly hold: Pick<SignHold, "maySign">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly outbound: Pick<Outbound, "toEach">;
@@ -37,6 +42,7 @@ export interface DecidedPrecommitsOptions extends SigningOptions {
 export class DecidedPrecommits {
   readonly #options: DecidedPrecommitsOptions;
   readonly #signing: Signing;
+  readonly #waiting: Certificate[] = [];
 
   constructor(options: DecidedPrecommitsOptions) {
     this.#options = options;
@@ -45,17 +51,29 @@ export class DecidedPrecommits {
 
   /** The block of this commit is durable, and no later height has begun. */
   committed(certificate: Certificate): void {
+    // The first may be at the signer already.
+    if (this.#waiting.length === MAX_WAITING) this.#waiting.pop();
+    this.#waiting.push(certificate);
+    this.release();
+  }
+
+  /** Signs what waits. If something still waits afterwards, the signer is busy. */
+  release(): void {
+    for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
+      const round = this.#isDue(first) ? this.#freeRound(first) : undefined;
+      if (round !== undefined) {
+        const fetched = this.#options.remote?.fetch(precommitOf(first, round)) ?? "ready";
+        if (fetched === "waiting") return;
+        if (fetched === "ready") this.#sign(first, round);
+      }
+      this.#waiting.shift();
+    }
+  }
+
+  #sign(certificate: Certificate, round: Round): void {
     const { chain, uncounted } = this.#options;
-    const { height, blockHash } = certificate;
-    const round = this.#isDue(certificate) ? this.#freeRound(certificate) : undefined;
-    if (round === undefined) return;
-    const vote = this.#signing.vote({
-      type: "signVote",
-      voteType: PRECOMMIT,
-      height,
-      round,
-      blockHash,
-    });
+    const { height } = certificate;
+    const vote = this.#signing.vote(precommitOf(certificate, round));
     if (vote === undefined) return;
     uncounted.signed(vote);
     if (height !== chain.head.height || round !== certificate.round) return;
@@ -83,10 +101,16 @@ export class DecidedPrecommits {
   }
 
   /** The first round, from that of the commit on, in which the key may still precommit. */
-  #freeRound({ height, round }: Certificate): Round | undefined {
+  #freeRound(certificate: Certificate): Round | undefined {
+    const { height, round } = certificate;
     const last = this.#options.signer?.last;
     if (last === undefined || last.height < height) return round;
     if (last.height > height) return undefined;
+    if (
+      last.round >= round &&
+      this.#options.remote?.hasFetched(precommitOf(certificate, last.round)) === true
+    )
+      return last.round;
     return Math.max(round, last.step === PRECOMMIT_STEP ? last.round + 1 : last.round);
   }
 
@@ -97,3 +121,11 @@ export class DecidedPrecommits {
     outbound.toEach(links, { type: "vote", vote });
   }
 }
+
+const precommitOf = ({ height, blockHash }: Certificate, round: Round): SignVote => ({
+  type: "signVote",
+  voteType: PRECOMMIT,
+  height,
+  round,
+  blockHash,
+});

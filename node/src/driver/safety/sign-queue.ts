@@ -1,32 +1,41 @@
 // Queues the core's signing requests in order until SignHold allows them. They are delayed, not dropped: to others a
 // late signature looks like a slow network, and the core asks only once, so a quorum that was held briefly could
 // otherwise never continue. Cleared at each height. Bound: MAX_WAITING; the oldest, of rounds long past, are dropped.
+//
+// With a signer none is dropped, because after a restart the signer may hold any of them (remote-signing.ts). The size
+// limit of the log bounds them then.
 
 import type { Log } from "../../ports.ts";
 import type { SignProposal, SignVote } from "../core/sign-position.ts";
+import type { RemoteSigning } from "./remote-signing.ts";
 import type { SignHold } from "./sign-hold.ts";
 
 const MAX_WAITING = 64;
 
+export interface SignQueueOptions {
+  readonly hold: Pick<SignHold, "refusal">;
+  readonly remote?: Pick<RemoteSigning, "fetch"> | undefined;
+  readonly log: Log;
+}
+
 export class SignQueue {
   readonly #hold: Pick<SignHold, "refusal">;
+  readonly #remote: SignQueueOptions["remote"];
   readonly #log: Log;
   readonly #sign: (effect: SignVote | SignProposal) => void;
   readonly #waiting: (SignVote | SignProposal)[] = [];
   #logged: string | undefined;
 
-  constructor(
-    options: { hold: Pick<SignHold, "refusal">; log: Log },
-    sign: (effect: SignVote | SignProposal) => void,
-  ) {
+  constructor(options: SignQueueOptions, sign: (effect: SignVote | SignProposal) => void) {
     this.#hold = options.hold;
+    this.#remote = options.remote;
     this.#log = options.log;
     this.#sign = sign;
   }
 
   add(effect: SignVote | SignProposal): void {
     this.#waiting.push(effect);
-    if (this.#waiting.length > MAX_WAITING) this.#waiting.shift();
+    if (this.#waiting.length > MAX_WAITING && this.#remote === undefined) this.#waiting.shift();
     this.release();
   }
 
@@ -36,8 +45,10 @@ export class SignQueue {
       const refusal = this.#hold.refusal(first.height);
       this.#logChange(refusal, first.height);
       if (refusal !== undefined) return;
+      const fetched = this.#remote?.fetch(first) ?? "ready";
+      if (fetched === "waiting") return;
       this.#waiting.shift();
-      this.#sign(first);
+      if (fetched === "ready") this.#sign(first);
     }
   }
 

@@ -7,7 +7,7 @@ import { proposalSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { ProposalMessage, Vote } from "@timecoin/protocol/types/consensus";
 import { invariant } from "@timecoin/protocol/types/errors";
-import type { Log, Metrics, Signer, SignPosition } from "../../ports.ts";
+import type { Log, Metrics, Signer, SignPosition, SignRefusal, SignRequest } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import { refuseProposal, refuseVote } from "../chain/verify-message.ts";
 import { type SignProposal, type SignVote, signPositionOf } from "../core/sign-position.ts";
@@ -31,8 +31,7 @@ export class Signing {
     const { height, round, voteType: type } = effect;
     const blockHash = effect.blockHash ?? ZERO_HASH;
     const body = { type, height, round, blockHash };
-    const signBytes = voteSignBytes(chain.verifyContext.genesisHash, body);
-    const signature = this.#sign(signPositionOf(effect), signBytes);
+    const signature = this.#sign(effect);
     if (signature === undefined) return undefined;
     const vote = { ...body, validatorIndex: this.#index(height), signature };
     const context = height > chain.head.height ? chain.verifyContext : chain.contextAt(height);
@@ -45,8 +44,7 @@ export class Signing {
     const { chain } = this.#options;
     const { height, round, validRound, block, polc } = effect;
     const body = { height, round, validRound, blockHash: effect.blockHash };
-    const signBytes = proposalSignBytes(chain.verifyContext.genesisHash, body);
-    const signature = this.#sign(signPositionOf(effect), signBytes);
+    const signature = this.#sign(effect);
     if (signature === undefined) return undefined;
     const message = {
       proposal: { ...body, proposerIndex: this.#index(height), signature },
@@ -65,13 +63,36 @@ export class Signing {
     return index;
   }
 
-  #sign(position: SignPosition, signBytes: Uint8Array): Uint8Array | undefined {
-    const { signer, log, metrics } = this.#options;
+  #sign(effect: SignVote | SignProposal): Uint8Array | undefined {
+    const { signer, chain } = this.#options;
     if (signer === undefined) return undefined;
-    const result = signer.sign({ ...position, signBytes });
+    const request = signRequestOf(chain.verifyContext.genesisHash, effect);
+    const result = signer.sign(request);
     if (result.ok) return result.signature;
-    metrics.count("double_sign_refused_total", { code: result.code });
-    log.error({ ...position, code: result.code }, `signature refused: ${result.reason}`);
+    reportRefusal(this.#options, request, result);
     return undefined;
   }
+}
+
+export function signRequestOf(
+  genesisHash: Uint8Array,
+  effect: SignVote | SignProposal,
+): SignRequest {
+  const { height, round, step } = signPositionOf(effect);
+  const blockHash = effect.blockHash ?? ZERO_HASH;
+  const signBytes =
+    effect.type === "signProposal"
+      ? proposalSignBytes(genesisHash, effect)
+      : voteSignBytes(genesisHash, { type: effect.voteType, height, round, blockHash });
+  return { height, round, step, signBytes };
+}
+
+/** A double-sign guard has refused a signature. */
+export function reportRefusal(
+  { log, metrics }: Pick<SigningOptions, "log" | "metrics">,
+  { height, round, step }: SignPosition,
+  { code, reason }: { readonly code: SignRefusal; readonly reason: string },
+): void {
+  metrics.count("double_sign_refused_total", { code });
+  log.error({ height, round, step, code }, `signature refused: ${reason}`);
 }

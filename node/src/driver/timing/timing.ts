@@ -6,7 +6,7 @@
 // - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
 //   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
 //   votes (vote-times.ts). If less than a quorum is measured, an estimate from the size of the set is used
-//   (peers/all-to-all.ts).
+//   (peers/all-to-all.ts). If this node has a signer, the time of a signature is added.
 // - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
 // - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
 //   still be busy with it. B halves with each height, so an idle network does not wait for it.
@@ -64,6 +64,7 @@ export interface TimingOptions {
   /** False: always the configured timeouts. */
   readonly adaptive: boolean;
   readonly floor: HeightTimeouts;
+  readonly remote?: { readonly delayMs: number } | undefined;
   readonly metrics: Metrics;
 }
 
@@ -128,11 +129,11 @@ export class Timing {
     peers: readonly PeerState[],
     voteHops = 1,
   ): HeightTimeouts {
-    const { adaptive, floor, metrics } = this.#options;
+    const { adaptive, floor, remote, metrics } = this.#options;
     this.#votes.follow(validators);
     const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
     const proposalMs = this.#proposals.quorumMs(validators, self);
-    const assumedMs = delayMs ?? allToAllMs(validators) / 2;
+    const assumedMs = (delayMs ?? allToAllMs(validators) / 2) + (remote?.delayMs ?? 0);
     const measured = { delayMs: assumedMs, busyMs: this.#busyMs, proposalMs, voteHops };
     const timeouts = adaptive ? timeoutsFor(floor, measured) : floor;
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
