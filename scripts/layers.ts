@@ -86,9 +86,10 @@ const NODE: Layers = {
 
   backup: ["adapters", "daemon"],
   faucet: ["ports", "adapters", "clients", "rpc/read-body.ts"],
+  signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "daemon", "faucet"],
   cli: ["version", "devnet"],
-  timed: ["adapters", "backup", "daemon", "devnet", "faucet"],
+  timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],
   "time-cli": ["version", "cli"],
 };
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `backup`, `migrate`, `devnet`, `faucet`. Prints what
+// The entry of the daemon: `timed run`, `init`, `config`, `halt`, `chain`, `backup`, `migrate`, `devnet`, `faucet`, `signer`. Prints what
 // was refused as code, reason and next step; everything else is in daemon/, devnet/ and faucet/. What a command does not
 // need is not loaded: most of the time until a devnet's first block is spent loading code.
 
@@ -27,6 +27,7 @@ const COMMANDS = [
   "migrate",
   "devnet",
   "faucet",
+  "signer",
   "help",
 ];
 
@@ -49,7 +50,11 @@ const addFaucet = async (): Promise<void> =>
 const addBackup = async (): Promise<void> =>
   (await import("./backup/backup-command.ts")).addBackupCommands(program);
 
+const addSigner = async (): Promise<void> =>
+  (await import("./signer/signer-command.ts")).addSignerCommand(program);
+
 async function addCommands(first: string | undefined): Promise<void> {
+  if (first === "signer") return await addSigner();
   if (first === "faucet") return await addFaucet();
   if (first === "backup") return await addBackup();
   if (first === "migrate")
@@ -61,8 +66,10 @@ async function addCommands(first: string | undefined): Promise<void> {
   addDevnetCommand(program, fileURLToPath(import.meta.url));
   if (first === "devnet") return;
   await addFaucet();
-  // Only the help lists it.
-  if (["help", "--help", "-h"].includes(first ?? "")) await addBackup();
+  // Only the help lists these.
+  if (!["help", "--help", "-h"].includes(first ?? "")) return;
+  await addBackup();
+  await addSigner();
 }
 
 /** Prints what went wrong and gives the exit code. Commander has printed its own complaint. */
@@ -76,7 +83,8 @@ function report(error: unknown): number {
   if (error instanceof CodedError) {
     process.stderr.write(`error ${error.code}: ${error.message}\nnext: ${error.action}\n`);
     // The pod of a task or of a check reports its whole output instead.
-    if (["run", "faucet"].includes(process.argv[2] ?? "")) writeTerminationMessage(error.code);
+    if (["run", "faucet", "signer"].includes(process.argv[2] ?? ""))
+      writeTerminationMessage(error.code);
     return exitFor(error.code, refused);
   }
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
@@ -88,7 +96,7 @@ obeySigtermAsFirstProcess();
 const directory = callersDirectory(process.env);
 if (directory !== undefined) process.chdir(directory);
 // A node that runs logs through its own stream, and goes on where nobody reads it.
-if (!["run", "devnet", "faucet"].includes(process.argv[2] ?? "")) {
+if (!["run", "devnet", "faucet", "signer"].includes(process.argv[2] ?? "")) {
   onOutputLost((reason) => {
     process.exit(report(new CodedError("CLI_FILE", reason)));
   });

@@ -5,6 +5,7 @@ import { addBackupCommands } from "@timecoin/node/internal/backup/backup-command
 import { createProgram, DEFAULT_RPC_URL } from "@timecoin/node/internal/cli/program";
 import { addRunCommands } from "@timecoin/node/internal/daemon/run-command";
 import { addFaucetCommand } from "@timecoin/node/internal/faucet/faucet-command";
+import { addSignerCommand } from "@timecoin/node/internal/signer/signer-command";
 import { kubectlOf } from "@timecoin/operator/internal/plugin/kubectl";
 import { createPlugin } from "@timecoin/operator/internal/plugin/program";
 import { EXIT_CODES } from "@timecoin/sdk/node/cli-exit-codes";
@@ -113,6 +114,7 @@ function timedSections(): readonly string[] {
   addBackupCommands(timed);
   addDevnetCommand(timed, "timed");
   addFaucetCommand(timed);
+  addSignerCommand(timed);
   return leavesOf(timed).map((command) =>
     CONFIGURED.includes(command.name())
       ? section(
