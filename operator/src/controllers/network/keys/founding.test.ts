@@ -292,7 +292,7 @@ it("accepts other claims only as restored, and can then begin again as advised",
   await bench.collect(uid);
   bench.restart();
   await bench.converge();
-  expect(accepted().message).toContain("kubectl annotate");
+  expect(accepted().message).toMatch(/ConfigMap demo-genesis .*kubectl annotate/);
   bench.askToBeginAgain();
   await bench.converge();
   await found();
@@ -382,7 +382,7 @@ it("the first spec does not run the genesis that a deleted network has left", as
   north.bench.reapplyNetwork({ spec: north.spec() });
   await north.bench.collect(uid);
   await north.bench.converge();
-  expect(accepted().message).toContain("still awaits a genesis");
+  expect(accepted().message).toMatch(/ConfigMap demo-genesis .*still awaits a genesis/);
   expect(north.bench.names("StatefulSet")).toEqual([]);
   await accept(file, `--entry=${saved(entry)}`);
   await north.bench.converge();
