@@ -23,6 +23,7 @@ import { addOfflineCommands } from "./commands/offline-commands.ts";
 import { addOpenPaymentCommands } from "./commands/open-payment-commands.ts";
 import { addPaymentCommands } from "./commands/payment-commands.ts";
 import { addQueryCommands } from "./commands/query-commands.ts";
+import { addSignerCommands } from "./commands/signer-commands.ts";
 import { addStatusCommand } from "./commands/status-command.ts";
 import { addTrustCommand } from "./commands/trust-command.ts";
 import { addValidatorCommands } from "./commands/validator-commands.ts";
@@ -74,6 +75,7 @@ export function createProgram(
   addVerifyCommand(program, io);
   addValidatorCommands(program, io);
   addGovernanceCommands(program, io);
+  addSignerCommands(program, io);
   addAdminCommands(program, io);
   addFaultCommands(program, io);
   addChaosCommands(program, io);
@@ -91,6 +93,9 @@ interface Failure {
 
 function failureOf(error: unknown): Failure | undefined {
   if (!(error instanceof CodedError || error instanceof RemoteError)) return undefined;
+  // The SDK wraps the error of a signer callback, whose own code has the better next step.
+  if (error.code === "SIGNER_FAILED" && error.cause instanceof CodedError)
+    return failureOf(error.cause);
   const { code, message, details } = error;
   const action = error.action.replace(HOW_TO_LOG_IN, "in --rpc-headers-file or TIME_RPC_HEADERS");
   return { code, message, action, ...(statusOf(error) === undefined ? {} : { details }) };

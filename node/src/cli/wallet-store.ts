@@ -14,10 +14,10 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { fromHex } from "@timecoin/protocol/codec/hex";
-import { loadSeed } from "@timecoin/protocol/crypto/key-file";
-import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
-import { CodedError, invariant, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
+import { CodedError, invariant, reasonOf } from "@timecoin/protocol/types/errors";
 import { readText, writeNewFile } from "@timecoin/runtime/local-files";
+import { loadValidatorKey } from "@timecoin/sdk/node/key-reference";
+import type { PayingKey } from "@timecoin/sdk/signer";
 import {
   looksLikeWallet,
   type OpenWallet,
@@ -29,6 +29,7 @@ import {
 } from "@timecoin/sdk/wallet-file";
 import type { CliIo } from "./cli-io.ts";
 import { type PassphraseOptions, readPassphrase } from "./secrets.ts";
+import { type IdentityOptions, readStoredKey } from "./stored-key.ts";
 
 const MODE = 0o600;
 /** A lock is held for milliseconds, or for a second with 1,000 addresses. */
@@ -114,10 +115,10 @@ export async function writeNewWallet(io: CliIo, path: string, text: string): Pro
 
 function readWallet(path: string): WalletFile {
   const text = readText(path);
-  if (loadSeed(text, path).ok)
+  if (loadValidatorKey(text, path).ok)
     throw new CodedError(
       "CLI_USAGE",
-      `${path} is a plain key file: it has one address and no phrase`,
+      `${path} is a plain key file or a key reference: it has one address and no phrase`,
     );
   return parseWallet(text, path);
 }
@@ -156,20 +157,22 @@ export async function changeWallet(
   }
 }
 
-/** The keys of a wallet file, or the one of a plain key file. */
+/** The keys of a wallet file, or the one of a plain key file or a key reference. */
 export interface Keyring {
   readonly publicKeys: readonly [Uint8Array, ...Uint8Array[]];
   /** Asks for the passphrase, if there is one. */
-  unlock(io: CliIo, options: PassphraseOptions): Promise<readonly KeyPair[]>;
+  unlock(io: CliIo, options: PassphraseOptions & IdentityOptions): Promise<readonly PayingKey[]>;
+}
+
+export function wipeKeys(keys: readonly PayingKey[]): void {
+  for (const key of keys) if ("seed" in key) key.seed.fill(0);
 }
 
 export function readKeyring(path: string): Keyring {
   const text = readText(path);
   if (!looksLikeWallet(text)) {
-    const keyOf = (): KeyPair => orThrow(loadSeed(text, path));
-    const { publicKey, seed } = keyOf();
-    seed.fill(0);
-    return { publicKeys: [publicKey], unlock: () => Promise.resolve([keyOf()]) };
+    const key = readStoredKey(path, text);
+    return { publicKeys: [key.publicKey], unlock: (_io, options) => Promise.resolve([key.open(options)]) };
   }
   const file = parseWallet(text, path);
   const [first, ...others] = file.publicKeys.map((key) => fromHex(key));

@@ -5,12 +5,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { type Member, NEVER } from "@timecoin/protocol/types/validator-state";
+import { formatKeyReference } from "@timecoin/sdk/node/key-reference";
 import { expect, it, onTestFinished } from "vitest";
 import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.ts";
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";
 
 /** A wallet without coins, on a chain whose members are made from the node's own. */
-function walletWith(node: FakeNode, membersOf: (own: Member) => Member[]) {
+function walletWith(node: FakeNode, membersOf: (own: Member) => Member[], references: Record<string, Uint8Array> = {}) {
   const directory = mkdtempSync(join(tmpdir(), "timecoin-wallet-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [walletKeyFile, validatorKeyFile, nodeKeyFile] = [RICH, VALIDATOR, NODE].map(
@@ -20,9 +21,15 @@ function walletWith(node: FakeNode, membersOf: (own: Member) => Member[]) {
       return file;
     },
   );
+  const keys: Record<string, string | undefined> = { validatorKeyFile, nodeKeyFile };
+  for (const [setting, publicKey] of Object.entries(references)) {
+    const file = join(directory, setting);
+    writeFileSync(file, formatKeyReference(publicKey, `${"ab".repeat(20)}@127.0.0.1:24006`));
+    keys[setting] = file;
+  }
   const config = {
     admin: { walletKeyFile },
-    keys: { validatorKeyFile, nodeKeyFile },
+    keys,
   } as NodeWalletOptions["config"];
   const head = node.api.head();
   const members = head.validatorState.members.flatMap(membersOf);
@@ -58,4 +65,18 @@ it("sends an exit that leaves only silent validators only if it is forced", asyn
     code: "VALIDATOR_NEEDED",
   });
   await expect(wallet.request({ kind: "exit", force: true })).rejects.toMatchObject(UNPAID);
+});
+
+const IN_SIGNER = {
+  code: "KEY_IN_SIGNER",
+  message: expect.stringContaining("time-cli validator exit"),
+};
+
+it.each([
+  ["its key", { validatorKeyFile: VALIDATOR.publicKey }, IN_SIGNER],
+  ["the key that it has changed to", { nextValidatorKeyFile: VALIDATOR.publicKey }, IN_SIGNER],
+  ["only a future key", { nextValidatorKeyFile: fakeHash(1) }, UNPAID],
+])("signs a request only with a local key: a signer holds %s", async (_, references, error) => {
+  const wallet = walletWith(new FakeNode(), (own) => [own], references);
+  await expect(wallet.request({ kind: "exit", force: true })).rejects.toMatchObject(error);
 });

@@ -26,7 +26,7 @@ import {
   isKeyOf,
   signerOf,
 } from "@timecoin/sdk/validator-requests";
-import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import { readKeyReference, readPublicKey, readSeedFile } from "../adapters/signer/seed-file.ts";
 import type { Log } from "../ports.ts";
 import { methodNamed } from "../rpc/method-table.ts";
 import {
@@ -91,37 +91,43 @@ async function requestOnce(
   request: WalletRequest,
   { config, api, log }: NodeWalletOptions,
 ): Promise<WalletResult> {
+  using seeds = new DisposableStack();
+  const wipedLater = (key: KeyPair): KeyPair => seeds.adopt(key, ({ seed }) => void seed.fill(0));
   const keys: Keys = {
-    payer: keyIn(config.admin.walletKeyFile, "admin.walletKeyFile"),
-    validator: validatorKeyOf(config.keys, api),
-    node: keyIn(config.keys.nodeKeyFile, "keys.nodeKeyFile"),
+    validator: wipedLater(validatorKeyFor(request, config.keys, api)),
+    payer: wipedLater(keyIn(config.admin.walletKeyFile, "admin.walletKeyFile")),
+    node: wipedLater(keyIn(config.keys.nodeKeyFile, "keys.nodeKeyFile")),
   };
-  try {
-    const publicKey = toHex(keys.validator.publicKey);
-    const before = earlierRequest(request, keys, api);
-    if (before !== undefined) return { publicKey, ...before };
-    const txid = await send(request, keys, api);
-    log.info({ kind: request.kind, txid }, "admin: validator request sent");
-    return { publicKey, status: "sent", txid };
-  } finally {
-    for (const { seed } of Object.values(keys)) seed.fill(0);
-  }
+  const publicKey = toHex(keys.validator.publicKey);
+  const before = earlierRequest(request, keys, api);
+  if (before !== undefined) return { publicKey, ...before };
+  const txid = await send(request, keys, api);
+  log.info({ kind: request.kind, txid }, "admin: validator request sent");
+  return { publicKey, status: "sent", txid };
 }
 
 /** Once a key rotation is on chain, only the next key's requests are accepted. */
-function validatorKeyOf(files: NodeConfig["keys"], api: NodeApi): KeyPair {
-  if (files.nextValidatorKeyFile !== undefined) {
-    const next = keyIn(files.nextValidatorKeyFile, "keys.nextValidatorKeyFile");
-    if (joinedWith(api, next.publicKey) !== undefined) return next;
-    next.seed.fill(0);
-  }
-  return keyIn(files.validatorKeyFile, "keys.validatorKeyFile");
+function validatorKeyFor({ kind }: WalletRequest, files: NodeConfig["keys"], api: NodeApi): KeyPair {
+  const next = files.nextValidatorKeyFile;
+  const hasRotated =
+    next !== undefined &&
+    joinedWith(api, readSetting(next, "keys.nextValidatorKeyFile", readPublicKey)) !== undefined;
+  const name = hasRotated ? "nextValidatorKeyFile" : "validatorKeyFile";
+  const [file, setting] = [files[name], `keys.${name}`];
+  if (readSetting(file, setting, readKeyReference) === undefined) return keyIn(file, setting);
+  throw new CodedError(
+    "KEY_IN_SIGNER",
+    `${setting} is a key reference, and a signer gives its node only votes and proposals. Run time-cli validator ${kind} with that reference as --validator-key`,
+  );
 }
 
-function keyIn(file: string | undefined, setting: string): KeyPair {
+const keyIn = (file: string | undefined, setting: string): KeyPair =>
+  readSetting(file, setting, readSeedFile);
+
+function readSetting<T>(file: string | undefined, setting: string, read: (file: string) => T): T {
   if (file === undefined) throw new CodedError("WALLET_UNUSABLE", `${setting} is not set`);
   try {
-    return readSeedFile(file);
+    return read(file);
   } catch (cause) {
     throw new CodedError("WALLET_UNUSABLE", `${setting}: ${reasonOf(cause)}`, { cause });
   }

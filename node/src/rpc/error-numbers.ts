@@ -33,6 +33,7 @@ const NUMBERS: Readonly<Partial<Record<ErrorCode, number>>> = {
   NODE_PAYMENT_UNKNOWN: -4,
   PAYMENT_CONFLICT: -4,
   KEY_NOT_OWNER: -4,
+  KEY_IN_SIGNER: -4,
   NOTHING_TO_MERGE: -6,
   VALIDATOR_NODE_ABSENT: -4,
   VALIDATOR_KEY_WAITS: -4,

@@ -134,7 +134,7 @@ export interface NodeWallet {
   keyHash(): Uint8Array;
   /** @throws CodedError WALLET_*, PAYMENT_REPEATED, NOTHING_TO_MERGE, NODE_BEHIND, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   pay(order: WalletOrder): Promise<WalletPayment>;
-  /** @throws CodedError WALLET_UNUSABLE, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
+  /** @throws CodedError WALLET_UNUSABLE, KEY_IN_SIGNER, NODE_BEHIND, VALIDATOR_*, FUNDS_*, FEE_TOO_HIGH, TX_*. */
   request(request: WalletRequest): Promise<WalletResult>;
 }
 

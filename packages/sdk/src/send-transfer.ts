@@ -10,11 +10,11 @@ import { type KeyPair, signWithSeed } from "@timecoin/protocol/crypto/pure-keys"
 import type { Satoshi, Witness } from "@timecoin/protocol/types/chain";
 import { CodedError, invariant } from "@timecoin/protocol/types/errors";
 import {
+  type AsyncValidatorRequest,
   type Draft,
   type DraftTerms,
   draftTransfer,
   type Spending,
-  type ValidatorRequest,
 } from "./draft-transfer.ts";
 
 export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
@@ -24,7 +24,7 @@ export type { Asking, ValidatorRequest } from "./draft-transfer.ts";
  * creates a small coin for later requests: under rules version 1, the fee for spending a large coin is a share of all
  * its change.
  */
-export const refundAmount = ({ locked }: ValidatorRequest): Satoshi =>
+export const refundAmount = ({ locked }: AsyncValidatorRequest): Satoshi =>
   locked > 0n ? 1_000_000n : 10_000n;
 
 /**

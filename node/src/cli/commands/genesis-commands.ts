@@ -8,7 +8,6 @@ import {
   addressNetworkOf,
   type Genesis,
   genesisHashOf,
-  genesisValidatorOf,
   parseGenesis,
 } from "@timecoin/protocol/genesis";
 import { CodedError, faultsOf, orThrow } from "@timecoin/protocol/types/errors";
@@ -20,10 +19,13 @@ import {
   readPartyEntry,
   writeFounding,
 } from "@timecoin/runtime/founding-commands";
-import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { writeNewFile } from "@timecoin/runtime/local-files";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { type IdentityOptions, identityOption, readStoredKey } from "../stored-key.ts";
+import { provenValidator } from "@timecoin/sdk/node/validator-key";
+import { signerIn } from "./request-tools.ts";
 import {
   allocationOf,
   checkMember,
@@ -35,7 +37,7 @@ import {
 import { collect, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 import { addParty } from "./party-command.ts";
 
-interface MemberOptions {
+interface MemberOptions extends IdentityOptions {
   readonly name: string;
   readonly chainId: string;
   readonly validatorKey: string;
@@ -56,7 +58,8 @@ function addMember(genesis: Command, io: CliIo): void {
     .description("write a member's entry: its public keys, with proofs that it holds them")
     .requiredOption("--name <name>", "the member's name, a DNS label")
     .requiredOption("--chain-id <id>", "the chain that the proofs are for")
-    .requiredOption("--validator-key <file>", "key file that will sign votes")
+    .requiredOption("--validator-key <file>", "key file or key reference that will sign votes")
+    .addOption(identityOption())
     .requiredOption("--node-key <file>", "key file of the peer links")
     .option(
       "--owner <address>",
@@ -68,13 +71,13 @@ function addMember(genesis: Command, io: CliIo): void {
       ),
     )
     .option("--out <file>", "where to write; standard output if absent")
-    .action((options: MemberOptions, command: Command) => {
+    .action(async (options: MemberOptions, command: Command) => {
       const [owner, tier] = [options.owner?.trim(), options.tier];
       if (tier !== undefined && owner === undefined)
         throw new CodedError("CLI_USAGE", "--tier needs --owner: the address that owns the bond");
-      const entry = genesisValidatorOf(options.chainId, options.name, {
-        validatorSeed: readKeyFile(options.validatorKey).seed,
-        nodeSeed: readKeyFile(options.nodeKey).seed,
+      const entry = await provenValidator(options.chainId, options.name, {
+        validator: readStoredKey(options.validatorKey).open(options),
+        node: signerIn(options.nodeKey),
       });
       if (owner === undefined || isAddressOf(entry.publicKey, owner))
         warn(io, command, OWNER_IS_VALIDATOR_KEY);

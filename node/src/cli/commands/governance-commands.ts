@@ -29,12 +29,13 @@ import {
 import { askToApprove } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { readStoredKey } from "../stored-key.ts";
+import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import {
   hexOption,
   type RequestOptions,
   sendValidatorRequest,
-  signerIn,
   VALIDATOR_KEY,
 } from "./request-tools.ts";
 import { addPayOptions } from "./send-command.ts";
@@ -148,10 +149,11 @@ async function vote(
     );
   if ((change.parameters.minFee ?? 0n) > usualFeeLimit({ amount: 0n, leastFee: 0n }))
     warn(io, command, "with this minFee, small payments and further votes need --max-fee");
-  const validator = signerIn(options.validatorKey);
+  const validator = readStoredKey(options.validatorKey).open(options);
+  const request = signedRequest((use) => askToApprove(use(validator), change));
   const proposal = changeView(change);
   try {
-    await sendValidatorRequest(io, askToApprove(validator, change), options, command);
+    await sendValidatorRequest(io, request, options, command);
   } catch (error) {
     if (!(error instanceof RemoteError) || error.code !== "TX_MEMBERSHIP") throw error;
     const [reason] = error.message.split("; this node does not know");

@@ -6,9 +6,10 @@ import { formatSeed } from "@timecoin/protocol/crypto/key-file";
 import { generateKeyPair, isTorsionFree, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
-import { foreignAccess, readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { foreignAccess, writeNewFile } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
+import { readStoredKey } from "../stored-key.ts";
 import { readKeyring } from "../wallet-store.ts";
 import { oneOf, show } from "./command-tools.ts";
 
@@ -33,7 +34,7 @@ function publicKeyOfArgument(source: string): Uint8Array {
 function addGenerate(keys: Command, io: CliIo): void {
   keys
     .command("generate <file>")
-    .description("write a new key to a file with mode 0600; never overwrites a file")
+    .description("write a new key to a file with mode 0600; never overwrites a file. Its nodeId is the id in ID@HOST:PORT, and in a signer's --node and --admin")
     .action((file: string, _options: unknown, command: Command) => {
       const { seed, publicKey } = generateKeyPair(io.randomBytes(32));
       writeNewFile(file, formatSeed(seed), KEY_FILE_MODE);
@@ -45,25 +46,28 @@ function addGenerate(keys: Command, io: CliIo): void {
 function addShow(keys: Command, io: CliIo): void {
   keys
     .command("show <file>")
-    .description("show the public key and addresses of a key file")
+    .description("show the public key, nodeId and addresses of a key file or key reference")
     .option("--field <name>", `only one of ${FIELDS.join(", ")}`, oneOf(FIELDS))
     .action((file: string, { field }: { field?: (typeof FIELDS)[number] }, command: Command) => {
-      const facts = publicFacts(readKeyFile(file).publicKey);
+      const facts = publicFacts(readStoredKey(file).publicKey);
       show(io, command, field === undefined ? facts : facts[field]);
     });
 }
 
+const permissionsOf = (file: string): string =>
+  foreignAccess(file) === 0 ? "only the owner may read it" : "others may read it: chmod 600";
+
 function addInspect(keys: Command, io: CliIo): void {
   keys
     .command("inspect <file>")
-    .description("check a key file: its format, that its keys match, and its permissions")
+    .description("check a key file: its format, that its keys match, and its permissions. For a key reference, show its signer")
     .action((file: string, _options: unknown, command: Command) => {
-      const { seed, publicKey } = readKeyFile(file);
-      seed.fill(0);
-      const access = foreignAccess(file);
-      const permissions =
-        access === 0 ? "only the owner may read it" : "others may read it: chmod 600";
-      show(io, command, { file, ...publicFacts(publicKey), intact: true, permissions });
+      const { publicKey, signer } = readStoredKey(file);
+      const custody =
+        signer === undefined
+          ? { permissions: permissionsOf(file) }
+          : { permissions: "anyone may read it: it holds no secret", signer: signer.text };
+      show(io, command, { file, ...publicFacts(publicKey), intact: true, ...custody });
     });
 }
 
@@ -75,7 +79,7 @@ export function addKeyCommands(program: Command, io: CliIo): void {
   program
     .command("address <key>")
     .description(
-      "the address of a key file or of a public key in hex; the first one of a wallet file",
+      "the address of a key file, a key reference or a public key in hex; the first one of a wallet file",
     )
     .option("--mainnet", "for mainnet instead of testnets and devnets", false)
     .action((key: string, { mainnet }: { mainnet: boolean }, command: Command) => {

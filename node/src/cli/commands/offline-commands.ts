@@ -28,13 +28,14 @@ import {
   proveBody,
   type Receiver,
 } from "@timecoin/sdk/draft-transfer";
-import { signDraft } from "@timecoin/sdk/send-transfer";
+import { signWithKeys } from "@timecoin/sdk/signer";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readGenesisFor } from "../genesis-source.ts";
 import { spendingOf } from "../receivers.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
-import { readKeyring, refuseExisting } from "../wallet-store.ts";
+import { type IdentityOptions, identityOption } from "../stored-key.ts";
+import { readKeyring, refuseExisting, wipeKeys } from "../wallet-store.ts";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import { addTermOptions, CSV_OPTION, MAX_FEE_OPTION, type TermOptions } from "./send-command.ts";
 
@@ -47,7 +48,7 @@ interface DraftOptions extends TermOptions {
   readonly raw?: string;
 }
 
-interface SignOptions extends PassphraseOptions {
+interface SignOptions extends PassphraseOptions, IdentityOptions {
   readonly key: string;
   readonly out?: string;
   readonly genesis?: string;
@@ -157,8 +158,7 @@ async function signPayment(
   // Before the prompt, so that the user can still decline.
   if (!isJson(command)) io.out(formatForPeople(summary));
   const keys = await keyring.unlock(io, options);
-  const { hex } = signDraft(review.draft, keys);
-  for (const { seed } of keys) seed.fill(0);
+  const { hex } = await signWithKeys(review.draft, keys).finally(() => wipeKeys(keys));
   if (out !== undefined) writeNewFile(out, `${hex}\n`, FILE_MODE);
   const signed = out === undefined ? { hex } : { file: out };
   show(io, command, { ...summary, ...signed }, formatForPeople(signed));
@@ -189,7 +189,8 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
     program
       .command("sign-payment <draft>")
       .description("verify, show and sign a draft, for send-raw-transaction; needs no node")
-      .requiredOption("--key <file>", "key file or wallet file that pays"),
+      .requiredOption("--key <file>", "key file, wallet file or key reference that pays")
+.addOption(identityOption()),
   )
     .option("--out <file>", "write the signed transaction there as hex; never overwrites a file")
     .option("--genesis <file>", "genesis.json: refuse any other network, and verify genesis coins")

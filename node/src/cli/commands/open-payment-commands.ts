@@ -14,6 +14,7 @@ import { checkSigned, decodePayment, type SignedPayment } from "@timecoin/sdk/si
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
+import { identityOption } from "../stored-key.ts";
 import { addPassphraseOption } from "../secrets.ts";
 import { show } from "./command-tools.ts";
 import { PaymentSession, type SessionOptions } from "./payment-session.ts";
@@ -173,7 +174,8 @@ export function addOpenPaymentCommands(program: Command, io: CliIo): void {
     .description(
       "pay the coins of an open payment back to their owner, and wait until one of the two is final. Name the payment as for resume-payment, or by its --idempotency-key",
     )
-    .requiredOption("--key <file>", "key file or wallet file that made the payment");
+    .requiredOption("--key <file>", "key file, wallet file or key reference that made the payment")
+    .addOption(identityOption());
   addIdempotencyOptions(addTermOptions(addPassphraseOption(cancelling)))
     .addOption(timeoutOption())
     .action((words: string[], options: KeyOptions, command: Command) =>

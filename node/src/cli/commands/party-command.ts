@@ -14,26 +14,27 @@ import {
 } from "@timecoin/protocol/consortium/party-entry";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
-import { generateKeyPair, type KeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import {
   addressNetworkOf,
   GenesisFileSchema,
   type GenesisProfile,
-  genesisValidatorOf,
 } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
-import { readKeyFile, writeNewFile } from "@timecoin/runtime/local-files";
+import { writeNewFile } from "@timecoin/runtime/local-files";
 import { type Command, Option } from "commander";
 import { stringify } from "yaml";
 import type { CliIo } from "../cli-io.ts";
+import { type IdentityOptions, identityOption, readStoredKey, type StoredKey } from "../stored-key.ts";
+import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { allocationOf } from "../genesis-source.ts";
 import { collect, show, warn } from "./command-tools.ts";
 import { KEY_FILE_MODE } from "./key-commands.ts";
 
-interface PartyOptions {
+interface PartyOptions extends IdentityOptions {
   readonly party: string;
   readonly chainId: string;
   readonly profile: GenesisProfile;
@@ -47,9 +48,10 @@ interface PartyOptions {
   readonly dir: string;
 }
 
-interface Key extends KeyPair {
+interface Key extends StoredKey {
   readonly path: string;
-  readonly isNew: boolean;
+  /** What to write, if the key is new. */
+  readonly newText: string | undefined;
 }
 
 type Keys = Readonly<Record<"validator" | "node" | "treasury", Key>>;
@@ -58,14 +60,27 @@ type Keys = Readonly<Record<"validator" | "node" | "treasury", Key>>;
 function keyOf(io: CliIo, named: string | undefined, fallback: string): Key {
   const path = named ?? fallback;
   const isNew = named === undefined && !existsSync(path);
-  return { ...(isNew ? generateKeyPair(io.randomBytes(32)) : readKeyFile(path)), path, isNew };
+  const newText = isNew ? formatSeed(io.randomBytes(32)) : undefined;
+  return { ...readStoredKey(path, newText), path, newText };
 }
 
-function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): PartyEntry {
+function checkReferences({ validator, node, treasury }: Keys): void {
+  const misplaced = [node, treasury].find(({ signer }) => signer !== undefined);
+  if (misplaced !== undefined)
+    throw new CodedError(
+      "CLI_USAGE",
+      `${misplaced.path} is a key reference, and only the validator's key can be in a signer`,
+    );
+  if (validator.signer !== undefined && node.newText !== undefined)
+    throw new CodedError(
+      "CLI_USAGE",
+      `the signer of ${validator.path} would not know a new node key. Give --node-key the key file whose nodeId is in the signer's --node`,
+    );
+}
+
+async function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): Promise<PartyEntry> {
   const { party, chainId, profile, tier } = options;
   const treasuryAddress = addressOf(treasury.publicKey, addressNetworkOf(profile));
-  const seeds = { validatorSeed: validator.seed, nodeSeed: node.seed };
-  const keys = genesisValidatorOf(chainId, validatorNameOf(party, "val-0"), seeds);
   const address = options.address?.trim().toLowerCase();
   if (
     address !== undefined &&
@@ -77,6 +92,10 @@ function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): Pa
       "PARTY_INVALID",
       "the treasury's key owns coins, so it must not be a key that the node holds",
     );
+  const keys = await provenValidator(chainId, validatorNameOf(party, "val-0"), {
+    validator: validator.open(options),
+    node: node.open(options),
+  });
   const entry = {
     type: STORED_FORMATS.party,
     party,
@@ -118,7 +137,7 @@ function makeDirectory(path: string): void {
   }
 }
 
-function writeParty(io: CliIo, command: Command, options: PartyOptions): void {
+async function writeParty(io: CliIo, command: Command, options: PartyOptions): Promise<void> {
   const { dir } = options;
   const files = { entry: join(dir, "party.json"), config: join(dir, "node.yaml") };
   const taken = Object.values(files).find((path) => existsSync(path));
@@ -128,15 +147,16 @@ function writeParty(io: CliIo, command: Command, options: PartyOptions): void {
     node: keyOf(io, options.nodeKey, join(dir, "node-key.json")),
     treasury: keyOf(io, options.treasuryKey, join(dir, "treasury-key.json")),
   };
-  const entry = entryOf(options, keys);
+  checkReferences(keys);
+  const entry = await entryOf(options, keys);
   makeDirectory(dir);
-  const made = Object.values(keys).filter(({ isNew }) => isNew);
-  for (const { path, seed } of made) writeNewFile(path, formatSeed(seed), KEY_FILE_MODE);
+  const made = Object.values(keys).flatMap(({ path, newText }) => newText === undefined ? [] : [{ path, newText }]);
+  for (const { path, newText } of made) writeNewFile(path, newText, KEY_FILE_MODE);
   writeNewFile(files.config, configOf(entry, keys, dir), PUBLIC_FILE_MODE);
   writeNewFile(files.entry, formatPartyEntry(entry), PUBLIC_FILE_MODE);
   if (entry.peers.length === 0)
     warn(io, command, "without --address, the other parties cannot dial this node");
-  if (keys.treasury.isNew)
+  if (keys.treasury.newText !== undefined)
     warn(io, command, `the node does not need ${keys.treasury.path}: keep it on another machine`);
   const owner = entry.validators[0]?.owner;
   show(io, command, { party: entry.party, owner, ...files, newKeys: made.map(({ path }) => path) });
@@ -163,7 +183,8 @@ export function addParty(genesis: Command, io: CliIo): void {
         .default("Bronze"),
     )
     .option("--allocation <address=amount>", "initial coins, in TIME (repeatable)", collect, [])
-    .option("--validator-key <file>", "an existing key file that will sign votes")
+    .option("--validator-key <file>", "an existing key file or key reference that will sign votes")
+    .addOption(identityOption())
     .option("--node-key <file>", "an existing key file of the peer links")
     .option(
       "--treasury-key <file>",

@@ -7,7 +7,8 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
-import { refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
+import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
+import { refundAmount } from "@timecoin/sdk/send-transfer";
 import { signerOf } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import * as z from "zod";
@@ -16,7 +17,7 @@ import { readKeyring } from "../wallet-store.ts";
 import { clientOf } from "./command-tools.ts";
 import { pay, type SendOptions } from "./send-command.ts";
 
-export const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file"] as const;
+export const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file or key reference"] as const;
 
 export interface RequestOptions extends SendOptions {
   readonly validatorKey: string;
@@ -31,6 +32,7 @@ export function hexOption(typed: string, sizeBytes: number, name: string): Uint8
   throw new CodedError("CLI_USAGE", `${name}: expected ${2 * sizeBytes} hex digits`);
 }
 
+/** For a key that no signer can hold: a node key or an admission key. */
 export const signerIn = (file: string): ReturnType<typeof signerOf> => signerOf(readKeyFile(file));
 
 export const networkOf = async (client: RpcClient): Promise<AddressNetwork> =>
@@ -38,7 +40,7 @@ export const networkOf = async (client: RpcClient): Promise<AddressNetwork> =>
 
 export async function sendValidatorRequest(
   io: CliIo,
-  validatorRequest: ValidatorRequest,
+  validatorRequest: AsyncValidatorRequest,
   options: SendOptions,
   command: Command,
 ): Promise<void> {

@@ -1,9 +1,9 @@
-// The payment of every command with --key: pays from a key file or wallet file and, by default, waits for finality.
+// The payment of every command with --key: pays with the keys of that file and, by default, waits for finality.
 
 import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
-import type { KeyPair } from "@timecoin/protocol/crypto/pure-keys";
+import type { PayingKey } from "@timecoin/sdk/signer";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { secondsOption } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
@@ -13,7 +13,7 @@ import {
   draftCancellation,
   signAttempt,
 } from "@timecoin/sdk/draft-attempt";
-import type { Spending, ValidatorRequest } from "@timecoin/sdk/draft-transfer";
+import type { Spending, AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
 import { fileStore } from "@timecoin/sdk/file-store";
 import { memoryJournal } from "@timecoin/sdk/make-payment";
 import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
@@ -23,7 +23,8 @@ import type { SignedPayment } from "@timecoin/sdk/signed-payment";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";
-import { readKeyring } from "../wallet-store.ts";
+import { type IdentityOptions, identityOption } from "../stored-key.ts";
+import { readKeyring, wipeKeys } from "../wallet-store.ts";
 import { amountOf, show, warn } from "./command-tools.ts";
 import { forPeople, PaymentSession } from "./payment-session.ts";
 
@@ -34,7 +35,7 @@ export interface TermOptions {
   readonly trustNode: boolean;
 }
 
-export interface KeyOptions extends TermOptions, PassphraseOptions {
+export interface KeyOptions extends TermOptions, PassphraseOptions, IdentityOptions {
   readonly key: string;
   readonly timeout: number;
   readonly idempotencyKey?: string | undefined;
@@ -67,7 +68,7 @@ export class Payer implements Disposable {
   readonly #io: CliIo;
   readonly #keyring: ReturnType<typeof readKeyring>;
   readonly #fees: Pick<AttemptTerms, "leastFee" | "maxFee">;
-  #keys: readonly KeyPair[] | undefined;
+  #keys: readonly PayingKey[] | undefined;
 
   constructor(io: CliIo, options: KeyOptions) {
     const { key, fee, maxFee } = options;
@@ -111,7 +112,7 @@ export class Payer implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const { seed } of this.#keys ?? []) seed.fill(0);
+    wipeKeys(this.#keys ?? []);
   }
 }
 
@@ -129,7 +130,7 @@ export function paymentsDirOf({
 interface Order {
   readonly spending: Spending;
   /** A validator request that the payment carries. */
-  readonly validatorRequest?: ValidatorRequest;
+  readonly validatorRequest?: AsyncValidatorRequest;
   /** Only the key with this index pays. */
   readonly onlyKey?: number | undefined;
 }
@@ -239,8 +240,9 @@ export const addIdempotencyOptions = (command: Command): Command =>
 
 /** The options of every command that sends a transaction. */
 export function addPayOptions(command: Command, needsKey = true): Command {
-  const key = new Option("--key <file>", "key file or wallet file that pays");
+  const key = new Option("--key <file>", "key file, wallet file or key reference that pays");
   return addTermOptions(addPassphraseOption(command.addOption(key.makeOptionMandatory(needsKey))))
+    .addOption(identityOption())
     .option("--no-wait", "return once the node has accepted the payment")
     .addOption(timeoutOption())
     .option("--dry-run", "build and sign only; shows the transaction as hex", false);

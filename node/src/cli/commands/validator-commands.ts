@@ -1,7 +1,8 @@
 // `time-cli validator …`: joins a running chain, and leaves it again (docs/operations/validators.md). Each of the
 // three requests is a transaction that another key pays for; the validator's keys only sign, and stay in this
-// process.
+// process or in their signer.
 
+import { existsSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf, decodeAddress } from "@timecoin/protocol/crypto/address";
@@ -13,12 +14,13 @@ import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
-import type { ValidatorRequest } from "@timecoin/sdk/send-transfer";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
 import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/validator-requests";
 import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
+import { readStoredKey } from "../stored-key.ts";
+import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { readGenesisFile } from "../genesis-source.ts";
 import { readKeyring } from "../wallet-store.ts";
 import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
@@ -98,7 +100,8 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
   const network = await networkOf(client);
   const ownerText = options.owner?.trim() ?? addressOf(payers[0], network);
   const owner = orThrow(decodeAddress(ownerText, network), `address ${ownerText} `);
-  const [validator, node] = [signerIn(options.validatorKey), signerIn(options.nodeKey)];
+  const validator = readStoredKey(options.validatorKey).open(options);
+  const node = signerIn(options.nodeKey);
   if (payers.some((payer) => isKeyOf(payer, validator, node)))
     throw new CodedError(
       "CLI_USAGE",
@@ -111,8 +114,12 @@ async function register(io: CliIo, options: RegisterOptions, command: Command): 
     tier: options.tier,
     validatorBond: BigInt(validatorBond.satoshi),
   };
-  await sendValidatorRequest(io, askToRegister(validator, node, terms), options, command);
+  const request = signedRequest((use) => askToRegister(use(validator), node, terms));
+  await sendValidatorRequest(io, request, options, command);
 }
+
+const publicKeyIn = (hexOrFile: string, name: string): Uint8Array =>
+  existsSync(hexOrFile) ? readStoredKey(hexOrFile).publicKey : hexOption(hexOrFile, 32, name);
 
 /** Needs no node: the holder's machine may be offline. */
 function admit(
@@ -122,8 +129,8 @@ function admit(
   command: Command,
 ): void {
   const keys = {
-    publicKey: hexOption(publicKey, 32, "the validator's key"),
-    nodeKey: hexOption(nodeKey, 32, "its node's key"),
+    publicKey: publicKeyIn(publicKey, "the validator's key"),
+    nodeKey: publicKeyIn(nodeKey, "its node's key"),
   };
   const network = readGenesisFile(genesis, io);
   const holder = signerIn(admissionKey);
@@ -168,7 +175,7 @@ async function requireItsNode(client: RpcClient, publicKey: string): Promise<boo
 }
 
 async function ready(io: CliIo, options: RequestOptions, command: Command): Promise<void> {
-  const validator = signerIn(options.validatorKey);
+  const validator = readStoredKey(options.validatorKey).open(options);
   const client = clientOf(io, command);
   if (!(await requireItsNode(client, toHex(validator.publicKey))))
     warn(
@@ -176,14 +183,16 @@ async function ready(io: CliIo, options: RequestOptions, command: Command): Prom
       command,
       `${client.url} cannot show whether the key may sign. If self.signState in /status of the validator's node is "lost", it will not vote at first, and the chain may halt`,
     );
-  await sendValidatorRequest(io, askToVote(validator), options, command);
+  const request = signedRequest((use) => askToVote(use(validator)));
+  await sendValidatorRequest(io, request, options, command);
 }
 
 async function exit(io: CliIo, options: ExitOptions, command: Command): Promise<void> {
-  const validator = signerIn(options.validatorKey);
+  const validator = readStoredKey(options.validatorKey).open(options);
   if (options.force !== true)
     await requireQuorumWithout(clientOf(io, command), toHex(validator.publicKey));
-  await sendValidatorRequest(io, askToExit(validator), options, command);
+  const request = signedRequest((use) => askToExit(use(validator)));
+  await sendValidatorRequest(io, request, options, command);
 }
 
 const RulesVersion = z.object({ rulesVersion: z.int().default(1) });
@@ -213,7 +222,9 @@ async function ownAddressOfRewards(
 }
 
 async function rotate(io: CliIo, options: RotateOptions, command: Command): Promise<void> {
-  const [old, next] = [signerIn(options.validatorKey), signerIn(options.newKey)];
+  const stored = readStoredKey(options.validatorKey);
+  const [old, next] = [stored.open(options), readStoredKey(options.newKey).open(options)];
+  const oldKey = stored.signer === undefined ? options.validatorKey : "the signer's old key";
   const client = clientOf(io, command);
   if (options.skipNodeCheck !== true)
     await requireBothKeys(client, toHex(old.publicKey), toHex(next.publicKey));
@@ -224,16 +235,16 @@ async function rotate(io: CliIo, options: RotateOptions, command: Command): Prom
     warn(
       io,
       command,
-      `this validator's future rewards, and its bond if it has one, will go to the address of the new key. What it has earned stays at ${address}: send it elsewhere before you delete ${options.validatorKey}`,
+      `this validator's future rewards, and its bond if it has one, will go to the address of the new key. What it has earned stays at ${address}: send it elsewhere before you delete ${oldKey}`,
     );
   else if (address !== undefined)
     warn(
       io,
       command,
-      `this validator's rewards, and its bond if it has one, keep going to ${address}, the address of the old key. Keep ${options.validatorKey} secret and do not delete it. If others know that key, they can spend these coins: leave, and join again with new keys and --owner`,
+      `this validator's rewards, and its bond if it has one, keep going to ${address}, the address of the old key. Keep ${oldKey} secret and do not delete it. If others know that key, they can spend these coins: leave, and join again with new keys and --owner`,
     );
-  const payloadFor: ValidatorRequest["payloadFor"] = (place) => rotatePayload(old, next, place);
-  await sendValidatorRequest(io, { locked: 0n, payloadFor }, options, command);
+  const request = signedRequest((use) => ({ locked: 0n, payloadFor: (context) => rotatePayload(use(old), use(next), context) }));
+  await sendValidatorRequest(io, request, options, command);
 }
 
 function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Member>): string {
@@ -255,7 +266,7 @@ function describe({ publicKey, state, from, until, ...rest }: z.infer<typeof Mem
 }
 
 async function status(io: CliIo, keyFile: string | undefined, command: Command): Promise<void> {
-  const publicKey = keyFile === undefined ? undefined : toHex(signerIn(keyFile).publicKey);
+  const publicKey = keyFile === undefined ? undefined : toHex(readStoredKey(keyFile).publicKey);
   const params = publicKey === undefined ? {} : { publicKey };
   const found = await ask(clientOf(io, command), "getvalidators", params, Validators);
   const { height, setChanges, maxSetChanges, nextEpoch, minValidators, members } = found;
@@ -282,7 +293,7 @@ function addAdmitCommand(validator: Command, io: CliIo): void {
   validator
     .command("admit <validator-public-key> <node-public-key>")
     .description(
-      "admit a new validator: signs its two public keys with the genesis's admission key",
+      "admit a new validator: signs its two public keys with the genesis's admission key. Give each in hex, or as a key file or key reference",
     )
     .requiredOption("--admission-key <file>", "key file that the genesis names as admissionKey")
     .requiredOption("--genesis <file>", "genesis.json of the network")
@@ -325,7 +336,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
         "replace a validator's key; send this to its own node, which must hold both keys",
       )
       .requiredOption(...VALIDATOR_KEY)
-      .requiredOption("--new-key <file>", "the key file that it will sign with")
+      .requiredOption("--new-key <file>", "the key file or key reference that it will sign with")
       .option("--skip-node-check", "send it even if the node does not hold both keys"),
   ).action((options: RotateOptions, command: Command) => rotate(io, options, command));
   addPayOptions(
@@ -339,7 +350,7 @@ export function addValidatorCommands(program: Command, io: CliIo): void {
   validator
     .command("status")
     .description("show the validators, pending joins and exits, and their limits")
-    .option("--validator-key <file>", "only this validator")
+    .option("--validator-key <file>", "only the validator of this key file or key reference")
     .action(({ validatorKey }: { validatorKey?: string }, command: Command) =>
       status(io, validatorKey, command),
     );

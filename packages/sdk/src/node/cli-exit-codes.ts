@@ -10,10 +10,10 @@ export const EXIT_CODES = {
   unreachable: {
     number: 4,
     meaning:
-      "The node does not respond, or is not a TimeCoin node. With PAYMENT_UNKNOWN or NODE_PAYMENT_UNKNOWN, the payment may still become final.",
+      "The node or signer does not respond, or another program does. With PAYMENT_UNKNOWN or NODE_PAYMENT_UNKNOWN, the payment may still become final.",
   },
-  refused: { number: 5, meaning: "The node or the ledger's rules reject the request." },
-  notFound: { number: 6, meaning: "The node knows no such block, transaction, link or ban." },
+  refused: { number: 5, meaning: "The node, the signer or the ledger's rules reject the request." },
+  notFound: { number: 6, meaning: "The node knows no such block, transaction, link or ban, or the signer no such key." },
   timeout: {
     number: 7,
     meaning:
@@ -58,6 +58,10 @@ const NAMES: Readonly<Partial<Record<ErrorCode, ExitName>>> = {
   ADMIN_IDENTITY: "unreachable",
   ADMIN_UNREACHABLE: "unreachable",
   ADMIN_NOT_FOUND: "notFound",
+  KEY_IN_SIGNER: "usage",
+  SIGNER_UNREACHABLE: "unreachable",
+  SIGNER_PROTOCOL: "unreachable",
+  SIGNER_KEY_UNKNOWN: "notFound",
   FAUCET_UNREACHABLE: "unreachable",
   FAUCET_PENDING: "timeout",
   RPC_UNREACHABLE: "unreachable",
