@@ -9,7 +9,12 @@ import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes"
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
-import { generateKeyPair, keyHashOf, nodeIdOf, signWithSeed } from "@timecoin/protocol/crypto/pure-keys";
+import {
+  generateKeyPair,
+  keyHashOf,
+  nodeIdOf,
+  signWithSeed,
+} from "@timecoin/protocol/crypto/pure-keys";
 import { formatGenesis } from "@timecoin/protocol/genesis";
 import { PRECOMMIT } from "@timecoin/protocol/types/chain";
 import { fail, ok } from "@timecoin/protocol/types/errors";
@@ -40,7 +45,12 @@ beforeEach(() => {
   for (const [name, { seed }] of Object.entries(FILES)) writeFileSync(path(name), formatSeed(seed));
   for (const [index, { publicKey }] of [RICH, VALIDATOR].entries()) {
     const outPoint = { txid: node.genesisHash, index };
-    node.utxos.push({ outPoint, value: 101_000_000_000n, address: keyHashOf(publicKey), height: 0 });
+    node.utxos.push({
+      outPoint,
+      value: 101_000_000_000n,
+      address: keyHashOf(publicKey),
+      height: 0,
+    });
   }
 });
 
@@ -93,15 +103,30 @@ describe("signer", () => {
     await stop();
     writeFileSync(path("ref"), `\ufeff ${text.replaceAll(",", ",\r\n")}`);
     writeFileSync(path("genesis"), formatGenesis(node.genesis));
-    const admit = "validator admit KEY ./node --admission-key ./rich --genesis ./genesis --voted-key";
-    for (const line of ["address KEY", "keys show KEY", "validator status --validator-key KEY", admit])
-      expect(await json(line.replace("KEY", "./ref"))).toEqual(await json(line.replace("KEY", "./validator")));
+    const admit =
+      "validator admit KEY ./node --admission-key ./rich --genesis ./genesis --voted-key";
+    for (const line of [
+      "address KEY",
+      "keys show KEY",
+      "validator status --validator-key KEY",
+      admit,
+    ])
+      expect(await json(line.replace("KEY", "./ref"))).toEqual(
+        await json(line.replace("KEY", "./validator")),
+      );
     expect(await json("keys inspect ./ref")).toMatchObject({ signer: address, intact: true });
   });
 
   it("key creates version 1 if there is no key, or the version that is named", async () => {
-    const held = (version: number) => ({ publicKey: toHex(keyOf(version).publicKey), backend: "test", version });
-    const { at } = await signerWith({ ...files(), create: (version) => Promise.resolve(ok(held(version))) });
+    const held = (version: number) => ({
+      publicKey: toHex(keyOf(version).publicKey),
+      backend: "test",
+      version,
+    });
+    const { at } = await signerWith({
+      ...files(),
+      create: (version) => Promise.resolve(ok(held(version))),
+    });
     expect(await json(`signer key ${at} --out ./1`)).toMatchObject(held(1));
     expect(await json(`signer key ${at} --key-version 2 --out ./2`)).toMatchObject(held(2));
   });
@@ -140,17 +165,29 @@ describe("signer", () => {
     const vote = { type: PRECOMMIT, height: 9, round: 0, blockHash: fakeHash(1) } as const;
     const bytes = toHex(voteSignBytes(node.genesisHash, vote));
     await client.request({ method: "sign", publicKey: toHex(VALIDATOR.publicKey), bytes });
-    const [own, other] = [node.genesisHash, fakeHash(2)].map((hash) => `${at} --genesis-hash ${toHex(hash)}`);
+    const [own, other] = [node.genesisHash, fakeHash(2)].map(
+      (hash) => `${at} --genesis-hash ${toHex(hash)}`,
+    );
     expect(await failure(`signer rewind ${own} --height 5 --force`)).toEqual([5, "SIGNER_BUSY"]);
     client.close();
     await expect.poll(() => json(`signer status ${at}`)).toMatchObject({ hasNode: false });
     const risk = expect.stringMatching(/above 5 .* ejected/);
     expect(await run(`signer rewind ${own} --height 5`)).toMatchObject({ code: 2, err: risk });
-    expect(await failure(`signer rewind ${other} --height 5 --force`)).toEqual([5, "SIGNER_OTHER_CHAIN"]);
-    for (const [chain, changed] of [[own, false], [other, true], [own, true]])
+    expect(await failure(`signer rewind ${other} --height 5 --force`)).toEqual([
+      5,
+      "SIGNER_OTHER_CHAIN",
+    ]);
+    for (const [chain, changed] of [
+      [own, false],
+      [other, true],
+      [own, true],
+    ])
       expect(await json(`signer serve ${chain}`)).toMatchObject({ changed });
     expect((await run(`signer status ${at}`)).out).toContain("precommit in round 0 of height 9");
-    expect(await run(`signer rewind ${own} --height 5 --force`)).toMatchObject({ code: 0, err: risk });
+    expect(await run(`signer rewind ${own} --height 5 --force`)).toMatchObject({
+      code: 0,
+      err: risk,
+    });
     expect(await json(`signer status ${at}`)).toMatchObject({ last: null });
   });
 });
@@ -161,7 +198,9 @@ describe("a key reference", () => {
   beforeEach(async () => {
     signer = await signerWith(files("validator", "next"));
     for (const name of ["validator", "next"] as const)
-      await json(`signer key ${signer.at} --public-key ${toHex(FILES[name].publicKey)} --out ./${name}.ref`);
+      await json(
+        `signer key ${signer.at} --public-key ${toHex(FILES[name].publicKey)} --out ./${name}.ref`,
+      );
   });
 
   const PAID = "--key ./rich --max-fee 5 --dry-run";
@@ -190,7 +229,9 @@ describe("a key reference", () => {
 
   it("signs a draft, and pays", async () => {
     await json(`draft-payment ${RECEIVER} 1 --from ./validator.ref --max-fee 5 --out ./draft`);
-    const { hex } = await json(`sign-payment ./draft --key ./validator.ref --max-fee 5 --trust-draft ${AS_ADMIN}`);
+    const { hex } = await json(
+      `sign-payment ./draft --key ./validator.ref --max-fee 5 --trust-draft ${AS_ADMIN}`,
+    );
     const { body, witnesses } = decodeTransaction(fromHex(hex));
     const signature = signWithSeed(VALIDATOR.seed, txSignBytes(node.genesisHash, txidOf(body)));
     expect(witnesses).toEqual([{ publicKey: VALIDATOR.publicKey, signature }]);
@@ -215,4 +256,18 @@ describe("a key reference", () => {
     expect(readFileSync(path("a/party.json"))).toEqual(readFileSync(path("b/party.json")));
     expect(readFileSync(path("a/node.yaml"), "utf8")).toContain("KeyFile: ../validator.ref");
   });
+});
+
+it("shows the node's signer without its hosts, and sends no ready while it fails", async () => {
+  const report = (problem: object | null) =>
+    Object.assign(node.api, {
+      remoteKeys: { status: { address: "private", problem, delayMs: 3 } },
+    });
+  report(null);
+  expect((await run("status")).out).toContain("signer: available; the last signature took 3 ms\n");
+  report({ code: "SIGNER_BACKEND\u001b", reason: "private" });
+  expect((await run("status")).out).toContain("no signatures (SIGNER_BACKEND\\u{1b})");
+  expect(JSON.stringify(await json("get-consensus-info"))).not.toContain("private");
+  const ready = "validator ready --key ./rich --validator-key ./validator";
+  expect(await failure(ready)).toEqual([5, "VALIDATOR_KEY_WAITS"]);
 });

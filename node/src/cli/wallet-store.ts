@@ -172,7 +172,10 @@ export function readKeyring(path: string): Keyring {
   const text = readText(path);
   if (!looksLikeWallet(text)) {
     const key = readStoredKey(path, text);
-    return { publicKeys: [key.publicKey], unlock: (_io, options) => Promise.resolve([key.open(options)]) };
+    return {
+      publicKeys: [key.publicKey],
+      unlock: (_io, options) => Promise.resolve([key.open(options)]),
+    };
   }
   const file = parseWallet(text, path);
   const [first, ...others] = file.publicKeys.map((key) => fromHex(key));

@@ -11,7 +11,11 @@ import { FakeNode, fakeHash, NODE, RICH, VALIDATOR } from "../../test/fake-node.
 import { type NodeWalletOptions, nodeWallet } from "./node-wallet.ts";
 
 /** A wallet without coins, on a chain whose members are made from the node's own. */
-function walletWith(node: FakeNode, membersOf: (own: Member) => Member[], references: Record<string, Uint8Array> = {}) {
+function walletWith(
+  node: FakeNode,
+  membersOf: (own: Member) => Member[],
+  references: Record<string, Uint8Array> = {},
+) {
   const directory = mkdtempSync(join(tmpdir(), "timecoin-wallet-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const [walletKeyFile, validatorKeyFile, nodeKeyFile] = [RICH, VALIDATOR, NODE].map(

@@ -107,7 +107,11 @@ async function requestOnce(
 }
 
 /** Once a key rotation is on chain, only the next key's requests are accepted. */
-function validatorKeyFor({ kind }: WalletRequest, files: NodeConfig["keys"], api: NodeApi): KeyPair {
+function validatorKeyFor(
+  { kind }: WalletRequest,
+  files: NodeConfig["keys"],
+  api: NodeApi,
+): KeyPair {
   const next = files.nextValidatorKeyFile;
   const hasRotated =
     next !== undefined &&

@@ -18,6 +18,7 @@ import type { Result } from "@timecoin/protocol/types/errors";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { Tier } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import type { PaymentHistory } from "../history/api.ts";
 import type { Peer, Store } from "../ports.ts";
 import type { Inclusion } from "./commit-listeners.ts";
@@ -149,6 +150,8 @@ export interface NodeApi {
   readonly nodeId: string;
   /** The next validator key, if the node has one. */
   readonly nextKey?: Uint8Array | undefined;
+  /** The link to `timed signer`, if one holds a key of this node. */
+  readonly remoteKeys?: { readonly status: NodeStatus["self"]["signer"] } | undefined;
   uptimeMs(): number;
   /** Aborted when the node stops, which ends waiting calls. */
   readonly stopping: AbortSignal;

@@ -1051,6 +1051,13 @@ export interface Methods {
         /** First height that it may sign */
         signsFrom: number;
       } | null;
+      /** The signer that holds the node's validator key or its next one, if any */
+      remoteSigner?: {
+        /** Error code, while it gives no signatures */
+        problem: string | null;
+        /** How long the last signature took */
+        delayMs: number | null;
+      };
       validators: {
         /** Validator key */
         publicKey: string;

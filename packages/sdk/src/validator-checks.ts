@@ -14,6 +14,7 @@ const Signer = z.object({
     .object({ publicKey: z.string(), isStateLost: z.boolean(), signsFrom: z.int() })
     .nullable()
     .optional(),
+  remoteSigner: z.object({ problem: z.string().nullable() }).optional(),
 });
 
 /**
@@ -21,12 +22,23 @@ const Signer = z.object({
  * @throws CodedError VALIDATOR_NODE_ABSENT, VALIDATOR_KEY_WAITS.
  */
 export async function requireKeyMaySign(client: RpcClient, publicKey: string): Promise<boolean> {
-  const { height, nextKey, signer } = await ask(client, "getconsensusinfo", {}, Signer);
+  const { height, nextKey, signer, remoteSigner } = await ask(
+    client,
+    "getconsensusinfo",
+    {},
+    Signer,
+  );
   if (signer === undefined) return false;
   if (signer === null || ![signer.publicKey, nextKey].includes(publicKey))
     throw new CodedError(
       "VALIDATOR_NODE_ABSENT",
       `${client.url} runs without the validator key ${publicKey}`,
+    );
+  if (typeof remoteSigner?.problem === "string")
+    throw new CodedError(
+      "VALIDATOR_KEY_WAITS",
+      `${client.url} gets no signatures from its signer: ${printable(remoteSigner.problem)}`,
+      { action: "Fix what self.signer in the node's /status names, and try again." },
     );
   if (signer.isStateLost)
     throw new CodedError(

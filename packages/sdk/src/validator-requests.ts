@@ -23,8 +23,10 @@ export const signerOf = ({ seed, publicKey }: KeyPair) => ({
 type Signer = ReturnType<typeof signerOf>;
 
 /** Whether the payer is one of the keys that the node holds all the time. Such a key must not pay. */
-export const isKeyOf = (payer: Uint8Array, ...keys: readonly Pick<Signer, "publicKey">[]): boolean =>
-  keys.some(({ publicKey }) => equalBytes(publicKey, payer));
+export const isKeyOf = (
+  payer: Uint8Array,
+  ...keys: readonly Pick<Signer, "publicKey">[]
+): boolean => keys.some(({ publicKey }) => equalBytes(publicKey, payer));
 
 interface Terms extends Pick<Registration, "owner" | "admission"> {
   readonly tier: Tier;

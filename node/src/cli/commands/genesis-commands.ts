@@ -20,12 +20,10 @@ import {
   writeFounding,
 } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { CLOSED_ADMISSION } from "@timecoin/sdk/rules";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
-import { type IdentityOptions, identityOption, readStoredKey } from "../stored-key.ts";
-import { provenValidator } from "@timecoin/sdk/node/validator-key";
-import { signerIn } from "./request-tools.ts";
 import {
   allocationOf,
   checkMember,
@@ -34,8 +32,10 @@ import {
   readGenesisFile,
   readGenesisSource,
 } from "../genesis-source.ts";
+import { type IdentityOptions, identityOption, readStoredKey } from "../stored-key.ts";
 import { collect, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 import { addParty } from "./party-command.ts";
+import { signerIn } from "./request-tools.ts";
 
 interface MemberOptions extends IdentityOptions {
   readonly name: string;

@@ -16,6 +16,7 @@ import { plainHex } from "@timecoin/protocol/types/user-text";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
+import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import {
   type ChangeView,
@@ -30,7 +31,6 @@ import { askToApprove } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { readStoredKey } from "../stored-key.ts";
-import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { amountOf, clientOf, isJson, show, warn } from "./command-tools.ts";
 import {
   hexOption,

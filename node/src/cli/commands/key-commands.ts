@@ -34,7 +34,9 @@ function publicKeyOfArgument(source: string): Uint8Array {
 function addGenerate(keys: Command, io: CliIo): void {
   keys
     .command("generate <file>")
-    .description("write a new key to a file with mode 0600; never overwrites a file. Its nodeId is the id in ID@HOST:PORT, and in a signer's --node and --admin")
+    .description(
+      "write a new key to a file with mode 0600; never overwrites a file. Its nodeId is the id in ID@HOST:PORT, and in a signer's --node and --admin",
+    )
     .action((file: string, _options: unknown, command: Command) => {
       const { seed, publicKey } = generateKeyPair(io.randomBytes(32));
       writeNewFile(file, formatSeed(seed), KEY_FILE_MODE);
@@ -60,7 +62,9 @@ const permissionsOf = (file: string): string =>
 function addInspect(keys: Command, io: CliIo): void {
   keys
     .command("inspect <file>")
-    .description("check a key file: its format, that its keys match, and its permissions. For a key reference, show its signer")
+    .description(
+      "check a key file: its format, that its keys match, and its permissions. For a key reference, show its signer",
+    )
     .action((file: string, _options: unknown, command: Command) => {
       const { publicKey, signer } = readStoredKey(file);
       const custody =

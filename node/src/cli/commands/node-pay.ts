@@ -18,7 +18,15 @@ import { idempotencyKeyOf } from "./send-command.ts";
 const PAUSE_MS = 1_000;
 /** An admin call may take 10 s. */
 const WAIT_CALL_MS = 5_000;
-const ONLY_WITH_KEY = ["fee", "genesis", "trustNode", "dryRun", "passphraseFile", "paymentsDir", "signerIdentity"];
+const ONLY_WITH_KEY = [
+  "fee",
+  "genesis",
+  "trustNode",
+  "dryRun",
+  "passphraseFile",
+  "paymentsDir",
+  "signerIdentity",
+];
 const ONLY_WITHOUT_KEY = ["tokenFile", "adminUrl", "nodeId"];
 
 interface NodePayOptions {

@@ -190,7 +190,7 @@ export function addOfflineCommands(program: Command, io: CliIo): void {
       .command("sign-payment <draft>")
       .description("verify, show and sign a draft, for send-raw-transaction; needs no node")
       .requiredOption("--key <file>", "key file, wallet file or key reference that pays")
-.addOption(identityOption()),
+      .addOption(identityOption()),
   )
     .option("--out <file>", "write the signed transaction there as hex; never overwrites a file")
     .option("--genesis <file>", "genesis.json: refuse any other network, and verify genesis coins")

@@ -14,8 +14,8 @@ import { checkSigned, decodePayment, type SignedPayment } from "@timecoin/sdk/si
 import type { Command } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
-import { identityOption } from "../stored-key.ts";
 import { addPassphraseOption } from "../secrets.ts";
+import { identityOption } from "../stored-key.ts";
 import { show } from "./command-tools.ts";
 import { PaymentSession, type SessionOptions } from "./payment-session.ts";
 import {

@@ -25,12 +25,17 @@ import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { PUBLIC_FILE_MODE } from "@timecoin/runtime/founding-commands";
 import { writeNewFile } from "@timecoin/runtime/local-files";
+import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { type Command, Option } from "commander";
 import { stringify } from "yaml";
 import type { CliIo } from "../cli-io.ts";
-import { type IdentityOptions, identityOption, readStoredKey, type StoredKey } from "../stored-key.ts";
-import { provenValidator } from "@timecoin/sdk/node/validator-key";
 import { allocationOf } from "../genesis-source.ts";
+import {
+  type IdentityOptions,
+  identityOption,
+  readStoredKey,
+  type StoredKey,
+} from "../stored-key.ts";
 import { collect, show, warn } from "./command-tools.ts";
 import { KEY_FILE_MODE } from "./key-commands.ts";
 
@@ -78,7 +83,10 @@ function checkReferences({ validator, node, treasury }: Keys): void {
     );
 }
 
-async function entryOf(options: PartyOptions, { validator, node, treasury }: Keys): Promise<PartyEntry> {
+async function entryOf(
+  options: PartyOptions,
+  { validator, node, treasury }: Keys,
+): Promise<PartyEntry> {
   const { party, chainId, profile, tier } = options;
   const treasuryAddress = addressOf(treasury.publicKey, addressNetworkOf(profile));
   const address = options.address?.trim().toLowerCase();
@@ -150,7 +158,9 @@ async function writeParty(io: CliIo, command: Command, options: PartyOptions): P
   checkReferences(keys);
   const entry = await entryOf(options, keys);
   makeDirectory(dir);
-  const made = Object.values(keys).flatMap(({ path, newText }) => newText === undefined ? [] : [{ path, newText }]);
+  const made = Object.values(keys).flatMap(({ path, newText }) =>
+    newText === undefined ? [] : [{ path, newText }],
+  );
   for (const { path, newText } of made) writeNewFile(path, newText, KEY_FILE_MODE);
   writeNewFile(files.config, configOf(entry, keys, dir), PUBLIC_FILE_MODE);
   writeNewFile(files.entry, formatPartyEntry(entry), PUBLIC_FILE_MODE);

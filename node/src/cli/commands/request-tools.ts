@@ -6,8 +6,8 @@ import { addressNetworkOf } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readKeyFile } from "@timecoin/runtime/local-files";
-import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
+import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { refundAmount } from "@timecoin/sdk/send-transfer";
 import { signerOf } from "@timecoin/sdk/validator-requests";
 import type { Command } from "commander";
@@ -17,7 +17,10 @@ import { readKeyring } from "../wallet-store.ts";
 import { clientOf } from "./command-tools.ts";
 import { pay, type SendOptions } from "./send-command.ts";
 
-export const VALIDATOR_KEY = ["--validator-key <file>", "the validator's key file or key reference"] as const;
+export const VALIDATOR_KEY = [
+  "--validator-key <file>",
+  "the validator's key file or key reference",
+] as const;
 
 export interface RequestOptions extends SendOptions {
   readonly validatorKey: string;

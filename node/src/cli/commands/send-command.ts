@@ -3,7 +3,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { formatTime } from "@timecoin/protocol/codec/amount";
-import type { PayingKey } from "@timecoin/sdk/signer";
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import { secondsOption } from "@timecoin/runtime/duration-option";
 import { formatForPeople } from "@timecoin/runtime/pure/print";
@@ -13,13 +12,14 @@ import {
   draftCancellation,
   signAttempt,
 } from "@timecoin/sdk/draft-attempt";
-import type { Spending, AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
+import type { AsyncValidatorRequest, Spending } from "@timecoin/sdk/draft-transfer";
 import { fileStore } from "@timecoin/sdk/file-store";
 import { memoryJournal } from "@timecoin/sdk/make-payment";
 import { IdempotencyKey, StoredPayment } from "@timecoin/sdk/payment-store";
 import { RemoteError } from "@timecoin/sdk/rpc-client";
 import type { PreparedTransfer } from "@timecoin/sdk/send-transfer";
 import type { SignedPayment } from "@timecoin/sdk/signed-payment";
+import type { PayingKey } from "@timecoin/sdk/signer";
 import { type Command, Option } from "commander";
 import type { CliIo } from "../cli-io.ts";
 import { addPassphraseOption, type PassphraseOptions } from "../secrets.ts";

@@ -9,6 +9,7 @@ import { clientOf, show } from "./command-tools.ts";
 
 const ChainInfo = z.object({ chainId: z.string(), blocks: z.int(), caughtUp: z.boolean() });
 const Ejected = z.object({ publicKey: z.string(), height: z.int(), outFrom: z.int() });
+const RemoteSigner = z.object({ problem: z.string().nullable(), delayMs: z.int().nullable() });
 const ConsensusInfo = z.object({
   height: z.int(),
   round: z.int(),
@@ -18,6 +19,7 @@ const ConsensusInfo = z.object({
   toleratedPower: z.int(),
   validators: z.array(z.unknown()),
   ejected: z.array(Ejected),
+  remoteSigner: RemoteSigner.optional(),
 });
 
 async function status(io: CliIo, command: Command): Promise<void> {
@@ -27,10 +29,17 @@ async function status(io: CliIo, command: Command): Promise<void> {
   const lines = [
     `${chainId} at block ${blocks}${caughtUp ? "" : ", catching up"}; round ${at.round} of height ${at.height}: ${at.step}`,
     `validators ${validators.length}, power ${at.totalPower}: quorum ${at.quorumPower}, tolerates ${at.toleratedPower}`,
+    ...(at.remoteSigner === undefined ? [] : [`signer: ${signerText(at.remoteSigner)}`]),
     ...(ejected.length === 0 ? [] : [`ejected: ${ejected.map(describe).join("; ")}`]),
   ];
   const result = { chainId, blocks, caughtUp, ...at, validators: validators.length, ejected };
   show(io, command, result, `${lines.map(printable).join("\n")}\n`);
+}
+
+function signerText({ problem, delayMs }: z.infer<typeof RemoteSigner>): string {
+  if (problem !== null)
+    return `gives no signatures (${problem}); self.signer in the node's /status has the reason`;
+  return delayMs === null ? "available" : `available; the last signature took ${delayMs} ms`;
 }
 
 const describe = ({ publicKey, height, outFrom }: z.infer<typeof Ejected>): string =>
@@ -39,6 +48,6 @@ const describe = ({ publicKey, height, outFrom }: z.infer<typeof Ejected>): stri
 export function addStatusCommand(program: Command, io: CliIo): void {
   program
     .command("status")
-    .description("the state of the node and its chain, and ejected validators")
+    .description("the state of the node, its signer and its chain, and ejected validators")
     .action((_options: unknown, command: Command) => status(io, command));
 }

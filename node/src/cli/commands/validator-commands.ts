@@ -12,6 +12,7 @@ import { genesisHashOf } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { printable } from "@timecoin/runtime/pure/print";
+import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { ask, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, isAdmissionClosed } from "@timecoin/sdk/rules";
 import { requireKeyMaySign, requireQuorumWithout } from "@timecoin/sdk/validator-checks";
@@ -19,9 +20,8 @@ import { askToExit, askToRegister, askToVote, isKeyOf } from "@timecoin/sdk/vali
 import { type Command, Option } from "commander";
 import * as z from "zod";
 import type { CliIo } from "../cli-io.ts";
-import { readStoredKey } from "../stored-key.ts";
-import { signedRequest } from "@timecoin/sdk/node/validator-key";
 import { readGenesisFile } from "../genesis-source.ts";
+import { readStoredKey } from "../stored-key.ts";
 import { readKeyring } from "../wallet-store.ts";
 import { clientOf, OWNER_IS_VALIDATOR_KEY, show, warn } from "./command-tools.ts";
 import { addReportCommand } from "./report-command.ts";
@@ -243,7 +243,10 @@ async function rotate(io: CliIo, options: RotateOptions, command: Command): Prom
       command,
       `this validator's rewards, and its bond if it has one, keep going to ${address}, the address of the old key. Keep ${oldKey} secret and do not delete it. If others know that key, they can spend these coins: leave, and join again with new keys and --owner`,
     );
-  const request = signedRequest((use) => ({ locked: 0n, payloadFor: (context) => rotatePayload(use(old), use(next), context) }));
+  const request = signedRequest((use) => ({
+    locked: 0n,
+    payloadFor: (context) => rotatePayload(use(old), use(next), context),
+  }));
   await sendValidatorRequest(io, request, options, command);
 }
 

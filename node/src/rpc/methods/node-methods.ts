@@ -210,6 +210,13 @@ const getConsensusInfo = defineMethod({
       })
       .nullable()
       .describe("The node's validator key, whether or not it votes; null if it has none"),
+    remoteSigner: z
+      .strictObject({
+        problem: z.string().nullable().describe("Error code, while it gives no signatures"),
+        delayMs: z.int().nullable().describe("How long the last signature took"),
+      })
+      .optional()
+      .describe("The signer that holds the node's validator key or its next one, if any"),
     validators: z.array(
       z.strictObject({
         publicKey: hash("Validator key"),
@@ -235,6 +242,7 @@ const getConsensusInfo = defineMethod({
     const keys = validators.map(({ publicKey }) => toHex(publicKey));
     const totalPower = validators.reduce((sum, { power }) => sum + power, 0);
     const signer = api.signer();
+    const remote = api.remoteKeys?.status;
     const selfKey = self === undefined ? undefined : keys[self];
     return {
       type: "BFT" as const,
@@ -255,6 +263,10 @@ const getConsensusInfo = defineMethod({
               isStateLost: signer.isLost,
               signsFrom: signer.signsFrom,
             },
+      // RPC may be public, and the signer's address and reasons name private hosts.
+      ...(remote && {
+        remoteSigner: { problem: remote.problem?.code ?? null, delayMs: remote.delayMs },
+      }),
       validators: validators.map(({ publicKey, nodeKey, power }, index) => ({
         publicKey: toHex(publicKey),
         nodeId: nodeIdOf(nodeKey),

@@ -13,7 +13,10 @@ export const EXIT_CODES = {
       "The node or signer does not respond, or another program does. With PAYMENT_UNKNOWN or NODE_PAYMENT_UNKNOWN, the payment may still become final.",
   },
   refused: { number: 5, meaning: "The node, the signer or the ledger's rules reject the request." },
-  notFound: { number: 6, meaning: "The node knows no such block, transaction, link or ban, or the signer no such key." },
+  notFound: {
+    number: 6,
+    meaning: "The node knows no such block, transaction, link or ban, or the signer no such key.",
+  },
   timeout: {
     number: 7,
     meaning:
