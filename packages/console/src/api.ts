@@ -112,12 +112,23 @@ export interface MemberPosition {
   readonly version: string;
 }
 
+/** The signer that holds a member's key, as the member reports it. */
+export interface SignerView {
+  /** "ID@HOST:PORT". */
+  readonly address: string;
+  readonly isFailing: boolean;
+  /** Of the last signature; null before the first. */
+  readonly delayMs: number | null;
+}
+
 export interface MemberView extends MemberFacts {
   readonly state: string;
   readonly tone: Tone;
   readonly detail: string;
   /** Absent unless it responds. */
   readonly position?: MemberPosition | undefined;
+  /** Absent with a local key, too. */
+  readonly signer?: SignerView | undefined;
 }
 
 /** The chain as the members that respond report it. */

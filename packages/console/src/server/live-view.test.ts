@@ -1,3 +1,4 @@
+import type { NodeStatus } from "@timecoin/sdk/node/status-schema";
 import { fakeStatus } from "@timecoin/sdk/test/fake-status";
 import { expect, it } from "vitest";
 import { liveViewOf, type Probe, type Probed } from "./live-view.ts";
@@ -6,9 +7,9 @@ const KEYS = ["a", "b", "c", "d"].map((digit) => digit.repeat(64));
 
 function statusOf(
   index: number,
-  changes: { height?: number; signed?: string[]; notSigning?: string } = {},
+  changes: { height?: number; signed?: string[] } & Partial<NodeStatus["self"]> = {},
 ): Probe {
-  const { height = 100, signed = KEYS, notSigning = null } = changes;
+  const { height = 100, signed = KEYS, ...self } = changes;
   const status = fakeStatus();
   return {
     ...status,
@@ -16,7 +17,13 @@ function statusOf(
     emptyBlockIntervalMs: 1_000,
     sync: { ...status.sync, state: "caughtUp" },
     validators: { ...status.validators, total: 4, quorum: 3, signedRecently: signed },
-    self: { ...status.self, validator: true, publicKey: KEYS[index] ?? null, notSigning },
+    self: {
+      ...status.self,
+      validator: true,
+      publicKey: KEYS[index] ?? null,
+      notSigning: null,
+      ...self,
+    },
   };
 }
 
@@ -90,4 +97,21 @@ it("names an experiment's fault, but not the latency of the network's spec", () 
 
 it("knows nothing of a chain whose members are all silent", () => {
   expect(viewOf([{ failure: "" }, "pending"]).chain).toBeUndefined();
+});
+
+it("names a signer's problem once, also while the member signs with a local key", () => {
+  const problem = { code: "SIGNER_BACKEND", reason: "sealed" };
+  const detail = "SIGNER_BACKEND: sealed";
+  const signer = { address: "id@host:24006", problem, delayMs: 3 };
+  const shown = { detail, signer: { address: signer.address, isFailing: true, delayMs: 3 } };
+  const probes = [
+    statusOf(0, { signer, notSigning: detail }),
+    statusOf(1, { signer }),
+    statusOf(2),
+  ];
+  expect(viewOf(probes).members).toMatchObject([
+    { state: "Not signing", ...shown },
+    { state: "Signing", ...shown },
+    { detail: "", signer: undefined },
+  ]);
 });

@@ -100,6 +100,8 @@ function memberView(
   );
   const kinds = faults.filter(({ id }) => !id.startsWith(LATENCY_PREFIX)).map(({ kind }) => kind);
   const injected = kinds.length === 0 ? "" : `injected faults: ${[...new Set(kinds)].join(", ")}`;
+  const { signer } = self;
+  const problem = signer?.problem && `${signer.problem.code}: ${signer.problem.reason}`;
   const lag = (chain?.height ?? height) - height;
   return {
     ...facts,
@@ -107,7 +109,13 @@ function memberView(
     nodeId: self.nodeId,
     tone,
     state,
-    detail: [detail, injected].filter(Boolean).join("; "),
+    // The signer's problem may already be the reason of the state.
+    detail: [...new Set([detail, problem, injected])].filter(Boolean).join("; "),
+    signer: signer && {
+      address: signer.address,
+      isFailing: signer.problem !== null,
+      delayMs: signer.delayMs,
+    },
     position: { height, lag, blockHash, round, step, peers: peers.connected, version },
   };
 }

@@ -1,7 +1,7 @@
 // One network: its state, its pace, what its operator does, and its members.
 
 import type { JSX } from "preact";
-import { type ChainView, isStopped, type MemberView } from "../../api.ts";
+import { type ChainView, isStopped, type MemberView, type SignerView } from "../../api.ts";
 import { plural, whole } from "../format.ts";
 import type { OpenNetwork } from "../open-network.ts";
 import { Link } from "../parts/link.tsx";
@@ -47,10 +47,21 @@ function QuorumFigure({ view: { chain, consortium } }: Pick<OpenNetwork, "view">
 
 const lagText = (lag: number): string => (lag === 0 ? "0" : plural(lag, "block"));
 
+function signerText({ isFailing, delayMs }: SignerView): string {
+  if (isFailing) return "failing";
+  return delayMs === null ? "ready" : `${whole(delayMs)} ms`;
+}
+
+const SignerCell = ({ signer }: Pick<MemberView, "signer">): JSX.Element => (
+  <td class="number" data-label="signer" title={signer?.address}>
+    {signer ? signerText(signer) : "–"}
+  </td>
+);
+
 function Members({ members }: { readonly members: readonly MemberView[] }): JSX.Element {
-  const has = (field: "region" | "worker"): boolean =>
+  const has = (field: "signer" | "region" | "worker"): boolean =>
     members.some((member) => member[field] !== undefined);
-  const [hasRegion, hasWorker] = [has("region"), has("worker")];
+  const [hasSigner, hasRegion, hasWorker] = [has("signer"), has("region"), has("worker")];
   // Only failures move up, so that rows do not jump while a member is merely slow.
   const ordered = members.toSorted((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
   const columns = [
@@ -59,13 +70,14 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
     "#Height",
     "#Lag",
     "#Peers",
+    hasSigner && "#Signer",
     "Version",
     hasRegion && "Region",
     hasWorker && "Worker",
   ] as const;
   return (
     <Table label="Members" columns={columns} isWrapped>
-      {ordered.map(({ name, role, tone, state, detail, position, imageTag, region, worker }) => (
+      {ordered.map(({ name, role, tone, state, detail, position, imageTag, ...more }) => (
         <tr key={name} class={tone === "bad" ? "bad" : undefined}>
           <th scope="row" class="whole">
             {name} {role === "FullNode" && <span class="tag">full node</span>}
@@ -82,17 +94,18 @@ function Members({ members }: { readonly members: readonly MemberView[] }): JSX.
           <td class="number" data-label="peers">
             {position?.peers ?? "–"}
           </td>
+          {hasSigner && <SignerCell signer={more.signer} />}
           <td class="whole" data-label="version">
             {imageTag ?? position?.version ?? "–"}
           </td>
           {hasRegion && (
             <td class="whole" data-label="region">
-              {region ?? "–"}
+              {more.region ?? "–"}
             </td>
           )}
           {hasWorker && (
             <td class="whole" data-label="worker">
-              {worker ?? "–"}
+              {more.worker ?? "–"}
             </td>
           )}
         </tr>
