@@ -48,6 +48,8 @@ export const versions = {
   velero: { server: "1.18.3", awsPlugin: "1.14.3", kopia: "0.0.0-20251230033609-d946b1e75197" },
   /** The SeaweedFS of conda-forge, which is Velero's object store. */
   condaSeaweed: "4.18",
+  /** The Vault of conda-forge, which holds the keys of signers. */
+  condaVault: "2.0.1",
   /** What a kind cluster of the oldest supported version needs in place of the entries above. */
   oldest: {
     etcdImageTag: "3.5.12-0",

@@ -17,15 +17,10 @@ import {
   type Pruned,
 } from "@timecoin/sdk/node/backup";
 import { type Command, Option } from "commander";
+import { originOf } from "../adapters/http/endpoint-flags.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
 import { signStateWarning } from "../daemon/backup/chain-copy.ts";
-import {
-  addBucketOptions,
-  type BucketFlags,
-  hexOf,
-  openRepository,
-  originOf,
-} from "./bucket-options.ts";
+import { addBucketOptions, type BucketFlags, hexOf, openRepository } from "./bucket-options.ts";
 import { createBackup } from "./create.ts";
 import { backupOf } from "./layout.ts";
 import { takeMark } from "./mark.ts";

@@ -1,7 +1,6 @@
 // The flags that name a bucket and a chain, and the credentials. Credentials come from variables or
 // files, never from an argument, and are looked for nowhere else.
 
-import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
@@ -9,6 +8,7 @@ import { CodedError } from "@timecoin/protocol/types/errors";
 import { plainHex } from "@timecoin/protocol/types/user-text";
 import { readText } from "@timecoin/runtime/local-files";
 import type { Command } from "commander";
+import { authoritiesIn, originOf } from "../adapters/http/endpoint-flags.ts";
 import { Bucket, type BucketOptions, type Credentials } from "../adapters/s3/bucket.ts";
 import type { ReportOptions } from "./reporting.ts";
 import { Repository } from "./repository.ts";
@@ -63,13 +63,6 @@ export function hexOf(flag: string, typed: string, sizeBytes: number): string {
   throw new CodedError("CLI_USAGE", `${flag} must be ${2 * sizeBytes} hex digits`);
 }
 
-/** Undefined unless it is only a scheme, a host and a port. It may hold a password, so errors do not repeat it. */
-export function originOf(typed: string): URL | undefined {
-  const url = URL.parse(typed.trim());
-  const isOrigin = url !== null && /^https?:$/.test(url.protocol) && url.href === `${url.origin}/`;
-  return isOrigin ? url : undefined;
-}
-
 /** It sends no request. @throws CodedError BUCKET_MISCONFIGURED, CLI_USAGE, CLI_FILE. */
 export function openRepository(
   flags: BucketFlags,
@@ -82,7 +75,9 @@ export function openRepository(
   credentials();
   const bucket = new Bucket({
     ...address,
-    ...(flags.caFile === undefined ? {} : { ca: authoritiesIn(flags.caFile) }),
+    ...(flags.caFile === undefined
+      ? {}
+      : { ca: authoritiesIn(flags.caFile, "BUCKET_MISCONFIGURED") }),
     credentials,
     signal,
   });
@@ -146,17 +141,6 @@ function isVirtualHosted(typed: string | undefined, { hostname }: URL, name: str
   throw misconfigured(
     "--address-style virtual needs an endpoint with a host name, and a bucket whose name can be part of one",
   );
-}
-
-/** Node ignores a file without a certificate, and would then blame the server's. */
-function authoritiesIn(path: string): string[] {
-  const blocks = readText(path).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  try {
-    if (blocks !== null) return blocks.map((block) => new X509Certificate(block).toString());
-  } catch (cause) {
-    throw new CodedError("BUCKET_MISCONFIGURED", `${path} has a damaged certificate`, { cause });
-  }
-  throw misconfigured(`${path} has no certificate in PEM format`);
 }
 
 function credentialsOf(directory: string | undefined, env: Env): Credentials {

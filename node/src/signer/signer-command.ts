@@ -8,12 +8,15 @@ import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol
 import { type Command, InvalidArgumentError } from "commander";
 import { createLog } from "../adapters/log.ts";
 import { readSeedFile } from "../adapters/signer/seed-file.ts";
+import { systemClock } from "../adapters/system-clock.ts";
 import { warnOfOpenFile } from "../daemon/keys/own-keys.ts";
 import type { Log } from "../ports.ts";
 import { fileBackend, type KeyBackend } from "./key-backend.ts";
 import { startSigner } from "./start-signer.ts";
+import { TransitBackend } from "./vault/transit-backend.ts";
+import { addVaultOptions, type VaultFlags, vaultSettingsOf } from "./vault/vault-flags.ts";
 
-interface CommandOptions {
+interface CommandOptions extends VaultFlags {
   readonly dataDir: string;
   readonly identity: string;
   readonly node: string;
@@ -30,11 +33,15 @@ function idOption(text: string): string {
   throw new InvalidArgumentError("expected 40 hex digits: the node id in `time-cli keys inspect`.");
 }
 
-function openBackends({ key = [] }: CommandOptions, log: Log): readonly KeyBackend[] {
-  if (key.length === 0) throw new CodedError("CLI_USAGE", "a signer needs --key");
+function openBackends(options: CommandOptions, log: Log): readonly KeyBackend[] {
+  const { key = [] } = options;
+  const vault = vaultSettingsOf(options, log);
+  if (key.length === 0 && vault === undefined)
+    throw new CodedError("CLI_USAGE", "a signer needs --key or --vault-address");
   const files = fileBackend(key);
   for (const path of key) warnOfOpenFile(path, "KEY_FILE_OPEN", log);
-  return [files];
+  if (vault === undefined) return [files];
+  return [files, new TransitBackend({ ...vault, clock: systemClock, log })];
 }
 
 async function run(options: CommandOptions): Promise<void> {
@@ -65,7 +72,7 @@ async function run(options: CommandOptions): Promise<void> {
 /** Adds `signer`; errors are CodedErrors for the caller to print. */
 export function addSignerCommand(program: Command): void {
   const port = wholeNumber(0, 65_535);
-  program
+  const command = program
     .command("signer")
     .description("hold one validator's key outside its node, and never sign a position twice")
     .requiredOption("--data-dir <directory>", "where the signer keeps its sign state")
@@ -74,12 +81,12 @@ export function addSignerCommand(program: Command): void {
     .option(
       "--admin <id>",
       "id of a key that may request everything else; may be repeated",
-      (text, before: readonly string[] = []) => [...before, idOption(text)],
+      (text, before?: readonly string[]) => [...(before ?? []), idOption(text)],
     )
     .option(
       "--key <file>",
       "the validator's key file; repeat it for the next key of a rotation",
-      (path, before: readonly string[] = []) => [...before, path],
+      (path, before?: readonly string[]) => [...(before ?? []), path],
     )
     .option("--host <address>", "address to listen on", "127.0.0.1")
     .option("--port <port>", "port to listen on", port, SIGNER_PORT)
@@ -87,6 +94,6 @@ export function addSignerCommand(program: Command): void {
       "--ops-port <port>",
       `serve /healthz and /readyz on this port, such as ${SIGNER_OPS_PORT}`,
       port,
-    )
-    .action(run);
+    );
+  addVaultOptions(command).action(run);
 }

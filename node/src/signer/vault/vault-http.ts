@@ -1,0 +1,197 @@
+// Single requests to Vault's HTTP API, on connections that stay open. A redirect is never followed,
+// so credentials go only to the configured address.
+
+import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from "node:http";
+import { urlToHttpOptions } from "node:url";
+import { fail, ok, type Result } from "@timecoin/protocol/types/errors";
+import * as z from "zod";
+
+/** A key with 20,000 versions fits. */
+const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
+const MAX_ERROR_CHARACTERS = 200;
+/** After a silent loss of the network, each idle connection costs one timeout. */
+const POOL = { keepAlive: true, maxSockets: 8, maxFreeSockets: 2 };
+
+export interface VaultHttpOptions {
+  readonly address: URL;
+  readonly namespace?: string | undefined;
+  /** In place of Node's own authorities. */
+  readonly ca?: string[] | undefined;
+}
+
+export interface VaultRequest {
+  /** Below /v1/. */
+  readonly path: string;
+  /** With a body it is a POST, otherwise a GET. Sending it twice must do no harm. */
+  readonly body?: { readonly jwt?: string; readonly [name: string]: unknown };
+  readonly token?: string;
+  /** As `performance.now()`. */
+  readonly deadlineMs: number;
+}
+
+export interface VaultResponse {
+  readonly path: string;
+  readonly status: number;
+  readonly json: unknown;
+  /** Vault's messages on one line, without credentials. Undefined if the body is not an error of Vault. */
+  readonly errors: string | undefined;
+}
+
+export type VaultResult<T> = Result<T, "SIGNER_BACKEND">;
+
+export const failed = (reason: string): VaultResult<never> => fail("SIGNER_BACKEND", reason);
+
+export class VaultHttp {
+  readonly #origin: string;
+  readonly #agent: Agent;
+  readonly #request: (options: RequestOptions) => ClientRequest;
+  readonly #target: RequestOptions;
+  readonly #headers: Readonly<Record<string, string>>;
+  #isClosed = false;
+
+  constructor({ address, namespace, ca }: VaultHttpOptions) {
+    // An import statement would load a WebSocket client too.
+    const transport =
+      address.protocol === "https:"
+        ? process.getBuiltinModule("node:https")
+        : process.getBuiltinModule("node:http");
+    const { hostname, port } = urlToHttpOptions(address);
+    const pool = { ...POOL, ca };
+    this.#origin = address.origin;
+    this.#agent = new transport.Agent(pool);
+    this.#request = transport.request;
+    this.#target = { hostname, port, agent: this.#agent };
+    // A Vault Proxy can be set to require the first header.
+    this.#headers = {
+      "x-vault-request": "true",
+      ...(namespace && { "x-vault-namespace": namespace }),
+    };
+  }
+
+  /** Any status is a success here. Never rejects, and ends by the deadline. */
+  send(request: VaultRequest): Promise<VaultResult<VaultResponse>> {
+    if (this.#isClosed) return Promise.resolve(failed("the signer is stopping"));
+    const { path, body, token, deadlineMs } = request;
+    const leftMs = Math.ceil(deadlineMs - performance.now());
+    if (leftMs <= 0) return Promise.resolve(this.#late());
+    const { promise, resolve } = Promise.withResolvers<VaultResult<VaultResponse>>();
+    const outgoing = this.#request({
+      ...this.#target,
+      method: body === undefined ? "GET" : "POST",
+      path: `/v1/${path}`,
+      headers: { ...this.#headers, ...(token && { "x-vault-token": token }) },
+    });
+    let mayRepeat = true;
+    const timer = setTimeout(() => {
+      mayRepeat = false;
+      resolve(this.#late());
+      outgoing.destroy();
+    }, leftMs);
+    const onError = (error: NodeJS.ErrnoException): void => {
+      // The server may close an idle connection just as it is used. The pool bounds the repeats.
+      const isStale = mayRepeat && outgoing.reusedSocket;
+      resolve(isStale ? this.send(request) : failed(`Vault at ${this.#origin} ${faultOf(error)}`));
+    };
+    outgoing.on("error", onError).on("response", (incoming) => {
+      mayRepeat = false;
+      textOf(incoming).then(
+        (text) => resolve(ok(responseOf(request, incoming.statusCode ?? 0, text))),
+        onError,
+      );
+    });
+    outgoing.end(body && JSON.stringify(body));
+    return promise.finally(() => clearTimeout(timer));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#agent.destroy();
+  }
+
+  #late(): VaultResult<never> {
+    return failed(`Vault at ${this.#origin} does not respond in time`);
+  }
+}
+
+function textOf(incoming: IncomingMessage): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    let sizeBytes = 0;
+    incoming.on("data", (chunk: Buffer) => {
+      sizeBytes += chunk.length;
+      if (sizeBytes <= MAX_RESPONSE_BYTES) chunks.push(chunk);
+      else incoming.destroy(new Error(`its response has more than ${MAX_RESPONSE_BYTES} bytes`));
+    });
+    incoming.on("error", reject).on("end", () => resolve(Buffer.concat(chunks).toString()));
+  });
+}
+
+function faultOf({ code = "", message }: NodeJS.ErrnoException): string {
+  if (code === "ERR_TLS_CERT_ALTNAME_INVALID")
+    return "has a certificate for another name: check --vault-address";
+  if (code === "EPROTO" || code.startsWith("ERR_SSL_"))
+    return `fails the TLS handshake (${code}): check that it serves https, and needs no client certificate`;
+  if (/CERT|UNABLE_TO_VERIFY|INVALID_CA/.test(code))
+    return `has a certificate that is not trusted (${code}): check it and --vault-ca-file`;
+  return `cannot be reached: ${code || message}`;
+}
+
+const ErrorsSchema = z.object({ errors: z.array(z.string()) });
+
+function responseOf(
+  { path, token, body }: VaultRequest,
+  status: number,
+  text: string,
+): VaultResponse {
+  const json = jsonOf(text);
+  const messages = status < 400 ? undefined : ErrorsSchema.safeParse(json).data?.errors.join("; ");
+  const secret = token ?? body?.jwt;
+  const errors = (secret === undefined ? messages : messages?.replaceAll(secret, "[redacted]"))
+    ?.replace(/^\d+ errors? occurred:\s+\* /, "")
+    .replaceAll("\n\t* ", "; ")
+    .replaceAll(/[\s\p{C}]+/gu, " ")
+    .trim()
+    .slice(0, MAX_ERROR_CHARACTERS);
+  return { path, status, json, errors };
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * The body of a successful response, or why there is none.
+ * @param toCheck what the user should check if Vault refuses the request.
+ */
+export function bodyOf<T>(
+  sent: VaultResult<VaultResponse>,
+  schema: z.ZodType<T>,
+  toCheck: string,
+): VaultResult<T> {
+  if (!sent.ok) return sent;
+  const { path, status, json, errors } = sent.value;
+  if (status < 300) {
+    const parsed = schema.safeParse(json);
+    if (parsed.success) return ok(parsed.data);
+    return failed(
+      `the response to ${path} has an unknown form: check --vault-address and the mount`,
+    );
+  }
+  if (status < 400)
+    return failed(
+      "Vault redirects to another server, which a signer never follows: set --vault-address to the active server",
+    );
+  if (errors === undefined)
+    return failed(
+      `the response to ${path} is HTTP ${status}, and not from Vault's API: check --vault-address, its scheme, and any proxy`,
+    );
+  if (status === 503 && errors.includes("sealed")) return failed("Vault is sealed: unseal it");
+  const refusal = `${path} (HTTP ${status}${errors && `: ${errors}`})`;
+  return failed(
+    status <= 405 ? `Vault refuses ${refusal}: check ${toCheck}` : `Vault cannot serve ${refusal}`,
+  );
+}
