@@ -96,15 +96,18 @@ describe("compose.yaml", () => {
   });
 });
 
-it("installs the files of the systemd unit, with a key that only its user can read", async () => {
+it.each([
+  ["timed.service", "A systemd unit", "timecoin", "node-key.json"],
+  ["timed-signer.service", "A signer's unit", "timecoin-signer", "validator-key.json"],
+])("installs %s, with a key that only its user can read", async (unit, heading, user, key) => {
   const script = `
-    cd /tmp && cp /examples/node.yaml /examples/timed.service . && touch genesis.json node-key.json
-    ${blocksOf(PAGE, "A systemd unit").join("")}
-    user=$(sed -n 's/^User=//p' /etc/systemd/system/timed.service)
-    setpriv --reuid "$user" --regid "$user" --clear-groups sh -ec 'cat /etc/timecoin/* > /dev/null'
-    stat --format '%U %a' /etc/timecoin/node-key.json`;
+    cd /tmp && cp /examples/node.yaml /examples/${unit} . && touch genesis.json signer-key.json ${key}
+    ${blocksOf(PAGE, heading).join("")}
+    user=$(sed -n 's/^User=//p' /etc/systemd/system/${unit})
+    setpriv --reuid "$user" --regid "$user" --clear-groups sh -ec 'cat /etc/${user}/* > /dev/null'
+    stat --format '%U %a' /etc/${user}/${key}`;
   const container = ["create", "--rm", "--user=0", "--network=none", "--entrypoint=sh", image];
   const id = (await docker([...container, "-euc", script], OPTIONS)).stdout.trim();
   await docker(["cp", fromRoot("docs/examples"), `${id}:/examples`], OPTIONS);
-  expect((await docker(["start", "--attach", id], OPTIONS)).stdout).toBe("timecoin 600\n");
+  expect((await docker(["start", "--attach", id], OPTIONS)).stdout).toBe(`${user} 600\n`);
 });

@@ -1,5 +1,5 @@
-// Checks docs/examples/timed.service with systemd-analyze, and runs its commands with a real node. No systemd runs here,
-// so the sandbox is checked but not applied.
+// Checks the units in docs/examples with systemd-analyze, and runs their commands with a real node and signer. No systemd
+// runs here, so the sandbox is checked but not applied.
 
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,16 +11,25 @@ import { Reader } from "../tools/processes/reader.ts";
 import { systemdAnalyze } from "../tools/processes/systemd-analyze.ts";
 
 const WAIT_MS = 60_000;
-const unit = readFileSync(fromRoot("docs/examples/timed.service"), "utf8");
 
-function setting(name: string): string {
-  const [, value] = new RegExp(`^${name}=(.*)$`, "m").exec(unit) ?? [];
-  if (value === undefined) throw new Error(`the unit has no ${name}`);
-  return value;
+function unitOf(file: string) {
+  const unit = readFileSync(fromRoot("docs/examples", file), "utf8");
+  const setting = (name: string): string => {
+    const [, value] = new RegExp(`^${name}=(.*)$`, "m").exec(unit.replaceAll("\\\n", " ")) ?? [];
+    if (value === undefined) throw new Error(`${file} has no ${name}`);
+    return value;
+  };
+  /** ExecStart in the unit's environment, with the reader's directory in place of the machine's. */
+  const execStart = (state = "state"): string =>
+    `export ${setting("Environment")}\n${setting("ExecStart")
+      .replace(/^\S+/, "timed")
+      .replaceAll(`/etc/${setting("User")}`, reader.directory)
+      .replace(`/var/lib/${setting("StateDirectory")}`, own(state))}`;
+  const noRestart = setting("RestartPreventExitStatus").split(" ").map(Number);
+  return { file, unit, setting, execStart, noRestart };
 }
 
-const programOf = (name: string): string => setting(name).split(" ")[0] ?? "";
-const noRestart = setting("RestartPreventExitStatus").split(" ").map(Number);
+const [NODE, SIGNER] = [unitOf("timed.service"), unitOf("timed-signer.service")];
 
 let reader: Reader;
 const own = (...parts: readonly string[]): string => join(reader.directory, ...parts);
@@ -30,20 +39,20 @@ beforeAll(async () => {
 });
 afterAll(() => reader.remove());
 
-describe("systemd-analyze", () => {
+describe.each([NODE, SIGNER])("systemd-analyze of $file", ({ file, unit }) => {
   /** Analyzes the unit in a root directory that has only what it refers to. */
   async function analyze(text: string, ...args: readonly string[]) {
+    const programs = unit.match(/(?<=^Exec\w+=)\S+/gm) ?? [];
     const files = {
-      "/etc/systemd/system/timed.service": text,
+      [`/etc/systemd/system/${file}`]: text,
       "/etc/systemd/system/sysinit.target": "[Unit]\nDefaultDependencies=no\n",
-      [programOf("ExecStart")]: "",
-      [programOf("ExecReload")]: "",
+      ...Object.fromEntries(programs.map((program) => [program, ""])),
     };
     for (const [path, content] of Object.entries(files)) {
       mkdirSync(dirname(own("root", path)), { recursive: true });
       writeFileSync(own("root", path), content, { mode: path.includes("/bin/") ? 0o755 : 0o644 });
     }
-    return await systemdAnalyze([...args, `--root=${own("root")}`, "timed.service"]);
+    return await systemdAnalyze([...args, `--root=${own("root")}`, file]);
   }
 
   it("verifies the unit without a remark", async () => {
@@ -57,20 +66,14 @@ describe("systemd-analyze", () => {
 
   it("rates its exposure at 2 of 10, or lower", async () => {
     const { exitCode, stdout } = await analyze(unit, "security", "--offline=yes", "--threshold=20");
-    expect(stdout).toContain("Overall exposure level for timed.service");
+    expect(stdout).toContain(`Overall exposure level for ${file}`);
     expect(exitCode, stdout).toBe(0);
   });
 });
 
 describe("the unit's node", () => {
+  const { setting, execStart, noRestart } = NODE;
   let network: LocalNetwork;
-
-  /** ExecStart in the unit's environment, with the reader's directory in place of the machine's. */
-  const execStart = (): string =>
-    `export ${setting("Environment")}\n${setting("ExecStart")
-      .replace(programOf("ExecStart"), "timed")
-      .replace("/etc/timecoin", reader.directory)
-      .replace(`/var/lib/${setting("StateDirectory")}`, own("state"))}`;
 
   const exitCodeWith = async (flags: string): Promise<number> => {
     const ports = "--p2p-host 127.0.0.1 --p2p-port 0 --rpc-port 0 --ops-port 0";
@@ -127,5 +130,38 @@ describe("the unit's node", () => {
     const untrusting = await exitCodeWith("--profile Testnet --genesis-file old.json");
     // rules-guide.test.ts gets a node to exit with the last one.
     expect([usage, halted, untrusting, DAEMON_EXITS.outdated.number]).toEqual(noRestart);
+  });
+});
+
+describe("the unit's signer", () => {
+  const { setting, execStart, noRestart } = SIGNER;
+  const cli = async (line: string) => JSON.parse(await reader.type(`time-cli --json ${line}`));
+
+  it("has the node's sandbox, and another user", () => {
+    expect(SIGNER.unit).toContain(NODE.unit.slice(NODE.unit.indexOf("CapabilityBoundingSet=")));
+    for (const name of ["User", "Group"]) expect(setting(name)).not.toBe(NODE.setting(name));
+  });
+
+  it("responds to its administrator after ExecStart, and exits with 0 at KillSignal", async () => {
+    const [signer, validator, admin] = await Promise.all(
+      ["signer", "validator", "admin"].map((name) => cli(`keys generate ${name}-key.json`)),
+    );
+    const port = reader.plan.p2pPort;
+    const start = execStart("signer")
+      .replace("NODE_ID", "ab".repeat(20))
+      .replace("ADMIN_ID", admin.nodeId);
+    const ended = reader.type(`${start} --port ${port} > signer.log & echo $! > pid\nwait $!`);
+    await using cleanUp = new AsyncDisposableStack();
+    cleanUp.defer(async () => {
+      process.kill(Number(readFileSync(own("pid"), "utf8")), setting("KillSignal"));
+      await expect(ended).resolves.toBe("");
+    });
+    await expect.poll(() => readFileSync(own("signer.log"), "utf8")).toContain("signer listening");
+    const at = `--signer ${signer.nodeId}@127.0.0.1:${port} --signer-identity admin-key.json`;
+    expect(await cli(`signer key ${at}`)).toMatchObject({ publicKey: validator.publicKey });
+  });
+
+  it("is not restarted while its ids are placeholders", async () => {
+    expect([Number(await reader.type(`${execStart("signer")} >&2 || echo $?`))]).toEqual(noRestart);
   });
 });
