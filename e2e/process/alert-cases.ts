@@ -70,6 +70,7 @@ export const HEALTHY = {
     [own("mempool_limit_txs")]: 20_000,
     [own("store_lost_blocks")]: 0,
     [own("clock_offset_seconds")]: 0.01,
+    [own("signer_failing")]: 0,
     [LEADER]: 1,
     [FRESH]: 1,
     [MARGIN]: 1,
@@ -244,8 +245,25 @@ const CONSORTIUM_CASES: readonly AlertCase[] = [
   ),
 ];
 
+const SIGNER_DOWN: State = {
+  gauges: { [own("signer_failing")]: 1, [own("validator_last_signed_height")]: frozen },
+  rates: { [own("validator_missed_blocks_total")]: 1 },
+};
+
+const SIGNER_CASES: readonly AlertCase[] = [
+  fires("a signer that is down", 9, SIGNER_DOWN, {
+    1.5: [],
+    3: ["SignerFailing"],
+    8: ["SignerFailing", "ValidatorNotSigning"],
+    10: [],
+  }),
+  silent("a signer's planned restart", 4, merged(SIGNER_DOWN, stop("Rollout"))),
+  silent("a signer in an experiment", 4, merged(SIGNER_DOWN, muting("SignerFailing", 1))),
+];
+
 export const CASES: readonly AlertCase[] = [
   ...CONSORTIUM_CASES,
+  ...SIGNER_CASES,
   fires("a halt", 4, HALT, { 1: [], 2.5: ["ChainHalted"], 5: [] }),
   fires("a halt without an operator", 4, merged(NO_BLOCKS, NO_OPERATOR), {
     1: [],

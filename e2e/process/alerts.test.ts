@@ -217,6 +217,7 @@ it("lets a halt inhibit only its network's alerts of liveness, and pages for cri
     "MemberHalted",
     "DiskAlmostFull",
     "DiskFilling",
+    "SignerFailing",
   ];
   const alerts = [
     ...inHalted.map((name) => alertOf(name, "halted")),
@@ -246,6 +247,7 @@ it("lets a halt inhibit only its network's alerts of liveness, and pages for cri
       "halted TimeCoinChainHalted pager",
       "halted TimeCoinDiskAlmostFull pager",
       "halted TimeCoinMemberHalted pager",
+      "halted TimeCoinSignerFailing tickets",
       "other TimeCoinMemberDown tickets",
     ]);
 });

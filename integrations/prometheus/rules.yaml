@@ -326,6 +326,22 @@ groups:
           summary: A member's clock is wrong.
           description: The clock of {{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} differs from the other validators' by {{ $value | humanizeDuration }}.
           runbook: docs/runbooks/clock-off.md
+      - alert: TimeCoinSignerFailing
+        expr: |-
+          (
+            max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_signer_failing{timecoin_dev_network!=""}) == 1
+            unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{timecoin_dev_network!=""}
+          )
+          unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{timecoin_dev_network!=""}[3m]) == 1
+          unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{timecoin_dev_network!="", alert="TimeCoinSignerFailing"}[3m])) == 1
+        for: 2m
+        labels:
+          severity: warning
+          area: resources
+        annotations:
+          summary: A validator's signer gives no signatures.
+          description: The signer of {{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} is unreachable, cannot use its key, or refuses the node.
+          runbook: docs/runbooks/signer-failing.md
       - alert: TimeCoinChangeBlocked
         expr: |-
           (

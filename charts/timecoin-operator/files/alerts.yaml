@@ -371,6 +371,23 @@ alerts:
         runbook: docs/runbooks/clock-off.md
     threshold: 0.25
   - rule:
+      alert: TimeCoinSignerFailing
+      expr: |-
+        (
+          max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_signer_failing{$(scope)}) == 1
+          unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_planned_stop{$(scope)}
+        )
+        unless on (namespace, timecoin_dev_network) max_over_time(timecoin_operator_network_suspended{$(scope)}[$(settle)]) == 1
+        unless on (namespace, timecoin_dev_network) min by (namespace, timecoin_dev_network) (last_over_time(timecoin_operator_experiment_muted_alert{$(scope), alert="TimeCoinSignerFailing"}[$(settle)])) == 1
+      for: 2m
+      labels:
+        severity: warning
+        area: resources
+      annotations:
+        summary: A validator's signer gives no signatures.
+        description: The signer of {{ $labels.timecoin_dev_member }} of {{ $labels.namespace }}/{{ $labels.timecoin_dev_network }} is unreachable, cannot use its key, or refuses the node.
+        runbook: docs/runbooks/signer-failing.md
+  - rule:
       alert: TimeCoinChangeBlocked
       expr: |-
         (

@@ -59,6 +59,26 @@ export function absentPartner(stage: Stage): Promise<void> {
   });
 }
 
+export const SIGNER_NAMESPACE = "alerts-signer";
+
+/** Somebody stops a signer while the operator is paused. Two validators keep the pods few. */
+export async function stoppedSigner(stage: Stage): Promise<void> {
+  const network = new WatchedNetwork(stage, SIGNER_NAMESPACE);
+  const member = "val-1";
+  await network.start({ validators: { replicas: 2, allowNoFaultTolerance: true, signer: {} } });
+  await network.prove({
+    alerts: ["SignerFailing"],
+    member,
+    cause: async () => {
+      await network.patch({ paused: true });
+      await network.kube.run(["scale", `statefulset/demo-${member}-signer`, "--replicas=0"]);
+    },
+    fix: () => network.patch({ paused: false }),
+  });
+  await network.waitForSigning(`demo-${member}-0`, WAIT_MS);
+  await network.delete();
+}
+
 /** The task that repairs the member waits for its approval, which is the cause of a second alert. */
 export async function divergedState(network: WatchedNetwork): Promise<void> {
   const member = "val-3";

@@ -81,6 +81,12 @@ async function accidents(stage: Stage): Promise<void> {
   });
 }
 
+/** The metrics that the network with a load lacks, and where they are. */
+const OTHER_NAMESPACES = [
+  [/operator_(party|network_own_turn)/, manual.PARTY_NAMESPACE],
+  [/timecoin_signer_/, manual.SIGNER_NAMESPACE],
+] as const;
+
 /** As Grafana would ask for the whole run, about the network that had a load. */
 async function checkDashboards({ prometheus, say }: Stage, fromMs: number, plan: Plan) {
   const toMs = Date.now();
@@ -96,8 +102,8 @@ async function checkDashboards({ prometheus, say }: Stage, fromMs: number, plan:
   for (const { name, expr, isInstant } of queries) {
     // The fleet's dashboard starts with all namespaces.
     const inFleet = expr.replaceAll(`=~"${LOADED_NAMESPACE}"`, '=~".+"');
-    const isOfParties = /operator_(party|network_own_turn)/.test(expr);
-    const query = isOfParties ? expr.replaceAll(LOADED_NAMESPACE, manual.PARTY_NAMESPACE) : inFleet;
+    const [, other] = OTHER_NAMESPACES.find(([metrics]) => metrics.test(expr)) ?? [];
+    const query = other === undefined ? inFleet : expr.replaceAll(LOADED_NAMESPACE, other);
     const time = isInstant ? toMs : { fromMs, toMs, stepMs: 5_000 };
     const samples = await queryPrometheus(prometheus.url, query, time);
     if (samples.some(({ value }) => Number.isFinite(value))) withData++;
@@ -145,7 +151,11 @@ const onStage = (say: Say, run: (stage: Stage) => Promise<SmallRun>, cluster = {
 
 export async function proveAllAlerts(say: Say): Promise<SmallRun> {
   // After the others have started, which takes both cores.
-  const lateCpu = (stage: Stage) => pause(120_000).then(() => injected.tooLittleCpu(stage));
+  const cpuThenSigner = async (stage: Stage) => {
+    await pause(120_000);
+    await injected.tooLittleCpu(stage);
+    await manual.stoppedSigner(stage);
+  };
   const accidentsThenParty = (stage: Stage) =>
     accidents(stage).then(() => manual.absentPartner(stage));
   const run = async (stage: Stage) => {
@@ -154,7 +164,7 @@ export async function proveAllAlerts(say: Say): Promise<SmallRun> {
     await docker(["exec", stage.prometheus.node, ...mount.split(" ")], { timeoutMs: 60_000 });
     return await runPlan(stage, {
       quietMs: 600_000,
-      causes: [injected.crashes, injected.badMachines, lateCpu, accidentsThenParty],
+      causes: [injected.crashes, injected.badMachines, cpuThenSigner, accidentsThenParty],
       laterCauses: [manual.refusedStatus, manual.fillingDisk],
       lastCause: manual.stoppedOperator,
       alerts: plainRules().length,

@@ -338,6 +338,15 @@ export const ALERTS = {
     threshold: { value: 0.25, meaning: "seconds, in either direction" },
     expr: [`${perMember(`abs(${node("clock_offset_seconds")})`)} > ${THRESHOLD}`],
   },
+  TimeCoinSignerFailing: {
+    // The missing votes page. This names their cause, so a halt must not inhibit it.
+    severity: "warning",
+    area: "resources",
+    summary: "A validator's signer gives no signatures.",
+    description: `The signer of ${OF_MEMBER} is unreachable, cannot use its key, or refuses the node.`,
+    for: "2m",
+    expr: [`${perMember(node("signer_failing"))} == 1`, UNLESS_PLANNED],
+  },
   TimeCoinChangeBlocked: {
     severity: "warning",
     area: "operations",

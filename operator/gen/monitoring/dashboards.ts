@@ -310,6 +310,18 @@ const MEMBER_DASHBOARD: Dashboard = {
         "event loop": top(inMember("event_loop_utilization")),
       }),
     ],
+    Signer: [
+      graph("Time for a signature", "s", percentiles(ofMember("signer_request_seconds_bucket")), {
+        empty: "no signer",
+        description: "From the node's request to the response. A block needs three in sequence.",
+      }),
+      graph(
+        "Failed requests",
+        "reqps",
+        activeRateBy("code", ofMember("signer_failures_total")),
+        NONE,
+      ),
+    ],
   },
 };
 

@@ -21,6 +21,7 @@ const EXPECTED = {
   TimeCoinNoMargin: always,
   TimeCoinValidatorNotSigning: always,
   TimeCoinValidatorMissesBlocks: always,
+  TimeCoinSignerFailing: always,
   TimeCoinMemberDown: withFault((fault) => absenceOf(fault) !== undefined),
   TimeCoinMemberBehind: always,
   TimeCoinRoundsFail: always,
