@@ -50,6 +50,7 @@ import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { PROXIED_BENCHMARK } from "./rpc/proxied-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { EXACTLY_ONCE_BENCHMARK } from "./sdk/exactly-once-benchmark.ts";
+import { SIGNER_COST_BENCHMARK } from "./signer/cost-benchmark.ts";
 import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
 import { START_BENCHMARK } from "./start-benchmarks.ts";
 import { STRESS_BENCHMARK } from "./stress-benchmarks.ts";
@@ -85,6 +86,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CHAOS_OVERHEAD_BENCHMARK,
   DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
+  SIGNER_COST_BENCHMARK,
   SUBSCRIPTIONS_BENCHMARK,
   PROXIED_BENCHMARK,
   MANY_ADDRESSES_BENCHMARK,
