@@ -21,9 +21,6 @@ import type {
 
 const POLL_MS = 1_000;
 
-/** The signer's status does not show whether these have ended; only a signature does. */
-const ENDED_BY_SIGNATURE: ReadonlySet<string> = new Set(["SIGNER_AHEAD", "SIGNER_BUSY"]);
-
 export interface SignerLinkOptions {
   readonly client: Pick<SignerClient, "request" | "close">;
   /** "ID@HOST:PORT". */
@@ -39,6 +36,8 @@ export class SignerLink implements RemoteKeys {
   readonly #options: SignerLinkOptions;
   /** Undefined before the first response. */
   #latest: SignerResult<unknown> | undefined;
+  /** A signer can have a good status and still not sign, so such a failure ends only with a signature. */
+  #hasSignFailed = false;
   #delayMs: number | null = null;
   #open = 0;
   #wasUsed = false;
@@ -82,10 +81,12 @@ export class SignerLink implements RemoteKeys {
     });
     this.#open--;
     this.#wasUsed = true;
+    this.#hasSignFailed = true;
     if (!response.ok) return this.#note(response);
     const signature = fromHex(response.value.signature);
     if (!verifySignature(signature, signBytes, publicKey))
       return this.#note(fail("SIGNER_PROTOCOL", "the signer returned an invalid signature"));
+    this.#hasSignFailed = false;
     this.#delayMs = Math.round(clock.monotonicMs() - sentAtMs);
     return this.#note(ok(signature));
   }
@@ -102,8 +103,9 @@ export class SignerLink implements RemoteKeys {
     this.#open--;
     this.#wasUsed = true;
     const result = response.ok ? this.#judge(response.value) : response;
-    const lasts = this.#latest?.ok === false && ENDED_BY_SIGNATURE.has(this.#latest.code);
-    if (!(result.ok && lasts)) this.#note(result);
+    if (result.ok && this.#hasSignFailed) return;
+    this.#hasSignFailed = false;
+    this.#note(result);
   }
 
   /** One key is enough, because a signer may drop the old key of a rotation before its node does. */
