@@ -19,7 +19,7 @@ const SIMULATED = [
 
 /** They use real disks and sockets, or run the operator on a fake API server. */
 const INTEGRATION = [
-  "node/src/{adapters,cli,devnet,faults}/**/*.test.ts",
+  "node/src/{adapters,cli,devnet,faults,signer}/**/*.test.ts",
   "node/src/daemon/backup/backup-route.test.ts",
   "operator/src/{client,controllers,observe,plugin}/**/*.test.ts",
   "operator/src/operator.test.ts",
@@ -102,7 +102,15 @@ export const LONGEST_E2E = [
   // One that computes, and one that waits, in turn.
   ...filesIn("process", "console", "validators-guide", "bucket", "four-daemons"),
   ...filesIn("process", "sdk-guide", "rules-guide", "surface", "migrating-guide"),
-  ...filesIn("process", "wallet-guide", "key-overlap", "backup", "first-start", "alerts"),
+  ...filesIn(
+    "process",
+    "signer-guide",
+    "wallet-guide",
+    "key-overlap",
+    "backup",
+    "first-start",
+    "alerts",
+  ),
   ...filesIn("cluster", "chaos", "consortium", "network-life", "scaling", "deletion"),
   ...filesIn("cluster", "upgrading", "tasks", "groups", "keys", "recovery"),
   ...filesIn("cluster", "drift", "admission", "restore"),
