@@ -1,7 +1,7 @@
 // Runs the commands of docs/operations/signer.md. One of the four validators never starts, so each block needs the votes
 // of the one that moves to a signer, back, and into Vault.
 
-import { cpSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rpcUrlOf } from "@timecoin/node/devnet/devnet-plan";
 import { expect, it, onTestFinished } from "vitest";
@@ -69,13 +69,17 @@ const reportsUnreachable = (node: LocalNode) =>
 
 it("moves a validator that every block needs, through crashes of its node and its signer", () =>
   withNetwork({ validators: 4, emptyBlockIntervalMs: 300 }, async (network) => {
-    await using vault = await LocalVault.start(await ensureVault(new Progress()));
+    const program = await ensureVault(new Progress());
+    await using vault = await LocalVault.start(program);
+    const root = await vault.request<{ auth: { client_token: string } }>("auth/token/create", {});
     const node = network.node(0);
     const folder = network.paths.nodeDirectory(node.plan.name);
     const shell = new Shell(folder, {
       HOST: "127.0.0.1",
       PORT: String(await freePort()),
       VAULT_ADDR: vault.url,
+      VAULT_TOKEN: root.auth.client_token,
+      AWS_EC2_METADATA_DISABLED: "true",
       VAULT_KEY: "val-0",
       TIME_RPC_URL: rpcUrlOf(node.plan),
     });
@@ -101,7 +105,9 @@ it("moves a validator that every block needs, through crashes of its node and it
     rmSync(join(folder, "signer-data"), { recursive: true });
     await restartNode("reference.json");
     await reportsUnreachable(node);
-    writeFileSync(join(folder, "vault-token"), await vault.tokenFor("val-0"), { mode: 0o600 });
+    symlinkSync(program, join(folder, "vault"));
+    await vault.request("sys/mounts/transit", undefined, "DELETE");
+    await shell.type(blocksOf("signer", "Prepare Vault", 2).join(""));
     await shell.restartSigner(withVault);
     await signs();
 
