@@ -1770,6 +1770,129 @@ spec:
                                     minimum: 0
                         required:
                           - name
+                    signer:
+                      description: Runs a signer for each validator, so that no node has a validator key. With {} the keys
+                        stay in Secrets, which only the signers mount. Setting or removing it
+                        restarts the validators one at a time
+                      type: object
+                      properties:
+                        vault:
+                          description: Keeps the keys in the transit engine of Vault or OpenBao. A key that is already in a
+                            Secret stays there until a RotateKey task replaces it
+                          type: object
+                          properties:
+                            address:
+                              type: string
+                              maxLength: 300
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^https?:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?\/?$')
+                                  message: must be a URL without a path, e.g. https://vault.vault.svc:8200
+                              description: URL of Vault or OpenBao
+                            role:
+                              description: Role of Vault's Kubernetes login. Bind it to the ServiceAccounts NETWORK-MEMBER-signer
+                              type: string
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^\w[\w.-]*$')
+                                  message: must be the name of a role, e.g. timecoin
+                            authMount:
+                              description: Path of the Kubernetes login. Defaults to kubernetes
+                              type: string
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[\w-][\w.-]*(\/[\w-][\w.-]*)*\/?$')
+                                  message: must be a path in Vault, e.g. kubernetes
+                            audience:
+                              description: Audience of the ServiceAccount's token. Defaults to that of the API server
+                              type: string
+                              minLength: 1
+                              maxLength: 253
+                            tokenSecretRef:
+                              description: A Vault token, instead of role. Only the signers mount it
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                      message: must be the name of a Secret
+                                  description: Name of the Secret, in the same namespace
+                                key:
+                                  default: token
+                                  description: Key in the Secret
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[\w.-]+$')
+                                      message: must be a key, e.g. token
+                              required:
+                                - name
+                            caConfigMapRef:
+                              description: The authority of Vault's certificate, as PEM. Defaults to the public authorities
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$')
+                                      message: must be the name of a ConfigMap
+                                  description: Name of the ConfigMap, in the same namespace
+                                key:
+                                  default: ca.crt
+                                  description: Key in the ConfigMap
+                                  type: string
+                                  maxLength: 253
+                                  x-kubernetes-validations:
+                                    - rule: self.matches(r'^[\w.-]+$')
+                                      message: must be a key, e.g. ca.crt
+                              required:
+                                - name
+                            mount:
+                              description: Path of the transit engine. Defaults to transit
+                              type: string
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[\w-][\w.-]*(\/[\w-][\w.-]*)*\/?$')
+                                  message: must be a path in Vault, e.g. transit
+                            namespace:
+                              description: Namespace in Vault
+                              type: string
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[\w-][\w.-]*(\/[\w-][\w.-]*)*\/?$')
+                                  message: must be a path in Vault, e.g. team-a
+                            keyPrefix:
+                              default: timecoin
+                              description: A new transit key is named PREFIX.NAMESPACE.NETWORK-MEMBER-signer.ID, where ID is the
+                                start of the node id. Existing keys keep their names
+                              type: string
+                              maxLength: 48
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^[A-Za-z0-9][\w-]*$')
+                                  message: must be letters, digits and dashes, e.g. timecoin
+                            createKeys:
+                              default: true
+                              description: Whether new validator keys are created in Vault. With false they are created in
+                                Secrets, so that RotateKey tasks take the validators out of Vault
+                              type: boolean
+                          required:
+                            - address
+                          x-kubernetes-validations:
+                            - rule: has(self.role) != has(self.tokenSecretRef)
+                              message: set exactly one of role and tokenSecretRef
+                            - rule: has(self.role) || !(has(self.authMount) || has(self.audience))
+                              message: authMount and audience need role
+                            - rule: "!has(self.caConfigMapRef) || self.address.startsWith('https:')"
+                              message: caConfigMapRef needs an https address
+                        storageSize:
+                          description: Size of a signer's new claim, which holds a few kilobytes. Defaults to 1Gi
+                          x-kubernetes-int-or-string: true
+                          maxLength: 24
+                          x-kubernetes-validations:
+                            - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('1Mi')) >= 0
+                              message: must be a quantity of at least 1Mi, e.g. 1Gi
                     startFrom:
                       description: Where a new validator starts syncing. Snapshot takes the latest state from its peers,
                         without old blocks. Defaults to Snapshot if its group prunes or
@@ -5956,6 +6079,24 @@ spec:
                     - active
                     - ready
                     - updated
+                signers:
+                  description: Present while spec.validators.signer is set, or a signer is left
+                  type: object
+                  properties:
+                    inUse:
+                      type: integer
+                      minimum: 0
+                      description: Validators whose nodes use a signer
+                    keysInSecrets:
+                      maxItems: 256
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 32
+                      description: Validators whose private keys are in Secrets, and not in Vault
+                  required:
+                    - inUse
+                    - keysInSecrets
                 groups:
                   description: Member counts by group
                   x-kubernetes-list-type: map

@@ -4,6 +4,7 @@
  * depends on the operator's state.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { generateKeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError } from "@timecoin/protocol/types/errors";
@@ -17,6 +18,7 @@ import {
   GENESIS_HASH_ANNOTATION,
   KEY_LABEL,
   NETWORK_LABEL,
+  NEXT_REFERENCE_ANNOTATION,
   RUNNER_LABEL,
   TASK_LABEL,
 } from "../src/desired/labels.ts";
@@ -31,6 +33,7 @@ import { listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-fact
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { FakeChain } from "./fake-chain.ts";
 import { FakeFirstStarts, nonceOf } from "./fake-first-starts.ts";
+import { FakeSigners, isSignerPod, referenceIn } from "./fake-signers.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 
 export class FakeCluster implements NodeProbe {
@@ -56,6 +59,7 @@ export class FakeCluster implements NodeProbe {
   /** Images before 0.2.0, which cannot be granted their first start while they run. */
   readonly tagsWithoutGrant = new Set<string>();
   readonly firstStarts: FakeFirstStarts;
+  readonly signers: FakeSigners;
   /** By tag, the newest version of the rules; 0 for an image without rule changes. Others have this release's. */
   readonly newestRules = new Map<string, number>();
   /** The nodes are too old to hold two keys. */
@@ -77,6 +81,7 @@ export class FakeCluster implements NodeProbe {
   constructor(fake: FakeApiServer) {
     this.#fake = fake;
     this.firstStarts = new FakeFirstStarts(fake);
+    this.signers = new FakeSigners(fake);
     fake.table.subscribe(({ kind, after, deleted }) => {
       if (kind.kind === "Pod" && deleted && !isCheck(after))
         this.evicted.push(after.metadata.name ?? "");
@@ -113,13 +118,33 @@ export class FakeCluster implements NodeProbe {
       if (isOwned) this.#orphans.delete(set);
       else this.#orphans.add(set);
     }
+    this.#runSigners();
     for (const network of this.#networks()) this.#grow(network);
+  }
+
+  #runSigners(): void {
+    for (const pod of this.#fake.table.all(KINDS.Pod).filter(isSignerPod)) {
+      if (pod.status?.["podIP"] === undefined) continue;
+      const status = this.signers.run(pod, imageTag(pod.spec ?? {}));
+      if (!isDeepStrictEqual(status, pod.status)) this.#put("Pod", { ...pod, status });
+    }
   }
 
   #runCheck(pod: KubeObject): void {
     if (pod.status?.["containerStatuses"] !== undefined) return;
     if (pod.spec?.["schedulingGates"] !== undefined) return;
     if (pod.metadata.name?.endsWith("-init") === true) this.firstStarts.begin(pod);
+    if (
+      JSON.stringify(pod.spec).includes('"help","signer"') &&
+      this.signers.oldTags.has(imageTag(pod.spec ?? {}))
+    ) {
+      const failed = { name: "signer", state: { terminated: { exitCode: 1, reason: "Error" } } };
+      this.#put("Pod", {
+        ...pod,
+        status: { containerStatuses: [], initContainerStatuses: [failed] },
+      });
+      return;
+    }
     const config = pod.metadata.annotations?.[CONFIG_ANNOTATION] ?? "";
     const refuses =
       [...this.unknownKeys].some((key) => config.includes(`${key}:`)) ||
@@ -171,7 +196,7 @@ export class FakeCluster implements NodeProbe {
       .all(KINDS.Pod)
       .filter((pod) => pod.metadata.labels?.[NETWORK_LABEL] === network)
       .filter((pod) => pod.status?.["podIP"] !== undefined)
-      .filter((pod) => !this.#isLost(pod))
+      .filter((pod) => !this.#isLost(pod) && this.signers.problemOf(pod) === undefined)
       .filter((pod) => !this.alone.has(pod.metadata.name ?? ""))
       .filter((pod) => height < (podFactsOf(pod).stopHeight ?? Infinity))
       .flatMap((pod) => this.#keyHashesOf(pod));
@@ -186,7 +211,10 @@ export class FakeCluster implements NodeProbe {
   /** By pod UID: the next key that it read at startup. */
   readonly #nextKeys = new Map<string, string>();
 
-  #loadNextKey({ spec, metadata }: KubeObject): void {
+  #loadNextKey(pod: KubeObject): void {
+    const { spec, metadata } = pod;
+    const reference = referenceIn(pod, NEXT_REFERENCE_ANNOTATION);
+    if (reference) this.#nextKeys.set(metadata.uid ?? "", toHex(reference.publicKey));
     const mounted = listIn(spec, "volumes")
       .flatMap((volume) => listIn(objectIn(volume, "projected"), "sources"))
       .map((source) => objectIn(source, "secret"))
@@ -215,7 +243,10 @@ export class FakeCluster implements NodeProbe {
     const own = this.#keyHashesOf(pod);
     const votes = chain.voters.some((key) => own.includes(toHex(keyHashOf(fromHex(key)))));
     const isStateLost = this.#isLost(pod);
-    const isHalted = this.lostStates.size >= chain.voters.length / 3;
+    const withoutSigner = this.#fake.table
+      .all(KINDS.Pod)
+      .filter((each) => this.signers.problemOf(each));
+    const isHalted = this.lostStates.size + withoutSigner.length >= chain.voters.length / 3;
     const newest = this.#newestRulesOf(pod);
     return {
       ...(newest === 0 ? {} : { rules: { ...chain.rules, newest } }),
@@ -230,6 +261,7 @@ export class FakeCluster implements NodeProbe {
         : { firstStartNonce: isStateLost ? nonceOf(pod) : null }),
       ...(this.alone.has(name) ? { isAlone: true } : {}),
       limitedPeer: this.limitedPeers.get(name),
+      signerProblem: this.signers.problemOf(pod),
       nextKey: this.holdsOneKey ? undefined : (this.#nextKeys.get(pod.metadata.uid ?? "") ?? null),
       ...(this.turnHolder && { turn: { ...NEW_TURN, holder: this.turnHolder } }),
       isCaughtUp: height === chain.head.height,

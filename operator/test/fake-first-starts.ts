@@ -10,7 +10,7 @@ import { KINDS } from "../src/kube/kinds.ts";
 import type { KubeObject } from "../src/kube/types.ts";
 import { sha256Of } from "../src/observe/genesis-reader.ts";
 import { fileIn } from "../src/observe/key-custody.ts";
-import { claimFactsOf, listIn, objectIn, textIn } from "../src/observe/object-facts.ts";
+import { claimFactsOf, listIn, objectIn, podFactsOf, textIn } from "../src/observe/object-facts.ts";
 import type { FakeApiServer } from "./fake-apiserver/server.ts";
 import { NAMESPACE } from "./kube-harness.ts";
 
@@ -58,7 +58,8 @@ export class FakeFirstStarts {
   /** As POST /first-start. */
   grant(pod: KubeObject, token: string): boolean {
     const secret = this.#fake.table.row(KINDS.Secret, NAMESPACE, keysNameOf(pod));
-    const file = secret && fileIn(secret.object, "validator.json");
+    const isRemote = podFactsOf(pod).signer !== undefined;
+    const file = secret && fileIn(secret.object, isRemote ? "node.json" : "validator.json");
     const genesisHash = this.#genesisOf(pod)?.metadata.annotations?.[GENESIS_HASH_ANNOTATION] ?? "";
     if (file?.ok !== true) return false;
     if (token !== firstStartToken(file.seed, { genesisHash, nonce: nonceOf(pod) })) return false;

@@ -118,6 +118,7 @@ export class OperatorBench {
 
   async close(): Promise<void> {
     this.#stop.abort();
+    this.cluster.signers.close();
     await this.fake.close();
   }
 
@@ -355,6 +356,7 @@ export class OperatorBench {
         operator: { namespace: "timecoin-system", clusterDomain: "cluster.local" },
         operatorClass: "default",
         isPossessed: verifyPossessionNative,
+        connectSigner: this.cluster.signers.connect,
         randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       },
       { logger: this.logger, pauses: this.pauses, memory },

@@ -104,6 +104,14 @@ spec:
                   description: The Secret with the member's keys
                   type: string
                   maxLength: 253
+                signer:
+                  description: ID@HOST:PORT of the signer that its pod uses
+                  type: string
+                  maxLength: 600
+                vaultKey:
+                  description: Name of the transit key, if the validator key is in Vault
+                  type: string
+                  maxLength: 200
                 nodeID:
                   description: Node id, which identifies the member to its peers
                   type: string

@@ -29,7 +29,7 @@ export const UPGRADE_FAULTS = {
   ImageWithheld:
     "With spec.upgrade.atHeight, the spec's image may be wrong for the chain's current height. No member gets it.",
   ImageTooOld:
-    "An image of the spec lacks the chain's active or scheduled rules. No member is changed to it.",
+    "An image of the spec lacks the chain's active or scheduled rules, or the signer that the spec asks for. No member is changed to it.",
   Degraded: "A member failed with the new image, or finality degraded. No further member gets it.",
   RollingBack: "The new image failed. The members are returning to the previous one.",
   RolledBack: "The new image failed. All members run the previous one.",
@@ -362,6 +362,7 @@ export const NODE_CONDITIONS = {
     reasons: {
       SignedRecently: "The validator signed a recent height.",
       NotSigning: "The validator signed none of the recent heights.",
+      SignerUnavailable: "The validator gets no signatures from its signer. The message says why.",
       StateLost: "The validator has lost its sign state, and is waiting.",
       NotVoting: "The validator has no vote: it is joining, has left, or was ejected.",
       Unanswered: "The validator does not respond.",

@@ -26,6 +26,7 @@ import { ChaosPolicySchema, LatencySchema } from "./network-chaos.ts";
 import { PlatformSchema } from "./platform-spec.ts";
 import { RulesSpecSchema } from "./rules-spec.ts";
 import { celDuration, duration, mapByName, rules, text } from "./schema-parts.ts";
+import { SignerSpecSchema } from "./signer-spec.ts";
 import { DiscardSchema, StartFromSchema } from "./storage-spec.ts";
 import { TemplateSchema } from "./template-spec.ts";
 import { DisruptionPolicySchema, UpgradeSchema } from "./upgrade-spec.ts";
@@ -178,6 +179,7 @@ const ValidatorsSchema = z
       .describe("Allow fewer than 4 validators. The chain then halts if any one of them stops"),
     groups: ValidatorGroupsSchema,
     members: MemberStatesSchema,
+    signer: SignerSpecSchema,
     startFrom: StartFromSchema.describe(
       "Where a new validator starts syncing. Snapshot takes the latest state from its peers, without old blocks. Defaults to Snapshot if its group prunes or consortium.trustedBlock is set, and otherwise to Genesis",
     ),

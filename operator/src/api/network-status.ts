@@ -13,6 +13,7 @@ import { FaucetStatusSchema } from "./faucet-spec.ts";
 import { ExperimentPermitSchema } from "./network-chaos.ts";
 import { RulesStatusSchema } from "./rules-spec.ts";
 import { atomic, dateTime } from "./schema-parts.ts";
+import { SignersStatusSchema } from "./signer-spec.ts";
 import { StorageStatusSchema } from "./storage-spec.ts";
 import { TaskPermitSchema } from "./task-permit.ts";
 import { UpgradeStatusSchema } from "./upgrade-status.ts";
@@ -137,6 +138,7 @@ export const NetworkStatusSchema = z.object({
     })
     .optional()
     .describe("Validator counts"),
+  signers: SignersStatusSchema,
   groups: z
     .array(
       z.object({

@@ -27,6 +27,12 @@ export const NodeStatusSchema = z.object({
     .describe("Generation of the spec that this status reflects"),
   publicKey: z.string().max(64).optional().describe("Public validator key. Full nodes have none"),
   keySecret: z.string().max(253).optional().describe("The Secret with the member's keys"),
+  signer: z.string().max(600).optional().describe("ID@HOST:PORT of the signer that its pod uses"),
+  vaultKey: z
+    .string()
+    .max(200)
+    .optional()
+    .describe("Name of the transit key, if the validator key is in Vault"),
   nodeID: z
     .string()
     .max(40)

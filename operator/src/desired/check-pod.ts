@@ -5,6 +5,7 @@
  */
 import { stringify } from "yaml";
 import type { Manifest } from "../api/manifest.ts";
+import type { NetworkSpec } from "../api/network-spec.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";
 import { intentHash } from "./intent-hash.ts";
 import { jobMetadata, NO_SIDECAR } from "./job-metadata.ts";
@@ -30,11 +31,24 @@ export interface Check {
   readonly stop?: { readonly image: string; readonly height: number };
 }
 
+/** The init container that fails if the image has no `timed signer`. */
+export const SIGNER_CHECK = "signer";
+
+/** The signers of a new network start before its nodes, and show it themselves. */
+const checksSigner = (
+  { validators }: NetworkSpec,
+  { member, isFirst, stop, settings }: Check,
+): boolean =>
+  validators.signer !== undefined &&
+  member.role === "Validator" &&
+  (isFirst ?? stop ?? settings) === undefined;
+
 /** A different image or different pull secrets give a different check. */
 export function checkName({ name, spec }: BuildContext["network"], check: Check): string {
   const { member, worker, stop, image, settings } = check;
   const pulled = image === undefined ? spec.image : [image, spec.image.pullSecrets];
-  const hash = intentHash([pulled, member.group, worker, ...[stop ?? [], settings ?? []].flat()]);
+  const asked = [stop ?? [], settings ?? [], checksSigner(spec, check) ? SIGNER_CHECK : []].flat();
+  const hash = intentHash([pulled, member.group, worker, ...asked]);
   return `${name}-check-${hash.slice(0, 10)}`;
 }
 
@@ -55,6 +69,12 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
   const metadata = jobMetadata(network.spec, ofMember, NO_SIDECAR);
   const { nodeSelector, tolerations } = scheduling;
   const { stop } = check;
+  const container = {
+    image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
+    imagePullPolicy: image.pullPolicy,
+    resources: { requests: CHECK_REQUESTS, limits: resources.limits },
+    securityContext: CONTAINER_SECURITY,
+  };
   return {
     apiVersion: "v1",
     kind: "Pod",
@@ -71,19 +91,19 @@ export function checkPod(context: BuildContext, check: Check, config: string): M
       tolerations,
       restartPolicy: "Never",
       activeDeadlineSeconds: 600,
+      ...(checksSigner(network.spec, check) && {
+        initContainers: [{ name: SIGNER_CHECK, ...container, args: ["help", "signer"] }],
+      }),
       containers: [
         {
           name: "timed",
-          image: check.image ?? pinned(network, stop?.image ?? imageName(image)),
-          imagePullPolicy: image.pullPolicy,
+          ...container,
           args: [
             "config",
             "--config",
             CONFIG_FILE,
             ...(stop ? [`${STOP_FLAG}${stop.height}`] : []),
           ],
-          resources: { requests: CHECK_REQUESTS, limits: resources.limits },
-          securityContext: CONTAINER_SECURITY,
           terminationMessagePolicy: "FallbackToLogsOnError",
           volumeMounts: [{ name: "etc", mountPath: CONFIG_FOLDER, readOnly: true }],
         },

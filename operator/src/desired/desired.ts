@@ -38,7 +38,7 @@ export function networkManifests(
     runnerService(context),
     rpcIngress(context),
     rpcPolicy(context),
-    networkPolicy(context, members),
+    networkPolicy(context, members, budget.signers !== undefined),
     // First, so that no member is without a budget in between.
     keptBudget(context, budget),
     validatorBudget(context, budget),

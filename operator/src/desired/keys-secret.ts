@@ -2,6 +2,7 @@
  * A member's keys as an immutable Secret. It is created once and never applied, because a key that has signed must not
  * be replaced. A retained Secret has no owner, so garbage collection leaves it alone.
  */
+
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, type Identity, ownedUnless } from "./context.ts";
 import { KEY_LABEL, memberLabels } from "./labels.ts";
@@ -10,11 +11,14 @@ import { pruneProtected } from "./prune-protection.ts";
 
 export const VALIDATOR_KEY_FILE = "validator.json";
 export const NODE_KEY_FILE = "node.json";
+/** Replaces VALIDATOR_KEY_FILE if the key is in Vault (vault-key.ts). */
+export const VAULT_KEY_FILE = "vault.json";
 
 /** The contents of the key files (ASCII). Secret: never log them. */
 export interface KeyFiles {
   /** Absent on full nodes. */
   readonly validator?: string;
+  readonly vault?: string;
   readonly node: string;
 }
 
@@ -39,6 +43,7 @@ export function keysSecret(
     type: "timecoin.dev/keys",
     data: {
       ...(files.validator === undefined ? {} : { [VALIDATOR_KEY_FILE]: btoa(files.validator) }),
+      ...(files.vault === undefined ? {} : { [VAULT_KEY_FILE]: btoa(files.vault) }),
       [NODE_KEY_FILE]: btoa(files.node),
     },
   });

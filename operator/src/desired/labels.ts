@@ -2,6 +2,7 @@
  * Labels and annotations. Selectors use only the stable labels (network, member, role), never a version or a hash, so
  * an upgrade cannot change what they match.
  */
+
 import type { NodeRole } from "../api/node.ts";
 import { type Member, namedGroupOf } from "./names.ts";
 
@@ -32,6 +33,8 @@ export const RUNNER_LABEL = "timecoin.dev/runner";
 export const RUNS_ON_LABEL = "timecoin.dev/runs-on";
 /** On the pod of a faucet: the name of its network. */
 export const FAUCET_LABEL = "timecoin.dev/faucet-of";
+/** On the objects of signers: the name of their network. */
+export const SIGNER_LABEL = "timecoin.dev/signer-of";
 /** On a pod that uses the bucket: the name of its network. */
 export const BUCKET_LABEL = "timecoin.dev/bucket-of";
 
@@ -51,6 +54,14 @@ export const SETTINGS_ANNOTATION = "timecoin.dev/settings";
 export const KEY_NUMBER_ANNOTATION = "timecoin.dev/key-number";
 /** On a validator's pod during a rotation: the number of its next key. */
 export const NEXT_KEY_ANNOTATION = "timecoin.dev/next-key-number";
+/** On the pod of a validator with a signer: the references to its keys, which it mounts from here. */
+export const REFERENCE_ANNOTATION = "timecoin.dev/key-reference";
+export const NEXT_REFERENCE_ANNOTATION = "timecoin.dev/next-key-reference";
+/** On the same pod: the address of its signer, and the hash of that signer's template. */
+export const SIGNER_ANNOTATION = "timecoin.dev/signer";
+export const SIGNER_TEMPLATE_ANNOTATION = "timecoin.dev/signer-template";
+/** On the pod of a signer, so that another identity replaces the pod. */
+export const SIGNER_ID_ANNOTATION = "timecoin.dev/signer-id";
 /** On a party's entry: UID/GENERATION of the spec that it follows from. */
 export const ENTRY_OF_ANNOTATION = "timecoin.dev/entry-of";
 export const GENESIS_HASH_ANNOTATION = "timecoin.dev/genesis-hash";
@@ -127,4 +138,12 @@ export const roleSelector = (network: string, role: NodeRole) => ({
 export const memberSelector = (network: string, member: Member) => ({
   [NETWORK_LABEL]: network,
   [MEMBER_LABEL]: member.name,
+});
+
+/** The member label of a validator's signer. One budget can then name nodes and signers individually. */
+export const signerMember = (member: string) => `${member}-signer`;
+
+export const signerSelector = (network: string, member: string) => ({
+  [SIGNER_LABEL]: network,
+  [MEMBER_LABEL]: signerMember(member),
 });

@@ -72,6 +72,10 @@ export const treasuryName = (network: string) => `${network}-treasury`;
 /** The faucet's Deployment, Service and NetworkPolicy. */
 export const faucetName = (network: string) => `${network}-faucet`;
 export const faucetKeyName = (network: string) => `${network}-faucet-key`;
+/** The StatefulSet, Service, ServiceAccount, NetworkPolicy, claim and identity Secret of a validator's signer. */
+export const signerName = (network: string, member: string) => `${network}-${member}-signer`;
+/** The Secret of the key with which the operator administers the signers. */
+export const signerAdminName = (network: string) => `${network}-signer-admin`;
 export const chaosSecretName = (network: string) => `${network}-chaos`;
 
 /** A member's stable host name. The trailing dot skips the search domains: one DNS query instead of five. */

@@ -6,6 +6,7 @@
  * reach the operations port. Other task and check pods open no connections, except to a bucket (bucket.ts).
  */
 
+import { SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";
 import { z } from "zod";
 import type { JsonObject, Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
@@ -19,6 +20,7 @@ import {
   networkLabels,
   networkSelector,
   RUNS_ON_LABEL,
+  SIGNER_LABEL,
 } from "./labels.ts";
 import { templateOf } from "./member-template.ts";
 import { type Member, policyName } from "./names.ts";
@@ -67,7 +69,12 @@ export const admittedOperators = (spec: unknown): readonly string[] =>
     .flatMap((peer) => AdmittedOperator.safeParse(peer).data ?? [])
     .map(({ namespaceSelector }) => namespaceSelector.matchLabels[NAMESPACE_LABEL]);
 
-export function networkPolicy(context: BuildContext, members: readonly Member[]): Manifest {
+/** @param usesSigners a node uses a signer, even if the spec no longer has any. */
+export function networkPolicy(
+  context: BuildContext,
+  members: readonly Member[],
+  usesSigners = false,
+): Manifest {
   const { network, operator } = context;
   const ports = portsOf(network.spec.chain.profile);
   const hasEgress = needsEgressRules(context, podLabelsOf(network, members));
@@ -88,7 +95,7 @@ export function networkPolicy(context: BuildContext, members: readonly Member[])
     spec: {
       podSelector: { matchLabels: networkSelector(network.name) },
       policyTypes: hasEgress ? ["Ingress", "Egress"] : ["Ingress"],
-      ...(hasEgress ? { egress: egressRules(network) } : {}),
+      ...(hasEgress ? { egress: egressRules(network, usesSigners) } : {}),
       ingress: [
         {
           from: [
@@ -127,7 +134,11 @@ const UNPRIVILEGED_PORTS = { protocol: "TCP", port: 1024, endPort: MAX_PORT };
  * peers file, a member also learns addresses that the spec lacks, so all unprivileged ports are open. The known ports
  * are listed too, because some network plugins ignore `endPort`.
  */
-function egressRules({ name, spec }: BuildContext["network"]): readonly JsonObject[] {
+function egressRules(
+  { name, spec }: BuildContext["network"],
+  usesSigners: boolean,
+): readonly JsonObject[] {
+  const signers = { podSelector: { matchLabels: { [SIGNER_LABEL]: name } } };
   const members = { podSelector: { matchLabels: networkSelector(name) } };
   const { p2p } = portsOf(spec.chain.profile);
   const partners = (spec.consortium?.partners ?? []).flatMap(({ nodes }) => nodes);
@@ -141,6 +152,7 @@ function egressRules({ name, spec }: BuildContext["network"]): readonly JsonObje
     : [...new Set(known)].flatMap(tcp);
   return [
     { to: [members], ports: tcp(p2p) },
+    ...(usesSigners || spec.validators.signer ? [{ to: [signers], ports: tcp(SIGNER_PORT) }] : []),
     ...DNS_RULES,
     ...(external.length === 0 ? [] : [{ ports: external }]),
   ];
@@ -168,7 +180,10 @@ export function needsEgressRules({ network }: BuildContext, pods: readonly Label
   return pods.every((labels) => selectors.some((selector) => selects(selector, labels)));
 }
 
-function selects({ matchLabels = {}, matchExpressions = [] }: Selector, labels: Labels): boolean {
+export function selects(
+  { matchLabels = {}, matchExpressions = [] }: Selector,
+  labels: Labels,
+): boolean {
   return (
     Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
     matchExpressions.every(({ key, operator, values = [] }) => {

@@ -22,6 +22,7 @@ export const breachesOf = (parts: PodParts, spec: NetworkSpec): readonly Breach[
   ...ofVariables(parts),
   ...ofPrefixes(parts),
   ...ofReferences(parts, spec),
+  ...ofSigners(parts, spec),
   ...ofVolumes(parts),
   ...ofMountPaths(parts),
   ...ofContainers(parts, spec),
@@ -86,6 +87,24 @@ function ofReferences(parts: PodParts, { validators }: NetworkSpec): readonly Br
       return [[at, `claim ${name} is named like the data of a member; use another claim`]];
     return [];
   });
+}
+
+/** A node that can log in to Vault can have anything signed. */
+function ofSigners(parts: PodParts, { validators: { signer } }: NetworkSpec): readonly Breach[] {
+  if (signer === undefined) return [];
+  const isOfSigners = (name = "") => /-signer(-admin)?$/.test(name);
+  const token = signer.vault?.tokenSecretRef?.name;
+  const ofObjects = referencesIn(parts)
+    .filter(
+      ({ kind, name }) =>
+        (kind === "Secret" && name === token) || (kind !== "ConfigMap" && isOfSigners(name)),
+    )
+    .map(({ at, kind, name }): Breach => [at, `${kind} ${name} is reserved for signers`]);
+  const ofAccount: Breach = [
+    ["serviceAccountName"],
+    "is named like that of signers; use another one",
+  ];
+  return isOfSigners(parts.serviceAccountName) ? [ofAccount, ...ofObjects] : ofObjects;
 }
 
 function ofVolumes(parts: PodParts): readonly Breach[] {

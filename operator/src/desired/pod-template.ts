@@ -18,7 +18,7 @@ import { hasFaultInjection } from "./chaos-secret.ts";
 import type { BuildContext, GenesisFacts, Identity } from "./context.ts";
 import { GENESIS_KEY } from "./genesis-config-map.ts";
 import { intentHash } from "./intent-hash.ts";
-import { NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "./keys-secret.ts";
+import { NODE_KEY_FILE, VALIDATOR_KEY_FILE, VAULT_KEY_FILE } from "./keys-secret.ts";
 import {
   ARCHIVED_HEIGHT_ANNOTATION,
   CONFIG_ANNOTATION,
@@ -28,6 +28,8 @@ import {
   memberLabels,
   NEXT_KEY_ANNOTATION,
   NEXT_KEY_LABEL,
+  NEXT_REFERENCE_ANNOTATION,
+  REFERENCE_ANNOTATION,
   SETTINGS_ANNOTATION,
   TEMPLATE_ANNOTATION,
 } from "./labels.ts";
@@ -48,6 +50,7 @@ import {
   CONFIG_FOLDER,
   CONFIG_NAME,
   DATA_FOLDER,
+  KEY_PATH,
   NEXT_KEY_PATH,
   PEERS_NAME,
 } from "./paths.ts";
@@ -109,6 +112,8 @@ export interface PodInput {
   readonly trust?: Trust | undefined;
   /** The restart requests that the member's StatefulSet already carries (restarts.ts). */
   readonly restarts: Restarts;
+  /** The annotations that name its signer and its keys there, if it uses one. */
+  readonly signer?: Readonly<Record<string, string>> | undefined;
 }
 
 export interface PodTemplate {
@@ -117,6 +122,8 @@ export interface PodTemplate {
   readonly templateHash: string;
   /** The member's configuration file. */
   readonly config: string;
+  /** What it mounts instead of its validator key, if it uses a signer. */
+  readonly keyReference: string | undefined;
 }
 
 /**
@@ -134,6 +141,7 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
     ...defaultContainerOf(podPartsOf(network.spec, member).parts),
     ...template.metadata.annotations,
     ...restartAnnotations(network, restarts),
+    ...input.signer,
     [CONFIG_ANNOTATION]: config,
     ...(settings === undefined ? {} : { [SETTINGS_ANNOTATION]: settings }),
     [GENESIS_HASH_ANNOTATION]: genesis.hash,
@@ -153,7 +161,9 @@ export function podTemplate(context: BuildContext, input: PodInput): PodTemplate
   const later = podSpec(context, input, []);
   const templateHash = intentHash({ labels, annotations, spec: later });
   const withHash = { ...annotations, [TEMPLATE_ANNOTATION]: templateHash };
-  return { template: { metadata: { labels, annotations: withHash }, spec }, templateHash, config };
+  const keyReference = input.signer?.[REFERENCE_ANNOTATION];
+  const metadata = { labels, annotations: withHash };
+  return { template: { metadata, spec }, templateHash, config, keyReference };
 }
 
 /** The spec fields that all pods of a network share. */
@@ -185,15 +195,18 @@ export const CONTAINER_SECURITY = {
   capabilities: { drop: ["ALL"] },
 };
 
-const CONFIG_FIELD = { fieldPath: `metadata.annotations['${CONFIG_ANNOTATION}']` };
-export const CONFIG_SOURCE = {
-  downwardAPI: { items: [{ path: CONFIG_NAME, fieldRef: CONFIG_FIELD }] },
-};
+/** A file with the value of one of the pod's annotations. */
+const annotationSource = (path: string, annotation: string) => ({
+  downwardAPI: {
+    items: [{ path, fieldRef: { fieldPath: `metadata.annotations['${annotation}']` } }],
+  },
+});
+
+export const CONFIG_SOURCE = annotationSource(CONFIG_NAME, CONFIG_ANNOTATION);
+export const REFERENCE_SOURCE = annotationSource(KEY_PATH, REFERENCE_ANNOTATION);
+const NEXT_REFERENCE_SOURCE = annotationSource(NEXT_KEY_PATH, NEXT_REFERENCE_ANNOTATION);
 /** The file is empty until the operator annotates the pod, and changes without a restart. */
-const ARCHIVED_FIELD = { fieldPath: `metadata.annotations['${ARCHIVED_HEIGHT_ANNOTATION}']` };
-const ARCHIVED_SOURCE = {
-  downwardAPI: { items: [{ path: ARCHIVED_HEIGHT_FILE, fieldRef: ARCHIVED_FIELD }] },
-};
+const ARCHIVED_SOURCE = annotationSource(ARCHIVED_HEIGHT_FILE, ARCHIVED_HEIGHT_ANNOTATION);
 
 function podSpec(context: BuildContext, input: PodInput, flags: readonly string[]): JsonObject {
   const { member } = input;
@@ -204,7 +217,10 @@ function podSpec(context: BuildContext, input: PodInput, flags: readonly string[
     ...(isFenced(network.spec, member) ? FENCE : {}),
     ...schedulingOf(network.name, member, template),
     ...withParts(
-      { container: container(context, input, flags), volumes: memberVolumes(network, member) },
+      {
+        container: container(context, input, flags),
+        volumes: memberVolumes(network, member, input.signer !== undefined),
+      },
       podPartsOf(network.spec, member).parts,
     ),
   };
@@ -267,9 +283,19 @@ const SLOW_PROBES = {
 
 const probe = (path: string, pace: JsonObject) => ({ httpGet: { path, port: "ops" }, ...pace });
 
+/** The node does not read this public record. With it, a deleted Secret can be recreated from the pod. */
+const vaultKeySource = (name: string, prefix: string) => ({
+  secret: {
+    name,
+    optional: true,
+    items: [{ key: VAULT_KEY_FILE, path: `keys/${prefix}${VAULT_KEY_FILE}` }],
+  },
+});
+
 export function memberVolumes(
   owner: BuildContext["network"],
   member: Member,
+  usesSigner = false,
 ): readonly JsonObject[] {
   const { name: network } = owner;
   const hasToken = hasFaultInjection(owner);
@@ -278,8 +304,13 @@ export function memberVolumes(
     name: keysName(network, { ...member, keyNumber }),
     items: [{ key: VALIDATOR_KEY_FILE, path: NEXT_KEY_PATH }],
   };
+  const ofNextKey = usesSigner
+    ? [NEXT_REFERENCE_SOURCE, vaultKeySource(nextKey.name, "next-")]
+    : [{ secret: nextKey }];
   const keyFiles =
-    member.role === "Validator" ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE] : [NODE_KEY_FILE];
+    member.role === "Validator" && !usesSigner
+      ? [VALIDATOR_KEY_FILE, NODE_KEY_FILE]
+      : [NODE_KEY_FILE];
   const token = { key: RUNNER_FILES.token, path: RUNNER_FILES.token };
   const peers = { name: peersName(network), items: [{ key: PEERS_NAME, path: PEERS_NAME }] };
   const sources = [
@@ -291,7 +322,8 @@ export function memberVolumes(
         items: keyFiles.map((file) => ({ key: file, path: `keys/${file}` })),
       },
     },
-    ...(keyNumber === undefined ? [] : [{ secret: nextKey }]),
+    ...(usesSigner ? [REFERENCE_SOURCE, vaultKeySource(keysName(network, member), "")] : []),
+    ...(keyNumber === undefined ? [] : ofNextKey),
     ...(hasToken ? [{ secret: { name: chaosSecretName(network), items: [token] } }] : []),
     ...(followsArchive(owner.spec, member) && owner.holdsPruning !== true ? [ARCHIVED_SOURCE] : []),
     ...(hasPeersFile(owner.spec) ? [{ configMap: peers }] : []),

@@ -18,7 +18,11 @@ import { rpcSelector } from "./rpc-servers.ts";
 const HEADLESS = { type: "ClusterIP", clusterIP: "None", publishNotReadyAddresses: true };
 
 /** `tcp` even for HTTP: Istio routes an HTTP port by the Host header, and a pod address there matches no Service. */
-const podPort = (name: string, port: number, targetPort: string | number = name): JsonObject => ({
+export const podPort = (
+  name: string,
+  port: number,
+  targetPort: string | number = name,
+): JsonObject => ({
   name,
   port,
   targetPort,

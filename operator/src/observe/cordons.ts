@@ -108,7 +108,7 @@ function isPinnedTo(volume: KubeObject | undefined, worker: KubeObject): boolean
 const CORDON_TAINT = "node.kubernetes.io/unschedulable";
 
 /** The scheduler may put such a pod back, and each of its successors, too. */
-const toleratesCordon = (pod: KubeObject | undefined): boolean =>
+export const toleratesCordon = (pod: KubeObject | undefined): boolean =>
   listIn(pod?.spec, "tolerations").some(
     (each) =>
       ["", CORDON_TAINT].includes(textIn(each, "key")) &&

@@ -45,7 +45,8 @@ export async function checkAwaited(
     return { fault: `Secret ${secretNameOf(facts)} ${treasury.reason}. Restore it` };
   treasury.key.seed.fill(0);
   const publicKey = toHex(treasury.key.publicKey);
-  const own = await partyEntryOf(options, facts, { address: treasury.address, publicKey });
+  const own = await partyEntryOf(options, facts, { address: treasury.address, publicKey }, genesis);
+  if (own === undefined) return { fault: "the Secret of a validator is gone" };
   if (!own.ok) return { fault: own.reason };
   const difference = entryFault(founding.value, own.value);
   if (difference !== undefined) return { fault: `${difference}. ${NEXT}` };

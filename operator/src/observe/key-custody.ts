@@ -5,12 +5,23 @@
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { formatSeed, loadSeed } from "@timecoin/protocol/crypto/key-file";
-import { generateKeyPair, keyHashOf, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import {
+  generateKeyPair,
+  type KeyPair,
+  keyHashOf,
+  nodeIdOf,
+} from "@timecoin/protocol/crypto/pure-keys";
 import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
 import type { Identity } from "../desired/context.ts";
-import { type KeyFiles, NODE_KEY_FILE, VALIDATOR_KEY_FILE } from "../desired/keys-secret.ts";
+import {
+  type KeyFiles,
+  NODE_KEY_FILE,
+  VALIDATOR_KEY_FILE,
+  VAULT_KEY_FILE,
+} from "../desired/keys-secret.ts";
 import { SIGNS_FOR_ANNOTATION } from "../desired/labels.ts";
 import { keysName, type Member } from "../desired/names.ts";
+import { parseVaultKey, type VaultKey } from "../desired/vault-key.ts";
 import type { Clock } from "../kube/clock.ts";
 import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
@@ -26,16 +37,27 @@ export interface KeyCustodyOptions {
   readonly clock: Clock;
 }
 
-export interface MemberSeeds {
+interface MemberSeeds {
   readonly validatorSeed: Uint8Array | undefined;
   readonly nodeSeed: Uint8Array;
 }
 
-type NetworkRef = { readonly name: string; readonly namespace: string; readonly uid: string };
+/** The keys in a member's Secret. Disposal overwrites the seeds. */
+interface StoredKeys extends Disposable {
+  readonly node: KeyPair;
+  /** Undefined on a full node. */
+  readonly validator: KeyPair | VaultKey | undefined;
+}
+
+export type NetworkRef = {
+  readonly name: string;
+  readonly namespace: string;
+  readonly uid: string;
+};
 type Loaded =
   | {
       readonly ok: true;
-      readonly seeds: MemberSeeds;
+      readonly keys: StoredKeys;
       readonly identity: Identity;
       readonly deleting: boolean;
     }
@@ -79,7 +101,7 @@ export class KeyCustody {
     }
     const loaded = loadedFrom(secret, { network, member });
     if (!loaded.ok) return { state: "Damaged", reason: loaded.reason };
-    wipe(loaded.seeds);
+    loaded.keys[Symbol.dispose]();
     const { identity, deleting } = loaded;
     const createdAt = secret.metadata.creationTimestamp;
     const signsFor = secret.metadata.annotations?.[SIGNS_FOR_ANNOTATION];
@@ -94,11 +116,11 @@ export class KeyCustody {
     return facts;
   }
 
-  /** The member's seeds, read now. The caller wipes them. Undefined if missing or damaged. */
-  async seedsOf(network: NetworkRef, member: Member): Promise<MemberSeeds | undefined> {
+  /** The member's keys, read now. Undefined if missing or damaged. To sign with them, see signing-keys.ts. */
+  async open(network: NetworkRef, member: Member): Promise<StoredKeys | undefined> {
     const secret = await this.#read(network, member);
     const loaded = secret && loadedFrom(secret, { network, member });
-    return loaded?.ok === true ? loaded.seeds : undefined;
+    return loaded?.ok === true ? loaded.keys : undefined;
   }
 
   async #read(network: NetworkRef, member: Member) {
@@ -106,12 +128,6 @@ export class KeyCustody {
     const ref = { kind: KINDS.Secret, namespace: network.namespace, name };
     return await readIfThere(this.#options.http, ref);
   }
-}
-
-/** Overwrites the seeds with zeros. */
-export function wipe({ validatorSeed, nodeSeed }: MemberSeeds): void {
-  validatorSeed?.fill(0);
-  nodeSeed.fill(0);
 }
 
 export function filesOf({ validatorSeed, nodeSeed }: MemberSeeds): KeyFiles {
@@ -127,7 +143,7 @@ export const identityOfSeeds = ({ validatorSeed, nodeSeed }: MemberSeeds): Ident
     validatorSeed && generateKeyPair(validatorSeed).publicKey,
   );
 
-const identityOfKeys = (nodeKey: Uint8Array, validatorKey?: Uint8Array): Identity => ({
+export const identityOfKeys = (nodeKey: Uint8Array, validatorKey?: Uint8Array): Identity => ({
   publicKey: validatorKey && toHex(validatorKey),
   keyHash: toHex(keyHashOf(validatorKey ?? nodeKey)),
   nodeID: nodeIdOf(nodeKey),
@@ -140,11 +156,27 @@ function loadedFrom(
   const deleting = secret.metadata.deletionTimestamp !== undefined || isLeftover(secret, network);
   const node = fileIn(secret, NODE_KEY_FILE);
   if (!node.ok) return node;
-  const validator = member.role === "FullNode" ? undefined : fileIn(secret, VALIDATOR_KEY_FILE);
+  const validator = member.role === "FullNode" ? undefined : validatorKeyIn(secret, node.publicKey);
   if (validator?.ok === false) return validator;
-  const seeds = { validatorSeed: validator?.seed, nodeSeed: node.seed };
-  const identity = identityOfKeys(node.publicKey, validator?.publicKey);
-  return { ok: true, seeds, identity, deleting };
+  const wipe = () => {
+    for (const key of [node, validator]) if (key !== undefined && "seed" in key) key.seed.fill(0);
+  };
+  const identity = {
+    ...identityOfKeys(node.publicKey, validator?.publicKey),
+    ...(validator && "name" in validator && { vaultKey: validator.name }),
+  };
+  return { ok: true, keys: { node, validator, [Symbol.dispose]: wipe }, identity, deleting };
+}
+
+function validatorKeyIn(
+  secret: KubeObject,
+  nodeKey: Uint8Array,
+): LoadedFile | (VaultKey & { readonly ok: true }) {
+  const encoded = secret.data?.[VAULT_KEY_FILE];
+  if (encoded === undefined) return fileIn(secret, VALIDATOR_KEY_FILE);
+  const key = parseVaultKey(decodeText(Buffer.from(encoded, "base64")), nodeKey);
+  const reason = `has a ${VAULT_KEY_FILE} that is damaged, or belongs to another node key`;
+  return key === undefined ? { ok: false, reason } : { ok: true, ...key };
 }
 
 type LoadedFile =

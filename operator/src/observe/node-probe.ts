@@ -3,7 +3,7 @@
  * yields undefined: for the plan that is a fact, not an error. Parsing is lenient, because nodes may be older or newer
  * than the operator.
  */
-import { type Agent } from "node:http";
+import type { Agent } from "node:http";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";
 import { fetchWith, parseJson } from "@timecoin/sdk/http";
 import { FIRST_START_PATH } from "@timecoin/sdk/node/first-start";
@@ -11,13 +11,7 @@ import { NodeStatusSchema } from "@timecoin/sdk/node/status-schema";
 import { probe } from "@timecoin/sdk/ops-client";
 import { boundedArray, createRpcClient, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { z } from "zod";
-
-import {
-  type FinalityFacts,
-  type ReportedRules,
-  type ResponseFacts,
-  type StorageFacts,
-} from "../plan/facts.ts";
+import type { FinalityFacts, ReportedRules, ResponseFacts, StorageFacts } from "../plan/facts.ts";
 
 export interface NodeResponse {
   readonly genesisHash: string;
@@ -46,6 +40,7 @@ export interface NodeResponse {
   /** Absent from a node without rule changes. */
   readonly rules?: ReportedRules;
   readonly turn?: ResponseFacts["turn"];
+  readonly signerProblem?: ResponseFacts["signerProblem"];
   readonly storage?: StorageFacts;
   readonly faults?: readonly { readonly id: string; readonly endsAtMs: number }[] | undefined;
 }
@@ -109,6 +104,14 @@ const StatusSchema = z.object({
       .nullish()
       .catch(null),
     nextPublicKey: z.string().nullish(),
+    signer: orAbsent(
+      z.object({
+        problem: z.object({
+          code: z.string().max(40),
+          reason: z.string().transform((text) => text.slice(0, 300)),
+        }),
+      }),
+    ),
   }),
   peers: z.object({ connected: z.int() }).optional().catch(undefined),
   sync: z
@@ -151,6 +154,7 @@ export async function askStatus(
     isStateLost: self.signState === "lost",
     firstStartNonce: self.firstStartNonce,
     nextKey: self.nextPublicKey,
+    ...(self.signer && { signerProblem: self.signer.problem }),
     isCaughtUp: parsed.data.sync?.state === "caughtUp",
     membersHash: validators?.listHash ?? validators?.membersHash,
     signedRecently: validators?.signedRecently ?? [],

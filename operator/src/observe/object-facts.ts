@@ -6,6 +6,7 @@ import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import { NETWORK_KIND } from "../api/network.ts";
 import { parseNode } from "../api/node.ts";
 import { RELEASE_GATE } from "../desired/bound-pod.ts";
+import { SIGNER_CHECK } from "../desired/check-pod.ts";
 import { intentOf } from "../desired/intent-hash.ts";
 import {
   ARCHIVED_HEIGHT_ANNOTATION,
@@ -16,6 +17,7 @@ import {
   NEXT_KEY_LABEL,
   RELEASED_ANNOTATION,
   SETTINGS_ANNOTATION,
+  SIGNER_ANNOTATION,
   SIGNS_FOR_ANNOTATION,
   TASK_LABEL,
   TEMPLATE_ANNOTATION,
@@ -59,6 +61,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
   const keyNumber = annotations[KEY_NUMBER_ANNOTATION];
   const next = annotations[NEXT_KEY_ANNOTATION];
   const settingsHash = annotations[SETTINGS_ANNOTATION];
+  const signer = annotations[SIGNER_ANNOTATION];
   const archived = annotations[ARCHIVED_HEIGHT_ANNOTATION];
   const suspects = [...stuckInitContainers(pod), ...own, ...containers];
   return {
@@ -71,6 +74,7 @@ export function podFactsOf(pod: KubeObject): PodFacts {
     templateHash: pod.metadata.annotations?.[TEMPLATE_ANNOTATION] ?? "",
     ...(settingsHash === undefined ? {} : { settingsHash }),
     ...(archived === undefined ? {} : { archivedHeight: Number(archived) || 0 }),
+    ...(signer === undefined ? {} : { signer }),
     ...initIn(pod.spec),
     nodeName: textIn(pod.spec, "nodeName"),
     waiting: waitingReason(suspects, conditions),
@@ -136,7 +140,8 @@ const stuckInitContainers = (pod: KubeObject) =>
     (each) => !STARTING.has(textIn(objectIn(objectIn(each, "state"), "waiting"), "reason")),
   );
 
-const nodeContainerOf = (pod: KubeObject) => listIn(pod.status, "containerStatuses").find(isNode);
+export const nodeContainerOf = (pod: KubeObject) =>
+  listIn(pod.status, "containerStatuses").find(isNode);
 
 export const nodeContainerIn = (podSpec: JsonObject | undefined) =>
   withoutSidecars(listIn(podSpec, "containers"))[0];
@@ -158,7 +163,7 @@ export const checkFactsOf = (pods: Iterable<KubeObject>): readonly CheckFacts[] 
       const { image, noNode } = podFactsOf(pod);
       const message = textIn(objectIn(state, "terminated"), "message");
       const [, newest] = /^rules (\d{1,5})$/.exec(message) ?? [];
-      const failure = hasPassed ? "" : checkFailure(pod, state);
+      const failure = hasPassed ? "" : signerCheckFailure(pod) || checkFailure(pod, state);
       const rules = newest === undefined ? {} : { newestRules: Number(newest) };
       return { name, uid, hasPassed, imageID, image, noNode, failure, ...rules };
     });
@@ -191,6 +196,16 @@ function bindingOf({ metadata, spec }: KubeObject): Pick<WorkerFacts, "binding">
 }
 
 const MAX_MESSAGE_CHARS = 400;
+
+function signerCheckFailure(pod: KubeObject): string {
+  const own = listIn(pod.status, "initContainerStatuses").find(({ name }) => name === SIGNER_CHECK);
+  const state = objectIn(own, "state");
+  const { exitCode, reason } = objectIn(state, "terminated");
+  if (own === undefined || exitCode === 0) return "";
+  return reason === "Error"
+    ? "the image has no `timed signer`, which spec.validators.signer needs"
+    : checkFailure(pod, state);
+}
 
 function checkFailure(pod: KubeObject, state: JsonObject): string {
   const reported = [pod.status, objectIn(state, "terminated"), objectIn(state, "waiting")].find(
@@ -290,10 +305,11 @@ export function claimFactsOf(claim: KubeObject): ClaimFacts {
 }
 
 /** The restarts that a StatefulSet's pod template asks for. */
-export function restartsOf(statefulSet: KubeObject | undefined): Restarts {
-  const template = objectIn(statefulSet?.spec, "template");
-  return restartsIn(objectIn(objectIn(template, "metadata"), "annotations"));
-}
+export const restartsOf = (statefulSet: KubeObject | undefined): Restarts =>
+  restartsIn(podAnnotationsOf(statefulSet));
+
+export const podAnnotationsOf = (statefulSet: KubeObject | undefined): JsonObject =>
+  objectIn(objectIn(objectIn(statefulSet?.spec, "template"), "metadata"), "annotations");
 
 export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
   // A terminating StatefulSet creates no more pods, so it never counts as up to date.
@@ -301,6 +317,7 @@ export function workloadFactsOf(statefulSet: KubeObject): WorkloadFacts {
   const observed = statefulSet.status?.["observedGeneration"];
   return {
     ...initIn(objectIn(objectIn(statefulSet.spec, "template"), "spec")),
+    ...(SIGNER_ANNOTATION in podAnnotationsOf(statefulSet) && { usesSigner: true }),
     intent: intentOf(statefulSet) ?? "",
     observed: typeof observed === "number" && observed >= (statefulSet.metadata.generation ?? 0),
   };

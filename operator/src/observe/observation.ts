@@ -9,6 +9,7 @@ import type { GenesisReader } from "./genesis-reader.ts";
 import type { KeyCustody } from "./key-custody.ts";
 import type { NamespaceReader } from "./namespace-facts.ts";
 import type { ParsedNodes } from "./object-facts.ts";
+import type { SignerAdmin } from "./signer-admin.ts";
 import type { Reflectors } from "./stores.ts";
 import type { WorkerZones } from "./worker-zones.ts";
 
@@ -16,6 +17,7 @@ export interface ObserveOptions {
   readonly http: KubeHttp;
   readonly reflectors: Reflectors;
   readonly custody: KeyCustody;
+  readonly signers: SignerAdmin;
   readonly genesisReader: GenesisReader;
   readonly namespaces: NamespaceReader;
   readonly workerZones: WorkerZones;
@@ -33,6 +35,8 @@ export interface LiveObjects {
   readonly pods: Children;
   readonly nodes: Children;
   readonly groups: Children;
+  /** By "KIND NAME". */
+  readonly signers: Children;
 }
 
 export interface Observation {

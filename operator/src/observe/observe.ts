@@ -17,17 +17,18 @@ import { FENCE_GATE } from "../desired/pod-template.ts";
 import { portsOf } from "../desired/ports.ts";
 import { formatRoster } from "../desired/roster.ts";
 import type { KubeObject } from "../kube/types.ts";
-import type {
-  ChainState,
-  ClaimFacts,
-  Facts,
-  GenesisState,
-  IdentityFacts,
-  MemberFacts,
-  PodFacts,
-  WorkloadFacts,
+import {
+  type ChainState,
+  type ClaimFacts,
+  type Facts,
+  type GenesisState,
+  type IdentityFacts,
+  isFirstClaim,
+  type MemberFacts,
+  type PodFacts,
+  type SignerFacts,
+  type WorkloadFacts,
 } from "../plan/facts.ts";
-import { isFirstClaim } from "../plan/facts.ts";
 import { mustAwaitTrust, needsLightClient, trustedBlocksOf } from "../plan/health/trusted-block.ts";
 import { findsNoData } from "../plan/keys/custody.ts";
 import { mustHoldPruning } from "../plan/storage/copies.ts";
@@ -60,7 +61,15 @@ import {
 import type { LiveObjects, Observation, ObserveOptions } from "./observation.ts";
 import { withKeptPins, withoutPin } from "./pins.ts";
 import { reservationsOf } from "./reservations.ts";
-import { CHILD_KINDS, childrenOf, experimentsOn, type Reflectors, tasksOn } from "./stores.ts";
+import { readSigners } from "./signer-facts.ts";
+import {
+  CHILD_KINDS,
+  childrenOf,
+  experimentsOn,
+  type Reflectors,
+  signerObjectsOf,
+  tasksOn,
+} from "./stores.ts";
 import { isConfirmedBy, type KnownList } from "./validator-list.ts";
 
 /**
@@ -121,7 +130,8 @@ export async function observe(
   const tasks = tasksOn(options.reflectors, key);
   const held = withHeldImages(await options.namespaces.withFacts(network), members, live);
   const found = { network: held, genesis, live, ...keys, leftovers, experiments, tasks };
-  const observation = factsFrom(options, { ...found, genesisObject });
+  const signers = await readSigners(options, { network, members, live }, from);
+  const observation = factsFrom(options, { ...found, genesisObject, signers });
   return from === "Stores" ? observation : await withBackup(options, observation);
 }
 
@@ -156,7 +166,7 @@ interface FactSources extends Pick<ObserveOptions, "clock" | "parsedNodes"> {
 
 type Found = Pick<Facts, "network" | "genesis" | "leftovers"> &
   Partial<Pick<Facts, "experiments" | "tasks"> & Pick<Observation, "genesisObject">> &
-  Pick<ReadContext, "live" | keyof Identities>;
+  Pick<ReadContext, "live" | "signers" | keyof Identities>;
 
 /** Derives the facts from objects that were already read, as the plugin does too. */
 export function factsFrom(options: FactSources, found: Found): Observation {
@@ -171,6 +181,7 @@ export function factsFrom(options: FactSources, found: Found): Observation {
   const chainStates = chainStatesOf(genesis, list);
   const current = currentKeysOf(genesis, list);
   const read = { ...found, options, network, key, chainStates, current, list };
+  const others = [...found.signers].filter(([name]) => !members.some((each) => each.name === name));
   const facts: Facts = {
     nowMs: options.clock.epochMs(),
     network,
@@ -179,6 +190,7 @@ export function factsFrom(options: FactSources, found: Found): Observation {
     refusal: undefined,
     members: members.map((member) => withoutPin(network, memberFacts(read, member))),
     removedFullNodes: foundBeside(members, live, "FullNode").map(({ name }) => name),
+    ...(others.length > 0 && { otherSigners: new Map(others) }),
     checks: checkFactsOf(live.pods.values()),
     leftovers,
     experiments,
@@ -191,11 +203,14 @@ export function factsFrom(options: FactSources, found: Found): Observation {
 }
 
 function leftoversOf(reflectors: Reflectors, network: TimeCoinNetwork): readonly string[] {
-  return CHILD_KINDS.flatMap((kind) =>
-    [...childrenOf(reflectors, kind, network).values()]
-      .filter((child) => isLeftover(child, network))
-      .map(({ metadata }) => `${kind} ${metadata.name}`),
+  const children = CHILD_KINDS.flatMap((kind) =>
+    [...childrenOf(reflectors, kind, network)].map(
+      ([name, child]) => [`${kind} ${name}`, child] as const,
+    ),
   );
+  return [...children, ...signerObjectsOf(reflectors, network)]
+    .filter(([, child]) => isLeftover(child, network))
+    .map(([text]) => text);
 }
 
 function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObjects {
@@ -206,6 +221,7 @@ function liveObjects(reflectors: Reflectors, network: TimeCoinNetwork): LiveObje
     pods: childrenOf(reflectors, "Pod", network),
     nodes: childrenOf(reflectors, "TimeCoinNode", network),
     groups: childrenOf(reflectors, "TimeCoinGroup", network),
+    signers: signerObjectsOf(reflectors, network),
   };
 }
 
@@ -226,6 +242,7 @@ interface ReadContext extends Identities {
   readonly key: string;
   readonly live: LiveObjects;
   readonly genesis: GenesisState;
+  readonly signers: ReadonlyMap<string, SignerFacts>;
   readonly list: KnownList | undefined;
   readonly chainStates: ReadonlyMap<string, ChainState>;
   readonly current: ReadonlySet<string> | undefined;
@@ -243,6 +260,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     identity.state === "Present" ? identity.createdAt : undefined,
     live.configMaps.get(genesisName(network.name))?.metadata.creationTimestamp,
   ];
+  const signer = read.signers.get(member.name);
   const claimFacts = claim && sizedClaimFactsOf(claim);
   const transfer = live.claims.get(transferName(network.name, member.name));
   const { genesis, network: owner, list, options } = read;
@@ -258,6 +276,7 @@ function memberFacts(read: ReadContext, member: Member): MemberFacts {
     identity,
     nextIdentity: read.nextIdentities?.get(member.name),
     claim: claimFacts,
+    ...(signer && { signer }),
     ...(transfer && { transfer: transferFactsOf(transfer) }),
     workload: statefulSet && workloadFacts(statefulSet),
     wanted: undefined,
@@ -350,6 +369,7 @@ export function responseFactsOf(
             aloneMs: aloneSinceMs === undefined ? undefined : collected.askedAtMs - aloneSinceMs,
             rules: status.rules,
             turn: status.turn,
+            signerProblem: status.signerProblem,
             ...status.storage,
             finality: collected.finality,
           },

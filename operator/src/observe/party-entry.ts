@@ -6,26 +6,29 @@ import {
   treasuryFunding,
   validatorNameOf,
 } from "@timecoin/protocol/consortium/party-entry";
-import { fail, type Result } from "@timecoin/protocol/types/errors";
+import type { Genesis } from "@timecoin/protocol/genesis";
+import type { Result } from "@timecoin/protocol/types/errors";
 import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import { tierOfGroup } from "../api/group-spec.ts";
 import { coinsOf, type GenesisTreasury } from "../desired/genesis-config-map.ts";
 import { outsideAddressOf, peerEntryOf } from "../desired/outside-address.ts";
 import type { Facts } from "../plan/facts.ts";
 import { genesisValidators, newestKeys } from "./genesis-validators.ts";
-import type { ObserveOptions } from "./observation.ts";
+import type { KeySources } from "./signing-keys.ts";
 
+/** Undefined while a key cannot be used. With `proven`, the entry serves only for a comparison with that genesis. */
 export async function partyEntryOf(
-  options: Pick<ObserveOptions, "custody">,
+  options: KeySources,
   facts: Facts,
   treasury: GenesisTreasury,
-): Promise<Result<PartyEntry>> {
+  proven?: Genesis,
+): Promise<Result<PartyEntry> | undefined> {
   const { spec } = facts.network;
   const { id: chainId, profile, genesis } = spec.chain;
   const { owner = treasury.address, allocations = [] } = genesis.awaited ?? {};
   const party = spec.consortium?.party ?? "";
-  const keys = await genesisValidators(options, facts, await newestKeys(options, facts));
-  if (keys === undefined) return fail("PARTY_INVALID", "the Secret of a validator is gone");
+  const keys = await genesisValidators(options, facts, await newestKeys(options, facts), proven);
+  if (keys === undefined) return undefined;
   const validators = keys.map((each) => {
     const subject = facts.members.find(({ member }) => member.name === each.name);
     const tier = tierOfGroup(spec.validators, subject?.member.group ?? "");

@@ -6,7 +6,13 @@
 
 import { z } from "zod";
 import { hasFaultInjection } from "../desired/chaos-secret.ts";
-import { chaosSecretName, keysName, treasuryName } from "../desired/names.ts";
+import {
+  chaosSecretName,
+  keysName,
+  signerAdminName,
+  signerName,
+  treasuryName,
+} from "../desired/names.ts";
 import { TerminalError } from "../kube/controller/controller.ts";
 import { eachLimited } from "../kube/each-limited.ts";
 import { KubeError } from "../kube/errors.ts";
@@ -14,7 +20,7 @@ import type { KubeHttp } from "../kube/http.ts";
 import { KINDS } from "../kube/kinds.ts";
 import { readIfThere } from "../kube/read-if-there.ts";
 import type { KubeObject } from "../kube/types.ts";
-import type { Facts } from "../plan/facts.ts";
+import { type Facts, isValidator } from "../plan/facts.ts";
 import { type Quota, quotaFault } from "../plan/validation/quota.ts";
 import { lruCache } from "./lru.ts";
 
@@ -85,6 +91,12 @@ function secretNamesOf({ network, members }: Facts): readonly string[] {
   return [
     ...members.map(({ member }) => keysName(name, member)),
     ...(spec.validators.membership.treasurySecretRef === undefined ? [treasuryName(name)] : []),
+    ...(spec.validators.signer === undefined
+      ? []
+      : [
+          signerAdminName(name),
+          ...members.filter(isValidator).map(({ member }) => signerName(name, member.name)),
+        ]),
     ...(hasFaultInjection(network) ? [chaosSecretName(name)] : []),
   ];
 }

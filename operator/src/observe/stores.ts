@@ -17,6 +17,7 @@ import {
   NETWORK_LABEL,
   NEXT_KEY_LABEL,
   RUNNER_LABEL,
+  SIGNER_LABEL,
 } from "../desired/labels.ts";
 import type { Clock, Random } from "../kube/clock.ts";
 import type { Source } from "../kube/controller/controller.ts";
@@ -86,7 +87,15 @@ export function makeReflectors(input: ReflectorInput): Reflectors {
     };
     const keepsOwners = isChildKind(name) || name === "TimeCoinChaos";
     const store = new ObjectStore({
-      labels: [NETWORK_LABEL, RUNNER_LABEL, FAUCET_LABEL, BUCKET_LABEL, KEY_LABEL, NEXT_KEY_LABEL],
+      labels: [
+        NETWORK_LABEL,
+        RUNNER_LABEL,
+        FAUCET_LABEL,
+        SIGNER_LABEL,
+        BUCKET_LABEL,
+        KEY_LABEL,
+        NEXT_KEY_LABEL,
+      ],
       keepsOwners,
     });
     return [name, new Reflector({ ...rest, scope, store })] as const;
@@ -123,6 +132,7 @@ function networkKey({ metadata }: KubeObject): readonly string[] {
   const network =
     metadata.labels?.[NETWORK_LABEL] ??
     metadata.labels?.[FAUCET_LABEL] ??
+    metadata.labels?.[SIGNER_LABEL] ??
     metadata.labels?.[BUCKET_LABEL];
   return network === undefined ? [] : [`${metadata.namespace}/${network}`];
 }
@@ -171,14 +181,17 @@ export const tasksOn = (reflectors: Reflectors, key: string): readonly TimeCoinT
     .filter((task) => "spec" in task)
     .filter(({ spec }) => spec.action !== "Backup");
 
-/** The objects of one kind that belong to a network, by name. */
+/** The objects of one kind that belong to a network, by name, without those of its signers. */
 export function childrenOf(
   reflectors: Reflectors,
   kind: ChildKind,
   network: { readonly name: string; readonly namespace: string },
 ): ReadonlyMap<string, KubeObject> {
   const labelled = reflectors[kind].store.byLabel(NETWORK_LABEL, network.name);
-  const own = labelled.filter(({ metadata }) => metadata.namespace === network.namespace);
+  const own = labelled.filter(
+    ({ metadata }) =>
+      metadata.namespace === network.namespace && metadata.labels?.[SIGNER_LABEL] === undefined,
+  );
   return new Map(own.map((object) => [object.metadata.name ?? "", object]));
 }
 
@@ -191,3 +204,26 @@ export function childOf(
   const object = store.get(`${network.namespace}/${name}`);
   return object?.metadata.labels?.[NETWORK_LABEL] === network.name ? object : undefined;
 }
+
+/** The operator creates one of each for a signer, beside its Secret. */
+export const SIGNER_KINDS = [
+  "StatefulSet",
+  "PersistentVolumeClaim",
+  "Service",
+  "NetworkPolicy",
+  "ServiceAccount",
+] as const;
+
+/** The objects of a network's signers, by "KIND NAME". */
+export const signerObjectsOf = (
+  reflectors: Reflectors,
+  network: { readonly name: string; readonly namespace: string },
+): ReadonlyMap<string, KubeObject> =>
+  new Map(
+    [...SIGNER_KINDS, "Pod" as const].flatMap((kind) =>
+      reflectors[kind].store
+        .byLabel(SIGNER_LABEL, network.name)
+        .filter(({ metadata }) => metadata.namespace === network.namespace)
+        .map((object) => [`${kind} ${object.metadata.name}`, object] as const),
+    ),
+  );

@@ -33,6 +33,7 @@ export interface Decision {
   readonly upgrade: UpgradeDecision;
   readonly rules?: RulesDecision;
   readonly storage?: StorageDecision;
+  readonly signers?: SignersDecision;
   /** The three kinds of permit, as they are to be written to the status (permits/holder.ts). */
   readonly disruptions: readonly Disruption[];
   readonly experiment: ExperimentPermit | undefined;
@@ -112,6 +113,8 @@ export interface Causes {
   readonly isolated: readonly string[];
   /** Members whose claims are in phase Lost, each with its next step. */
   readonly lostVolumes: readonly string[];
+  /** Signers that do not work. */
+  readonly signers?: readonly string[];
   /** The failing members that have peers. */
   readonly failing: readonly string[];
 }
@@ -166,6 +169,20 @@ interface StorageDecision {
   /** Removed full nodes keep their pods and claims, because they may have the last copy of the old blocks. */
   readonly keepsRemoved: boolean;
   readonly status: StorageStatus | undefined;
+}
+
+/** Each list has the names of validators. A signer that is in use stops through `Decision.evict`. */
+export interface SignersDecision {
+  /** Their signers' Secrets, Services, policies and claims are kept as intended. */
+  readonly keep: readonly string[];
+  readonly applyWorkloads: readonly string[];
+  /** Outdated signers that no node uses. */
+  readonly evict: readonly string[];
+  /** Signers that still serve an earlier chain. */
+  readonly serve: readonly string[];
+  /** Signers whose volume binds them to a worker on which they cannot run. */
+  readonly replaceClaims: readonly string[];
+  readonly remove: readonly string[];
 }
 
 interface RulesDecision {

@@ -14,6 +14,7 @@ import type { ChainKey, Holder } from "../api/reservation.ts";
 import type { TimeCoinTask } from "../api/task.ts";
 import type { GenesisFacts, Identity } from "../desired/context.ts";
 import type { Member } from "../desired/names.ts";
+import type { SignerIds } from "../desired/signer-pod.ts";
 
 /** A key Secret: present, missing, unusable, or not read. */
 export type IdentityFacts =
@@ -81,6 +82,8 @@ export interface WorkloadFacts {
   readonly observed: boolean;
   /** What others have added to its pod template, e.g. "kubectl-patch has written nodeSelector". The operator leaves it. */
   readonly additions?: string;
+  /** Its template names a signer. */
+  readonly usesSigner?: true;
   /** Its template has `--init`, from an operator before 0.2.0. */
   readonly hasInit?: true;
 }
@@ -103,6 +106,8 @@ export interface PodFacts {
   readonly awaitsTrust?: true;
   /** The hash of its template.settings, if it has any. */
   readonly settingsHash?: string;
+  /** The address of the signer that its node uses. */
+  readonly signer?: string;
   /** Its node prunes no block above this height. */
   readonly archivedHeight?: number;
   /** The container other than the node's that `waiting` is about, or that alone keeps the pod from being ready. */
@@ -128,6 +133,31 @@ export interface PodFacts {
   /** The container's last exit, if it was a crash. `cause`: the node's error code, OOMKilled, or "exit code N". */
   readonly crash?: { readonly cause: string; readonly atMs: number };
   readonly createdAtMs: number;
+}
+
+export interface SignerPodFacts extends PodFacts {
+  /** Undefined until it listens. */
+  readonly address?: string | undefined;
+  /** Its settings for Vault. */
+  readonly vaultAddress?: string | undefined;
+  readonly vaultKey?: string | undefined;
+  /** Its image has refused the command line. */
+  readonly lacksCommand?: boolean;
+}
+
+/** A validator's signer (docs/adr/0096). */
+export interface SignerFacts {
+  /** Undefined while its Secret or the administrator's is missing or unusable, and if the spec has no signers. */
+  readonly ids?: SignerIds | undefined;
+  /** Why one of these Secrets is unusable, or why the operator's last request to the signer has failed. */
+  readonly problem?: string | undefined;
+  readonly claim: ClaimFacts | undefined;
+  readonly workload: WorkloadFacts | undefined;
+  /** Undefined while its keys are unknown, and if it is not to exist. */
+  readonly wanted: MemberFacts["wanted"];
+  readonly pod: SignerPodFacts | undefined;
+  /** Its pod is on a cordoned worker, and its next one would avoid that worker. */
+  readonly isCordoned?: boolean;
 }
 
 /** A pod that pulls and checks a new image. */
@@ -195,6 +225,8 @@ export interface ResponseFacts extends StorageFacts {
   readonly firstHeight: number;
   /** How long its responses have shown no peer; undefined while it has one. */
   readonly aloneMs?: number | undefined;
+  /** Why its signer does not sign. */
+  readonly signerProblem?: { readonly code: string; readonly reason: string } | undefined;
   /** The source of RPC connections that it has limited lately. */
   readonly limitedPeer?: ReportedStatus["limitedPeer"];
   /** Undefined from a node without rule changes. */
@@ -272,6 +304,8 @@ export interface MemberFacts {
   readonly nextIdentity?: IdentityFacts | undefined;
   readonly claim: ClaimFacts | undefined;
   readonly transfer?: TransferFacts | undefined;
+  /** Absent if the spec asks for none, and none is left. */
+  readonly signer?: SignerFacts;
   readonly workload: WorkloadFacts | undefined;
   /** What the workload should be; undefined until genesis and identity are known. */
   readonly wanted: { readonly intent: string; readonly templateHash: string } | undefined;
@@ -343,6 +377,8 @@ export interface Facts {
   readonly members: readonly MemberFacts[];
   /** The full nodes that the spec no longer has, and that still have a StatefulSet. */
   readonly removedFullNodes?: readonly string[];
+  /** By name, the signers of those who are not members: of the next validator, and of former ones. */
+  readonly otherSigners?: ReadonlyMap<string, SignerFacts>;
   /** By member name, for validators that could run now. Absent in the plugin and the task controller. */
   readonly reservations?: ReadonlyMap<string, ReservationFacts>;
   /** Absent in the plugin and the task controller. */

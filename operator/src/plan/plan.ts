@@ -9,7 +9,7 @@ import { withTurnBudget } from "./consortium/turn-budget.ts";
 import type { Decision, UpgradeDecision } from "./decision.ts";
 import { budgetFigures } from "./drain/budget.ts";
 import { withDrain, withMovesDue } from "./drain/drain.ts";
-import { type Facts, type MemberFacts } from "./facts.ts";
+import type { Facts, MemberFacts } from "./facts.ts";
 import { causesOf, failures } from "./health/failing.ts";
 import {
   faultTolerantState,
@@ -38,6 +38,7 @@ import { NOT_BLOCKED, planRollout, type RolloutDecision } from "./permits/rollou
 import { withTask } from "./permits/tasks.ts";
 import { changeInProgress } from "./progress.ts";
 import { withRules } from "./rules/rules.ts";
+import { withSigners } from "./signers/signers.ts";
 import { withStorage } from "./storage/storage.ts";
 import { planAtHeight } from "./upgrade/at-height.ts";
 import { withIgnoredTag } from "./upgrade/digest-unchanged.ts";
@@ -69,7 +70,8 @@ export function plan(facts: Facts): Decision {
   decision = withIgnoredTag(facts, decision);
   decision = withReservations(facts, decision);
   decision = withStorage(facts, decision);
-  return withRules(facts, decision);
+  decision = withRules(facts, decision);
+  return withSigners(facts, decision);
 }
 
 function planRunning(all: Facts): Decision {

@@ -5,8 +5,7 @@ import { isFenced } from "../api/lifecycle-spec.ts";
 import type { Disruption } from "../api/network-status.ts";
 import { counted, shareOf } from "../api/wording.ts";
 import type { UpgradeDecision } from "./decision.ts";
-import type { Facts, MemberFacts } from "./facts.ts";
-import { isFirstClaim, isStopped, isVoter } from "./facts.ts";
+import { type Facts, isFirstClaim, isStopped, isVoter, type MemberFacts } from "./facts.ts";
 import { isStuck, whatFails } from "./health/failing.ts";
 import { healthOf } from "./health/health.ts";
 import { canEverStopOne } from "./health/quorum.ts";
@@ -15,8 +14,8 @@ import { genesisDecision } from "./keys/custody.ts";
 import { awaitsFirstStart } from "./keys/first-start.ts";
 import { awaitingGenesis } from "./keys/founding.ts";
 import type { ScalingDecision } from "./membership/scaling.ts";
-import type { RolloutDecision } from "./permits/rollout.ts";
-import { membersToUpdate, outdatedMembers } from "./permits/rollout.ts";
+import { membersToUpdate, outdatedMembers, type RolloutDecision } from "./permits/rollout.ts";
+import { awaitingSigners, lacksSigner } from "./signers/signer-state.ts";
 
 /** In order of precedence: an awaited genesis, an upgrade, a rollout, the first start of members, scaling. */
 export function changeInProgress(facts: Facts, steps: Steps): ConditionState {
@@ -79,6 +78,15 @@ function membersProgress(
     const message = stuck === undefined ? count : `${count}; ${whatFails(facts, stuck)}`;
     return { status: "True", reason: "Creating", message };
   }
+  const moving = awaitingSigners(facts).length;
+  if (moving > 0) {
+    const message = counted(
+      moving,
+      "validator waits for its signer",
+      "validators wait for their signers",
+    );
+    return { status: "True", reason: "RollingOut", message };
+  }
   if (progress !== undefined) return { status: "True", reason: "Scaling", message: progress };
   return { status: "False", reason: "Complete", message: completeText(facts) };
 }
@@ -86,7 +94,7 @@ function membersProgress(
 /** A validator on its first claim is ready before it is granted its first start. */
 function hasStarted(facts: Facts, subject: MemberFacts): boolean {
   const { member, claim, pod, response } = subject;
-  if (pod?.ready !== true || awaitsFirstStart(facts, subject)) return false;
+  if (pod?.ready !== true || awaitsFirstStart(facts, subject) || lacksSigner(subject)) return false;
   return response !== undefined || !isFirstClaim(facts.genesis, member, claim);
 }
 

@@ -3,6 +3,7 @@
  * is replaced by its error, because the bundle is needed when something is broken.
  */
 import pLimit from "p-limit";
+import { SIGNER_LABEL } from "../desired/labels.ts";
 import { podFactsOf } from "../observe/object-facts.ts";
 import { CHILD_KINDS } from "../observe/stores.ts";
 import { type Output, writePrivate } from "./output.ts";
@@ -22,7 +23,11 @@ const failed = (error: unknown) => ({ error: (error as Error).message });
 
 export async function diagnose(view: View, file: string): Promise<Output> {
   const { kubectl, network } = view;
-  const pods = await childrenBy(view, ["Pod"]);
+  const signers =
+    network.status.signers === undefined
+      ? []
+      : await listBy(kubectl, ["pods", `--selector=${SIGNER_LABEL}=${network.name}`]);
+  const pods = [...(await childrenBy(view, ["Pod"])), ...signers];
   const others = await childrenBy(
     view,
     CHILD_KINDS.filter((kind) => kind !== "Pod"),

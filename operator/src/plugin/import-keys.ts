@@ -34,6 +34,11 @@ export async function importKeys(
     lines: [
       `created Secret ${secret.metadata.name}: validator key ${fingerprint}, node id ${nodeID}`,
       "Never start another node with these keys.",
+      ...(network.spec.validators.signer?.vault === undefined
+        ? []
+        : [
+            "The key stays in this Secret. To replace it with one in Vault, set keys.source to Generate and run a RotateKey task.",
+          ]),
     ],
   };
 }

@@ -12,14 +12,23 @@ import { memberNamed, type View } from "./view.ts";
 
 export function showKeys(view: View, member: string | undefined): Output {
   const members = member === undefined ? view.members : [memberNamed(view, member)];
-  const value = members.map(({ name, publicKey, nodeID }) => ({
+  const value = members.map(({ name, publicKey, nodeID, signer, vaultKey }) => ({
     name,
     fingerprint: publicKey && toHex(keyHashOf(fromHex(publicKey))),
     publicKey,
     nodeID,
+    signer,
+    vaultKey,
   }));
-  const rows = value.map(({ name, fingerprint, nodeID }) => [name, fingerprint, nodeID]);
-  const lines = columns([["MEMBER", "VALIDATOR KEY", "NODE ID"], ...rows]);
+  const hasSigners = value.some(({ signer, vaultKey }) => (signer ?? vaultKey) !== undefined);
+  const rows = value.map(({ name, fingerprint, nodeID, vaultKey }) => [
+    name,
+    fingerprint,
+    nodeID,
+    fingerprint && (vaultKey === undefined ? "Secret" : `Vault: ${vaultKey}`),
+  ]);
+  const table = [["MEMBER", "VALIDATOR KEY", "NODE ID", "KEPT IN"], ...rows];
+  const lines = columns(hasSigners ? table : table.map((row) => row.slice(0, -1)));
   if (members.some(({ conditions }) => conditions === undefined))
     lines.push("A starting member has no status yet. Its keys are shown once it has one.");
   return { value, lines };
@@ -32,6 +41,11 @@ export async function exportKey(
 ): Promise<Output> {
   if (member === undefined) throw new PluginError("PLUGIN_USAGE", "--export needs a member");
   const subject = memberNamed(view, member);
+  if (subject.vaultKey !== undefined && !isNodeKey)
+    throw new PluginError(
+      "PLUGIN_USAGE",
+      `the validator key of ${member} is the transit key ${subject.vaultKey}, and cannot leave Vault. Back up Vault, and Secret ${subject.keySecret}`,
+    );
   const name = subject.keySecret ?? keysName(view.network.name, subject);
   const secret = await view.kubectl.run(["get", "secrets", name, "--output=json"]);
   const key = isNodeKey ? NODE_KEY_FILE : VALIDATOR_KEY_FILE;

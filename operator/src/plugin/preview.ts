@@ -170,6 +170,13 @@ function stepsOf(
     .map(({ member, pod }) => {
       const subject = member.name;
       if (isFenced(spec, member)) return { action: "stop", subject, why: "it is fenced" };
+      const hasSigner = pod?.signer !== undefined;
+      if (member.role === "Validator" && hasSigner !== (spec.validators.signer !== undefined))
+        return {
+          action: "replace",
+          subject,
+          why: `its key moves to its ${hasSigner ? "node" : "signer"}`,
+        };
       const why = restarting.has(pod?.name)
         ? "a restart was requested"
         : "its pod differs from the spec";

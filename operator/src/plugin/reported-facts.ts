@@ -5,15 +5,28 @@
 
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { build, WorkloadCache } from "../controllers/shared/build.ts";
-import { KEY_LABEL } from "../desired/labels.ts";
-import { genesisName, workloadName } from "../desired/names.ts";
+import {
+  KEY_LABEL,
+  SIGNER_ID_ANNOTATION,
+  SIGNER_LABEL,
+  SIGNER_TEMPLATE_ANNOTATION,
+} from "../desired/labels.ts";
+import { genesisName, podName, signerName, workloadName } from "../desired/names.ts";
 import { systemClock } from "../kube/clock.ts";
 import type { KubeObject } from "../kube/types.ts";
 import { GenesisReader } from "../observe/genesis-reader.ts";
 import { userOf } from "../observe/namespace-facts.ts";
-import { listIn, textIn } from "../observe/object-facts.ts";
+import { listIn, objectIn, podAnnotationsOf, podFactsOf, textIn } from "../observe/object-facts.ts";
+import type { LiveObjects } from "../observe/observation.ts";
 import { factsFrom } from "../observe/observe.ts";
-import type { Facts, GenesisState, IdentityFacts, MemberFacts } from "../plan/facts.ts";
+import { signerFactsOf, signerFlag } from "../observe/signer-facts.ts";
+import type {
+  Facts,
+  GenesisState,
+  IdentityFacts,
+  MemberFacts,
+  SignerFacts,
+} from "../plan/facts.ts";
 import { conditionIn, type MemberView } from "./view.ts";
 
 export const FACT_KINDS = [
@@ -36,9 +49,12 @@ export function reportedFacts(
   members: readonly MemberView[],
   objects: readonly KubeObject[],
 ): Facts {
+  const isOfSigner = ({ metadata }: KubeObject) => metadata.labels?.[SIGNER_LABEL] !== undefined;
   const named = (kind: (typeof FACT_KINDS)[number]) =>
     new Map(
-      objects.filter((each) => each.kind === kind).map((each) => [each.metadata.name ?? "", each]),
+      objects
+        .filter((each) => each.kind === kind && !isOfSigner(each))
+        .map((each) => [each.metadata.name ?? "", each]),
     );
   const live = {
     configMaps: named("ConfigMap"),
@@ -47,6 +63,9 @@ export function reportedFacts(
     pods: named("Pod"),
     nodes: named("TimeCoinNode"),
     groups: named("TimeCoinGroup"),
+    signers: new Map(
+      objects.filter(isOfSigner).map((each) => [`${each.kind} ${each.metadata.name}`, each]),
+    ),
   };
   // The operator's cluster domain shows in the host names that it generated.
   const [first] = live.statefulSets.values();
@@ -65,17 +84,48 @@ export function reportedFacts(
       identityOf(each, live.statefulSets.get(workloadName(network.name, each.name)), genesis),
     ]),
   );
+  const signers = reportedSigners(network, members, live);
   const observation = factsFrom(
     { collector: NO_RESPONSES, clock: systemClock, parsedNodes: new WeakMap() },
-    { network: { ...network, namespaceFacts }, genesis, live, identities, leftovers: [] },
+    { network: { ...network, namespaceFacts }, genesis, live, identities, signers, leftovers: [] },
   );
   const operator = { namespace: undefined, clusterDomain, podIps };
-  const { facts } = build({ operator, workloadCache: new WorkloadCache() }, observation);
+  const { facts } = build(
+    { operator, workloadCache: new WorkloadCache(), assumesSigners: true },
+    observation,
+  );
   return { ...facts, members: facts.members.map((each) => asReported(network, each)) };
 }
 
+/** The pods of signers lack the network's label, so they are not listed. Each counts as its node does. */
+function reportedSigners(
+  { name: network, spec }: TimeCoinNetwork,
+  members: readonly MemberView[],
+  live: LiveObjects,
+): ReadonlyMap<string, SignerFacts> {
+  const unknown = "0".repeat(40);
+  const users = members.filter(
+    ({ role, signer }) => role === "Validator" && (signer ?? spec.validators.signer) !== undefined,
+  );
+  return new Map(
+    users.map(({ name }) => {
+      const statefulSet = live.signers.get(`StatefulSet ${signerName(network, name)}`);
+      const ids = {
+        signer: textIn(podAnnotationsOf(statefulSet), SIGNER_ID_ANNOTATION) || unknown,
+        admin:
+          signerFlag(objectIn(objectIn(statefulSet?.spec, "template"), "spec"), "admin") ?? unknown,
+        firstNode: unknown,
+      };
+      const node = live.pods.get(podName(network, name));
+      const templateHash = node?.metadata.annotations?.[SIGNER_TEMPLATE_ANNOTATION] ?? "";
+      const pod = node && { ...podFactsOf(node), templateHash };
+      return [name, { ...signerFactsOf(network, name, live), ids, pod }];
+    }),
+  );
+}
+
 function identityOf(
-  { name, publicKey, nodeID, conditions }: MemberView,
+  { name, publicKey, nodeID, vaultKey, conditions }: MemberView,
   statefulSet: KubeObject | undefined,
   genesis: GenesisState,
 ): IdentityFacts {
@@ -93,7 +143,7 @@ function identityOf(
     return { state: "Present", identity: { ...known, keyHash } };
   }
   if (nodeID === undefined) return { state: "Missing" };
-  return { state: "Present", identity: { publicKey, nodeID, keyHash } };
+  return { state: "Present", identity: { publicKey, nodeID, keyHash, vaultKey } };
 }
 
 function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFacts {
@@ -112,6 +162,9 @@ function asReported({ status }: TimeCoinNetwork, subject: MemberFacts): MemberFa
     lastSignedHeight: signs ? height : undefined,
     signedAgeMs: signs ? 0 : undefined,
     isStateLost: signing.reason === "StateLost",
+    ...(signing.reason === "SignerUnavailable" && {
+      signerProblem: { code: signing.reason, reason: signing.message },
+    }),
   };
   return { ...subject, response, safety: { ageMs: 0, safe: true, reason: "" } };
 }

@@ -44,6 +44,7 @@ export function showStatus({ network, members }: View): Output {
         ? undefined
         : status.rules?.waiting,
     ],
+    ["signers", status.signers && signersText(status.signers)],
     ...accessRows(status),
     ...backupLines(status),
     ["experiment", status.experiment?.name],
@@ -96,6 +97,9 @@ const accessRows = ({ endpoints, httpRoute, sharedAddress, faucet }: NetworkStat
   ["clients", sharedAddress],
   ["faucet", faucet && faucetText(faucet)],
 ];
+
+const signersText = ({ inUse, keysInSecrets }: NonNullable<NetworkStatus["signers"]>): string =>
+  `${inUse} in use; keys in Secrets: ${keysInSecrets.join(", ") || "none"}`;
 
 const faucetText = ({ url, reason, message }: NonNullable<NetworkStatus["faucet"]>): string =>
   `${url === undefined ? "" : `${url}  `}${reason}: ${message}`;

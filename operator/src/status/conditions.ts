@@ -8,8 +8,7 @@
  */
 import type { RouteStatus } from "../api/access-status.ts";
 import type { ConditionState } from "../api/condition.ts";
-import type { ConditionType } from "../api/conditions.ts";
-import { UPGRADE_FAULTS } from "../api/conditions.ts";
+import { type ConditionType, UPGRADE_FAULTS } from "../api/conditions.ts";
 import type { FaucetStatus } from "../api/faucet-spec.ts";
 import type { Decision, Findings } from "../plan/decision.ts";
 import { NOT_REFUSED, withWait } from "../plan/membership/scaling.ts";
@@ -195,15 +194,21 @@ function withDetails(conditions: Conditions, inputs: Inputs): Conditions {
   const { DisruptionBlocked: blocked } = conditions;
   let { Ready, Progressing } = conditions;
   if (causes !== undefined) {
-    const { broken, isolated, lostVolumes, failing } = causes;
+    const { broken, isolated, lostVolumes, failing, signers = [] } = causes;
     const namesNobody = Ready.status === "True" || Ready.reason === "Resuming";
     if (Ready !== refused && Ready !== latencyNotSet)
-      Ready = withCauses(Ready, [...lostVolumes, ...(namesNobody ? broken : []), ...isolated]);
+      Ready = withCauses(Ready, [
+        ...lostVolumes,
+        ...(namesNobody ? broken : []),
+        ...signers,
+        ...isolated,
+      ]);
     const isHeldUp = Progressing.reason === "RollingOut" && HOLD_UPS.has(blocked.reason);
     Progressing = withCauses(Progressing, [
       ...(isHeldUp ? [blocked.message] : []),
       ...lostVolumes,
       ...broken,
+      ...signers,
       ...isolated,
       ...(Progressing.reason === "Complete" ? failing : []),
     ]);

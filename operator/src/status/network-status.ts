@@ -19,6 +19,7 @@ import { findsNoData } from "../plan/keys/custody.ts";
 import { expiryMsOf } from "../plan/lifecycle/lifecycle.ts";
 import { sharesOf } from "../plan/membership/shares.ts";
 import { entriesForPartners } from "../plan/peers/peers.ts";
+import { isInVault, usesSigner } from "../plan/signers/signer-state.ts";
 import { pinnedImagesOf } from "../plan/upgrade/preparation.ts";
 import { isUpdated } from "../plan/upgrade/upgrade.ts";
 import { accessStatus } from "./access-status.ts";
@@ -75,6 +76,7 @@ export function networkStatus(facts: Facts, assessment: Assessment): NetworkStat
       updated: validators.filter((each) => worksUpdated(facts, assessment, each)).length,
       summary: `${ready}/${validators.length}`,
     },
+    ...signersStatus(facts),
     groups: groupsOf(facts, assessment),
     ...(assessment.storage?.status && { storage: assessment.storage.status }),
     version: {
@@ -126,6 +128,15 @@ function endpointsStatus(facts: Facts): Pick<NetworkStatus, "endpoints"> {
   const peers = entriesForPartners(facts);
   if (peers.length > 0) return { endpoints: { ...endpointsOf(facts.network), peers } };
   return facts.genesis.state === "Present" ? { endpoints: endpointsOf(facts.network) } : {};
+}
+
+function signersStatus({ members }: Facts): Pick<NetworkStatus, "signers"> {
+  if (members.every(({ signer }) => signer === undefined)) return {};
+  const keysInSecrets = members
+    .filter(isValidator)
+    .filter(({ identity }) => identity.state === "Present" && !isInVault(identity))
+    .map(({ member }) => member.name);
+  return { signers: { inUse: members.filter(usesSigner).length, keysInSecrets } };
 }
 
 const isReady = ({ pod }: MemberFacts) => pod?.ready === true;

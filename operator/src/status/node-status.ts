@@ -16,6 +16,7 @@ import {
 import { crashes, hasFullDisk, whatFails } from "../plan/health/failing.ts";
 import { type Health, signingResponse } from "../plan/health/health.ts";
 import { noPeersText } from "../plan/health/no-peers.ts";
+import { signerTrouble, usesSigner } from "../plan/signers/signer-state.ts";
 import type { Assessment } from "./conditions.ts";
 import { diskStatus } from "./disk-status.ts";
 
@@ -42,6 +43,8 @@ export function nodeStatus(facts: Facts, subject: MemberFacts, assessment: Asses
     observedGeneration: generation,
     ...(known?.publicKey === undefined ? {} : { publicKey: known.publicKey }),
     keySecret: keysName(facts.network.name, subject.member),
+    ...(pod?.signer === undefined ? {} : { signer: pod.signer }),
+    ...(known?.vaultKey === undefined ? {} : { vaultKey: known.vaultKey }),
     ...(known === undefined ? {} : { nodeID: known.nodeID }),
     ...(claim === undefined ? {} : { claimUID: claim.uid }),
     ...(pod === undefined ? {} : { podUID: pod.uid, image: pod.image }),
@@ -137,5 +140,10 @@ function signingState(facts: Facts, subject: MemberFacts, health: Health): Condi
       "its sign state is lost, so it is not known what its key has signed: it signs again ten blocks after it has caught up";
     return { status: "False", reason: "StateLost", message };
   }
+  const trouble = usesSigner(subject)
+    ? signerTrouble(facts, subject.member.name, subject)
+    : undefined;
+  if (trouble !== undefined)
+    return { status: "False", reason: "SignerUnavailable", message: trouble };
   return { status: "False", reason: "NotSigning", message: "it signed none of the last heights" };
 }

@@ -66,10 +66,12 @@ function troublesOf(facts: Facts, assessment: Assessment, { Reconciling }: Kstat
   const { Accepted, Ready, DiskFull } = assessment.conditions;
   const crashing = facts.members.find((each) => !isStopped(facts, each) && crashes(facts, each));
   const alone = noPeersText(facts);
+  const [ofSigner] = assessment.findings.causes?.signers ?? [];
   return [
     Accepted.status === "True" ? undefined : toSummary(Accepted),
     DiskFull.status === "True" ? toSummary(DiskFull) : undefined,
     crashing && { doing: "MemberCrashing", detail: whatFails(facts, crashing) },
+    ofSigner === undefined ? undefined : { doing: "SignerUnavailable", detail: ofSigner },
     alone === undefined ? undefined : { doing: "NoPeers", detail: alone },
     Ready.status === "True" ? undefined : toSummary(Ready),
     Reconciling.status === "True" ? toSummary(Reconciling) : undefined,

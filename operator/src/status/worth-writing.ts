@@ -100,6 +100,7 @@ const urgent = ({ chain, conditions = [], ...rest }: NetworkStatus) => ({
   disruptions: rest.disruptions,
   experiment: rest.experiment,
   task: rest.task,
+  signers: rest.signers,
   pruning: rest.storage?.pruning,
   expiresAt: rest.expiresAt,
   endpoints: rest.endpoints,

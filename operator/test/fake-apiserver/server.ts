@@ -41,6 +41,8 @@ export class FakeApiServer {
   readonly logs = new Map<string, unknown>();
   /** Returns why a created or applied object is rejected, or undefined to admit it. */
   admission: (object: KubeObject) => string | undefined = () => undefined;
+  /** Whether the disruption budgets allow evicting the pod of this name. */
+  mayEvict: (pod: string) => boolean = () => true;
   readonly #kinds: readonly ResourceKind[];
   readonly #lists = new Lists(this.table);
   readonly #writes = new Writes(this.table);
@@ -207,6 +209,15 @@ export class FakeApiServer {
     const eviction = isJsonObject(body) ? body : {};
     if (eviction["kind"] !== "Eviction" || eviction["apiVersion"] !== "policy/v1") {
       throw badRequest("not an Eviction");
+    }
+    if (!this.mayEvict(route.name ?? "")) {
+      const details = { causes: [{ reason: "DisruptionBudget" }] };
+      throw new ApiFailure({
+        status: 429,
+        reason: "TooManyRequests",
+        message: "no budget",
+        details,
+      });
     }
     this.#writes.remove(route, eviction["deleteOptions"]);
     return {

@@ -346,6 +346,12 @@ describe("an experiment", () => {
     ["PolicyForbids", {}, { steps: stepsOf({ disk: { action: "Damage" } }) }],
     ["Valid", { chaos: { policy: "AllowQuorumLoss" } }, { allowQuorumLoss: true }],
     ["InvalidExperiment", {}, { deadline: "1s" }],
+    ["Valid", { validators: { replicas: 4, signer: {} } }, {}],
+    [
+      "InvalidExperiment",
+      { validators: { replicas: 4, signer: {} } },
+      { steps: stepsOf({ byzantine: { behaviour: "Silent" } }) },
+    ],
     ["InvalidExperiment", {}, { steps: stepsOf({ process: { action: "Pause" } }, "1m") }],
   ] as const)("is %s on a network with %j where it says %j", async (reason, network, spec) => {
     applyNetwork(network);

@@ -7,8 +7,7 @@ import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
 import type { NetworkView } from "../shared/build.ts";
 import { awaitsCrd } from "../shared/old-crd.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
-import type { Work } from "./apply.ts";
-import { applyMembers, applyShared } from "./apply.ts";
+import { applyMembers, applyShared, type Work } from "./apply.ts";
 import { closeBudget } from "./drain/close-budget.ts";
 import { keepPodLabels } from "./drift/pod-labels.ts";
 import { keepRpcLabels } from "./drift/rpc-labels.ts";
@@ -24,6 +23,7 @@ import { evictAsDecided } from "./permits/evict.ts";
 import { keepChaosSecret, restoreReplicas, takeDown } from "./permits/experiments.ts";
 import { prune } from "./prune.ts";
 import { approveRules } from "./rules/approve.ts";
+import { keepSigners, retireSigners } from "./signers/signers.ts";
 import { keepArchivedHeights } from "./storage/archived-height.ts";
 import { growClaims } from "./storage/grow-claims.ts";
 import { keepCheckPods } from "./upgrade/check-pods.ts";
@@ -60,6 +60,7 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   const hasToken = await attempt("create the admin token", () => keepChaosSecret(options, view));
   const hasShared = await applyShared(options, view, work);
   const mayStop = (await keepPeers(options, view, work)) && hasShared && hasToken;
+  await refusals.isDone(keepSigners(options, view, work));
   if (mayStop) await refusals.isDone(takeDown(options, view, work));
   // A member that was not taken down keeps its replica: its eviction may have failed, and anyone may write a status.
   const applyWorkloads = decision.applyWorkloads.filter(
@@ -78,12 +79,25 @@ export async function act(options: ReconcileOptions, view: NetworkView, work: Wo
   if (!mayStop) return;
   if (!unwritten.has(decision.evict?.member ?? ""))
     await attempt("evict a pod", () => evictAsDecided(options, view, work));
+  await attempt("replace signers", () => retireSigners(options, view, work));
   await attempt("prune", () => prune(options, view, work));
   await attempt("check the image", async () => {
     // A namespace that admits no check pod still gets its network.
     if (!(await keepCheckPods(options, view, decision)))
       await settle(uncheckedVersion(facts.network));
   });
+  await sendRequests(options, view, work, intent);
+}
+
+/** The steps that the treasury pays for. */
+async function sendRequests(
+  options: ReconcileOptions,
+  view: NetworkView,
+  work: Work,
+  intent: string,
+): Promise<void> {
+  const { decision, refusals } = work;
+  const { key } = view;
   const vote = { what: `approve the rules of network ${key}`, intent, maxPauseMs: PAY_MS };
   if (decision.rules?.approver !== undefined)
     await refusals.ofVote(options.backoff.run(vote, () => approveRules(options, view, work)));

@@ -10,8 +10,8 @@ import { type Workload, withoutPod, workloadOf } from "../../desired/desired.ts"
 import { intentOf } from "../../desired/intent-hash.ts";
 import { CONFIG_ANNOTATION, TEMPLATE_ANNOTATION } from "../../desired/labels.ts";
 import { podName, workloadName } from "../../desired/names.ts";
-import type { PodInput } from "../../desired/pod-template.ts";
-import { VOUCH_FLAG } from "../../desired/pod-template.ts";
+import { type PodInput, VOUCH_FLAG } from "../../desired/pod-template.ts";
+import type { SignerWorkload } from "../../desired/signer.ts";
 import type { KubeObject } from "../../kube/types.ts";
 import { driftOf, hasEditedImage } from "../../observe/drift.ts";
 import { sha256Of } from "../../observe/genesis-reader.ts";
@@ -26,27 +26,32 @@ import {
   textIn,
 } from "../../observe/object-facts.ts";
 import type { Observation } from "../../observe/observation.ts";
-import type { MemberFacts } from "../../plan/facts.ts";
-import { usableIdentity } from "../../plan/facts.ts";
+import { type MemberFacts, usableIdentity } from "../../plan/facts.ts";
 import { trustFor } from "../../plan/health/trusted-block.ts";
 import { isStoppedForInit } from "../../plan/keys/first-start.ts";
 import { heldDown } from "../../plan/permits/experiments.ts";
 import { awaitsMigratingImage } from "../../plan/rules/migration.ts";
 import { isInTransfer } from "../../plan/storage/transfer.ts";
+import { buildSigners, isToUseSigner } from "./build-signers.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
 
 export interface BuildOptions {
   readonly operator: OperatorSettings;
   readonly workloadCache: WorkloadCache;
+  /** For a preview: the nodes move to their signers without waiting for them. */
+  readonly assumesSigners?: true;
 }
 
 /** A network as it was observed, and its desired workloads. */
 export interface NetworkView extends Observation {
   /** By member name; only members that could run now. */
   readonly workloads: ReadonlyMap<string, Workload>;
+  /** By the name of their validator. */
+  readonly signerWorkloads: ReadonlyMap<string, SignerWorkload>;
 }
 
-export function build(options: BuildOptions, observation: Observation): NetworkView {
+export function build(options: BuildOptions, observed: Observation): NetworkView {
+  const observation = buildSigners(contextOf(options, observed), observed);
   const { facts } = observation;
   const workloads = desiredWorkloads(options, observation);
   const members = facts.members.map((each) => {
@@ -63,7 +68,10 @@ export const contextOf = (
   { facts }: Observation,
 ): BuildContext => ({ network: facts.network, operator });
 
-function desiredWorkloads(options: BuildOptions, observation: Observation): Map<string, Workload> {
+function desiredWorkloads(
+  options: BuildOptions,
+  observation: Omit<NetworkView, "workloads">,
+): Map<string, Workload> {
   const { facts, live } = observation;
   const { network } = facts;
   const workloads = new Map<string, Workload>();
@@ -74,12 +82,17 @@ function desiredWorkloads(options: BuildOptions, observation: Observation): Map<
     const { member, claim } = subject;
     const identity = usableIdentity(genesis, subject);
     if (identity === undefined || awaitsMigratingImage(facts, subject)) continue;
+    const isRemote = isToUseSigner(facts, subject, options.assumesSigners);
+    const signer = isRemote
+      ? observation.signerWorkloads.get(member.name)?.nodeAnnotations
+      : undefined;
+    if (isRemote && signer === undefined) continue;
     const statefulSet = live.statefulSets.get(workloadName(network.name, member.name));
     const restarts = restartsOf(statefulSet);
     const nextKeyHash = nextKeyHashOf(subject.nextIdentity, statefulSet);
     const wanted = withTrustIfNeeded(network.name, member.name, live, (asksForTrust) => {
       const trust = trustFor(network, member, { genesis, claim, asksForTrust });
-      return buildOne({ member, identity, nextKeyHash, trust, restarts });
+      return buildOne({ member, identity, nextKeyHash, trust, restarts, signer });
     });
     const isDown =
       heldDown(network).includes(member.name) ||

@@ -5,32 +5,29 @@
  */
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
-import {
-  admissionOf,
-  exitPayload,
-  readyPayload,
-  registerPayload,
-  rotatePayload,
-} from "@timecoin/protocol/crypto/member-request";
-import {
-  type KeyPair,
-  keyHashOf,
-  publicKeyOf,
-  signWithSeed,
-} from "@timecoin/protocol/crypto/pure-keys";
+import { admissionOf, rotatePayload } from "@timecoin/protocol/crypto/member-request";
+import { type KeyPair, keyHashOf } from "@timecoin/protocol/crypto/pure-keys";
 import { CodedError, type ErrorCode } from "@timecoin/protocol/types/errors";
 import type { RuleChange } from "@timecoin/protocol/types/rules";
-import { bondOfTier, type Tier } from "@timecoin/protocol/types/tiers";
+import type { Tier } from "@timecoin/protocol/types/tiers";
 import { usualFeeLimit } from "@timecoin/sdk/build-transfer";
+import type { AsyncValidatorRequest } from "@timecoin/sdk/draft-transfer";
 import { getRules } from "@timecoin/sdk/get-rules";
+import { signedRequest, type ValidatorKey } from "@timecoin/sdk/node/validator-key";
 import { ask, RemoteError, type RpcClient } from "@timecoin/sdk/rpc-client";
 import { CLOSED_ADMISSION, changeView, isAdmissionClosed } from "@timecoin/sdk/rules";
-import { prepareTransfer, refundAmount, type ValidatorRequest } from "@timecoin/sdk/send-transfer";
-import { askToApprove } from "@timecoin/sdk/validator-requests";
+import { prepareTransfer, refundAmount } from "@timecoin/sdk/send-transfer";
+import {
+  askToApprove,
+  askToExit,
+  askToRegister,
+  askToVote,
+  signerOf,
+} from "@timecoin/sdk/validator-requests";
 import pLimit from "p-limit";
 import { z } from "zod";
 import type { GenesisFacts } from "../../desired/context.ts";
-import type { MemberSeeds } from "../../observe/key-custody.ts";
+import type { SigningKeys } from "../../observe/signing-keys.ts";
 import type { Treasury } from "../../observe/treasury-key.ts";
 import { ListSchema } from "../../observe/validator-list.ts";
 import type { RequestKind } from "../../plan/decision.ts";
@@ -42,11 +39,11 @@ import { coinsOf, SPENDABLE_COINS, type TreasuryCoins } from "./treasury-coins.t
 
 export interface MemberRequest {
   readonly kind: RequestKind | "Rotate";
-  /** For Rotate: the seed of the new key. */
-  readonly newSeed?: Uint8Array;
+  /** For Rotate. */
+  readonly newKey?: ValidatorKey;
   /** 64 hex digits. */
   readonly publicKey: string;
-  readonly seeds: MemberSeeds & { readonly validatorSeed: Uint8Array };
+  readonly keys: SigningKeys;
   readonly treasury: Treasury;
   /** For `register`: the key of an earlier treasury, which may be the admission key. */
   readonly firstTreasury?: KeyPair | undefined;
@@ -73,7 +70,7 @@ const BEFORE: Readonly<Record<MemberRequest["kind"], readonly ChainState[]>> = {
 };
 
 /**
- * The id of the transaction; undefined if none is due, or the node does not respond.
+ * The id of the transaction; undefined if none is due, or the node or the signer does not respond.
  * @throws ScaleRefusal if the treasury or the chain refuses.
  */
 export const sendRequest = (
@@ -82,7 +79,7 @@ export const sendRequest = (
 ): Promise<string | undefined> => unlessRefused(sendIfDue(client, request), request.treasury);
 
 interface Approval {
-  readonly key: KeyPair;
+  readonly key: ValidatorKey;
   readonly change: RuleChange;
   readonly treasury: Treasury;
 }
@@ -100,7 +97,11 @@ async function approveIfDue(
   if (coins.hasPending) return undefined;
   if (!needsApproval(await getRules(client), changeView(change), toHex(key.publicKey)))
     return undefined;
-  return await pay(client, { treasury, coins }, askToApprove(signerOf(key.seed), change));
+  return await pay(
+    client,
+    { treasury, coins },
+    signedRequest((use) => askToApprove(use(key), change)),
+  );
 }
 
 async function unlessRefused(
@@ -132,7 +133,7 @@ export async function isWithoutVote(
     publicKey,
     genesis,
     treasury,
-  }: Omit<MemberRequest, "kind" | "seeds" | "treasury"> & {
+  }: Omit<MemberRequest, "kind" | "keys" | "treasury"> & {
     /** Its address; undefined if there is none, so that nothing was ever paid. */
     readonly treasury: string | undefined;
   },
@@ -173,7 +174,7 @@ const FeeRules = z.object({ minFeeSatoshi: satoshi, dustSatoshi: satoshi });
 async function pay(
   client: RpcClient,
   { treasury, coins }: { readonly treasury: Treasury; readonly coins: TreasuryCoins },
-  validatorRequest: ValidatorRequest,
+  validatorRequest: AsyncValidatorRequest,
 ): Promise<string> {
   const { address, key } = treasury;
   // A vote may have raised both above the usual amounts, and the vote that lowers them must be paid too.
@@ -210,20 +211,17 @@ async function pay(
  * @throws ScaleRefusal if no treasury has the admission key, and the spec has no admission.
  */
 function admissionFor(
-  { seeds, treasury, firstTreasury, genesis, newcomer }: MemberRequest,
+  { keys: { validator, node }, treasury, firstTreasury, genesis, newcomer }: MemberRequest,
   admissionKey: string | undefined,
 ): Uint8Array | undefined {
   if (admissionKey === undefined) return undefined;
   if (isAdmissionClosed(admissionKey))
     throw new ScaleRefusal("AwaitingAdmission", `${CLOSED_ADMISSION}: set spec.rules.admissionKey`);
-  const keys = {
-    publicKey: publicKeyOf(seeds.validatorSeed),
-    nodeKey: publicKeyOf(seeds.nodeSeed),
-  };
+  const keys = { publicKey: validator.publicKey, nodeKey: node.publicKey };
   const own = [treasury.key, firstTreasury].find(
     (key) => key !== undefined && toHex(key.publicKey) === admissionKey,
   );
-  if (own !== undefined) return admissionOf(signerOf(own.seed), fromHex(genesis.hash, 32), keys);
+  if (own !== undefined) return admissionOf(signerOf(own), fromHex(genesis.hash, 32), keys);
   if (newcomer?.admission !== undefined) return fromHex(newcomer.admission, 64);
   if (newcomer?.party !== undefined) {
     const plugin = "kubectl timecoin consortium";
@@ -238,42 +236,27 @@ function admissionFor(
 function validatorRequestFor(
   request: MemberRequest,
   list: z.output<typeof ListSchema>,
-): ValidatorRequest {
-  const { kind, seeds, newSeed, treasury, tier = "Bronze" } = request;
-  const validator = signerOf(seeds.validatorSeed);
+): AsyncValidatorRequest {
+  const { kind, keys, newKey, treasury, tier = "Bronze" } = request;
+  const { validator, node } = keys;
   if (kind === "Register") {
-    const node = signerOf(seeds.nodeSeed);
-    const owner = keyHashOf(treasury.key.publicKey);
-    const admission = admissionFor(request, list.admissionKey);
-    return {
-      locked: bondOfTier(tier, BigInt(list.validatorBond.satoshi)),
-      payloadFor: (place) => registerPayload(validator, node, { ...place, owner, tier, admission }),
+    const terms = {
+      tier,
+      owner: keyHashOf(treasury.key.publicKey),
+      admission: admissionFor(request, list.admissionKey),
+      validatorBond: BigInt(list.validatorBond.satoshi),
     };
+    return signedRequest((use) => askToRegister(use(validator), use(node), terms));
   }
-  if (newSeed !== undefined)
-    return {
+  if (newKey !== undefined)
+    return signedRequest((use) => ({
       locked: 0n,
-      payloadFor: (place) => rotatePayload(validator, signerOf(newSeed), place),
-    };
-  if (kind === "Begin") {
-    return {
-      locked: 0n,
-      payloadFor: ({ headHash, ...place }) =>
-        readyPayload(validator, { ...place, blockHash: headHash }),
-    };
-  }
-  return {
-    locked: 0n,
-    payloadFor: ({ genesisHash, firstInput }) => exitPayload(validator, genesisHash, firstInput),
-  };
+      payloadFor: (place) => rotatePayload(use(validator), use(newKey), place),
+    }));
+  return signedRequest((use) => (kind === "Begin" ? askToVote : askToExit)(use(validator)));
 }
 
 const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
-
-const signerOf = (seed: Uint8Array) => ({
-  publicKey: publicKeyOf(seed),
-  sign: (message: Uint8Array) => signWithSeed(seed, message),
-});
 
 const POOR: ReadonlySet<ErrorCode> = new Set([
   "FUNDS_INSUFFICIENT",

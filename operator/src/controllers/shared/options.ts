@@ -13,13 +13,13 @@ import { Losses } from "../../observe/losses.ts";
 import { lruCache } from "../../observe/lru.ts";
 import { NamespaceReader } from "../../observe/namespace-facts.ts";
 import type { ObserveOptions } from "../../observe/observation.ts";
+import { SignerAdmin, type SignerAdminOptions } from "../../observe/signer-admin.ts";
 import { WorkerZones } from "../../observe/worker-zones.ts";
 import type { Assessment } from "../../status/conditions.ts";
 import { StatusDebouncer } from "../../status/debouncer.ts";
 import { ActionBackoff } from "./action-backoff.ts";
 import { ActionLog } from "./action-log.ts";
-import type { BuildOptions } from "./build.ts";
-import { WorkloadCache } from "./build.ts";
+import { type BuildOptions, WorkloadCache } from "./build.ts";
 import { DryRun } from "./dry-run.ts";
 import { LatencyFailures } from "./latency-failures.ts";
 import { RepairPace } from "./repair-pace.ts";
@@ -35,7 +35,7 @@ export interface NetworkObserver {
 export interface GivenOptions
   extends Omit<
     ObserveOptions,
-    "custody" | "genesisReader" | "namespaces" | "workerZones" | "parsedNodes"
+    "custody" | "signers" | "genesisReader" | "namespaces" | "workerZones" | "parsedNodes"
   > {
   readonly operator: OperatorSettings;
   readonly events: { record(event: EventInput): void };
@@ -45,6 +45,8 @@ export interface GivenOptions
   readonly watchNamespace?: string | undefined;
   /** Bytes of a cryptographic source. */
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
+  /** Defaults to a TLS connection to the pod. */
+  readonly connectSigner?: SignerAdminOptions["connect"];
   /** Defaults to the pure JavaScript verifier. Tests pass the native one, which is 30 times faster. */
   readonly isPossessed?: ConstructorParameters<typeof GenesisReader>[0];
 }
@@ -98,6 +100,7 @@ export function reconcileOptionsOf(
     backoff,
     streaks: new Streaks(pauses),
     custody: new KeyCustody({ http, clock: memory }),
+    signers: new SignerAdmin({ http, clock: memory, connect: given.connectSigner }),
     parsedNodes: new WeakMap(),
     workloadCache: new WorkloadCache(),
     genesisReader: new GenesisReader(given.isPossessed),

@@ -1,9 +1,10 @@
 // A treasury that has got a reward every ten minutes for a year. The ledger, the mempool and the RPC methods are real.
 
 import { addressOf } from "@timecoin/protocol/crypto/address";
-import { keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
+import { generateKeyPair, keyHashOf, publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { payoutsAt } from "@timecoin/protocol/ledger/rewards";
 import type { RpcClient } from "@timecoin/sdk/rpc-client";
+import { signerOf } from "@timecoin/sdk/validator-requests";
 import { expect, it } from "vitest";
 import { FakeChain } from "../../../test/fake-chain.ts";
 import { entryOf, seedsOf } from "../../../test/key-holder.ts";
@@ -13,6 +14,11 @@ const TIME = 100_000_000n;
 const seed = new Uint8Array(32).fill(9);
 const key = { seed, publicKey: publicKeyOf(seed) };
 const treasury = { key, address: addressOf(key.publicKey, "testnet") };
+const { validatorSeed, nodeSeed } = seedsOf(4);
+const keys = {
+  validator: signerOf(generateKeyPair(validatorSeed)),
+  node: signerOf(generateKeyPair(nodeSeed)),
+};
 const GENESIS = JSON.stringify({
   chainId: "demo-1",
   profile: "Testnet",
@@ -47,7 +53,7 @@ it.each([25n, 150n])(
     const genesis = { uid: "", hash, chainId: "demo-1", validators: [], roster, firstClaims: {} };
     const { publicKey } = entryOf(4);
     for (const kind of ["Register", "Begin"] as const) {
-      const request = { kind, publicKey, seeds: seedsOf(4), treasury, genesis };
+      const request = { kind, publicKey, keys, treasury, genesis };
       expect(await sendRequest(client, request)).toBeDefined();
       expect(await sendRequest(client, request)).toBeUndefined();
       expect(await isWithoutVote(client, { ...request, treasury: treasury.address }, [])).toBe(
@@ -75,7 +81,7 @@ it("keeps a validator whose registration only another member knows of", async ()
   expect(await mayDelete(other)).toBe(true);
   const silent = { url: "silent", call: () => Promise.reject(new Error("no response")) };
   await expect(mayDelete(silent)).rejects.toThrow("no response");
-  const request = { ...subject, kind: "Register", seeds: seedsOf(4), treasury } as const;
+  const request = { ...subject, kind: "Register", keys, treasury } as const;
   expect(await sendRequest(other, request)).toBeDefined();
   expect(await mayDelete(other)).toBe(false);
   holder.grow();

@@ -3,21 +3,25 @@
 import type { Manifest } from "../../api/manifest.ts";
 import { reservationName } from "../../api/reservation.ts";
 import type { TimeCoinTask } from "../../api/task.ts";
+import type { BuildContext } from "../../desired/context.ts";
 import { memberManifests } from "../../desired/desired.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey, workloadName } from "../../desired/names.ts";
+import { createsKeysInVault } from "../../desired/vault-key.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../kube/errors.ts";
 import { KINDS } from "../../kube/kinds.ts";
 import { FIELD_MANAGER } from "../../observe/drift.ts";
-import { wipe } from "../../observe/key-custody.ts";
+import { signerTargetOf } from "../../observe/signer-admin.ts";
+import { signingKeysOf } from "../../observe/signing-keys.ts";
 import { claimSizeFor } from "../../plan/backup/claim-size.ts";
-import type { MemberFacts } from "../../plan/facts.ts";
+import { FRESH_MS, type MemberFacts } from "../../plan/facts.ts";
+import { validResponse } from "../../plan/health/health.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
-import type { NetworkView } from "../shared/build.ts";
-import { contextOf } from "../shared/build.ts";
+import { lacksSigner, usesSigner } from "../../plan/signers/signer-state.ts";
+import { contextOf, type NetworkView } from "../shared/build.ts";
 import { deleteClaim, refuseStaleDecision, wouldLoseClaim } from "../shared/guards.ts";
-import { createMemberKeys } from "../shared/member-keys.ts";
+import { createKeysInVault, createMemberKeys } from "../shared/member-keys.ts";
 import { sendRequest } from "../shared/member-requests.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
 import { releasePod } from "../shared/release-pod.ts";
@@ -82,15 +86,8 @@ async function performOnMember(
   const { member } = act.subject;
   const name = claimName(network, member.name);
   switch (act.kind) {
-    case "MakeKey": {
-      const next = withNextKey(member);
-      const seeds = await options.custody.seedsOf(context.network, member);
-      seeds?.validatorSeed?.fill(0);
-      const isCreated = seeds && (await createMemberKeys(options, context, next, seeds.nodeSeed));
-      return isCreated === true
-        ? `created Secret ${keysName(network, next)} with the new key`
-        : undefined;
-    }
+    case "MakeKey":
+      return await makeNextKey(options, context, act.subject);
     case "Rotate":
       return await rotate(options, view, act.subject);
     case "MakeBackupClaim": {
@@ -112,12 +109,13 @@ async function performOnMember(
     }
     case "CheckBackup":
     case "StartWorker": {
-      const config = view.workloads.get(member.name)?.config;
+      const { config, keyReference } = view.workloads.get(member.name) ?? {};
       if (config === undefined) throw new TerminalError(`the key of ${member.name} is missing`);
       const { identity } = act.subject;
       const publicKey = identity.state === "Present" ? identity.identity.publicKey : undefined;
       const isCheck = act.kind === "CheckBackup";
-      const work = { ...act, member, config, publicKey, isCheck };
+      const work = { ...act, member, config, keyReference, publicKey, isCheck };
+      if (keyReference !== undefined) await rewindSigners(options, view, task, member.name);
       return await start(options, workerPod(context, task, work));
     }
     case "CountOwners":
@@ -128,6 +126,68 @@ async function performOnMember(
       );
     case "ScaleDown":
       return await scaleDown(options, view, member.name);
+  }
+}
+
+async function makeNextKey(
+  options: ReconcileOptions,
+  context: BuildContext,
+  subject: MemberFacts,
+): Promise<string | undefined> {
+  const { network } = context;
+  const next = withNextKey(subject.member);
+  using keys = await options.custody.open(network, subject.member);
+  if (keys === undefined) return undefined;
+  const secret = `created Secret ${keysName(network.name, next)}`;
+  if (!createsKeysInVault(network.spec))
+    return (await createMemberKeys(options, context, next, keys.node.seed))
+      ? `${secret} with the new key`
+      : undefined;
+  const isCreated = await createKeysInVault(
+    options,
+    context,
+    { ...subject, member: next },
+    keys.node,
+  );
+  return isCreated ? `${secret}, which names the new key in Vault` : undefined;
+}
+
+/**
+ * Part of an approved recovery. It precedes the pod that lets the stopped node sign, so it is never repeated after a
+ * new signature. The other validators without a sign state do not sign yet, and stay guarded at the open height.
+ */
+async function rewindSigners(
+  { signers, actionLog }: ReconcileOptions,
+  { key, facts }: NetworkView,
+  { name, status: { plan } }: TimeCoinTask,
+  stopped: string,
+): Promise<void> {
+  if (plan?.signedUpTo === undefined) return;
+  const { genesisHash, signedUpTo, members } = plan;
+  const waiting = facts.members
+    .filter(
+      (each) =>
+        usesSigner(each) &&
+        !lacksSigner(each) &&
+        validResponse(facts, each, FRESH_MS)?.isStateLost === true,
+    )
+    .map(({ member }) => member.name)
+    .filter((member) => !members.includes(member));
+  for (const member of [stopped, ...waiting]) {
+    const height = member === stopped ? signedUpTo : signedUpTo + 1;
+    const result = await signers.request(signerTargetOf(facts, member), {
+      method: "rewind",
+      genesisHash,
+      height,
+    });
+    if (!result.ok)
+      throw new TerminalError(`the signer of ${member} cannot be rewound: ${result.reason}`);
+    if (result.value.changed)
+      actionLog.did("rewound a signer", {
+        network: key,
+        member,
+        reason: `task ${name} lets it sign above height ${height}`,
+      });
   }
 }
 
@@ -177,11 +237,11 @@ async function rotate(
     throw new TerminalError(
       `another member has reserved the key in Secret ${keysName(network.name, next)}: kubectl get tckey ${reservationName(key)}`,
     );
+  using keys = await signingKeysOf(options, view.facts, member);
+  using fresh = await signingKeysOf(options, view.facts, next);
+  if (keys === undefined || fresh === undefined) return undefined;
   const treasury = await openTreasury(options, context);
-  const seeds = await Promise.all([member, next].map((each) => custody.seedsOf(network, each)));
   try {
-    const [old, fresh] = seeds;
-    if (old?.validatorSeed === undefined || fresh?.validatorSeed === undefined) return undefined;
     // The reads above take time. If the Secret changed meanwhile, the next reconcile reports it.
     const now = await custody.identityOf(network, next, 0);
     const isSame = now.state === "Present" && now.identity.keyHash === key.fingerprint;
@@ -189,14 +249,13 @@ async function rotate(
     const txid = await sendRequest(client, {
       kind: "Rotate",
       publicKey,
-      seeds: { ...old, validatorSeed: old.validatorSeed },
-      newSeed: fresh.validatorSeed,
+      keys,
+      newKey: fresh.validator,
       treasury,
       genesis: genesis.genesis,
     });
     return txid && `sent the new key of ${member.name} to the chain: transaction ${txid}`;
   } finally {
-    for (const each of seeds) if (each !== undefined) wipe(each);
     treasury.key.seed.fill(0);
   }
 }

@@ -8,7 +8,6 @@ import { KINDS } from "../../kube/kinds.ts";
 import { describeRefusal, isRefusal } from "../../kube/refusal.ts";
 import { bucketPodsOf } from "../../observe/bucket-pods.ts";
 import { accessTo } from "../../observe/bucket-secret.ts";
-import { wipe } from "../../observe/key-custody.ts";
 import { podAddressOf } from "../../observe/object-facts.ts";
 import { runsOf } from "../../observe/task-runs.ts";
 import { nextUploadStep, type UploadStep } from "../../plan/backup/upload.ts";
@@ -63,11 +62,10 @@ async function startUpload(
   if (genesis.state !== "Present" || identity.state !== "Present" || address === undefined) return;
   const access = await accessTo(options.http, network.namespace, spec.bucket);
   if ("fault" in access) throw new TerminalError(access.fault);
-  const seeds = await options.custody.seedsOf(network, member);
-  if (seeds === undefined)
+  using keys = await options.custody.open(network, member);
+  if (keys === undefined)
     throw new TerminalError(`Secret ${keysName(network.name, member)} is gone`);
-  const token = backupToken(seeds.nodeSeed);
-  wipe(seeds);
+  const token = backupToken(keys.node.seed);
   const context = contextOf(options, view);
   const { nodeID } = identity.identity;
   await createOnce(options, KINDS.Secret, tokenSecret(context, nodeID, token));

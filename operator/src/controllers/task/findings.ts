@@ -17,10 +17,9 @@ import { healthOf, validResponse } from "../../plan/health/health.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import type { ListedValidator } from "../../plan/membership/members.ts";
 import { lacksOldBlocks } from "../../plan/storage/copies.ts";
-import type { NetworkView } from "../shared/build.ts";
-import { contextOf } from "../shared/build.ts";
+import { contextOf, type NetworkView } from "../shared/build.ts";
 import type { ReconcileOptions } from "../shared/options.ts";
-import { whyNoTreasury } from "../shared/treasury.ts";
+import { findTreasury, whyNoTreasury } from "../shared/treasury.ts";
 import { type BucketFindings, bucketFindingsOf } from "./bucket-findings.ts";
 import { newestOf, reportsOf } from "./newest-claim.ts";
 import { CONTAINER_NAME } from "./worker-pod.ts";
@@ -40,6 +39,8 @@ export interface Findings {
   readonly own?: Pick<NodeResponse, "nextKey"> | undefined;
   /** Why the treasury's key cannot be read. Checked only until a rotation starts. */
   readonly treasuryFault?: string | undefined;
+  /** Read at the same time, for a validator with a signer. */
+  readonly treasuryAddress?: string | undefined;
   /** How many other members have every block. Checked only until a Restore starts. */
   readonly othersWithAllBlocks?: number;
   /** How many are ready and have the newest blocks, with or without the old ones. */
@@ -78,7 +79,13 @@ export async function findingsOf(
     if (subject === undefined) return { listed, own };
     if (startTime === undefined) {
       const treasuryFault = await whyNoTreasury(options, contextOf(options, view));
-      return { listed, own, treasuryFault };
+      if (subject.signer === undefined || treasuryFault !== undefined)
+        return { listed, own, treasuryFault };
+      return {
+        listed,
+        own,
+        treasuryAddress: await findTreasury(options, contextOf(options, view)),
+      };
     }
     const next = { ...subject.member, keyNumber: plan?.keyNumber };
     const nextKey = await options.custody.identityOf(view.facts.network, next, 0);

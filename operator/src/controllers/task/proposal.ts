@@ -9,6 +9,7 @@ import type { TaskPlan, TaskSpec } from "../../api/task.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
 import { LAST_HASH_ANNOTATION } from "../../desired/labels.ts";
 import { claimName, keysName, withNextKey } from "../../desired/names.ts";
+import { createsKeysInVault } from "../../desired/vault-key.ts";
 import { hasPeersOutside } from "../../plan/backup/restore.ts";
 import { type Facts, isValidator, isVoter, type MemberFacts, STALE_MS } from "../../plan/facts.ts";
 import { DISK_GUIDE, hasFullDisk } from "../../plan/health/failing.ts";
@@ -112,14 +113,16 @@ function rotationOf({ facts, findings, subject }: ProposalInput): Proposal {
     members: [name],
     keyNumber: next.keyNumber,
     steps: [
-      `Make Secret ${after} with a new validator key. The node key stays, and so does Secret ${before}.`,
+      `Make Secret ${after} with ${createsKeysInVault(facts.network.spec) ? "the name of a new validator key in Vault" : "a new validator key"}. The node key stays, and so does Secret ${before}.`,
       `Stop ${name}, and start it with both keys.`,
       `Tell the chain of the new key. The treasury pays the fee. ${name} signs without a gap.`,
     ],
     risks: [
       `${name} is restarted twice: now, and after the task to drop the old key.`,
       "The change cannot be taken back. The key cannot change again while evidence against the old one counts.",
-      ...(listed.from === 0 ? rewardRisks(facts, subject) : []),
+      ...(listed.from === 0 && listed.rewardsTo !== findings.treasuryAddress
+        ? rewardRisks(facts, subject)
+        : []),
     ],
   };
 }
@@ -134,6 +137,9 @@ function rewardRisks(
   if ((state?.rules?.active.version ?? 1) >= 2)
     return [
       `Future rewards of ${name} go to the address of its new key. What it has earned stays with the old key: whoever has that can spend it, and without it the coins are lost.`,
+      ...(createsKeysInVault(network.spec)
+        ? ["Only an administrator of its signer can spend from the address of a key in Vault."]
+        : []),
     ];
   return [
     `The rewards of ${name} keep going to the address of its first key, in Secret ${keysName(network.name, { name })}. Whoever has that key can spend them, and without it they are lost.`,

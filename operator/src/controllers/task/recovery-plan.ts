@@ -11,6 +11,7 @@ import { healthOf, quorateState, validResponse } from "../../plan/health/health.
 import { toleratedFaults } from "../../plan/health/quorum.ts";
 import { provenOf } from "../../plan/health/trusted-block.ts";
 import { hasAcceptedGenesis } from "../../plan/keys/founding.ts";
+import { usesSigner } from "../../plan/signers/signer-state.ts";
 import { refused, type TaskState, unsafe, waiting } from "./states.ts";
 
 /** Three probe rounds of a large network. */
@@ -55,7 +56,14 @@ export function recoveryOf(facts: Facts): Omit<TaskPlan, "genesisHash"> | TaskSt
   }
   const behind = voters.filter((each) => responseOf(each)?.height !== top);
   if (behind.length > 0) return waiting(`${namesOf(behind).join(", ")} must catch up first`);
-  return planFor(namesOf(lost.slice(0, lacking)), { top, total: health.total, lost: lost.length });
+  const plan = planFor(namesOf(lost.slice(0, lacking)), {
+    top,
+    total: health.total,
+    lost: lost.length,
+  });
+  const rewound = namesOf(lost.filter(usesSigner)).join(", ");
+  const risk = `The signers of ${rewound} are rewound, so they no longer refuse heights that they have signed before.`;
+  return rewound === "" ? plan : { ...plan, risks: [...plan.risks, risk] };
 }
 
 /** A copied genesis that was not awaited names no first claims, so this task is the only way to start its chain. */

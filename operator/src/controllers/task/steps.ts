@@ -25,6 +25,12 @@ import {
 } from "../../plan/health/health.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
+import {
+  isInVault,
+  isSignerReady,
+  signerTrouble,
+  usesSigner,
+} from "../../plan/signers/signer-state.ts";
 import { backupFault, type Findings } from "./findings.ts";
 import type { MoveAction } from "./move-acts.ts";
 import { aborted, refused, running, type TaskState } from "./states.ts";
@@ -89,11 +95,19 @@ export function nextStep(
     return ended(input, refused(`a member has block ${height} now, so the plan is outdated`));
   const up = subjects.find((each) => !isDown(facts, each));
   if (up !== undefined) return running(whyUp(input, up));
-  if (task.spec.action === "RotateKey")
-    return running(`${subject.member.name} starts with both keys`, { step: "Starting" });
+  if (task.spec.action === "RotateKey") return startingWithBothKeys(facts, subject);
   if (task.status.step === "Stopping") return running("the work starts", { step: "Working" });
   return work?.(input, subject) ?? claimStep(input, subject) ?? working(input, subjects);
 }
+
+const withSignerTrouble = (facts: Facts, subject: MemberFacts, doing: string): string =>
+  [doing, signerTrouble(facts, subject.member.name, subject) ?? []].flat().join(": ");
+
+/** A signer that must mount the new key is replaced while its node is down. */
+const startingWithBothKeys = (facts: Facts, subject: MemberFacts): Step =>
+  usesSigner(subject) && !isSignerReady(subject.signer)
+    ? running(withSignerTrouble(facts, subject, `${subject.member.name} waits for its signer`))
+    : running(`${subject.member.name} starts with both keys`, { step: "Starting" });
 
 /** The steps before the member stops: a Snapshot creates its claim, and a Restore checks its backup. */
 function preparing({ facts, task, findings }: TaskInput, subject: MemberFacts): Step {
@@ -151,7 +165,10 @@ function creatingKey({ facts, plan, findings }: TaskInput, subject: MemberFacts)
   if (nextKey.state === "Unknown" || identity.state !== "Present")
     return running(`the key of ${member.name} is not known`);
   if (nextKey.state === "Missing")
-    return { ...running(`creating Secret ${secret}`), act: { kind: "MakeKey", subject } };
+    return {
+      ...running(withSignerTrouble(facts, subject, `creating Secret ${secret}`)),
+      act: { kind: "MakeKey", subject },
+    };
   const fault = nextKeyFault(facts, subject, nextKey);
   if (fault === undefined) return running(`${member.name} stops`, { step: "Stopping" });
   return { reason: "Failed", message: `${fault}. Delete it` };
@@ -163,7 +180,8 @@ function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFac
   const { name, keyNumber } = subject.member;
   const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
   if (keyNumber === plan.keyNumber) {
-    const message = `${name} has the key in Secret ${secret}. Back it up. Its pod is replaced once more, to drop the old key`;
+    const where = isInVault(subject.identity) ? "in Vault that is named " : "";
+    const message = `${name} has the key ${where}in Secret ${secret}. Back it up. Its pod is replaced once more, to drop the old key`;
     return { reason: "Done", message };
   }
   if (subject.chainState === "Ejected") return refused(`evidence has ejected ${name}`);
@@ -189,7 +207,10 @@ function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFac
     return refused(`${name} does not hold the key in Secret ${secret}. Create a new task`);
   // With this mark the member keeps both keys for a while, if the task is deleted.
   if (facts.network.status.task?.isRotating !== true) return running("the key is changed next");
-  return { ...running("sending the new key to the chain"), act: { kind: "Rotate", subject } };
+  return {
+    ...running(withSignerTrouble(facts, subject, "sending the new key to the chain")),
+    act: { kind: "Rotate", subject },
+  };
 }
 
 /** The member has no pod, and the StatefulSet controller has seen that it must not create one. */
@@ -299,7 +320,11 @@ function starting(input: TaskInput, subjects: readonly MemberFacts[]): Step {
     return running("the key is changed next", { step: "Rotating" });
   if (away === undefined)
     return ended(input, { reason: "Done", message: task.status.result ?? "" });
-  const why = away.pod?.noNode || away.pod?.waiting || "it starts or catches up";
+  const why =
+    away.pod?.noNode ||
+    away.pod?.waiting ||
+    signerTrouble(input.facts, away.member.name, away) ||
+    "it starts or catches up";
   const message = `${away.member.name} does not take part yet (${why}). If it never does, read its log; deleting the task lets other changes continue`;
   return ended(input, running(message));
 }

@@ -19,13 +19,19 @@ import {
   CONFIG_ANNOTATION,
   NOT_BACKED_UP,
   networkLabels,
+  REFERENCE_ANNOTATION,
   TASK_LABEL,
 } from "../../desired/labels.ts";
 import { imageName, pinned, pinnedImageOf } from "../../desired/member-image.ts";
 import { templateOf } from "../../desired/member-template.ts";
 import { claimName, genesisName, keysName, type Member } from "../../desired/names.ts";
 import { CONFIG_FILE, CONFIG_FOLDER, DATA_FOLDER, GENESIS_FILE } from "../../desired/paths.ts";
-import { CONFIG_SOURCE, CONTAINER_SECURITY, podBasics } from "../../desired/pod-template.ts";
+import {
+  CONFIG_SOURCE,
+  CONTAINER_SECURITY,
+  podBasics,
+  REFERENCE_SOURCE,
+} from "../../desired/pod-template.ts";
 import { pruneProtected } from "../../desired/prune-protection.ts";
 import { schedulingOf } from "../../desired/scheduling.ts";
 import type { MemberFacts } from "../../plan/facts.ts";
@@ -47,6 +53,8 @@ interface Work {
   readonly member: Member;
   /** The member's configuration file. */
   readonly config: string;
+  /** Stands in for its validator key, if it uses a signer. */
+  readonly keyReference?: string | undefined;
   /** Of its validator key, as hex; undefined for a full node. */
   readonly publicKey: string | undefined;
   /** The pod only checks the backup, and mounts an empty folder instead of the member's claim. */
@@ -86,7 +94,11 @@ function volumesOf(network: string, { spec }: TimeCoinTask, work: Work): readonl
     CONFIG_SOURCE,
     genesisSource(network),
     ...(spec.action === "RecoverQuorum"
-      ? [{ secret: { name: keysName(network, member), items: [key] } }]
+      ? [
+          work.keyReference === undefined
+            ? { secret: { name: keysName(network, member), items: [key] } }
+            : REFERENCE_SOURCE,
+        ]
       : []),
   ];
   const { backup } = spec;
@@ -106,7 +118,10 @@ export function workerPod(context: BuildContext, task: TimeCoinTask, work: Work)
     ...work,
     isBound: !work.isCheck,
     image: pinnedImageOf(network, work.member.name),
-    annotations: { [CONFIG_ANNOTATION]: work.config },
+    annotations: {
+      [CONFIG_ANNOTATION]: work.config,
+      ...(work.keyReference !== undefined && { [REFERENCE_ANNOTATION]: work.keyReference }),
+    },
     container: {
       args: argsOf(task, work),
       ...envOf(task, work),

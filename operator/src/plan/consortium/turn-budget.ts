@@ -7,7 +7,7 @@ import type { ConditionState } from "../../api/condition.ts";
 import { outsideBudget, type ValidatorBudgetInput } from "../../desired/budgets.ts";
 import type { Decision } from "../decision.ts";
 import { budgetFigures } from "../drain/budget.ts";
-import { withBudgetHeld } from "../drain/drain.ts";
+import { drainedValidators, withBudgetHeld } from "../drain/drain.ts";
 import { type Facts, isValidator, type MemberFacts } from "../facts.ts";
 import { quorateState, signersOf } from "../health/health.ts";
 import { stopRuleOf } from "../membership/gap.ts";
@@ -75,7 +75,8 @@ function whyDrainWaits(
 
 /** The validators of the budget that a drain may be waiting for: all, if the cordons are unknown. */
 function drainedOf(facts: Facts, { budget }: Decision): readonly MemberFacts[] {
-  const { members, cordons = [], cordonFault } = facts;
+  const { members, cordonFault } = facts;
+  const cordons = drainedValidators(facts);
   const outside = outsideBudget(budget);
   return members
     .filter((each) => isValidator(each) && each.pod?.ready === true)

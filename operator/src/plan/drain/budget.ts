@@ -18,6 +18,7 @@ import { isIdle } from "../health/failing.ts";
 import { type Health, quorateState, signersOf } from "../health/health.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
 import { stopRuleOf } from "../membership/gap.ts";
+import { lacksSigner, usesSigner } from "../signers/signer-state.ts";
 
 const nameOf = ({ member }: MemberFacts): string => member.name;
 
@@ -49,12 +50,15 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
   // Stricter than the status, because an eviction cannot be undone.
   const signs = (each: MemberFacts) =>
     signing.has(nameOf(each)) && (each.response?.signedAgeMs ?? 0) <= RECENT_MS;
-  const readyNotSigning = others.filter(
-    (each) =>
-      (isStarting === true || each.pod?.ready === true) &&
-      !signs(each) &&
-      !idle.includes(nameOf(each)),
-  ).length;
+  const signers = signerFigures(facts, kept);
+  const readyNotSigning = others
+    .filter((each) => signers?.down.includes(nameOf(each)) !== true)
+    .filter(
+      (each) =>
+        (isStarting === true || each.pod?.ready === true) &&
+        !signs(each) &&
+        !idle.includes(nameOf(each)),
+    ).length;
   const keptSigning = kept.filter((name) => signing.has(name)).length;
   return {
     active: validators.length + Number(rule.joiner !== undefined),
@@ -64,8 +68,23 @@ export function budgetFigures(facts: Facts, health: Health): ValidatorBudgetInpu
     keptSigning,
     idle,
     withoutVote: withoutVote.map(nameOf),
+    ...(signers && { signers }),
     stoppedFullNodes: facts.members
       .filter((each) => !isValidator(each) && hasStoppedAtHeight(each) && !isAtRisk(facts, each))
       .map(nameOf),
+  };
+}
+
+function signerFigures(
+  { members }: Facts,
+  kept: readonly string[],
+): ValidatorBudgetInput["signers"] {
+  const users = members.filter(usesSigner);
+  if (users.length === 0) return undefined;
+  const down = users.filter((each) => each.pod?.ready !== true || lacksSigner(each)).map(nameOf);
+  return {
+    validators: members.filter(isValidator).map(nameOf),
+    users: users.map(nameOf),
+    down: down.filter((name) => !kept.includes(name)),
   };
 }

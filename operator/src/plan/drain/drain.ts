@@ -41,7 +41,8 @@ export const movedForDrain = (facts: Facts): readonly string[] =>
   facts.network.status.experiment === undefined ? namesWith(facts, "Move") : [];
 
 /** Marks the pods that must move as outdated. */
-export function withMovesDue(facts: Facts): Facts {
+export function withMovesDue(all: Facts): Facts {
+  const facts = withSignerMovesDue(all);
   const due = movedForDrain(facts);
   if (due.length === 0) return facts;
   const members = facts.members.map((each) =>
@@ -52,11 +53,38 @@ export function withMovesDue(facts: Facts): Facts {
   return { ...facts, members };
 }
 
+/** A signer can always move, because it may leave its volume behind. */
+function withSignerMovesDue(facts: Facts): Facts {
+  if (!isReplacing(facts) || facts.network.status.experiment !== undefined) return facts;
+  const members = facts.members.map((each) => {
+    const { signer, member } = each;
+    if (
+      signer?.pod === undefined ||
+      signer.isCordoned !== true ||
+      replacedForDrain(facts).includes(member.name)
+    )
+      return each;
+    return { ...each, signer: { ...signer, pod: { ...signer.pod, templateHash: "" } } };
+  });
+  return { ...facts, members };
+}
+
+/** The validators of which a drain wants to evict the node or the signer. */
+export const drainedValidators = ({
+  cordons = [],
+  members,
+}: Facts): readonly Pick<Cordon, "member" | "worker">[] => [
+  ...cordons,
+  ...members
+    .filter(({ signer }) => signer?.isCordoned)
+    .map(({ member, signer }) => ({ member: member.name, worker: signer?.pod?.nodeName ?? "" })),
+];
+
 /** Adds why a drain waits. With `onDrain: Replace` it also closes the disruption budget. */
 export function withDrain(facts: Facts, decision: Decision): Decision {
   const held = isReplacing(facts) ? withBudgetHeld(decision) : decision;
   const { cordons = [], cordonFault } = facts;
-  if (cordons.length === 0 && cordonFault === undefined) return held;
+  if (drainedValidators(facts).length === 0 && cordonFault === undefined) return held;
   const why = isReplacing(facts) ? whyNotReplaced(facts, held) : whyNotEvicted(facts, held);
   const wait: ConditionState | undefined =
     why === undefined
@@ -143,18 +171,21 @@ function missingVote(facts: Facts, { findings, health }: Decision): string | und
 }
 
 function whyNotEvicted(facts: Facts, { budget }: Decision): string | undefined {
-  const outside = outsideBudget(budget);
+  const { signers, ...ofNodes } = budget;
+  const outside = outsideBudget(ofNodes);
+  const isUp = ({ member, pod }: MemberFacts) =>
+    pod?.ready === true && signers?.down.includes(member.name) !== true;
   const inside = facts.members.filter(
     (each) => isValidator(each) && !outside.includes(each.member.name),
   );
-  const ready = inside.filter(({ pod }) => pod?.ready === true).map(({ member }) => member.name);
-  const kept = facts.cordons?.find(({ member }) => ready.includes(member));
+  const ready = inside.filter(isUp).map(({ member }) => member.name);
+  const kept = drainedValidators(facts).find(({ member }) => ready.includes(member));
   if (kept === undefined || ready.length > minAvailableOf(budget)) return undefined;
   const waits = `worker ${kept.worker} is cordoned, and no drain may evict ${kept.member}`;
   const stranded = inside.find(lacksNode);
   if (stranded !== undefined)
     return `${waits} while ${stranded.member.name} finds no node (${stranded.pod?.noNode}). Uncordon the worker, or make ${stranded.member.name} schedulable elsewhere`;
-  const away = inside.find(({ pod }) => pod?.ready !== true);
+  const away = inside.find((each) => !isUp(each));
   return away === undefined
     ? `${waits}, because the chain cannot spare it now`
     : `${waits} until ${away.member.name} is back`;

@@ -19,6 +19,7 @@ import {
   STALE_MS,
 } from "../facts.ts";
 import { isAtRisk } from "../keys/at-risk.ts";
+import { reportsSignerFailure, signerTrouble } from "../signers/signer-state.ts";
 import { unfinishedMove } from "../storage/transfer.ts";
 import { type Health, validResponse } from "./health.ts";
 import { hasLostVolume, lostVolumeAdvice } from "./lost-volume.ts";
@@ -115,6 +116,11 @@ export function isIdle(facts: Facts, health: Health, subject: MemberFacts): bool
 function failingSinceMs(facts: Facts, { signing }: Health, subject: MemberFacts): number {
   const { nowMs } = facts;
   const { member, pod, node } = subject;
+  if (pod?.ready === true && reportsSignerFailure(subject)) {
+    // The node stays ready, so only its status shows since when.
+    const reported = node?.status.conditions?.find(({ type }) => type === "Signing");
+    return reported?.status === "False" ? Date.parse(reported.lastTransitionTime) : nowMs;
+  }
   if (pod?.ready === true) {
     // A validator that does not respond to the operator may still be signing.
     const hasResponded = validResponse(facts, subject, STALE_MS) !== undefined;
@@ -183,7 +189,10 @@ function symptomOf(facts: Facts, subject: MemberFacts): string {
     return retainBlocksOf(facts.network.spec, member) === 0
       ? `${member.name} needs blocks that its peers have pruned: start an archive that has them, or run a Restore task with source Bucket or Backup. With source PeerSnapshot it would lack the old blocks`
       : `${member.name} needs blocks that its peers have pruned: start an archive, or run a Restore task with source PeerSnapshot, Bucket or Backup`;
-  if (pod.ready) return `${member.name} is ready but does not sign`;
+  if (pod.ready)
+    return (
+      signerTrouble(facts, member.name, subject) ?? `${member.name} is ready but does not sign`
+    );
   if (pod.halted) return `${member.name} has halted permanently`;
   if (pod.noNode !== "") return `${member.name} finds no node (${pod.noNode})`;
   return `${member.name} is not ready${waitText(pod) === "" ? "" : ` (${waitText(pod)})`}`;

@@ -17,6 +17,7 @@ import {
 } from "../facts.ts";
 import { emptyBlockMsOf, isShared, othersOf } from "../keys/external-validators.ts";
 import { crowdedRegion } from "../membership/regions.ts";
+import { reportsSignerFailure, usesSigner } from "../signers/signer-state.ts";
 import { quorumOf, reserveOf, toleratedFaults } from "./quorum.ts";
 
 export interface Health {
@@ -49,7 +50,9 @@ export function signingMembers(facts: Facts, maxAgeMs: number): ReadonlySet<stri
   const height = highestHeight(facts, maxAgeMs) ?? 0;
   const signing = facts.members.filter(isVoter).filter((member) => {
     const signed = validResponse(facts, member, maxAgeMs)?.lastSignedHeight;
-    return signed !== undefined && signed > height - SIGNING_WINDOW;
+    return (
+      signed !== undefined && signed > height - SIGNING_WINDOW && !reportsSignerFailure(member)
+    );
   });
   return new Set(signing.map(({ member }) => member.name));
 }
@@ -76,7 +79,7 @@ export const signingResponse = (facts: Facts, member: MemberFacts) =>
 function signs(facts: Facts, member: MemberFacts): boolean {
   const response = signingResponse(facts, member);
   if (response?.signedAgeMs === undefined || response.isStateLost) return false;
-  return response.signedAgeMs <= STALE_MS;
+  return response.signedAgeMs <= STALE_MS && !reportsSignerFailure(member);
 }
 
 export function healthOf(facts: Facts): Health {
@@ -331,9 +334,11 @@ function crowdedDomain(
   domainOf: (worker: string) => string | undefined,
 ) {
   const counts = new Map<string, number>();
-  for (const { pod } of facts.members.filter(isVoter)) {
-    const domain = pod?.nodeName ? domainOf(pod.nodeName) : undefined;
-    if (domain !== undefined) counts.set(domain, (counts.get(domain) ?? 0) + 1);
+  for (const voter of facts.members.filter(isVoter)) {
+    const pods = usesSigner(voter) ? [voter.pod, voter.signer?.pod] : [voter.pod];
+    const domains = pods.map((pod) => (pod?.nodeName ? domainOf(pod.nodeName) : undefined));
+    for (const domain of new Set(domains))
+      if (domain !== undefined) counts.set(domain, (counts.get(domain) ?? 0) + 1);
   }
   const [worst] = [...counts].toSorted(([a, x], [b, y]) => y - x || (a < b ? -1 : 1));
   return worst !== undefined && worst[1] > tolerated

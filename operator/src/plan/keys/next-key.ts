@@ -1,7 +1,9 @@
 /** The Secret of a validator's next key (docs/adr/0061). */
+
 import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";
 import { healthOf, quorateState } from "../health/health.ts";
+import { isInVault } from "../signers/signer-state.ts";
 
 /** Why this Secret must not be mounted, nor its key sent to the chain; undefined if it is usable. */
 export function nextKeyFault(
@@ -14,6 +16,8 @@ export function nextKeyFault(
   if (next?.state === "Damaged") return `${text} ${next.reason}`;
   if (next?.state !== "Present") return undefined;
   if (next.deleting === true) return `${text} is being deleted`;
+  if (isInVault(next) && network.spec.validators.signer?.vault === undefined)
+    return `${text} names a key in Vault, and the spec has no Vault`;
   const isOther = identity.state === "Present" && identity.identity.nodeID !== next.identity.nodeID;
   return isOther ? `${text} has another node key` : undefined;
 }

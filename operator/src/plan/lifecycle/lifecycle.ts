@@ -5,8 +5,7 @@ import { durationMs } from "../../api/quantity.ts";
 import { counted, shareOf } from "../../api/wording.ts";
 import { imageName, isPromoted } from "../../desired/member-image.ts";
 import { lastStateName } from "../../desired/names.ts";
-import type { Decision, UpgradeDecision } from "../decision.ts";
-import { pendingChange } from "../decision.ts";
+import { type Decision, pendingChange, type UpgradeDecision } from "../decision.ts";
 import { type Facts, isStopped } from "../facts.ts";
 import { dataAtRisk } from "../keys/at-risk.ts";
 import { NOT_BLOCKED, patchPending } from "../permits/rollout.ts";
@@ -85,7 +84,9 @@ function suspended(facts: Facts, decision: Decision): Decision {
   if (decision.isHeld) return decision;
   const { members, network } = facts;
   const risk = dataAtRisk(facts);
-  const pods = members.filter(({ pod }) => pod !== undefined).length;
+  const pods = members.flatMap(({ pod, signer }) =>
+    [pod ?? [], (signer?.wanted && signer.pod) ?? []].flat(),
+  ).length;
   const pending = members.filter(patchPending).map(({ member }) => member.name);
   const upgrade = isPromoted(network.spec) && pods === 0 ? decision.upgrade : frozenUpgrade(facts);
   const message = risk?.message ?? `${counted(pods, "pod is", "pods are")} still there`;

@@ -17,6 +17,7 @@ import { risksOf } from "../keys/at-risk.ts";
 import { freshSignersBeside } from "../permits/arbiter.ts";
 import { lacksGuest, wantedReserve, wantedValidators } from "../permits/experiments.ts";
 import { permitHolder } from "../permits/holder.ts";
+import { lacksSigner } from "../signers/signer-state.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
 import { type Gap, gapOf, LEAVES_FIRST, whyItStays } from "./gap.ts";
 import { isToLeave } from "./shares.ts";
@@ -211,6 +212,7 @@ function join(facts: Facts, newcomer: MemberFacts, input: ScalingInput): Plan {
     const why = pod?.noNode || pod?.waiting || "it starts or catches up";
     return waits(`${name} is not ready yet (${why})`);
   }
+  if (lacksSigner(newcomer)) return waits(`${name} waits for its signer`);
   if (chainState === "New") {
     return { step: { kind: "Register", member: name }, text: `${name} is registered` };
   }

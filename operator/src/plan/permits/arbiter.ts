@@ -21,6 +21,7 @@ import { neededBeside, reserveOf } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
 import { isShared } from "../keys/external-validators.ts";
 import { stopRuleOf } from "../membership/gap.ts";
+import { lacksSigner, reportsSignerFailure } from "../signers/signer-state.ts";
 import { heldDown, wantedReserve } from "./experiments.ts";
 import { permitHolder } from "./holder.ts";
 
@@ -44,6 +45,8 @@ export function mayStop(facts: Facts, subject: MemberFacts, quorate: ConditionSt
   const rule = stopRuleOf(facts, health, wantedReserve(facts));
   const isJoiner = member.name === rule.joiner?.member.name && subject.pod?.ready === true;
   if (!(isVoter(subject) || isJoiner) || runsRetiredKey(subject)) return { allowed: true };
+  // It has no vote to lose, and the pending change may be the repair, which a halted chain needs too.
+  if (reportsSignerFailure(subject, FRESH_MS)) return { allowed: true };
   if (isShared(facts.network)) {
     // It has never reached the chain, and the pending change may be what it needs to connect.
     if (validResponse(facts, subject, FRESH_MS)?.height === 0) return { allowed: true };
@@ -113,7 +116,9 @@ const votersBeside = ({ members, network }: Facts, { member }: MemberFacts) =>
     .filter((other) => isVoter(other) && other.member.name !== member.name && !isGoing(other))
     .filter((other) => !heldDown(network).includes(other.member.name));
 
-const isGoing = ({ pod }: MemberFacts) => pod !== undefined && (pod.deleting || !pod.running);
+const isGoing = (subject: MemberFacts) =>
+  subject.pod !== undefined &&
+  (subject.pod.deleting || !subject.pod.running || lacksSigner(subject));
 
 const isAboutToSign = (facts: Facts, joiner: MemberFacts | undefined) =>
   joiner?.pod?.ready === true &&

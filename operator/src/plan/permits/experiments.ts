@@ -60,6 +60,14 @@ export function experimentRefusal(
       `the genesis of network ${name} allows no faults. Create a network with spec.chain.genesis.create.faultInjection: true`,
     );
   }
+  const isByzantine = steps.some(({ faults }) =>
+    faults.some(({ byzantine }) => byzantine !== undefined),
+  );
+  if (isByzantine && spec.validators.signer !== undefined)
+    return refused(
+      "InvalidExperiment",
+      `a Byzantine fault needs the validator's key in its node, and network ${name} has spec.validators.signer. Remove that fault, or use a network without signers`,
+    );
   const { policy } = spec.chaos;
   const forbids = (what: string, needed: typeof policy) =>
     refused(
@@ -76,6 +84,14 @@ export function experimentRefusal(
     if (timesOf(steps, "Join") > 0)
       return forbids("a Join, which locks a bond of the treasury,", "AllowQuorumLoss");
   }
+  return sizeRefusal(network, steps);
+}
+
+function sizeRefusal(
+  network: TimeCoinNetwork,
+  steps: ExperimentSpec["steps"],
+): ConditionState | undefined {
+  const { spec } = network;
   const scaleOf = (group: string) =>
     network.status.groups?.find((each) => each.name === group)?.desired ?? 1;
   const fullNodes = spec.fullNodes.reduce(

@@ -22,9 +22,23 @@ import {
   type MemberFacts,
 } from "../facts.ts";
 import { takesPart, waitText } from "../health/failing.ts";
-import { type Health, healthOf, signingMembers } from "../health/health.ts";
+import {
+  type Health,
+  healthOf,
+  quorateState,
+  signingMembers,
+  validResponse,
+} from "../health/health.ts";
 import { canEverStopOne, neededBeside } from "../health/quorum.ts";
 import { dataAtRisk, isAtRisk } from "../keys/at-risk.ts";
+import {
+  dependsOnSigner,
+  isSignerOutdated,
+  isSignerWritten,
+  lacksSigner,
+  reportsSignerFailure,
+  signerTrouble,
+} from "../signers/signer-state.ts";
 import { mayStop } from "./arbiter.ts";
 
 export interface RolloutDecision {
@@ -54,7 +68,10 @@ const waits = (reason: ConditionState["reason"], message: string): ConditionStat
 export const patchPending = ({ workload, wanted }: MemberFacts) =>
   workload !== undefined && wanted !== undefined && workload.intent !== wanted.intent;
 
-const podOutdated = ({ pod, wanted }: MemberFacts) =>
+/** A validator and its signer are replaced under one permit. */
+const podOutdated = (subject: MemberFacts) => nodeOutdated(subject) || signerGoesFirst(subject);
+
+const nodeOutdated = ({ pod, wanted }: MemberFacts) =>
   pod !== undefined && wanted !== undefined && pod.templateHash !== wanted.templateHash;
 
 /** Members whose pod does not run the current spec. A change that affects no pod is written at once (freeSteps). */
@@ -119,7 +136,11 @@ function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
     .filter(patchPending)
     .filter((each) => isFree(each) || each.workload?.hasInit === true);
   const stuck = idle.find(
-    (member) => podOutdated(member) && member.pod?.deleting === false && isWritten(member),
+    (member) =>
+      podOutdated(member) &&
+      member.pod?.deleting === false &&
+      isWritten(member) &&
+      !isSignerOutdated(member.signer),
   );
   return {
     update: update.map(({ member }) => member.name),
@@ -131,7 +152,13 @@ function freeSteps(facts: Facts): Pick<RolloutDecision, "update" | "evict"> {
 const isWritten = (member: MemberFacts) =>
   !patchPending(member) && member.workload?.observed === true;
 
-function evictionOf({ member, pod }: MemberFacts): Eviction | undefined {
+/** The signer goes first, so that a signature of the new node proves that both work. */
+const signerGoesFirst = (subject: MemberFacts) =>
+  dependsOnSigner(subject) && isSignerOutdated(subject.signer);
+
+function evictionOf(subject: MemberFacts): Eviction | undefined {
+  const { member } = subject;
+  const pod = signerGoesFirst(subject) ? subject.signer?.pod : subject.pod;
   if (pod === undefined) return undefined;
   return { member: member.name, podName: pod.name, podUID: pod.uid };
 }
@@ -154,13 +181,14 @@ function withPermit(facts: Facts, step: Step & { readonly permit: Disruption }):
   if (pod !== undefined && podOutdated(subject) && pod.running && !pod.deleting) {
     return { ...base, disruptions: [permitFor(facts, subject, pod.uid)] };
   }
-  return { ...base, blocked: whyNotBack(facts, permit, pod), needsFreshResponses: true };
+  return { ...base, blocked: whyNotBack(facts, permit, subject), needsFreshResponses: true };
 }
 
 /** Reasons for which every pod waits for a moment. */
 export const STARTING: ReadonlySet<string> = new Set(["", "ContainerCreating", "PodInitializing"]);
 
-function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): ConditionState {
+function whyNotBack(facts: Facts, permit: Disruption, subject: MemberFacts): ConditionState {
+  const { pod } = subject;
   // A terminating pod shows "Completed", which is not a fault.
   const waiting = pod?.deleting === false ? pod.waiting : "";
   const rest = "; no other member is restarted until then";
@@ -168,12 +196,17 @@ function whyNotBack(facts: Facts, permit: Disruption, pod: MemberFacts["pod"]): 
     return waits("MemberNotStarting", `${permit.member} cannot start (${waitText(pod)})${rest}`);
   }
   const late = facts.nowMs > Date.parse(permit.deadline) ? "is overdue" : "comes back";
-  return waits("MemberCatchingUp", `${permit.member} ${late}${rest}`);
+  const trouble = signerTrouble(facts, permit.member, subject);
+  const why = trouble === undefined ? "" : `, but ${trouble}`;
+  return waits("MemberCatchingUp", `${permit.member} ${late}${why}${rest}`);
 }
 
 function evictNow(facts: Facts, step: Step & { readonly subject: MemberFacts }): RolloutDecision {
   const { base, subject, quorate } = step;
-  if (subject.workload?.observed !== true) {
+  if (
+    subject.workload?.observed !== true ||
+    (signerGoesFirst(subject) && !isSignerWritten(subject.signer))
+  ) {
     const message = `Kubernetes has not observed the change of ${subject.member.name}'s StatefulSet`;
     return { ...base, blocked: waits("ControllerBehind", message) };
   }
@@ -203,8 +236,16 @@ function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
   if (isStopped(facts, subject)) return true;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
+  if (lacksSigner(subject)) return false;
   if (!isVoter(subject)) return true;
+  // Nobody may get to sign until the other signers are repaired too.
+  if (isHaltedBySigners(facts)) return validResponse(facts, subject, FRESH_MS) !== undefined;
   return hasSignedSinceRestart(subject) && signingMembers(facts, FRESH_MS).has(member.name);
+}
+
+function isHaltedBySigners(facts: Facts): boolean {
+  const isAnyFailing = facts.members.some((each) => reportsSignerFailure(each));
+  return isAnyFailing && quorateState(facts, healthOf(facts)).status !== "True";
 }
 
 function withoutPermit(

@@ -7,6 +7,8 @@ import type { AddedContainer, PodParts } from "../../api/pod-parts.ts";
 import { quantityValue } from "../../api/quantity.ts";
 import { podPartsOf } from "../../desired/additions.ts";
 import { templateOf } from "../../desired/member-template.ts";
+import { signerClaimSize } from "../../desired/signer.ts";
+import { SIGNER_RESOURCES } from "../../desired/signer-pod.ts";
 import type { Facts, MemberFacts } from "../facts.ts";
 
 type Quantities = Readonly<Record<string, string>>;
@@ -44,6 +46,45 @@ function podAmount(
   return `${Math.max(peak, running)}m`;
 }
 
+function claimNeeds({ className, size }: Readonly<Record<"className" | "size", string>>): Need[] {
+  const ofClass = `${className}.storageclass.storage.k8s.io`;
+  return [
+    ...countOf("persistentvolumeclaims"),
+    ["requests.storage", size],
+    [`${ofClass}/persistentvolumeclaims`, "1"],
+    [`${ofClass}/requests.storage`, size],
+  ];
+}
+
+const podNeeds = (requests: Amounts, limits: Amounts): Need[] => [
+  ...countOf("pods"),
+  ["cpu", requests.cpu],
+  ["memory", requests.memory],
+  ["requests.cpu", requests.cpu],
+  ["requests.memory", requests.memory],
+  ["limits.cpu", limits.cpu],
+  ["limits.memory", limits.memory],
+];
+
+function signerNeeds(
+  { network: { spec } }: Facts,
+  { member, signer }: MemberFacts,
+): readonly Need[] {
+  if (signer === undefined || spec.validators.signer === undefined) return [];
+  const { className } = templateOf(spec, member).storage;
+  const limits = {
+    cpu: spec.template.resources.limits.cpu ?? "0",
+    memory: SIGNER_RESOURCES.memoryLimit,
+  };
+  return [
+    ...(signer.claim === undefined ? claimNeeds({ className, size: signerClaimSize(spec) }) : []),
+    ...(signer.pod === undefined ? podNeeds(SIGNER_RESOURCES.requests, limits) : []),
+    ...(signer.workload === undefined
+      ? [...countOf("statefulsets.apps"), ...countOf("services")]
+      : []),
+  ];
+}
+
 /** Existing objects are skipped: the quota already counts them as used. */
 function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
   const { resources, storage } = templateOf(network.spec, subject.member);
@@ -60,25 +101,9 @@ function needsOf({ network }: Facts, subject: MemberFacts): readonly Need[] {
     cpu: ofContainers(side, "cpu"),
     memory: ofContainers(side, "memory"),
   })) as [Amounts, Amounts];
-  const ofClass = `${storage.className}.storageclass.storage.k8s.io`;
-  const ofClaim: Need[] = [
-    ...countOf("persistentvolumeclaims"),
-    ["requests.storage", storage.size],
-    [`${ofClass}/persistentvolumeclaims`, "1"],
-    [`${ofClass}/requests.storage`, storage.size],
-  ];
-  const ofPod: Need[] = [
-    ...countOf("pods"),
-    ["cpu", requests.cpu],
-    ["memory", requests.memory],
-    ["requests.cpu", requests.cpu],
-    ["requests.memory", requests.memory],
-    ["limits.cpu", limits.cpu],
-    ["limits.memory", limits.memory],
-  ];
   return [
-    ...(subject.claim === undefined ? ofClaim : []),
-    ...(subject.pod === undefined ? ofPod : []),
+    ...(subject.claim === undefined ? claimNeeds(storage) : []),
+    ...(subject.pod === undefined ? podNeeds(requests, limits) : []),
     ...(subject.workload === undefined ? countOf("statefulsets.apps") : []),
     ...(subject.node === undefined ? countOf("timecoinnodes.timecoin.dev") : []),
   ];
@@ -94,6 +119,7 @@ export function quotaFault(
 ): string | undefined {
   const needs = [
     ...facts.members.flatMap((member) => needsOf(facts, member)),
+    ...facts.members.flatMap((member) => signerNeeds(facts, member)),
     ...countOf("secrets", secrets),
     ...countOf("configmaps"), // the genesis
   ];

@@ -21,6 +21,7 @@ import { awaitedFault } from "../keys/founding.ts";
 import { latencyFault } from "../membership/regions.ts";
 import { lacksGroup, missingGroupFault } from "../membership/shares.ts";
 import { ownPeersOf } from "../peers/peers.ts";
+import { signerSpecFault } from "../signers/signer-state.ts";
 import { storageFault } from "../storage/spec-faults.ts";
 import { settingsCheckFault } from "../upgrade/settings-check.ts";
 import { additionsFault } from "./addition-checks.ts";
@@ -100,7 +101,7 @@ export function specFault(facts: Facts): ConditionState | undefined {
   if (ofValues !== undefined) return refused("InvalidSpec", `${ofValues}; correct it in place`);
   const ofAdditions = additionsFault(facts) ?? settingsCheckFault(facts);
   if (ofAdditions !== undefined) return refused("InvalidSpec", ofAdditions);
-  const ofData = storageFault(spec) ?? restoreSpecFault(facts);
+  const ofData = storageFault(spec) ?? restoreSpecFault(facts) ?? signerSpecFault(facts);
   if (ofData !== undefined) return refused("InvalidSpec", ofData);
   const { refusal } = facts;
   return refusal === undefined ? undefined : refused("Refused", refusal);

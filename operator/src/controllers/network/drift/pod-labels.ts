@@ -4,6 +4,7 @@
  */
 
 import {
+  INSTANCE_LABEL,
   MANAGED_BY,
   MANAGED_BY_LABEL,
   memberSelector,
@@ -38,6 +39,8 @@ export async function keepPodLabels(
       [MANAGED_BY_LABEL]: MANAGED_BY,
       ...memberSelector(network, member),
       ...roleSelector(network, member.role),
+      // A budget with signers selects by it.
+      ...(subject.signer && { [INSTANCE_LABEL]: network }),
     };
     const drift = Object.entries(labels)
       .filter(([label, value]) => live.metadata.labels?.[label] !== value)

@@ -12,6 +12,7 @@ import { genesisConfigMap, genesisFileOf } from "../../../desired/genesis-config
 import { MANAGED_BY, MANAGED_BY_LABEL, NETWORK_LABEL } from "../../../desired/labels.ts";
 import { withLastState } from "../../../desired/last-state.ts";
 import { claimName, genesisName, podName, workloadName } from "../../../desired/names.ts";
+import { createsKeysInVault } from "../../../desired/vault-key.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists } from "../../../kube/errors.ts";
@@ -24,10 +25,9 @@ import { claimFactsOf, runsAnything } from "../../../observe/object-facts.ts";
 import type { Decision } from "../../../plan/decision.ts";
 import { type Facts, isValidator } from "../../../plan/facts.ts";
 import { externalsOf, isShared } from "../../../plan/keys/external-validators.ts";
-import type { NetworkView } from "../../shared/build.ts";
-import { contextOf } from "../../shared/build.ts";
+import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { unlessGone } from "../../shared/guards.ts";
-import { createMemberKeys } from "../../shared/member-keys.ts";
+import { createFirstKeysInVault, createMemberKeys } from "../../shared/member-keys.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { treasuryOfGenesis } from "../../shared/treasury.ts";
 import { loadAddress } from "../permits/experiments.ts";
@@ -49,8 +49,13 @@ export async function createKeys(
   const forValidators = wanted.some(isValidator);
   if (forValidators && (await genesisExists(options, view))) return;
   const context = contextOf(options, view);
-  await eachLimited(wanted, PARALLEL, async ({ member }) => {
-    if (!(await createMemberKeys(options, context, member))) return;
+  await eachLimited(wanted, PARALLEL, async (subject) => {
+    const { member } = subject;
+    const isMade =
+      isValidator(subject) && createsKeysInVault(context.network.spec)
+        ? await createFirstKeysInVault(options, context, subject)
+        : await createMemberKeys(options, context, member);
+    if (!isMade) return;
     const reason = "it had none, and no genesis names one";
     options.actionLog.did("made keys", { network: view.key, member: member.name, reason });
   });
@@ -162,12 +167,15 @@ function warnOfMissingOwners(
 
 type Entry = GenesisFile["validators"][number];
 
-/** An owner gives a validator its bond. Only Bronze ones of a Devnet have none. */
+/** An owner gives a validator its bond. Only Bronze ones of a Devnet without signers have none. */
 function withBond({ network, members }: Facts, entry: Entry, owner: string): Entry {
   const group = members.find(({ member }) => member.name === entry.name)?.member.group ?? "";
   const tier = tierOfGroup(network.spec.validators, group);
   if (tier !== "Bronze") return { ...entry, tier, owner };
-  return network.spec.chain.profile === "Devnet" ? entry : { ...entry, owner };
+  const { chain, validators } = network.spec;
+  return chain.profile === "Devnet" && validators.signer === undefined
+    ? entry
+    : { ...entry, owner };
 }
 
 /** The claims that the validators have now, before any of them has run: their first ones. */

@@ -10,9 +10,9 @@ import { claimName, type Member } from "../../../desired/names.ts";
 import { eachLimited } from "../../../kube/each-limited.ts";
 import { isAlreadyExists, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { wipe } from "../../../observe/key-custody.ts";
 import type { Decision, FirstStartStep } from "../../../plan/decision.ts";
 import { FOR_A_POD } from "../../../plan/keys/first-start.ts";
+import { usesSigner } from "../../../plan/signers/signer-state.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import type { ReconcileOptions } from "../../shared/options.ts";
 import { releasePod } from "../../shared/release-pod.ts";
@@ -70,10 +70,12 @@ async function grant(
   // The only grant must not go to a process that has ended since its last response.
   const status = await collector.statusNow(view.key, member.name);
   if (status?.firstStartNonce !== nonce) return;
-  const seeds = await custody.seedsOf(view.facts.network, member);
-  if (seeds?.validatorSeed === undefined) return;
-  const token = firstStartToken(seeds.validatorSeed, { genesisHash: status.genesisHash, nonce });
-  wipe(seeds);
+  using keys = await custody.open(view.facts.network, member);
+  const isRemote = view.facts.members.some((each) => each.member === member && usesSigner(each));
+  // The token is derived from a secret that the node has.
+  const key = isRemote ? keys?.node : keys?.validator;
+  if (key === undefined || !("seed" in key)) return;
+  const token = firstStartToken(key.seed, { genesisHash: status.genesisHash, nonce });
   await recordRecipient(options, view, member, nonce);
   if (await collector.sendFirstStart(view.key, member.name, token)) logGrant(options, view, member);
 }

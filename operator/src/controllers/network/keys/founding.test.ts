@@ -7,6 +7,7 @@ import type { PartyEntry, PartyValidator } from "@timecoin/protocol/consortium/p
 import { partyEntry } from "@timecoin/protocol/test/parties";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { VAULT } from "../../../../test/fake-signers.ts";
 import { Founder } from "../../../../test/founder.ts";
 import { isFirstStart } from "../../../../test/key-holder.ts";
 import { Crash, OWNED } from "../../../../test/operator-bench.ts";
@@ -75,6 +76,19 @@ function expectFirstStart(): void {
   expect(north.bench.condition("Ready")).toMatchObject({ status: "True" });
   expect(isFirstStart(north.bench, "val-0")).toBe(true);
 }
+
+it("founds with a key in Vault, and needs no signer to check the genesis", async () => {
+  await north.apply({}, { validators: { replicas: 1, signer: { vault: VAULT } } });
+  const file = await assembled(await north.entry());
+  north.bench.cluster.signers.isSealed = true;
+  expect((await accept(file)).code).toBe(0);
+  await north.bench.converge();
+  expect(north.bench.names("ConfigMap")).toContain("demo-genesis");
+  north.bench.cluster.signers.isSealed = false;
+  await north.bench.settle();
+  await north.bench.converge();
+  expectFirstStart();
+});
 
 describe("while the genesis is awaited", () => {
   it("has keys, claims and an entry, starts no pod, and is at rest", async () => {

@@ -26,6 +26,7 @@ export async function publishEntry(
 ): Promise<void> {
   const context = contextOf(options, view);
   const entry = await partyEntryOf(options, view.facts, await treasuryOfGenesis(options, context));
+  if (entry === undefined) return;
   if (!entry.ok) throw new TerminalError(`the entry of this spec is invalid: ${entry.reason}`);
   const configMap = partyEntryConfigMap(context, entry.value, specVersionOf(view.facts.network));
   await applyOne(options, object, configMap);
@@ -63,7 +64,7 @@ export async function renewEntry(
     publicKey: toHex(found.key.publicKey),
   };
   const entry = await partyEntryOf(options, view.facts, treasury);
-  if (!entry.ok) return;
+  if (entry?.ok !== true) return;
   const context = contextOf(options, view);
   await applyOne(
     options,

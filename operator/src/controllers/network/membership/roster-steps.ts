@@ -17,19 +17,23 @@ import {
   workloadName,
 } from "../../../desired/names.ts";
 import { formatRoster, withJoined, withoutMember } from "../../../desired/roster.ts";
+import { createsKeysInVault } from "../../../desired/vault-key.ts";
 import { TerminalError } from "../../../kube/controller/controller.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
 import type { ScaleStep } from "../../../plan/decision.ts";
 import { importsKeys } from "../../../plan/keys/imported.ts";
-import type { NetworkView } from "../../shared/build.ts";
-import { contextOf } from "../../shared/build.ts";
+import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { deleteClaim, unlessGone, wouldLoseClaim } from "../../shared/guards.ts";
-import { createMemberKeys } from "../../shared/member-keys.ts";
+import { createFirstKeysInVault, createMemberKeys } from "../../shared/member-keys.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
 import { prepareImported } from "../keys/imported-newcomer.ts";
+import { startNewcomersSigner } from "../signers/signers.ts";
 
-/** Creates or finds the key of the next number, and adds it to the roster. Returns the name of the new member. */
+/**
+ * Creates or finds the key of the next number, and adds it to the roster. Returns the name of the new member, or
+ * undefined while its key waits for its signer.
+ */
 export async function addValidator(
   options: ReconcileOptions,
   view: NetworkView,
@@ -39,11 +43,18 @@ export async function addValidator(
     isGuest,
     object,
   }: Extract<ScaleStep, { kind: "Add" }> & { readonly object: NetworkObject },
-): Promise<string> {
+): Promise<string | undefined> {
   const { network } = view.facts;
   const member = validatorNamed(`${VALIDATOR_GROUP}-${genesis.roster.nextNumber}`, group);
-  const isMade =
-    !importsKeys(network) && (await createMemberKeys(options, contextOf(options, view), member));
+  const context = contextOf(options, view);
+  let isMade = false;
+  if (!createsKeysInVault(network.spec)) {
+    isMade = !importsKeys(network) && (await createMemberKeys(options, context, member));
+  } else if ((await options.custody.identityOf(network, member, 0)).state === "Missing") {
+    const signer = await startNewcomersSigner(options, view, { member, object });
+    isMade = await createFirstKeysInVault(options, context, { member, signer });
+    if (!isMade) return undefined;
+  }
   // A Secret that is there already may have been imported before the spec went back to Generate.
   if (!isMade) await prepareImported(options, view, { member, genesis, object });
   const known = await options.custody.identityOf(network, member);

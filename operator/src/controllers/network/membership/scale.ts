@@ -8,12 +8,11 @@ import { tierOfGroup } from "../../../api/group-spec.ts";
 import type { GenesisFacts } from "../../../desired/context.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
-import { wipe } from "../../../observe/key-custody.ts";
+import { signingKeysOf } from "../../../observe/signing-keys.ts";
 import { resultOrNothing } from "../../../observe/validator-list.ts";
 import type { Decision, RequestKind } from "../../../plan/decision.ts";
 import { sameJson } from "../../../status/worth-writing.ts";
-import type { NetworkView } from "../../shared/build.ts";
-import { contextOf } from "../../shared/build.ts";
+import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { refuseStaleDecision } from "../../shared/guards.ts";
 import { isWithoutVote, sendRequest } from "../../shared/member-requests.ts";
 import type { NetworkObject, ReconcileOptions } from "../../shared/options.ts";
@@ -37,7 +36,8 @@ export async function takeScaleStep(
     options.events.record({ regarding: object, type: "Normal", reason, action: "Scale", note });
   if (scale.kind === "Add") {
     const name = await addValidator(options, view, genesis.genesis, { ...scale, object });
-    record("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
+    if (name !== undefined)
+      record("ValidatorAdded", `${name} has its key: it starts, and joins once it has caught up`);
     return;
   }
   const { kind, member: name } = scale;
@@ -107,21 +107,20 @@ async function request(
   const subject = members.find(({ member }) => member.name === name);
   const entry = genesis.roster.validators.find((each) => each.name === name);
   if (client === undefined || subject === undefined || entry === undefined) return undefined;
-  const seeds = await options.custody.seedsOf(network, subject.member);
-  if (seeds?.validatorSeed === undefined) return undefined;
+  using keys = await signingKeysOf(options, view.facts, subject.member);
+  if (keys === undefined) return undefined;
   const context = contextOf(options, view);
   const treasury = await openTreasury(options, context);
   let firstTreasury: KeyPair | undefined;
   try {
     if (kind === "Register") firstTreasury = await openFirstTreasury(options, context);
     else refuseStaleDecision(options, view, name);
-    const { validatorSeed, nodeSeed } = seeds;
     const { publicKey } = entry;
     const { admissions = [] } = network.spec.validators.membership;
     return await sendRequest(client, {
       kind,
       publicKey,
-      seeds: { validatorSeed, nodeSeed },
+      keys,
       treasury,
       firstTreasury,
       tier: tierOfGroup(network.spec.validators, subject.member.group),
@@ -134,7 +133,6 @@ async function request(
       ruledOn: { chainState: subject.chainState, setChanges: view.facts.chain?.setChanges },
     });
   } finally {
-    wipe(seeds);
     treasury.key.seed.fill(0);
     firstTreasury?.seed.fill(0);
   }

@@ -4,7 +4,6 @@
  * disruption budgets.
  */
 
-import { podName } from "../../../desired/names.ts";
 import { isBudgetRefusal, isConflict, isNotFound } from "../../../kube/errors.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { readIfThere } from "../../../kube/read-if-there.ts";
@@ -27,8 +26,8 @@ export async function evictAsDecided(
 ): Promise<void> {
   const { evict } = work.decision;
   if (evict === undefined) return;
-  const { name: network, namespace } = view.facts.network;
-  const name = podName(network, evict.member);
+  const { namespace } = view.facts.network;
+  const name = evict.podName;
   const refused = `eviction of ${evict.podUID}`;
   const budgetMessage = `a disruption budget refuses the eviction of ${evict.member}; it is retried later`;
   // A budget lags behind every rollout for some seconds. If it keeps refusing, retry only every 30 s.

@@ -1,9 +1,8 @@
 /** Sends the approval of spec.rules that the plan has chosen. The treasury pays. */
 
-import { publicKeyOf } from "@timecoin/protocol/crypto/pure-keys";
 import { changeView } from "@timecoin/sdk/rules";
 import { changeOfSpec } from "../../../desired/rule-change.ts";
-import { wipe } from "../../../observe/key-custody.ts";
+import { signingKeysOf } from "../../../observe/signing-keys.ts";
 import { differencesOf, differenceText } from "../../../plan/rules/parameters.ts";
 import { contextOf, type NetworkView } from "../../shared/build.ts";
 import { sendApproval } from "../../shared/member-requests.ts";
@@ -24,17 +23,12 @@ export async function approveRules(
   if (rules === undefined || member === undefined) return;
   const client = options.collector.clientOf(view.key);
   if (client === undefined || !(await isStillWanted(options, view))) return;
+  using keys = await signingKeysOf(options, view.facts, member);
+  if (keys === undefined) return;
   const treasury = await openTreasury(options, contextOf(options, view));
-  const seeds = await options.custody.seedsOf(network, member).catch((error: unknown) => {
-    treasury.key.seed.fill(0);
-    throw error;
-  });
   try {
-    const seed = seeds?.validatorSeed;
-    if (seed === undefined) return;
     const change = changeOfSpec(rules);
-    const key = { seed, publicKey: publicKeyOf(seed) };
-    const txid = await sendApproval(client, { key, change, treasury });
+    const txid = await sendApproval(client, { key: keys.validator, change, treasury });
     if (txid === undefined) return;
     const active = network.status.rules;
     const changes = active === undefined ? [] : differencesOf(active, rules).map(differenceText);
@@ -49,7 +43,6 @@ export async function approveRules(
       ].join("; "),
     });
   } finally {
-    if (seeds !== undefined) wipe(seeds);
     treasury.key.seed.fill(0);
   }
 }
