@@ -76,6 +76,31 @@ describe("tasks on a network of four", () => {
       );
   });
 
+  it("moves the validators to signers and back, and none signs twice", async () => {
+    for (const signer of [{}, null]) {
+      await network().patch({ validators: { signer } });
+      await network().waitForRest(WAIT_MS);
+      const statuses = await network().waitForMembers(4, WAIT_MS);
+      for (const { self: own, validators } of statuses) {
+        expect([own.signState, own.notSigning, validators.ejected]).toEqual(["kept", null, []]);
+        expect(Boolean(own.signer)).toBe(signer !== null);
+      }
+      const isReference = ["grep", "-q", "key-reference", "/etc/timecoin/keys/validator.json"];
+      expect((await kubectl("exec", "demo-val-2-0", "--", ...isReference)).exitCode).toBe(
+        signer === null ? 1 : 0,
+      );
+    }
+    await waitFor("the signers are removed", WAIT_MS, async () => {
+      const { stdout } = await kubectl(
+        "get",
+        "sts,svc,pods",
+        "-l=timecoin.dev/signer-of",
+        "-o=name",
+      );
+      return stdout === "" ? { done: undefined } : { waiting: stdout };
+    });
+  });
+
   it("refuses a task that cannot work, and every change but the approval", async () => {
     expect(await create("x", { action: "Snapshot", member: "val-0" })).toContain("need backup");
     expect(await create("x", { action: "RotateKey" })).toContain("needs one");
