@@ -203,6 +203,30 @@ it("refuses a restored pod or StatefulSet that would sign from an empty volume",
   expect(await isRefused(pod(template.spec), ...controller)).toBe(false);
 });
 
+it.each([
+  [{ role: "timecoin" }, /^$/],
+  [{}, /exactly one of role and tokenSecretRef/],
+  [{ role: "timecoin", address: "https://vault.example/v1" }, /a URL without a path/],
+  [{ tokenSecretRef: { name: "vault" }, audience: "vault" }, /need role/],
+])("checks the Vault settings %j", async (fields, complaint) => {
+  const signer = { vault: { address: "https://vault.example", ...fields } };
+  const spec = {
+    image: { repository: "timed", tag: "1" },
+    chain: { id: "demo", profile: "Testnet" },
+    validators: { replicas: 4, signer },
+  };
+  const network = {
+    apiVersion: "timecoin.dev/v1alpha1",
+    kind: "TimeCoinNetwork",
+    metadata: { name: "vault" },
+    spec,
+  };
+  const options = { input: JSON.stringify(network), allowFailure: true };
+  expect((await kube.run(["create", "--dry-run=server", "-f", "-"], options)).stderr).toMatch(
+    complaint,
+  );
+});
+
 it("guards a Mainnet from its genesis on, until an annotation confirms the deletion", async () => {
   const spec = { operatorClass: "nobody", chain: { id: "main", profile: "Mainnet" } };
   const refusal = async () =>

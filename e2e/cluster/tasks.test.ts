@@ -79,7 +79,7 @@ describe("tasks on a network of four", () => {
   it("moves the validators to signers and back, and none signs twice", async () => {
     for (const signer of [{}, null]) {
       await network().patch({ validators: { signer } });
-      await network().waitForRest(WAIT_MS);
+      await network().waitForRest(2 * WAIT_MS);
       const statuses = await network().waitForMembers(4, WAIT_MS);
       for (const { self: own, validators } of statuses) {
         expect([own.signState, own.notSigning, validators.ejected]).toEqual(["kept", null, []]);

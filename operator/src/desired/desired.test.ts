@@ -7,18 +7,41 @@ import { genesisOf, healthyFacts, networkObject, networkOf } from "../../test/fa
 import type { Manifest } from "../api/manifest.ts";
 import type { NetworkSpecInput } from "../api/network-spec.ts";
 import { neededBeside } from "../plan/health/quorum.ts";
-import type { BuildContext } from "./context.ts";
+import type { BuildContext, Identity } from "./context.ts";
 import { memberManifests, networkManifests, workloadOf } from "./desired.ts";
 import { genesisConfigMap } from "./genesis-config-map.ts";
 import { intentHash, intentOf } from "./intent-hash.ts";
 import { keysSecret } from "./keys-secret.ts";
 import { firstPeersOf } from "./member-config.ts";
+import type { Member } from "./names.ts";
+import {
+  signerAccount,
+  signerClaim,
+  signerPolicy,
+  signerService,
+  signerWorkload,
+} from "./signer.ts";
 
 const golden = new URL("../../test/golden/", import.meta.url);
 
 interface Case {
   readonly metadata: { readonly name: string };
   readonly spec: NetworkSpecInput;
+}
+
+function signerOfCase(context: BuildContext, member: Member, identity: Identity) {
+  const ids = { signer: "a".repeat(40), admin: "b".repeat(40), firstNode: "c".repeat(40) };
+  const { statefulSet, nodeAnnotations } = signerWorkload(context, {
+    member,
+    ids,
+    identity,
+    restarts: {},
+  });
+  const others = [signerService, signerAccount, signerClaim].map((build) => build(context, member));
+  return {
+    nodeAnnotations,
+    manifests: [signerPolicy(context, member, undefined), ...others, statefulSet],
+  };
 }
 
 /** Every manifest of a network, keys and genesis included, as the first reconcile writes them. */
@@ -37,11 +60,12 @@ function manifestsOf({ metadata, spec }: Case): Manifest[] {
     const { node, claim } = memberManifests(context, member, "");
     const { identity: known } = identity;
     const input = { member, identity: known, genesis, restarts: {} };
-    const workload = workloadOf(context, input);
+    const signer = spec.validators.signer && signerOfCase(context, member, known);
+    const workload = workloadOf(context, { ...input, signer: signer?.nodeAnnotations });
     const files = member.role === "Validator" ? { validator: "{}", node: "{}" } : { node: "{}" };
     const secret = keysSecret(context, member, { files, identity: identity.identity });
     NodeConfigSchema.parse(parse(workload.config));
-    return [node, secret, claim, workload.statefulSet];
+    return [node, secret, claim, workload.statefulSet, ...(signer?.manifests ?? [])];
   });
   const text = '{"golden": "stands for the genesis"}';
   return [

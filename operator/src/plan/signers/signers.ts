@@ -63,6 +63,7 @@ export function withSigners(facts: Facts, decision: Decision): Decision {
       : [...namesOf((each) => !isAsked && hasMovedBack(each)), ...formerSigners(facts, decision)],
   };
   const requeueAfterMs = signers.evict.length > 0 ? BUSY_MS : decision.requeueAfterMs;
+  // The budget of a network that can spare no validator would refuse these evictions.
   const withoutVote = [
     ...new Set([
       ...decision.budget.withoutVote,
@@ -101,7 +102,8 @@ function formerSigners(facts: Facts, { isScaling }: Decision): readonly string[]
   const names = [...(otherSigners?.keys() ?? [])];
   if (genesis.state !== "Present") return hasNeverStarted(facts) ? names : [];
   const next = `${VALIDATOR_GROUP}-${genesis.genesis.roster.nextNumber}`;
-  return names.filter((name) => name !== next || !isScaling || !createsKeysInVault(network.spec));
+  const awaitsKey = isScaling && createsKeysInVault(network.spec) && !network.spec.suspend;
+  return names.filter((name) => name !== next || !awaitsKey);
 }
 
 /** The signer's state is given up only while its node has its own, and stays on its worker. */

@@ -12,6 +12,7 @@ import { Founder } from "../../../../test/founder.ts";
 import { isFirstStart } from "../../../../test/key-holder.ts";
 import { Crash, OWNED } from "../../../../test/operator-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
+import { parseNode } from "../../../api/node.ts";
 import type { KubeObject } from "../../../kube/types.ts";
 
 const [EAST, SOUTH, WEST] = [partyEntry("east"), partyEntry("south"), partyEntry("west")];
@@ -77,7 +78,7 @@ function expectFirstStart(): void {
   expect(isFirstStart(north.bench, "val-0")).toBe(true);
 }
 
-it("founds with a key in Vault, and needs no signer to check the genesis", async () => {
+it("founds with a key in Vault, checks the genesis without it, and restarts its signer only in its turn", async () => {
   await north.apply({}, { validators: { replicas: 1, signer: { vault: VAULT } } });
   const file = await assembled(await north.entry());
   north.bench.cluster.signers.isSealed = true;
@@ -88,6 +89,17 @@ it("founds with a key in Vault, and needs no signer to check the genesis", async
   await north.bench.settle();
   await north.bench.converge();
   expectFirstStart();
+
+  const { bench } = north;
+  await north.patch({ validators: { signer: { vault: { role: "other" } } } });
+  await bench.converge();
+  expect([bench.condition("DisruptionBlocked").reason, bench.cluster.evicted]).toEqual([
+    "AwaitingTurn",
+    [],
+  ]);
+  bench.cluster.turnHolder = parseNode(bench.object("TimeCoinNode", "demo-val-0")).status.nodeID;
+  await bench.settle();
+  expect(bench.cluster.evicted).toEqual(["demo-val-0-signer-0", "demo-val-0-0"]);
 });
 
 describe("while the genesis is awaited", () => {

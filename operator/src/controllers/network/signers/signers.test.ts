@@ -3,6 +3,7 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { networkOf } from "../../../../test/facts-fixture.ts";
+import { FakeBucket } from "../../../../test/fake-bucket.ts";
 import { type FakeSigners, VAULT } from "../../../../test/fake-signers.ts";
 import { Crash, OperatorBench } from "../../../../test/operator-bench.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
@@ -203,6 +204,31 @@ describe("with Vault", () => {
     bench.restart();
     await apply(inVault({ keyPrefix: "other" }));
     expect([bench.condition("Ready").status, signers.vault.size]).toEqual(["True", 4]);
+  });
+
+  it("backs up to a bucket and restores a member, and leaves its signer alone", async () => {
+    const data = { AWS_ACCESS_KEY_ID: btoa("id"), AWS_SECRET_ACCESS_KEY: btoa("secret") };
+    const metadata = { name: "s3", namespace: "chain" };
+    await bench.createForeign("Secret", { apiVersion: "v1", kind: "Secret", metadata, data });
+    const backup = {
+      bucket: { endpoint: "https://s3.invalid", name: "chains", secretRef: { name: "s3" } },
+    };
+    await apply({ ...inVault(), backup });
+    const bucket = new FakeBucket(bench);
+    for (const fields of [
+      { action: "Backup" },
+      { action: "Restore", source: "Bucket", member: "val-1" },
+    ] as const) {
+      tasks.apply(fields);
+      await tasks.until(() => {
+        bucket.turn();
+        if (tasks.state().startsWith("AwaitingApproval")) tasks.approve();
+        return tasks.state().startsWith("Done");
+      });
+      bench.remove("TimeCoinTask", "a");
+    }
+    expect(bench.cluster.evicted).toEqual(["demo-val-1-0"]);
+    expect(signers.calls).not.toContain("rewind");
   });
 
   it("takes no key from a Secret that only names another validator's", async () => {
