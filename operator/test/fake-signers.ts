@@ -94,7 +94,7 @@ export class FakeSigners {
     if (this.oldTags.has(tag))
       return status(false, {
         state: {
-          terminated: { exitCode: 2, reason: "Error", message: "unknown option '--identity'" },
+          terminated: { exitCode: 2, reason: "Error", message: 'there is no command "signer"' },
         },
       });
     if ((this.#processes.get(pod.metadata.uid) ?? this.#start(pod)) === undefined)

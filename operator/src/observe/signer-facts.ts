@@ -1,5 +1,6 @@
 /** The facts of a network's signers. A network that has none costs no request. */
 
+import { DAEMON_EXITS } from "@timecoin/sdk/node/daemon-exit-codes";
 import type { JsonObject, KubeObject } from "../api/manifest.ts";
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { MEMBER_LABEL, TEMPLATE_ANNOTATION } from "../desired/labels.ts";
@@ -13,7 +14,6 @@ import { YOUNG_KEY_MS } from "./key-age.ts";
 import {
   nodeContainerIn,
   nodeContainerOf,
-  objectIn,
   podAddressOf,
   podAnnotationsOf,
   podFactsOf,
@@ -104,14 +104,13 @@ export function signerFlag(podSpec: JsonObject | undefined, flag: string): strin
 
 function signerPodFacts(pod: KubeObject): SignerPodFacts {
   const container = nodeContainerOf(pod);
-  const ends = ["state", "lastState"].map((field) =>
-    objectIn(objectIn(container, field), "terminated"),
-  );
+  const facts = podFactsOf(pod);
   return {
-    ...podFactsOf(pod),
+    ...facts,
     address: container?.["started"] === false ? undefined : podAddressOf(pod),
     vaultAddress: signerFlag(pod.spec, "vault-address"),
     vaultKey: signerFlag(pod.spec, "vault-key"),
-    lacksCommand: ends.some((end) => /unknown (command|option)/.test(textIn(end, "message"))),
+    // Any other refusal to start has an error code.
+    lacksCommand: facts.crash?.cause === `exit code ${DAEMON_EXITS.usage.number}`,
   };
 }
