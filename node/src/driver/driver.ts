@@ -283,7 +283,7 @@ export class Driver implements DriverCallbacks {
   }
 
   #replay(): void {
-    const { wal, log, clock, loop, safety } = this.#parts;
+    const { wal, log, clock, loop, safety, signer } = this.#parts;
     const context = this.#nextContext();
     const records = wal.replay(context.height);
     if (records.length === 0) {
@@ -299,7 +299,7 @@ export class Driver implements DriverCallbacks {
     const begin = { type: "enterHeight", context, startInMs: 0 } as const;
     const replayed = replayLog(loop, { nowMs: clock.nowMs(), input: begin }, records);
     safety.ownSignatures.replayed(replayed);
-    for (const effect of replayed.effects()) this.perform(effect);
+    for (const effect of replayed.effects(signer?.last)) this.perform(effect);
   }
 
   #enterHeight(): void {

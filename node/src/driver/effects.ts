@@ -88,6 +88,7 @@ export class Effects {
         return this.#build(effect);
       case "signProposal":
       case "signVote":
+        gossip.decidedPrecommits.asked(effect);
         return this.#signs.add(effect);
       case "startTimeout":
         return this.#startTimeout(effect);

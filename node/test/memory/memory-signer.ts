@@ -65,7 +65,7 @@ export class MemorySigner implements DurableSigner {
     if (!verdict.sign) return verdict.result;
     const { height, round, step } = request;
     const signBytes = Uint8Array.from(request.signBytes);
-    const signature = this.#sign(signBytes);
+    const signature = request.signature ?? this.#sign(signBytes);
     const crash = this.#nextCrash;
     this.#nextCrash = undefined;
     if (crash !== "beforeDurable") this.#last = { height, round, step, signBytes, signature };

@@ -3,7 +3,7 @@
 // not yet signed (the signer returns the stored signature if there is one), a block to build.
 
 import type { Effect, Input, TimedInput } from "../../consensus/api.ts";
-import type { SignPosition } from "../../ports.ts";
+import { comparePositions, type SignPosition } from "../../ports.ts";
 import { signPositionOf } from "./sign-position.ts";
 
 /** The effects that are still due after the inputs replayed so far. */
@@ -60,9 +60,16 @@ export class Outstanding {
     return this.#asked.has(positionKey(last));
   }
 
-  /** In the order in which they arose. */
-  effects(): readonly Effect[] {
-    return [...this.#due.values()];
+  /**
+   * In the order in which they arose, without signatures before the `last` one, which the guard would refuse. The log
+   * lacks an own vote that was signed so late that the core had dropped its round.
+   */
+  effects(last?: SignPosition): readonly Effect[] {
+    const isPassed = (effect: Effect): boolean =>
+      (effect.type === "signVote" || effect.type === "signProposal") &&
+      last !== undefined &&
+      comparePositions(signPositionOf(effect), last) < 0;
+    return [...this.#due.values()].filter((effect) => !isPassed(effect));
   }
 }
 

@@ -5,9 +5,10 @@
 // It cannot harm agreement: the block is durable here, and no other block can get a polka in the round of its commit or
 // in a later one. The signature passes the sign hold and the double-sign guard like any other.
 //
-// Bound: one signature per block, and none for a block that the chain no longer counts. MAX_WAITING blocks wait for a
-// signer, and the votes of the current height wait behind them.
+// Bound: one signature per block, and none for a block that the chain no longer counts. The votes of the current
+// height wait behind those that wait for a signer, so these are limited to BACKLOG_MS of its time.
 
+import { equalBytes, ZERO_HASH } from "@timecoin/protocol/codec/bytes";
 import { faultyPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import {
@@ -19,7 +20,7 @@ import {
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import { RECENT_BLOCKS } from "@timecoin/protocol/types/limits";
 import type { DurableSigner, SignStep } from "../../ports.ts";
-import type { SignVote } from "../core/sign-position.ts";
+import type { SignProposal, SignVote } from "../core/sign-position.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { RemoteSigning } from "../safety/remote-signing.ts";
@@ -28,11 +29,13 @@ import { Signing, type SigningOptions } from "../safety/signing.ts";
 import type { UncountedPrecommits } from "./uncounted-precommits.ts";
 
 const PRECOMMIT_STEP: SignStep = 3;
-const MAX_WAITING = 2;
+const BACKLOG_MS = 100;
+/** The one that may be at the signer already, and the newest. */
+const MIN_BACKLOG = 2;
 
 export interface DecidedPrecommitsOptions extends SigningOptions {
   readonly signer: DurableSigner | undefined;
-  readonly remote: Pick<RemoteSigning, "fetch" | "hasFetched"> | undefined;
+  readonly remote: Pick<RemoteSigning, "fetch" | "delayMs"> | undefined;
   readonly hold: Pick<SignHold, "maySign">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly outbound: Pick<Outbound, "toEach">;
@@ -42,29 +45,41 @@ export interface DecidedPrecommitsOptions extends SigningOptions {
 export class DecidedPrecommits {
   readonly #options: DecidedPrecommitsOptions;
   readonly #signing: Signing;
-  readonly #waiting: Certificate[] = [];
+  readonly #waiting: { readonly certificate: Certificate; readonly round: Round }[] = [];
+  #asked: SignVote | SignProposal | undefined;
 
   constructor(options: DecidedPrecommitsOptions) {
     this.#options = options;
     this.#signing = new Signing(options);
   }
 
+  /**
+   * The core wants this signed. A signer may have signed it although the sign state lacks it, also before a restart
+   * that moved the key. So its position is taken.
+   */
+  asked(effect: SignVote | SignProposal): void {
+    this.#asked = effect;
+  }
+
   /** The block of this commit is durable, and no later height has begun. */
   committed(certificate: Certificate): void {
-    // The first may be at the signer already.
-    if (this.#waiting.length === MAX_WAITING) this.#waiting.pop();
-    this.#waiting.push(certificate);
+    const round = this.#isDue(certificate) ? this.#freeRound(certificate) : undefined;
+    if (round === undefined) return;
+    this.#waiting.push({ certificate, round });
     this.release();
   }
 
   /** Signs what waits. If something still waits afterwards, the signer is busy. */
   release(): void {
+    const { remote } = this.#options;
+    const most = Math.min(RECENT_BLOCKS, BACKLOG_MS / (remote?.delayMs ?? 0));
+    while (this.#waiting.length > Math.max(MIN_BACKLOG, most)) this.#waiting.splice(1, 1);
     for (let first = this.#waiting[0]; first !== undefined; first = this.#waiting[0]) {
-      const round = this.#isDue(first) ? this.#freeRound(first) : undefined;
-      if (round !== undefined) {
-        const fetched = this.#options.remote?.fetch(precommitOf(first, round)) ?? "ready";
+      const { certificate, round } = first;
+      if (this.#isDue(certificate)) {
+        const fetched = remote?.fetch(precommitOf(certificate, round)) ?? "ready";
         if (fetched === "waiting") return;
-        if (fetched === "ready") this.#sign(first, round);
+        if (fetched === "ready") this.#sign(certificate, round);
       }
       this.#waiting.shift();
     }
@@ -102,16 +117,21 @@ export class DecidedPrecommits {
 
   /** The first round, from that of the commit on, in which the key may still precommit. */
   #freeRound(certificate: Certificate): Round | undefined {
-    const { height, round } = certificate;
+    const { height } = certificate;
+    const round = Math.max(certificate.round, this.#unaskedRound(certificate));
     const last = this.#options.signer?.last;
     if (last === undefined || last.height < height) return round;
     if (last.height > height) return undefined;
-    if (
-      last.round >= round &&
-      this.#options.remote?.hasFetched(precommitOf(certificate, last.round)) === true
-    )
-      return last.round;
     return Math.max(round, last.step === PRECOMMIT_STEP ? last.round + 1 : last.round);
+  }
+
+  /** The first round in which a precommit of this block contradicts nothing that the core has asked for. */
+  #unaskedRound({ height, blockHash }: Certificate): Round {
+    const asked = this.#asked;
+    if (asked?.height !== height) return 0;
+    const isPrecommit = asked.type === "signVote" && asked.voteType === PRECOMMIT;
+    const isTaken = isPrecommit && !equalBytes(asked.blockHash ?? ZERO_HASH, blockHash);
+    return isTaken ? asked.round + 1 : asked.round;
   }
 
   #sendToNextLeader(vote: Vote): void {

@@ -50,8 +50,8 @@ export class RemoteSigning {
   readonly #options: RemoteSigningOptions;
   readonly #listener: RemoteSigningListener;
   #isOpen = false;
-  /** The last request that has ended. */
-  #ended: { readonly signBytes: Uint8Array; readonly isSigned: boolean } | undefined;
+  /** The bytes of the last request that has ended. */
+  #ended: Uint8Array | undefined;
   #recentMs: readonly number[] = [];
 
   constructor(options: RemoteSigningOptions, listener: RemoteSigningListener) {
@@ -74,19 +74,13 @@ export class RemoteSigning {
     const { last, minHeight } = signer;
     if (request.height <= minHeight || (last && comparePositions(request, last) <= 0))
       return "ready";
-    if (this.#ended && equalBytes(request.signBytes, this.#ended.signBytes)) return "lost";
+    if (this.#ended && equalBytes(request.signBytes, this.#ended)) return "lost";
     // The sign state is about to drop the previous signature, so a restart must find it in the log.
-    wal.sync();
+    if (last?.height === chain.head.height + 1) wal.sync();
     this.#isOpen = true;
     const after = last && { height: last.height, round: last.round, step: last.step };
     this.#send({ ...request, publicKey, after });
     return "waiting";
-  }
-
-  /** Whether the last request brought this signature. */
-  hasFetched(effect: SignVote): boolean {
-    const { signBytes } = signRequestOf(this.#options.chain.verifyContext.genesisHash, effect);
-    return this.#ended?.isSigned === true && equalBytes(signBytes, this.#ended.signBytes);
   }
 
   #send(request: RemoteRequest): void {
@@ -103,9 +97,8 @@ export class RemoteSigning {
       this.#recentMs = withSample(this.#recentMs, tookMs);
       metrics.observe("signer_request_seconds", tookMs / 1_000);
       // The sign state may have become lost meanwhile, and a signature would make it a kept one.
-      const isAllowed = request.height >= hold.signsFrom;
-      const isStored = isAllowed && signer.sign({ ...request, signature: result.value }).ok;
-      return this.#end(request, isStored);
+      if (request.height >= hold.signsFrom) signer.sign({ ...request, signature: result.value });
+      return this.#end(request);
     }
     const { code, reason } = result;
     if (code === "SIGN_CONFLICT" || code === "SIGN_REGRESSION") {
@@ -127,9 +120,9 @@ export class RemoteSigning {
     return height > chain.head.height && height >= hold.signsFrom;
   }
 
-  #end({ signBytes }: RemoteRequest, isSigned = false): void {
+  #end({ signBytes }: RemoteRequest): void {
     this.#isOpen = false;
-    this.#ended = { signBytes, isSigned };
+    this.#ended = signBytes;
     this.#listener.onSignerFree();
   }
 }
