@@ -20,7 +20,7 @@ import { DAEMON_EXITS, exitFor } from "@timecoin/sdk/node/daemon-exit-codes";
 import type { SignRequest } from "../../src/ports.ts";
 import { isOfVersion3 } from "../../test/version-3.ts";
 import { indexOfKey } from "../world/chain.ts";
-import type { Machine } from "../world/machine.ts";
+import type { Machine, SignStage } from "../world/machine.ts";
 import { type Counts, Coverage } from "./coverage.ts";
 import { type ChecksOptions, coinsIn, Decisions } from "./decisions.ts";
 import { Forgeries } from "./forgeries.ts";
@@ -28,12 +28,13 @@ import { forkFaults } from "./fork-proof.ts";
 import { Genuine } from "./genuine.ts";
 import { OwnMessages } from "./own-messages.ts";
 import { PendingPayments } from "./pending-payments.ts";
-import { RoundReasons } from "./round-reasons.ts";
+import { RoundReasons, type SignedVote } from "./round-reasons.ts";
 import { Savings } from "./savings.ts";
 import { SeenForks } from "./seen-forks.ts";
 import { SentMessages } from "./sent-messages.ts";
 import { ShownProofs } from "./shown-proofs.ts";
 import { hashIn, Signatures, validRoundIn } from "./signatures.ts";
+import { WholeHeights } from "./whole-heights.ts";
 
 /** The errors that may end a process while its disk is failing. */
 const DISK_CODES: ReadonlySet<ErrorCode> = new Set([
@@ -66,6 +67,9 @@ export class Checks {
   /** Highest round that an honest validator signed in. */
   maxRound = 0;
   readonly #savings = new Savings(this.coverage);
+  readonly #wholeHeights = new WholeHeights((what) => this.report(what));
+  /** The requests that an honest node made when their height was over. */
+  readonly #ofDecided = new WeakSet<SignRequest>();
   readonly #signatures: Signatures;
   readonly #reasons: RoundReasons;
   readonly #shown: ShownProofs;
@@ -136,48 +140,69 @@ export class Checks {
     this.violations.push(what);
   }
 
-  /** A signature left the signer. */
-  signs(machine: Machine, request: SignRequest): void {
+  /** A signature has reached this stage, or all stages at once. */
+  signs(machine: Machine, request: SignRequest, stage?: SignStage): void {
     const isHonest = this.isHonest(machine);
-    const { round } = request;
+    const isDecided = isHonest && request.height <= machine.height;
+    const reaches = (one: SignStage): boolean => (stage ?? one) === one;
+    if (isDecided && reaches("requested")) this.#ofDecided.add(request);
+    if (reaches("released")) this.#released(machine, request);
+    if (!isHonest || this.#options.mayFork === true) return;
+    if (stage === "released") this.#wholeHeights.gets(machine, request);
+    if (stage === "requested") this.#signatures.requests(machine, machine.options.index, request);
+    if (reaches("requested")) this.#requested(machine, request);
+    if (isDecided) return;
+    if (reaches("wanted")) this.#wanted(machine, request);
+    if (!reaches("used")) return;
+    this.#savings.signs(machine, request, nowMsOf(machine));
+    if (request.step !== 1) this.#shown.holdsOwn(machine, voteIn(request));
+  }
+
+  /** A thief has got a signature from the signer of an honest validator. */
+  stolen(index: number, request: SignRequest): void {
+    this.#signatures.signs(index, request, true);
+  }
+
+  /** Judges a choice by what the node has received so far. */
+  #wanted(machine: Machine, request: SignRequest): void {
+    const vote = voteIn(request);
+    if (request.step === 1) {
+      this.#shown.proposes(machine, request, validRoundIn(request.signBytes));
+      this.#sentMessages.proposes(machine, vote);
+    } else this.#shown.votes(machine, vote);
+    if (request.step === 2) this.#sentMessages.prevotes(machine, vote);
+  }
+
+  /** Judges whether the node may sign at this height and round now. */
+  #requested(machine: Machine, request: SignRequest): void {
+    const { height, round, signBytes } = request;
+    const isDecided = height <= machine.height;
+    const commit = isDecided ? machine.store.block(height)?.certificate : undefined;
+    this.#ownMessages.signs(machine, request, hashIn(signBytes), commit);
+    if (isDecided) return;
+    this.payments.signs(machine, height);
+    this.#reasons.enters(machine.options.index, height, round);
+  }
+
+  /** Judges a signature against the validator's others, whether or not its node ever gets it. */
+  #released(machine: Machine, request: SignRequest): void {
+    const isHonest = this.isHonest(machine);
+    const { index } = machine.options;
+    const { height, round, step, signBytes } = request;
     if (isHonest && round > this.maxRound) {
       this.maxRound = round;
       if (round > MANY_ROUNDS) this.coverage.once("roundsAbove5");
       if (round > KEPT_ROUNDS) this.coverage.once("roundsAbove64");
     }
-    const { index } = machine.options;
-    if (isHonest && request.height <= machine.height) return this.#signsDecided(machine, request);
-    this.#signatures.signs(index, request, isHonest);
-    if (this.#options.mayFork === true) return;
-    const { height, step, signBytes } = request;
-    if (isHonest) this.#savings.signs(machine, request, nowMsOf(machine));
-    if (isHonest) this.payments.signs(machine, height);
-    if (isHonest) this.#reasons.enters(index, height, round);
-    if (isHonest) this.#ownMessages.signs(machine, request, hashIn(signBytes));
-    if (isHonest && step === 1) this.#shown.proposes(machine, request, validRoundIn(signBytes));
-    if (isHonest && step === 1)
-      this.#sentMessages.proposes(machine, { height, round, blockHash: hashIn(signBytes) });
-    if (step === 1) return;
-    const type = step === 2 ? PREVOTE : PRECOMMIT;
-    const vote = { type, height, round, blockHash: hashIn(signBytes) } as const;
-    this.#reasons.votes(index, vote);
-    if (isHonest) this.#shown.votes(machine, vote);
-    if (isHonest && type === PREVOTE) this.#sentMessages.prevotes(machine, vote);
-  }
-
-  /** An honest validator signs at a height that is over. */
-  #signsDecided(machine: Machine, request: SignRequest): void {
-    const { height, round, signBytes } = request;
-    const { index } = machine.options;
-    const blockHash = hashIn(signBytes);
-    this.coverage.count("decidedPrecommits");
-    this.#signatures.signsDecided(index, request);
-    if (this.#options.mayFork === true) return;
-    this.#ownMessages.signs(machine, request, blockHash, machine.store.block(height)?.certificate);
-    // Together with the culprits' votes it may move a lagging node to its round.
-    this.#reasons.passes(height, round);
-    this.#reasons.votes(index, { type: PRECOMMIT, height, round, blockHash });
-    this.#entered[height] = Math.max(round, this.#entered[height] ?? 0);
+    if (this.#ofDecided.has(request)) {
+      this.coverage.count("decidedPrecommits");
+      this.#signatures.signsDecided(index, request);
+      // Together with the culprits' votes it may move a lagging node to its round.
+      this.#reasons.passes(height, round);
+      this.#entered[height] = Math.max(round, this.#entered[height] ?? 0);
+    } else this.#signatures.signs(index, request, isHonest);
+    if (step !== 1) this.#reasons.votes(index, voteIn(request));
+    else if (isHonest) this.#ownMessages.proposes(machine, request, hashIn(signBytes));
   }
 
   /** An honest node reads a message from peer `from`. With f + 1 faulty, messages are checked only for a fork. */
@@ -232,7 +257,8 @@ export class Checks {
     if (isFirst && this.#options.mayFork !== true)
       this.#ownMessages.decided(certified.block, head.blockHash);
     this.#savings.commits(machine, nowMsOf(machine));
-    if (isFirst) this.payments.decided(certified.block);
+    if (isFirst)
+      this.payments.decided(certified.block, this.#ownMessages.builderOf(certified.block.header));
     this.payments.commits(machine, certified.block, nowMsOf(machine));
     const aheadMs = head.timestampMs - machine.options.time.nowMs();
     if (aheadMs > MAX_AHEAD_MS)
@@ -382,6 +408,13 @@ export class Checks {
       this.#ownMessages.detectsOffense(machine, validator, height);
   }
 }
+
+const voteIn = ({ height, round, step, signBytes }: SignRequest): SignedVote => ({
+  type: step === 2 ? PREVOTE : PRECOMMIT,
+  height,
+  round,
+  blockHash: hashIn(signBytes),
+});
 
 /** Virtual time, the same for all machines. */
 const nowMsOf = ({ options }: Machine): number => options.time.monotonicMs();

@@ -68,15 +68,40 @@ const RULE_COUNTERS = [
   "sparedByTime",
 ] as const;
 
-const ALL_COUNTERS = [...COUNTERS, ...RULE_COUNTERS] as const;
+/** Counters that only runs with signers can reach. */
+export const SIGNER_COUNTERS = [
+  /** Runs in which a node sent its signer a request. */
+  "signerRuns",
+  "lostRequests",
+  "lostResponses",
+  "lateRequests",
+  "signerDeaths",
+  "signerWipes",
+  /** A request met a sealed back end, the lease of another connection, or a signature that its node lacks. */
+  "sealedSigners",
+  "busySigners",
+  "signersAhead",
+  "secondNodes",
+  "stolenRequests",
+  /** A validator left its signer, or returned to it. */
+  "movedKeys",
+] as const;
+
+const ALL_COUNTERS = [...COUNTERS, ...RULE_COUNTERS, ...SIGNER_COUNTERS] as const;
 export type Counter = (typeof ALL_COUNTERS)[number];
 
 /** The counters that runs of this kind can reach. */
 export const countersOf = ({
   rules,
+  signers,
 }: {
+  readonly signers?: boolean | undefined;
   readonly rules?: boolean | undefined;
-}): readonly Counter[] => (rules === true ? ALL_COUNTERS : COUNTERS);
+}): readonly Counter[] => [
+  ...COUNTERS,
+  ...(rules === true ? RULE_COUNTERS : []),
+  ...(signers === true ? SIGNER_COUNTERS : []),
+];
 
 export type Counts = Readonly<Record<Counter, number>>;
 

@@ -84,7 +84,7 @@ it("signs nothing soon after the blocks that it caught up on after its disk was 
 it("has proposed every block that is decided in its name", () => {
   const decided = (proposer: number, hash: Uint8Array) =>
     violationsOf((check) => {
-      check.signs(machine, request(5, 0, 1), A);
+      check.proposes(machine, request(5, 0, 1), A);
       check.decided(blockOf(proposer, 5), hash);
     });
   expect(decided(0, A)).toEqual([]);
@@ -95,7 +95,7 @@ it("has proposed every block that is decided in its name", () => {
 it("rejects another honest validator's proposal only if it is untimely", () => {
   const refused = (round: number, reason: string) =>
     violationsOf((check) => {
-      check.signs(machine, request(5, 0, 1), A);
+      check.proposes(machine, request(5, 0, 1), A);
       check.refuses(other, { height: 5, round, reason });
     });
   const REASON = "the ledger refuses the block";
@@ -111,7 +111,7 @@ it("puts the evidence that it had when its round began into its block", () => {
       if (before !== undefined) check.decided(before, A);
       check.detectsOffense(machine, culprit, evidenceHeight);
       check.enters(machine, { height: 6, round: 0 });
-      check.signs(machine, request(6, 0, 1), A);
+      check.proposes(machine, request(6, 0, 1), A);
       check.decided(blockOf(0, 6, carried), A);
     });
   expect(decided(5, [CULPRIT])).toEqual([]);
@@ -129,7 +129,7 @@ it("must include evidence that replaced older evidence, once a block can carry i
     check.detectsOffense(late, culprit, 101);
     check.detectsOffense(late, culprit, height - 1);
     check.enters(late, { height, round: 0 });
-    check.signs(late, request(height, 0, 1), A);
+    check.proposes(late, request(height, 0, 1), A);
     check.decided(blockOf(0, height, []), A);
   });
   expect(reported).toEqual([`evidence: validator 0 has some and leaves it out of ${height}`]);
@@ -144,7 +144,7 @@ it("may replace evidence past half of its lifetime by evidence that fits no bloc
       check.detectsOffense(late, culprit, firstHeight);
       check.enters(late, { height, round: 0 });
       check.detectsOffense(late, culprit, height);
-      check.signs(late, request(height, 0, 1), A);
+      check.proposes(late, request(height, 0, 1), A);
       check.decided(blockOf(0, height, []), A);
     });
   expect(decided(101)).toEqual([]);
@@ -157,7 +157,7 @@ it("may leave out evidence if a peer first sent it other evidence against that v
     check.receives(machine, culprit);
     check.detectsOffense(machine, culprit, 5);
     check.enters(machine, { height: 6, round: 0 });
-    check.signs(machine, request(6, 0, 1), A);
+    check.proposes(machine, request(6, 0, 1), A);
     check.decided(blockOf(0, 6), A);
   });
   expect(reported).toEqual([]);

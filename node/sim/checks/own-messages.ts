@@ -55,8 +55,11 @@ interface HeldEvidence {
 
 export class OwnMessages {
   readonly #options: OwnMessagesOptions;
-  /** By height and round: the block that an honest leader proposed. */
-  readonly #proposed = new Map<string, Uint8Array>();
+  /** By height and round: the block that an honest leader proposed, and its node. */
+  readonly #proposed = new Map<
+    string,
+    { readonly hash: Uint8Array; readonly machine: ObservedMachine }
+  >();
   /** The highest height that a machine signed at before its disk was lost, and now. */
   readonly #lostAt = new Map<ObservedMachine, Height>();
   readonly #signedAt = new Map<ObservedMachine, Height>();
@@ -75,7 +78,7 @@ export class OwnMessages {
     this.#options = options;
   }
 
-  /** An honest validator signs. `commit` is the one that it has stored for that height. */
+  /** An honest validator requests a signature. `commit` is the one that it has stored for that height. */
   signs(
     machine: ObservedMachine,
     { height, round, step }: SignRequest,
@@ -99,7 +102,16 @@ export class OwnMessages {
     if (height <= caughtUpTo + WAITS_AFTER_CATCH_UP)
       report(`signs: ${position}, and had to learn ${caughtUpTo} after its disk was lost`);
     this.#signedAt.set(machine, Math.max(height, this.#signedAt.get(machine) ?? 0));
-    if (step === 1) this.#proposed.set(positionOf(height, round), hash);
+  }
+
+  /** An honest leader's proposal is signed. */
+  proposes(machine: ObservedMachine, { height, round }: SignRequest, hash: Uint8Array): void {
+    this.#proposed.set(positionOf(height, round), { hash, machine });
+  }
+
+  /** The honest node that first proposed the block with this header. */
+  builderOf({ height, round }: Block["header"]): ObservedMachine | undefined {
+    return this.#proposed.get(positionOf(height, round))?.machine;
   }
 
   wiped(machine: ObservedMachine): void {
@@ -175,11 +187,9 @@ export class OwnMessages {
     const proposer = indexOfKey(chain, header.proposer);
     const position = positionOf(header.height, header.round);
     const known = this.#proposed.get(position);
-    if (!culprits.has(proposer) && (known === undefined || !equalBytes(known, hash)))
+    if (!culprits.has(proposer) && (known === undefined || !equalBytes(known.hash, hash)))
       report(`proposed: validator ${proposer} never proposed what is decided of ${position}`);
-    for (const machine of this.#evidenceAtEntry.keys()) {
-      if (machine.options.index === proposer) this.#carries(machine, block);
-    }
+    if (known?.machine.options.index === proposer) this.#carries(known.machine, block);
     for (const { publicKey } of evidence) this.#convicted.add(toHex(publicKey));
   }
 

@@ -141,8 +141,8 @@ export class PendingPayments {
     if (heldBytes > mostBytes) this.#report(machine, "mempool", `holds ${heldBytes} bytes`);
   }
 
-  /** The first honest node has made this block durable. */
-  decided({ header, transactions }: Block): void {
+  /** The first honest node has made this block durable. Of two nodes with one key, it binds only its `builder`. */
+  decided({ header, transactions }: Block, builder?: object): void {
     this.#decidedHeight = header.height;
     const { isNew } = this.#options.laws.at(header.height + 1);
     for (const tx of transactions) {
@@ -155,7 +155,8 @@ export class PendingPayments {
       const { txid, witnessId } = payment;
       if (isNew && !this.#isSettled(txid)) this.#checkUnderRules(txid, header.height + 1);
       if (!this.#isSettled(txid)) {
-        this.inclusion.leftOut(header, payment);
+        if ((builder ?? payment.machine) === payment.machine)
+          this.inclusion.leftOut(header, payment);
         continue;
       }
       this.#pending.delete(witnessId);

@@ -51,8 +51,11 @@ const deliverVotes = (
 ): void => {
   for (const index of voters) proofs.receives(machine, { type: "vote", vote: voteOf(index, body) });
 };
-const signs = (proofs: ShownProofs, type: VoteType, round: number, blockHash = BLOCK): void =>
-  proofs.votes(machine, { type, height: HEIGHT, round, blockHash });
+const signs = (proofs: ShownProofs, type: VoteType, round: number, blockHash = BLOCK): void => {
+  const vote = { type, height: HEIGHT, round, blockHash };
+  proofs.votes(machine, vote);
+  proofs.holdsOwn(machine, vote);
+};
 const enters = (proofs: ShownProofs, round: number): void =>
   proofs.enters(machine, { height: HEIGHT, round });
 

@@ -111,7 +111,7 @@ export class ShownProofs {
     );
   }
 
-  /** The machine signs a vote, which proves that it holds the block. */
+  /** The machine chooses a vote, which proves that it holds the block. */
   votes(machine: ObservedMachine, { type, height, round, blockHash }: SignedVote): void {
     const known = this.#held.get(machine);
     const held = known?.height === height ? known : { height, at: new Map<string, Round>() };
@@ -129,7 +129,12 @@ export class ShownProofs {
         this.#options.report(
           `shown: validator ${machine.options.index} precommits nil in ${height}/${round} with a polka`,
         );
-    shown.own.push({ type, round, hex });
+  }
+
+  /** The machine has the signature of its vote. */
+  holdsOwn(machine: ObservedMachine, { type, height, round, blockHash }: SignedVote): void {
+    const shown = this.#shown.get(machine);
+    if (shown?.height === height) shown.own.push({ type, round, hex: toHex(blockHash) });
   }
 
   /** The machine signs a proposal. `validRound` is the round of its polka, or -1 for a new block. */

@@ -46,6 +46,8 @@ export class Signatures {
   readonly #coverage: Coverage;
   /** By validator, then by height, round and step. */
   readonly #signed: Map<string, Uint8Array>[];
+  /** The last request of each node to its signer. */
+  readonly #requests = new Map<object, SignRequest>();
   readonly #locks: (Lock | undefined)[];
   /** By height and round. */
   readonly #prevotes = new Map<string, Prevotes[]>();
@@ -80,6 +82,16 @@ export class Signatures {
     else if (isNil(signed.hash)) return;
     else if (signed.step === 2) this.#keepsLock(index, signed);
     else this.#locksOnPolka(index, signed);
+  }
+
+  /** A node must not rely on its signer to refuse a conflict, because the signer may have lost its volume. */
+  requests(node: object, index: number, request: SignRequest): void {
+    const { height, round, step, signBytes } = request;
+    const last = this.#requests.get(node);
+    this.#requests.set(node, request);
+    const isSame = last?.height === height && last.round === round && last.step === step;
+    if (isSame && !equalBytes(last.signBytes, signBytes))
+      this.#report(`double request: validator ${index}, ${STEP_NAMES[step]} of ${height}/${round}`);
   }
 
   /** An honest validator precommits a decided block, which needs no polka in that round. */

@@ -50,6 +50,7 @@ const OPTIONS = {
   members: flag,
   rules: flag,
   fair: flag,
+  signers: flag,
   idle: flag,
   whole: flag,
   deep: flag,
@@ -64,14 +65,14 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
 export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
   [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair]
-  [--plant "bug"]
+  [--signers] [--plant "bug"]
   Tables of timed runs have options of their own: npm run sim -- --table scaling --help
   What each option does: node/sim/README.md`;
 
 /** @throws RangeError or TypeError with the reason if an option is wrong. */
 export function readOptions(args: readonly string[], nowMs: number): CliOptions {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
-  const { faulty, covers, json, trace, twins, members, rules, fair, idle } = values;
+  const { faulty, covers, json, trace, twins, members, rules, fair, signers, idle } = values;
   // The bug must be planted before the simulator is loaded, which main.ts does.
   if (values.plant !== plantedName()) {
     throw new RangeError(`--plant is one of: ${PLANTED_BUGS.map(({ name }) => name).join("; ")}`);
@@ -84,6 +85,8 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   if (twins && (mode !== DEFAULT_MODE || faulty !== "f")) {
     throw new RangeError("--twins is four fast nodes, one of them twinned: no --mode, no f+1");
   }
+  if (signers && (twins || mode === "timed"))
+    throw new RangeError("--signers works with neither --twins nor --mode timed");
   if (members && (twins || mode !== DEFAULT_MODE || faulty !== "f")) {
     throw new RangeError("--members is fast nodes that come and go: no --mode, no f+1, no --twins");
   }
@@ -123,6 +126,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
     members,
     rules,
     fair,
+    signers,
     idle,
   };
 }

@@ -117,9 +117,10 @@ function* batchesOf(
 }
 
 const requestOf = (options: CliOptions, nodes: number): RunRequest => {
-  const { seed, heights, mode, twins, members, rules, fair, faulty, only, without, change } =
-    options;
-  return { seed, nodes, heights, mode, twins, members, rules, fair, faulty, only, without, change };
+  const { seed, heights, mode, twins, members, rules, fair } = options;
+  const { signers, faulty, only, without, change } = options;
+  const faults = { signers, faulty, only, without, change };
+  return { seed, nodes, heights, mode, twins, members, rules, fair, ...faults };
 };
 
 function explain({ request, report }: Failure, shrinks: boolean, out: Console): void {

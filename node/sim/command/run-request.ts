@@ -32,6 +32,8 @@ export interface RunRequest {
   readonly rules?: boolean | undefined;
   /** Checks pay, membership and pace (modes/fair.ts). Of the other fields, it uses only `nodes` and `heights`. */
   readonly fair?: boolean | undefined;
+  /** Adds faulty signers, also to runs with `members`, `rules` or `fair`. */
+  readonly signers?: boolean | undefined;
   readonly faulty: "f" | "f+1";
   /** These faults in every run, and no other. */
   readonly only: readonly FaultName[] | undefined;
@@ -47,10 +49,10 @@ export function withSeed(request: RunRequest, seed: number, mixed: boolean): Run
 
 /** A thrown error is reported as a failure, with its seed. */
 export function runRequest(request: RunRequest, trace?: (line: string) => void): RunReport {
-  const { seed, twins, members } = request;
+  const { seed, twins, members, signers } = request;
   try {
     if (twins) return simulateTwins({ seed, trace });
-    if (members) return simulateMembers({ seed, trace });
+    if (members) return simulateMembers({ seed, signers, trace });
     if (request.fair === true) return simulateFair({ ...request, trace });
     return (request.rules === true ? simulateRules : simulate)({ ...request, trace });
   } catch (cause) {
@@ -69,6 +71,7 @@ export function replayLine({ seed, nodes, heights, ...rest }: RunRequest): strin
   const parts = [`npm run sim -- --seed ${seed} ${size}`];
   if (rest.rules === true) parts.push("--rules");
   if (rest.fair === true) parts.push("--fair");
+  if (rest.signers === true) parts.push("--signers");
   if (mode !== DEFAULT_MODE) parts.push(`--mode ${mode}`);
   if (faulty !== "f") parts.push(`--faulty ${faulty}`);
   const plant = plantedName();

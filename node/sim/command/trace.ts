@@ -17,10 +17,13 @@ export function traced(
   const line = ({ options }: Machine, text: string): void =>
     print(`${nowMs().toFixed(1).padStart(9)} ms  v${options.index}  ${text}`);
   return {
-    signed(machine, request) {
+    signed(machine, request, stage) {
       const { height, round, step, signBytes } = request;
-      line(machine, `SIGNS ${STEPS[step]} ${height}/${round} of ${nameOf(hashIn(signBytes))}`);
-      events.signed(machine, request);
+      line(
+        machine,
+        `${stage?.toUpperCase() ?? "SIGNS"} ${STEPS[step]} ${height}/${round} of ${nameOf(hashIn(signBytes))}`,
+      );
+      events.signed(machine, request, stage);
     },
     refused(machine, reason) {
       line(machine, `DOES NOT SIGN: ${reason}`);

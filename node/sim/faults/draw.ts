@@ -12,6 +12,7 @@ import { drawDeadLinks, silentOnes } from "./dead-links.ts";
 import { drawCulprits } from "./draw-culprits.ts";
 import { drawFloods } from "./draw-floods.ts";
 import { drawRoundCuts } from "./draw-round-cuts.ts";
+import { drawSignersOfPlan } from "./draw-signers.ts";
 import type { Death, FaultName, FaultPlan, Partition, Payment, PlanChange } from "./plan.ts";
 import { UNTRUSTED_PEER_KINDS } from "./untrusted-peer.ts";
 import { CALM, FAULT_NAMES, shareOf } from "./weights.ts";
@@ -28,6 +29,8 @@ export interface FaultOptions {
   readonly without?: readonly FaultName[] | undefined;
   /** These faults in every run, unless `only` or `without` leaves them out. */
   readonly always?: readonly FaultName[] | undefined;
+  /** At least one honest validator has a signer. */
+  readonly signers?: boolean | undefined;
   readonly change?: PlanChange | undefined;
 }
 
@@ -108,6 +111,7 @@ const NOTHING: FaultPlan = {
   payments: [],
   floods: [],
   oldNodes: [],
+  signers: [],
   startHeight: 0,
 };
 
@@ -128,7 +132,7 @@ export function drawFaults(options: FaultOptions): FaultPlan {
   plan.rulesVersion = drawRulesVersion(seed);
   const isCalm = newRng(seed, "calm").chance(CALM);
   const chanceOf = (name: FaultName): number => {
-    if (ALWAYS.has(name)) return 1;
+    if (ALWAYS.has(name) || (name === "signers" && options.signers === true)) return 1;
     if (only !== undefined) return only.includes(name) ? 1 : 0;
     if (without.includes(name)) return 0;
     if (always.includes(name)) return 1;
@@ -140,7 +144,9 @@ export function drawFaults(options: FaultOptions): FaultPlan {
   for (const name of FAULT_NAMES) {
     const rng = newRng(seed, name);
     if (!rng.chance(chanceOf(name)) && !isForced(name, options, plan)) continue;
-    Object.assign(plan, { [name]: DRAWS[name]({ ...plan, seed, nodes, faulty, kind }, rng) });
+    // Signers must fit the culprits that the run really has.
+    const before = name === "signers" ? { ...plan, ...options.change } : plan;
+    Object.assign(plan, { [name]: DRAWS[name]({ ...before, seed, nodes, faulty, kind }, rng) });
   }
   return settled({ ...plan, ...options.change });
 }
@@ -292,6 +298,7 @@ const DRAWS: { readonly [K in FaultName]: Draw<FaultPlan[K]> } = {
   })),
   payments: drawPayments,
   floods: drawFloods,
+  signers: drawSignersOfPlan,
   // From one to all but one, as during a rolling upgrade.
   oldNodes: ({ nodes }, rng) => {
     const first = rng.int(nodes);

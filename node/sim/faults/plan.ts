@@ -100,6 +100,37 @@ export interface Culprit {
   readonly afterHeight?: number;
 }
 
+/** A validator's signer. Only its delay and a thief are permanent. */
+export interface SignerPlan {
+  readonly machine: number;
+  /** From a request to its response. */
+  readonly delayMs: number;
+  /** How much longer the node waits for a response. */
+  readonly timeoutMs?: number;
+  /** The share of requests that take up to `timeoutMs` longer. */
+  readonly straggle?: number;
+  /** The share of requests that are lost, arrive after their timeout, or whose response is lost. */
+  readonly loss?: number;
+  /** The share of requests and starts during which it crashes. */
+  readonly deaths?: number;
+  readonly seals?: readonly { readonly fromMs: number; readonly toMs: number }[];
+  /** When it loses its volume. */
+  readonly wipesAtMs?: readonly number[];
+  /** When the node is restarted with a local key, or with the signer again. */
+  readonly movesAtMs?: readonly number[];
+  /** It holds only the key that the validator rotates to. */
+  readonly hasOnlyNextKey?: boolean;
+  /** A thief uses the node's connection (stolen-node.ts). */
+  readonly isStolen?: boolean;
+  /** Until healing, another node runs with the same identity and a disk of its own. */
+  readonly secondNode?: {
+    /** By validator: the only one of the two nodes that hears it, 0 or 1. Both do if it is -1 or missing. */
+    readonly sides: readonly number[];
+    /** False: the lease ends at once, so only the guard keeps the two apart. */
+    readonly hasLease: boolean;
+  };
+}
+
 /** The parts of a plan that are not faults. A seed draws the first three; timed tables set all. */
 interface Conditions {
   /** One-way delay of a frame. */
@@ -172,6 +203,7 @@ export interface FaultPlan extends Conditions {
   readonly floods: readonly Flood[];
   /** Validators whose links all stay on version 3 of the peer protocol. */
   readonly oldNodes: readonly number[];
+  readonly signers: readonly SignerPlan[];
   /** The number of blocks that exist when the run begins. */
   readonly startHeight: number;
 }
@@ -202,10 +234,13 @@ export const isBusy = ({ floods, culprits }: FaultPlan): boolean =>
 export const describeCulprit = ({ kind, index, also = [] }: Culprit): string =>
   `${[kind, ...also].join("+")} at ${index}`;
 
-/** Whether any link is permanently slow or dead. */
+/** From this delay on, a signer is like the shortest `farMs`. */
+const SLOW_SIGNER_MS = 110;
+
+/** Whether any link is permanently slow or dead, or a signer as slow as such a link. */
 export const isSlow = (plan: FaultPlan): boolean =>
   plan.deadLinks.length + plan.slowWays.length + plan.farMs + plan.bandwidth + plan.lineMegabits >
-  0;
+    0 || plan.signers.some(({ delayMs }) => delayMs >= SLOW_SIGNER_MS);
 
 /** Whether the partition blocks frames from `from` to `to`. */
 export function isApart(partition: Partition, from: number, to: number): boolean {

@@ -45,6 +45,8 @@ export const WEIGHTS: Readonly<Record<FaultName, Weight>> = {
   payments: { share: 0.5, calm: 0.3 },
   floods: { share: 0.06, calm: 0.1 },
   oldNodes: { share: 0.1, calm: 0.1 },
+  // Only with --signers.
+  signers: { share: 0 },
 };
 
 /** How often a fault is drawn in a run of either kind. */

@@ -12,10 +12,19 @@ import type { ChecksOptions } from "../checks/decisions.ts";
 import { isUnfair } from "../checks/fairness.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { traced } from "../command/trace.ts";
-import type { Chain } from "../world/chain.ts";
+import type { SignerPlan } from "../faults/plan.ts";
+import { type Chain, keyOf } from "../world/chain.ts";
 import { FrameReader } from "../world/frame-reader.ts";
-import { type Losses, Machine, type MachineEvents, type MachineOptions } from "../world/machine.ts";
+import {
+  type Losses,
+  Machine,
+  type MachineEvents,
+  type MachineOptions,
+  type SignStage,
+} from "../world/machine.ts";
 import { EPOCH_MS } from "../world/machine-clock.ts";
+import { newRng } from "../world/rng.ts";
+import { SignerMachine } from "../world/signer-machine.ts";
 import { NODE_CONFIG, newDisksFor } from "./node-config.ts";
 
 export interface SeedOptions {
@@ -87,15 +96,41 @@ export abstract class CheckedRun implements MachineEvents {
     return { outcome: isUnfair(reason) ? "unfair" : "unsafe", reason };
   }
 
-  /** Adds a machine with fast disks and the usual configuration, unless `own` overrides them. */
   protected addMachine(index: number, own: Partial<MachineOptions> = {}): void {
+    const machine = this.newMachine(index, own);
+    this.machines.push(machine);
+    if (this.checks.isHonest(machine)) this.honest.push(machine);
+  }
+
+  /** A machine with fast disks and the usual configuration, unless `own` overrides them. */
+  protected newMachine(index: number, own: Partial<MachineOptions>): Machine {
     const { chain, time, hub, reader } = this;
     const { history = [] } = this.#options;
     const world = { chain, time, hub, reader, history, events: this.#events };
     const usual = { newDisks: newDisksFor("fast"), config: NODE_CONFIG };
-    const machine = new Machine({ ...world, ...usual, index, ...own });
-    this.machines.push(machine);
-    if (this.checks.isHonest(machine)) this.honest.push(machine);
+    return new Machine({ ...world, ...usual, index, ...own });
+  }
+
+  /** Starts the signer of a validator, if it has one, and schedules the moves of its key. */
+  protected startSigner(
+    index: number,
+    plans: readonly SignerPlan[],
+    healAtMs: number,
+  ): SignerMachine | undefined {
+    const plan = plans.find(({ machine }) => machine === index);
+    if (plan === undefined) return undefined;
+    const { chain, time, checks } = this;
+    const { coverage } = checks;
+    for (const atMs of plan.movesAtMs ?? [])
+      time.startTimer(atMs, () => {
+        coverage.count("movedKeys");
+        this.machines[index]?.moveKey();
+      });
+    const next = chain.spareKeys.slice(index, index + 1);
+    const keys = plan.hasOnlyNextKey === true ? next : [keyOf(chain, index), ...next];
+    const rng = newRng(this.#options.seed, `signer ${index}`);
+    const onTheft = (request: SignRequest) => checks.stolen(index, request);
+    return new SignerMachine({ plan, keys, healAtMs, time, rng, coverage, onTheft });
   }
 
   protected start(machine: Machine, dieAt?: number): void {
@@ -118,8 +153,8 @@ export abstract class CheckedRun implements MachineEvents {
     return { seed, ...end, virtualMs, heights, byzantine, ...met };
   }
 
-  signed(machine: Machine, request: SignRequest): void {
-    this.#all?.signs(machine, request);
+  signed(machine: Machine, request: SignRequest, stage?: SignStage): void {
+    this.#all?.signs(machine, request, stage);
   }
 
   refused(machine: Machine, reason: string): void {

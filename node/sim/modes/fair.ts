@@ -46,6 +46,8 @@ export interface FairOptions extends SeedOptions {
   readonly nodes?: number | undefined;
   /** The judged heights; at least MIN_HEIGHTS. */
   readonly heights?: number | undefined;
+  /** At least one honest validator has a moderately slow signer. */
+  readonly signers?: boolean | undefined;
   readonly choice?: FairChoice | undefined;
 }
 
@@ -59,12 +61,12 @@ export interface FairReport extends RunReport {
 }
 
 export function simulateFair(options: FairOptions): FairReport {
-  const { seed, nodes = 4 } = options;
+  const { seed, nodes = 4, signers } = options;
   const heights = Math.max(MIN_HEIGHTS, options.heights ?? 0);
   const scene = drawFairScene(seed, nodes, options.choice);
   const report = new FairRun({ ...options, nodes, heights, scene, areDead: false }).judge();
   if (report.outcome !== "ok" || scene.tactic !== "stall") return report;
-  const dead = new FairRun({ seed, nodes, heights, scene, areDead: true }).judge();
+  const dead = new FairRun({ seed, nodes, heights, scene, signers, areDead: true }).judge();
   if (dead.outcome !== "ok") return dead;
   const paced = { ...report, deadMs: dead.tookMs };
   const onceMs = ONCE_MS * Math.max(0, 1 - heights / PACE_HEIGHTS);
@@ -73,7 +75,7 @@ export function simulateFair(options: FairOptions): FairReport {
   return { ...paced, outcome: "unfair", reason };
 }
 
-interface FairRunOptions extends SeedOptions {
+interface FairRunOptions extends FairOptions {
   readonly nodes: number;
   readonly heights: number;
   readonly scene: FairScene;
@@ -87,6 +89,7 @@ function settingOf({
   nodes,
   heights,
   scene,
+  signers,
 }: FairRunOptions): SimulationOptions & { insight: Insight } {
   const { farMs, jitterMs, culprits, rulesVersion, voteRelay, victim, announces } = scene;
   const limits = scene.load === "full" ? { maxBlockTxs: FULL_BLOCK_TXS } : {};
@@ -100,6 +103,7 @@ function settingOf({
     nodes,
     heights: WARM_UP + heights + PAY_BLOCKS,
     only: [],
+    signers,
     change: { delayMs: NEAR_MS, jitterMs, slowWays: farMs, culprits, rulesVersion, healAtMs: 0 },
     chain: chainOf(nodes, { wallets: WALLETS, parameters }),
     config: { ...NODE_CONFIG, consensus: { ...NODE_CONFIG.consensus, voteRelay } },

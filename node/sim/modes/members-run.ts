@@ -14,6 +14,7 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import type { PeerState } from "../../src/driver/peers/peer-book.ts";
 import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
 import type { RunReport } from "../command/run-report.ts";
+import type { SignerPlan } from "../faults/plan.ts";
 import { type Machine, newTransport } from "../world/machine.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { CheckedRun, type CheckedRunOptions, type End, OK } from "./checked-run.ts";
@@ -24,12 +25,15 @@ import { type DisksMode, newDisksFor } from "./node-config.ts";
 const LAST_BLOCKS = 3;
 /** A joiner is ready if it is at most this many blocks behind. */
 const CAUGHT_UP_BLOCKS = 2;
+/** When the faults of signers end. */
+export const SIGNERS_HEAL_AT_MS = 8_000;
 
 export interface MembersRunOptions extends Omit<CheckedRunOptions, "culprits"> {
   readonly steps: readonly Step[];
   /** The founder that never starts, or is not started again. Only it may be convicted. */
   readonly silent: number;
   readonly disks: DisksMode;
+  readonly signers?: readonly SignerPlan[];
   /** No node gets a next key. It is started with the new key once the chain has changed it. */
   readonly isWithoutOverlap?: boolean;
   /** `ready` is sent through a peer of the joiner, which sees its links and its height, but not its key. */
@@ -57,14 +61,17 @@ export abstract class MembersRun extends CheckedRun {
   #linked: { readonly links: readonly PeerState[]; readonly height: Height } | undefined;
 
   constructor(options: MembersRunOptions) {
-    const { chain, steps, silent, disks } = options;
+    const { chain, steps, silent, disks, signers = [] } = options;
     const offenders = steps.filter(({ kind }) => kind === "convict").map(({ index }) => index);
     super({ ...options, culprits: new Set(offenders) });
     this.#options = options;
     this.#steps = [...steps];
     this.rng = newRng(options.seed, "members run");
     this.setHistory = [chain.founders];
-    for (const index of chain.set.keys()) this.addMachine(index, { newDisks: newDisksFor(disks) });
+    for (const index of chain.set.keys()) {
+      const signer = this.startSigner(index, signers, SIGNERS_HEAL_AT_MS);
+      this.addMachine(index, { newDisks: newDisksFor(disks), signer });
+    }
     for (const [index, machine] of this.machines.entries()) {
       if (index >= chain.founders) machine.disks.wipe();
       else if (index !== silent) this.live.add(machine);

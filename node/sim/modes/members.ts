@@ -5,7 +5,7 @@
 // In a busy run a payment is pending for every block, and the joiners (in every second such run also a founder) are
 // further away than a block takes. The silent founder stays active until the first joiner votes, so no failed round
 // lets the joiner catch up. A large run has 31 founders: its set grows past the size at which votes are relayed through
-// lets the joiner catch up. A large run has 31 founders: its set grows past the size at which votes are relayed through
+// the leader.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
@@ -14,6 +14,8 @@ import type { ChainHead } from "@timecoin/protocol/types/ledger";
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import type { RunReport } from "../command/run-report.ts";
 import { drawRulesVersion } from "../faults/draw.ts";
+import { drawSigners } from "../faults/draw-signers.ts";
+import type { SignerPlan } from "../faults/plan.ts";
 import { type Chain, chainOf, paymentAfter, WALLETS } from "../world/chain.ts";
 import { historyOf } from "../world/history.ts";
 import { drawLosses, type Losses, type Machine } from "../world/machine.ts";
@@ -28,7 +30,7 @@ import {
   rotateStep,
   type Step,
 } from "./member-steps.ts";
-import { MembersRun } from "./members-run.ts";
+import { MembersRun, SIGNERS_HEAL_AT_MS } from "./members-run.ts";
 
 const FOUNDERS = 4;
 const MANY_FOUNDERS = 31;
@@ -59,8 +61,13 @@ const isBusy = (seed: number): boolean => seed % 4 === 2;
 /** Such a run costs as much as dozens of others. Every second one is busy, too. */
 const isLarge = (seed: number): boolean => seed % 512 === 254 || seed % 512 === 511;
 
+export interface MembersOptions extends SeedOptions {
+  /** At least one founder has a signer. */
+  readonly signers?: boolean | undefined;
+}
+
 /** Runs a seed until all its validators have joined and left. */
-export const simulateMembers = (options: SeedOptions): RunReport => new SeededRun(options).run();
+export const simulateMembers = (options: MembersOptions): RunReport => new SeededRun(options).run();
 
 class SeededRun extends MembersRun {
   /** A joiner with this index crashes as soon as it has the block with its `ready`. A founder's index has no effect. */
@@ -71,7 +78,7 @@ class SeededRun extends MembersRun {
   /** The payment that waits for a block, in a busy run. */
   #payment: Transaction | undefined;
 
-  constructor(options: SeedOptions) {
+  constructor(options: MembersOptions) {
     const rng = newRng(options.seed, "members");
     const parameters = { validatorBond: BOND, rulesVersion: drawRulesVersion(options.seed) };
     const founders = isLarge(options.seed) ? MANY_FOUNDERS : FOUNDERS;
@@ -89,6 +96,7 @@ class SeededRun extends MembersRun {
       isWithoutOverlap: rng.int(GAP_EVERY) === 0,
       isKeyUnseen: isBusy(options.seed),
       deadlineMs: DEADLINE_MS,
+      signers: options.signers === true ? signersOf(chain, silent, options.seed) : [],
     });
     this.#silent = silent;
     this.machines[silent]?.start();
@@ -155,6 +163,17 @@ class SeededRun extends MembersRun {
     if (machine?.isUp === true) this.counts.deaths++;
     machine?.crash();
   }
+}
+
+/** Signers of founders and of joiners. Some validators get to theirs only by a rotation. */
+function signersOf(chain: Chain, silent: number, seed: number): readonly SignerPlan[] {
+  const rng = newRng(seed, "signers");
+  const founders = [...chain.set.keys()].filter(
+    (index) => index < chain.founders && index !== silent,
+  );
+  return [founders, [...chain.joiners.keys()]]
+    .flatMap((candidates) => drawSigners({ candidates, healAtMs: SIGNERS_HEAL_AT_MS }, rng))
+    .map((plan, i) => ({ ...plan, hasOnlyNextKey: i > 0 && rng.chance(0.3) }));
 }
 
 /** Two validators join one after the other, and then any two leave. Keys change in between. */

@@ -18,7 +18,7 @@ import { startArchivePeer } from "../world/archive-peer.ts";
 import { chainOf, WALLETS } from "../world/chain.ts";
 import { BUSY_CHAIN } from "../world/flood-payments.ts";
 import { historyOf } from "../world/history.ts";
-import type { Machine } from "../world/machine.ts";
+import type { Machine, SignStage } from "../world/machine.ts";
 import { EPOCH_MS } from "../world/machine-clock.ts";
 import { newRng, type Rng } from "../world/rng.ts";
 import { type End, OK } from "./checked-run.ts";
@@ -271,8 +271,8 @@ class RulesRun extends Simulation {
     return this.checks.decisions.laws.at(height).rulesVersion > KNOWN_VERSION;
   }
 
-  override signed(machine: Machine, request: SignRequest): void {
-    super.signed(machine, request);
+  override signed(machine: Machine, request: SignRequest, stage?: SignStage): void {
+    super.signed(machine, request, stage);
     if (!this.checks.isHonest(machine) || !this.#isUnknown(request.height)) return;
     const { index } = machine.options;
     this.checks.report(`unsupported: validator ${index} signs at ${request.height}`);

@@ -6,6 +6,7 @@
 
 import type { CertifiedBlock, Transaction } from "@timecoin/protocol/types/chain";
 import type { ChainHead } from "@timecoin/protocol/types/ledger";
+import type { Peer } from "../../src/ports.ts";
 import { conflictLine } from "../checks/fork-proof.ts";
 import type { RunReport } from "../command/run-report.ts";
 import { BEHAVIOURS } from "../faults/behaviours.ts";
@@ -121,6 +122,8 @@ export class Simulation extends CheckedRun {
   /** Machines whose disk has failed since their process started. */
   readonly #troubled = new Set<Machine>();
   readonly #clients: (FloodClient | SteadyClient)[] = [];
+  /** They are checked as honest, but need not reach the target: they are stopped at healing. */
+  readonly #secondNodes: Machine[] = [];
   #target: number;
   #isHealed = false;
   /** A height or the target has changed since completeness was last judged. */
@@ -225,6 +228,8 @@ export class Simulation extends CheckedRun {
       else this.time.startTimer(late.atMs, () => this.start(machine));
     }
     const { coverage } = this.checks;
+    for (const machine of this.#secondNodes) this.start(machine);
+    coverage.count("secondNodes", this.#secondNodes.length);
     if (lateStarts.length > 0) coverage.once("lateStarts");
     if (deadLinks.length > 0) coverage.once("deadLinks");
     if (oldNodes.length > 0) coverage.once("oldLinks");
@@ -270,7 +275,7 @@ export class Simulation extends CheckedRun {
   }
 
   protected override start(machine: Machine): void {
-    if (machine.isUp) return;
+    if (machine.isUp || (this.#isHealed && this.#secondNodes.includes(machine))) return;
     if (machine.disks.trouble === undefined) this.#troubled.delete(machine);
     this.#moved = true;
     super.start(machine);
@@ -283,29 +288,44 @@ export class Simulation extends CheckedRun {
     const kind = drawn?.kind;
     const hasAdapter = drawn !== undefined && kind !== "twins" && kind !== "amnesia";
     const culprit = hasAdapter ? this.#newCulprit(drawn, machineIndex) : undefined;
-    this.addMachine(index, {
-      clock: new MachineClock(this.time, this.#plan.clocks[machineIndex] ?? { rate: 1, skewMs: 0 }),
+    const signer = this.startSigner(index, this.#plan.signers, this.#plan.healAtMs);
+    const hasSecond = signer?.options.plan.secondNode !== undefined;
+    const clock = new MachineClock(
+      this.time,
+      this.#plan.clocks[machineIndex] ?? { rate: 1, skewMs: 0 },
+    );
+    const twin = machineIndex === index ? 0 : 1;
+    const own = {
+      signer,
       newDisks: newDisksFor(mode === "timed" ? "fast" : mode),
       config: config ?? nodeConfigFor(seed, this.#plan),
       corrupt: culprit?.corrupt.bind(culprit),
       version: this.#versionOf(index),
       forgetful: kind === "amnesia",
-      openLinks: kind === "twins" ? () => this.#twinLinks(index, machineIndex) : undefined,
+      openLinks: kind === "twins" || hasSecond ? () => this.#twinLinks(index, twin) : undefined,
       ports: this.timed?.started.bind(this.timed) ?? ports,
-    });
+    };
+    this.addMachine(index, { ...own, clock });
+    if (!hasSecond) return;
+    const openLinks = () => this.#twinLinks(index, 1);
+    this.#secondNodes.push(this.newMachine(index, { ...own, openLinks }));
   }
 
   #versionOf(index: number): number | undefined {
     return this.#plan.oldNodes.includes(index) ? 3 : undefined;
   }
 
-  #twinLinks(index: number, machineIndex: number): ProcessLinks {
+  #twinLinks(index: number, twin: number): ProcessLinks {
     const { chain, hub } = this;
     const version = this.#versionOf(index);
+    const sides = this.#plan.signers.find(({ machine }) => machine === index)?.secondNode?.sides;
+    const hears = (one: number, { id }: Peer): boolean =>
+      this.#isHealed || sides?.[chain.nodeIds.indexOf(id)] !== 1 - one;
     const links =
-      this.#twins.get(index) ?? new TwinLinks(() => newTransport({ chain, index, hub, version }));
+      this.#twins.get(index) ??
+      new TwinLinks(() => newTransport({ chain, index, hub, version }), hears);
     this.#twins.set(index, links);
-    return links.open(machineIndex === index ? 0 : 1);
+    return sides === undefined ? links.open(twin) : links.openApart(twin, this.reader);
   }
 
   #newCulprit({ kind, index, also = [] }: Culprit, machineIndex: number): CulpritAdapter {
@@ -339,6 +359,7 @@ export class Simulation extends CheckedRun {
     const { clockErrorMs } = this.#plan;
     this.#isHealed = true;
     this.links.heal();
+    for (const machine of this.#secondNodes) machine.crash();
     for (const machine of this.machines) {
       machine.gate.dieAt(Infinity);
       machine.nextDiesAt = Infinity;
@@ -385,12 +406,18 @@ export class Simulation extends CheckedRun {
     return this.#clients.reduce((sum, { waiting }) => sum + waiting, this.checks.payments.count);
   }
 
+  get #awaitsSigner(): boolean {
+    return this.#plan.signers.length > 0 && this.checks.coverage.counts.signerRuns === 0;
+  }
+
   #isComplete(): boolean {
     if (!this.#moved) return false;
     this.#moved = false;
     const lowest = Math.min(...this.honest.map(({ height }) => height));
     if (lowest > this.#lowest && isSlow(this.#plan)) this.extendDeadline();
     this.#lowest = lowest;
+    // A validator that starts late may catch up without signing, and the run would then test no signer.
+    if (this.#options.signers === true && this.#awaitsSigner) return false;
     return this.isDone() && this.#unfinishedPayments === 0;
   }
 

@@ -23,6 +23,8 @@ export interface PlantedBug {
   readonly rules?: true;
   /** Shows only in the long runs that judge pay, membership and pace. */
   readonly fair?: true;
+  /** Shows only if validators have signers. */
+  readonly signers?: true;
 }
 
 export const edit = (file: string, find: string, replace: string): Edit => ({
@@ -44,6 +46,9 @@ export const ofRules = (planted: PlantedBug): PlantedBug => ({ ...planted, rules
 
 /** A bug that shows only in fair runs. */
 export const ofFairness = (planted: PlantedBug): PlantedBug => ({ ...planted, fair: true });
+
+/** A bug that shows only in runs with signers. */
+export const ofSigners = (planted: PlantedBug): PlantedBug => ({ ...planted, signers: true });
 
 /** The source with the edit made. */
 export function editSource(source: string, { file, find, replace }: Edit): string {

@@ -53,6 +53,7 @@ describe("a planted bug", () => {
     "blocks are not asked for",
     "a change is activated a block late",
     "a validator that decides before its precommit signs none",
+    "the signer allows a conflict",
   ];
 
   it.each(found)("is found by a seed that passes without it: %s", (name) => {

@@ -9,6 +9,7 @@ import { LEDGER_BUGS } from "./bugs/ledger-bugs.ts";
 import { MEMBER_BUGS } from "./bugs/member-bugs.ts";
 import { PAYMENT_BUGS } from "./bugs/payment-bugs.ts";
 import { RULE_BUGS } from "./bugs/rule-bugs.ts";
+import { GUARD_BUGS, WAITING_BUGS } from "./bugs/signer-bugs.ts";
 import { VOTING_BUGS } from "./bugs/voting-bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 
@@ -22,6 +23,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...MEMBER_BUGS,
   ...RULE_BUGS,
   ...FAIRNESS_BUGS,
+  ...GUARD_BUGS,
+  ...WAITING_BUGS,
 ];
 
 export const bugNamed = (name: string): PlantedBug | undefined =>

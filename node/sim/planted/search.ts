@@ -42,7 +42,7 @@ export interface TrialResult {
 /** Each run has its own seed. The same seed at another size or mode would repeat most faults. */
 export function* runsFrom(
   position: SearchPosition,
-  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair">,
+  bug: Pick<PlantedBug, "faulty" | "members" | "rules" | "fair" | "signers">,
 ): Generator<RunRequest, never> {
   const { seed } = position;
   for (let { runs } = position; ; runs++) {
@@ -57,6 +57,7 @@ export function* runsFrom(
       members,
       rules: bug.rules,
       fair,
+      signers: bug.signers,
       faulty: bug.faulty ?? "f",
       only: undefined,
       without: [],

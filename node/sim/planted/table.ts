@@ -53,8 +53,10 @@ function rowOf({ name, runs, cpuSeconds, found }: Search): string {
   return `| ${name} | ${seconds(cpuSeconds)} | ${runs} | ${where} | ${what} |`;
 }
 
-const placeOf = ({ request: { seed, nodes, mode, members, rules } }: Finding): string =>
-  members ? `${seed}, members` : `${seed}, ${nodes}, ${mode}${rules === true ? ", rules" : ""}`;
+const placeOf = ({ request: { seed, nodes, mode, members, rules, signers } }: Finding): string =>
+  members
+    ? `${seed}, members`
+    : `${seed}, ${nodes}, ${mode}${rules === true ? ", rules" : ""}${signers === true ? ", signers" : ""}`;
 
 /** Without what would break the table. */
 const reportOf = ({ outcome, reason }: Finding): string =>

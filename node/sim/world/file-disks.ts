@@ -105,40 +105,48 @@ export class FileDisks implements Disks {
 
   /** The disk as one process sees it: each change is a crash point of its gate. */
   #gated(gate: ProcessGate): Disk {
-    const memory = this.#memory;
-    const change = (kind: "disk" | "sync" = "disk"): void => {
+    const change = (kind: "disk" | "sync"): void => {
       gate.pass(kind);
       if (this.#trouble === "EIO")
         throw Object.assign(new Error("EIO: simulated"), { code: "EIO" });
     };
-    return {
-      read: (path) => memory.read(path),
-      open: (path) => memory.open(path),
-      close: (file) => memory.close(file),
-      create: (path) => {
-        change();
-        return memory.create(path);
-      },
-      write: (file, bytes, position) => {
-        change();
-        memory.write(file, bytes, position);
-      },
-      truncate: (file, sizeBytes) => {
-        change();
-        memory.truncate(file, sizeBytes);
-      },
-      sync: (file) => {
-        change("sync");
-        if (!this.lies) memory.sync(file);
-      },
-      rename: (from, to) => {
-        change();
-        memory.rename(from, to);
-      },
-      syncDirectory: (path) => {
-        change();
-        memory.syncDirectory(path);
-      },
-    };
+    return gatedDisk(this.#memory, change, () => this.lies);
   }
+}
+
+/** Calls `change` before each change of the disk. While it `lies`, a sync makes nothing durable. */
+export function gatedDisk(
+  memory: Disk,
+  change: (kind: "disk" | "sync") => void,
+  lies = () => false,
+): Disk {
+  return {
+    read: (path) => memory.read(path),
+    open: (path) => memory.open(path),
+    close: (file) => memory.close(file),
+    create: (path) => {
+      change("disk");
+      return memory.create(path);
+    },
+    write: (file, bytes, position) => {
+      change("disk");
+      memory.write(file, bytes, position);
+    },
+    truncate: (file, sizeBytes) => {
+      change("disk");
+      memory.truncate(file, sizeBytes);
+    },
+    sync: (file) => {
+      change("sync");
+      if (!lies()) memory.sync(file);
+    },
+    rename: (from, to) => {
+      change("disk");
+      memory.rename(from, to);
+    },
+    syncDirectory: (path) => {
+      change("disk");
+      memory.syncDirectory(path);
+    },
+  };
 }

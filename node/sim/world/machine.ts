@@ -5,6 +5,7 @@
 import type { Message } from "@timecoin/protocol/codec/frames";
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { CertifiedBlock, Height, Transaction } from "@timecoin/protocol/types/chain";
+import { invariant } from "@timecoin/protocol/types/errors";
 import type { ForkFound } from "@timecoin/protocol/types/fork";
 import type { BlockCommit, ChainHead } from "@timecoin/protocol/types/ledger";
 import { type HaltMarker, haltMarkerOf } from "../../src/adapters/halt-marker.ts";
@@ -15,8 +16,17 @@ import {
   type NodePorts,
 } from "../../src/daemon/consensus-node.ts";
 import { seenSigning } from "../../src/daemon/keys/seen-signing.ts";
+import { signRequestOf } from "../../src/driver/safety/signing.ts";
 import { around } from "../../src/faults/around.ts";
-import type { DurableSigner, Log, Metrics, Peer, SignRequest, Transport } from "../../src/ports.ts";
+import type {
+  DurableSigner,
+  Log,
+  Metrics,
+  Peer,
+  SignRequest,
+  SignResult,
+  Transport,
+} from "../../src/ports.ts";
 import { ALL_CRASHES, type CrashKeeps } from "../../test/memory/memory-disk.ts";
 import type { MemoryHub } from "../../test/memory/memory-hub.ts";
 import { type BatchKeeps, MemoryStore } from "../../test/memory/memory-store.ts";
@@ -32,6 +42,8 @@ import { MachineClock, type Power } from "./machine-clock.ts";
 import { type PointKind, ProcessDeath, ProcessGate } from "./process-gate.ts";
 import { gatedStore, gatedTransport } from "./process-ports.ts";
 import type { Rng } from "./rng.ts";
+import { SignerConnection } from "./signer-connection.ts";
+import type { SignerMachine } from "./signer-machine.ts";
 import type { ProcessLinks } from "./twin-links.ts";
 
 /** The time that the store takes to make a block durable. */
@@ -48,10 +60,16 @@ export const drawLosses = (rng: Rng): Losses => ({
   batch: rng.pick(["lost", "kept"]),
 });
 
+/**
+ * The way of a signature if a node has a signer: the core wants it, the driver requests it, it leaves the signer, and
+ * the node uses it. Without a signer, all four are one moment.
+ */
+export type SignStage = "wanted" | "requested" | "released" | "used";
+
 /** The events that machines report to the run. */
 export interface MachineEvents {
-  signed(machine: Machine, request: SignRequest): void;
-  /** The double-sign guard refused a signature to a process that had signed before. */
+  signed(machine: Machine, request: SignRequest, stage?: SignStage): void;
+  /** The double-sign guard refused a signature to a process that had signed before, or that has a signer. */
   refused(machine: Machine, reason: string): void;
   committed(machine: Machine, certified: CertifiedBlock, head: ChainHead): void;
   /** The node closed a link and banned the peer. */
@@ -97,6 +115,7 @@ export interface MachineOptions {
   readonly prepare?: ((node: ConsensusNode) => void) | undefined;
   /** If true, the node remembers nothing of what its key has signed. */
   readonly forgetful?: boolean;
+  readonly signer?: SignerMachine | undefined;
   /** Replaces the node's ports. */
   readonly ports?: ((ports: NodePorts, machine: Machine) => NodePorts) | undefined;
 }
@@ -128,11 +147,15 @@ export class Machine {
   #key: SigningKey;
   #running: Running | undefined;
   #starts = 0n;
+  /** The signer of the next process, and the connection of the present one. */
+  #signer: SignerMachine | undefined;
+  #connection: SignerConnection | undefined;
 
   constructor(options: MachineOptions) {
     this.options = options;
     this.config = options.config;
     this.version = options.version;
+    this.#signer = options.signer;
     const { chain, index, time } = options;
     this.clock = options.clock ?? new MachineClock(time, { rate: 1, skewMs: 0 });
     this.#key = keyOf(chain, index);
@@ -202,6 +225,12 @@ export class Machine {
     this.crash();
   }
 
+  /** The process ends. The next one has a local key if this one had the signer, and the reverse. */
+  moveKey(): void {
+    this.#signer = this.#signer === undefined ? this.options.signer : undefined;
+    this.crash();
+  }
+
   /** Breaks the link to a peer, if there is one. */
   cut(peerId: string): void {
     this.#running?.links.cut(peerId);
@@ -247,6 +276,7 @@ export class Machine {
       identity: identityOf(chain, this.options.index),
       startNonce: (BigInt(this.options.index) << 32n) + ++this.#starts,
       metrics,
+      ...this.#connectSigner(),
       log: this.#log(),
       verify: fakeVerify,
       decode: (frame) => {
@@ -266,9 +296,34 @@ export class Machine {
       },
       onCommit: (certified, { head }) => events.committed(this, certified, head),
     });
+    if (this.#connection !== undefined) this.#reportWanted(node);
     this.options.prepare?.(node);
     this.#running = { ...node, links, power };
     node.driver.start();
+  }
+
+  /** The ports that differ if the process has a signer. */
+  #connectSigner(): Partial<NodePorts> {
+    const { events } = this.options;
+    if (this.#signer === undefined) return {};
+    this.#connection = new SignerConnection(this.#signer, (request, stage) =>
+      events.signed(this, request, stage),
+    );
+    const count = (name: string): void => {
+      if (name === "double_sign_refused_total") events.refused(this, `it counts in ${name}`);
+    };
+    return { remoteKeys: this.#connection, metrics: { ...metrics, count } };
+  }
+
+  /** A request may queue behind others, so no port shows what the node knew when it chose its vote. */
+  #reportWanted({ driver }: ConsensusNode): void {
+    const { events, chain } = this.options;
+    const perform = driver.perform.bind(driver);
+    driver.perform = (effect) => {
+      if (effect.type === "signVote" || effect.type === "signProposal")
+        events.signed(this, signRequestOf(chain.genesisHash, effect), "wanted");
+      perform(effect);
+    };
   }
 
   /** Wraps `signer` to report every signature to the run. */
@@ -277,6 +332,7 @@ export class Machine {
     let hasSigned = false;
     return around(signer, {
       sign: (request: SignRequest) => {
+        if (this.#connection !== undefined) return this.#signBesideSigner(signer, request);
         const result = signer.sign(request);
         if (result.ok) events.signed(this, request);
         else if (hasSigned) events.refused(this, result.reason);
@@ -284,6 +340,20 @@ export class Machine {
         return result;
       },
     });
+  }
+
+  /** The sign state stores a signer's signature, or returns it. During a rotation, one key may still be local. */
+  #signBesideSigner(state: DurableSigner, request: SignRequest): SignResult {
+    const { events } = this.options;
+    const { last } = state;
+    const result = state.sign(request);
+    if (!result.ok || request.signature !== undefined) return result;
+    if (this.#connection?.holds(state.publicKey) === true)
+      invariant(state.last === last, "a node cannot sign with a key that is in its signer");
+    else
+      for (const stage of ["requested", "released"] as const) events.signed(this, request, stage);
+    events.signed(this, request, "used");
+    return result;
   }
 
   #log(): Log {
@@ -301,6 +371,8 @@ export class Machine {
       running.power.on = false;
       running.links.crash();
     }
+    this.#connection?.close();
+    this.#connection = undefined;
     const { disk, batch } = events.losses();
     this.store.crash(batch);
     this.disks.crash(disk);

@@ -156,7 +156,7 @@ export class QuickDisks implements Disks {
         if (!verdict.sign) return verdict.result;
         const { height, round, step } = request;
         const signBytes = request.signBytes.slice();
-        const signature = this.#key.sign(signBytes);
+        const signature = request.signature ?? this.#key.sign(signBytes);
         this.#change(gate, "SIGN");
         this.#last = { height, round, step, signBytes, signature };
         // It may crash with the position durable and the signature not yet released.

@@ -2,8 +2,10 @@
 // send over the same links, and incoming frames reach both. They have no link to each other. A filter may withhold a
 // frame from one of them (modes/twins.ts).
 
+import { encodeFrame } from "@timecoin/protocol/codec/frames";
 import type { Peer, Transport, TransportEvents } from "../../src/ports.ts";
 import type { MemoryTransport } from "../../test/memory/memory-transport.ts";
+import type { FrameReader } from "./frame-reader.ts";
 
 /** The links of one process of a machine: a transport that can lose its power. */
 export interface ProcessLinks extends Transport {
@@ -21,6 +23,7 @@ export class TwinLinks {
   readonly #newTransport: () => MemoryTransport;
   readonly #receives: (twin: number, peer: Peer) => boolean;
   readonly #ends = new Set<End>();
+  #requests = 0;
   #transport: MemoryTransport | undefined;
 
   /** @param receives called once per twin for each arriving frame; false withholds it. */
@@ -65,6 +68,36 @@ export class TwinLinks {
       },
       crash: leave,
       cut: (peerId) => this.#transport?.cut(peerId),
+    };
+  }
+
+  /** Like open, but the process gets only the responses to its own requests, as over connections of its own. */
+  openApart(twin: number, reader: FrameReader): ProcessLinks {
+    const links = this.open(twin);
+    /** By the id on the shared link. */
+    const ownIds = new Map<number, number>();
+    const renumbered = <M extends { request: { requestId: number } }>(message: M): M => {
+      ownIds.set(++this.#requests, message.request.requestId);
+      return { ...message, request: { ...message.request, requestId: this.#requests } };
+    };
+    return {
+      ...links,
+      send(peerId, frame) {
+        const message = reader.read(frame);
+        const hasId = message.type === "getBlocks" || message.type === "getBlockTxs";
+        return links.send(peerId, hasId ? encodeFrame(renumbered(message)) : frame);
+      },
+      start: (events) =>
+        links.start({
+          ...events,
+          frame(peer, frame) {
+            const message = reader.tryRead(frame);
+            if (message?.type !== "blocks" && message?.type !== "blockTxs")
+              return events.frame(peer, frame);
+            const requestId = ownIds.get(message.requestId);
+            if (requestId !== undefined) events.frame(peer, encodeFrame({ ...message, requestId }));
+          },
+        }),
     };
   }
 

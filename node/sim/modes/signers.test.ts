@@ -1,0 +1,37 @@
+// A bounded sample of runs with faulty signers. The benchmark `safety` has 10,000.
+
+import { expect, it } from "vitest";
+import { addCounts, SIGNER_COUNTERS } from "../checks/coverage.ts";
+import { drawFaults } from "../faults/draw.ts";
+import { simulateFair } from "./fair.ts";
+import { simulateMembers } from "./members.ts";
+import { simulate } from "./simulation.ts";
+
+const seeds = Array.from({ length: 24 }, (_, i) => i + 1);
+
+it("gives every run a signer, and changes no other part of its plan", () => {
+  for (const seed of seeds) {
+    const plan = drawFaults({ seed, nodes: 4, signers: true });
+    expect(plan.signers).not.toEqual([]);
+    expect({ ...plan, signers: [] }).toEqual(drawFaults({ seed, nodes: 4 }));
+  }
+});
+
+it("stays safe and live under every fault of a signer, and repeats a seed", () => {
+  const reports = seeds.map((seed) => simulate({ seed, signers: true }));
+  expect(reports.filter(({ outcome }) => outcome !== "ok")).toEqual([]);
+  const counts = reports.map(({ coverage }) => coverage).reduce(addCounts);
+  expect(SIGNER_COUNTERS.filter((name) => counts[name] === 0)).toEqual([]);
+  expect(simulate({ seed: 1, signers: true })).toEqual(reports[0]);
+});
+
+it("lets validators with signers join, leave and rotate their keys", () => {
+  for (const seed of [0, 1, 3])
+    expect(simulateMembers({ seed, signers: true })).toMatchObject({ outcome: "ok", reason: "" });
+});
+
+it("pays a validator with a slow signer", () => {
+  const choice = { tactic: "none", layout: "near", load: "busy", rulesVersion: 2 } as const;
+  const { outcome, payShare, coverage } = simulateFair({ seed: 1, signers: true, choice });
+  expect([outcome, payShare, coverage.signerRuns]).toEqual(["ok", 1, 1]);
+});
