@@ -1,6 +1,8 @@
 // The benchmarks that run fixed seeds of the simulator (seed-plan.ts), in which no run may be unsafe, stuck or unfair.
 // `--part K/N` runs one of N equal parts of the seeds.
 
+import { SIGNER_COUNTERS } from "@timecoin/node/sim/checks/coverage";
+import { GUARD_BUGS } from "@timecoin/node/sim/planted/bugs/signer-bugs";
 import { PLANTED_BUGS } from "@timecoin/node/sim/planted/planted-bugs";
 import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
@@ -96,12 +98,23 @@ async function membershipBugs({ say, isSmall }: SeedRun): Promise<readonly Figur
   return [missedBugsFigure(await searchBugs(say, bugs, ["--seed", "1"]))];
 }
 
+async function signerFigures({ say, totals, isSmall }: SeedRun): Promise<readonly Figure[]> {
+  const bugs = GUARD_BUGS.slice(0, isSmall ? 1 : undefined);
+  say(SIGNER_COUNTERS.map((name) => `${name} ${totals(name)}`).join(", "));
+  return [
+    figure("runs that used a signer", totals("signerRuns"), atLeast(1)),
+    figure("planted bugs", bugs.length, atLeast(1)),
+    missedBugsFigure(await searchBugs(say, bugs, ["--seed", "1"])),
+  ];
+}
+
 export const SEED_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "safety",
-    target: "10,000 runs across rules versions: 0 unsafe, 0 stuck, 0 unfair",
-    what: "simulated networks of whole nodes",
-    ...ofSeeds({ plan: SAFETY_PLAN }),
+    target:
+      "10,000 runs with faulty signers: 0 unsafe, 0 stuck, 0 unfair; planted bugs in the guard are found",
+    what: "simulated networks of whole nodes, across rules versions",
+    ...ofSeeds({ plan: SAFETY_PLAN, flags: ["--signers"], more: signerFigures }),
   },
   {
     name: "sim.safety",

@@ -2,6 +2,7 @@
 // seeds, so a benchmark runs exactly what `npm run sim` replays.
 
 import { availableParallelism } from "node:os";
+import type { Counter } from "@timecoin/node/sim/checks/coverage";
 import { type RunResult, runProgram } from "../../tools/run-command.ts";
 import type { Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
@@ -30,7 +31,7 @@ export interface SimulationSummary {
 }
 
 /** The sum of one count over all jobs. */
-export type Totals = (count: Exclude<keyof SimulationSummary, "coverage">) => number;
+export type Totals = (count: Exclude<keyof SimulationSummary, "coverage"> | Counter) => number;
 
 /** About this much work in one process: n² events a run, and n = 4 is 1. */
 const JOB_WEIGHT = 2_000;
@@ -67,7 +68,10 @@ export async function runSimulations(
     if (++done % 10 === 0) say(`${done} of ${jobs.length} jobs`);
     return summaryOf(stdout);
   });
-  return (count) => total(summaries.map((summary) => summary[count]));
+  const counts = summaries.map(
+    ({ coverage, ...rest }): Record<string, number> => ({ ...coverage, ...rest }),
+  );
+  return (count) => total(counts.map((ofJob) => ofJob[count] ?? Number.NaN));
 }
 
 export const runSimulator = (args: readonly string[], say: Say): Promise<RunResult> =>
