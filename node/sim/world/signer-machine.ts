@@ -20,9 +20,14 @@ import type { Rng } from "./rng.ts";
 const STATE_PATH = "/signer/state";
 /** More than the crash points of a signature or of a start. */
 const POINTS = 7;
+/** How often a crash comes just before the first sync, when a write is visible but not durable. */
+const BEFORE_SYNC = 0.4;
 const DOWN_MS = [5, 100, 500] as const;
 /** How often a stolen node adds a request of its own to one of the driver's. */
 const THEFT = 0.3;
+const THEFTS_AFTER_START = 4;
+/** How often the power fails after the first signature of a process whose predecessor was killed. */
+const AGAIN = 0.7;
 
 export interface SignerMachineOptions {
   readonly plan: SignerPlan;
@@ -45,6 +50,8 @@ export class SignerMachine {
   /** Undefined while no process runs. */
   #guard: SignerGuard | undefined;
   #thief: StolenNode;
+  /** How the last process ended, until this one has signed. A lost write shows only until the next one. */
+  #lastEnd: "killed" | "powerLoss" | undefined;
 
   constructor(options: SignerMachineOptions) {
     this.options = options;
@@ -62,9 +69,15 @@ export class SignerMachine {
 
   respond(connection: object, request: RemoteRequest): RemoteResult {
     const { plan, rng } = this.options;
-    if (plan.isStolen === true && rng.chance(THEFT)) this.#steal(connection);
+    const lastEnd = this.#lastEnd;
+    const thefts = lastEnd === undefined ? Number(rng.chance(THEFT)) : THEFTS_AFTER_START;
+    if (plan.isStolen === true) for (let i = 0; i < thefts; i++) this.#steal(connection);
     const result = this.#sign(connection, request);
-    if (result.ok) this.#thief.saw(request);
+    if (!result.ok) return result;
+    this.#thief.saw(request);
+    if (this.#guard === undefined) return result;
+    this.#lastEnd = undefined;
+    if (lastEnd === "killed" && this.suffers(AGAIN)) this.#stop("powerLoss");
     return result;
   }
 
@@ -111,14 +124,15 @@ export class SignerMachine {
   #mayDie<T>(work: () => T): T | undefined {
     const { plan, rng } = this.options;
     if (!this.suffers(plan.deaths)) return work();
-    this.#gate.dieAt(this.#gate.passed + rng.int(POINTS));
+    if (rng.chance(BEFORE_SYNC)) this.#gate.dieAt(0, "sync");
+    else this.#gate.dieAt(this.#gate.passed + rng.int(POINTS));
     try {
       return work();
     } catch (error) {
       if (!this.#gate.died) throw error;
       return undefined;
     } finally {
-      this.#stop();
+      this.#stop(rng.pick(["killed", "powerLoss"]));
     }
   }
 
@@ -133,17 +147,18 @@ export class SignerMachine {
   }
 
   /** If only the process ends, the next one reads writes that a later power loss may still undo. */
-  #stop(): void {
+  #stop(end: "killed" | "powerLoss"): void {
     const { time, rng, coverage } = this.options;
     coverage.count("signerDeaths");
     this.#guard = undefined;
-    if (rng.chance(0.6)) this.#disk.crash(rng.pick(ALL_CRASHES));
+    this.#lastEnd = end;
+    if (end === "powerLoss") this.#disk.crash(rng.pick(ALL_CRASHES));
     time.startTimer(1 + rng.int(rng.pick(DOWN_MS)), () => this.#start());
   }
 
   #wipe(): void {
     this.options.coverage.count("signerWipes");
-    if (this.#guard !== undefined) this.#stop();
+    if (this.#guard !== undefined) this.#stop("powerLoss");
     this.#disk = new MemoryDisk();
     // An empty signer trusts its first request (docs/adr/0095), so the thief waits for that.
     this.#thief = new StolenNode(this.options.rng);
