@@ -78,7 +78,12 @@ describe("tasks on a network of four", () => {
 
   it("moves the validators to signers and back, and none signs twice", async () => {
     for (const signer of [{}, null]) {
-      await network().patch({ validators: { signer } });
+      if (signer === null) await network().patch({ validators: { signer } });
+      else {
+        await follow("signer", "Move a running network", { timeoutMs: 3 * WAIT_MS });
+        const log = await follow("signer", "When a signer fails", { member: "val-2" });
+        expect(log).toContain("signer listening");
+      }
       await network().waitForRest(2 * WAIT_MS);
       const statuses = await network().waitForMembers(4, WAIT_MS);
       for (const { self: own, validators } of statuses) {
