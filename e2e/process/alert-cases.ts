@@ -246,16 +246,22 @@ const CONSORTIUM_CASES: readonly AlertCase[] = [
 ];
 
 const SIGNER_DOWN: State = {
-  gauges: { [own("signer_failing")]: 1, [own("validator_last_signed_height")]: frozen },
+  gauges: {
+    [MARGIN]: 0,
+    [memberCondition("Signing", "SignerUnavailable")]: 1,
+    [own("signer_failing")]: 1,
+    [own("validator_last_signed_height")]: frozen,
+  },
   rates: { [own("validator_missed_blocks_total")]: 1 },
 };
 
 const SIGNER_CASES: readonly AlertCase[] = [
-  fires("a signer that is down", 9, SIGNER_DOWN, {
+  fires("this party's signer is down", 12, merged(NORTH, SIGNER_DOWN), {
     1.5: [],
     3: ["SignerFailing"],
     8: ["SignerFailing", "ValidatorNotSigning"],
-    10: [],
+    11: ["SignerFailing", "ValidatorNotSigning", "NoMargin"],
+    13: [],
   }),
   silent("a signer's planned restart", 4, merged(SIGNER_DOWN, stop("Rollout"))),
   silent("a signer in an experiment", 4, merged(SIGNER_DOWN, muting("SignerFailing", 1))),

@@ -27,7 +27,7 @@ groups:
           (
             max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{timecoin_dev_network!=""}) <= 0
             and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} >= 4
-            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{timecoin_dev_network!=""} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+            unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{timecoin_dev_network!=""} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
             unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{timecoin_dev_network!=""} > 6 + 3 * 0)
             unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{timecoin_dev_network!="", cause!="Fence"})
           )
@@ -45,7 +45,7 @@ groups:
         expr: |-
           (
             (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{timecoin_dev_network!=""}[2m])) > 0
-              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+              or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{timecoin_dev_network!="", type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
                 and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{timecoin_dev_network!="", type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{timecoin_dev_network!=""})
               or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{timecoin_dev_network!="", timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{timecoin_dev_network!=""}[2m]) > 0
                 unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{timecoin_dev_network!=""})

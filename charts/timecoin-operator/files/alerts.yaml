@@ -28,7 +28,7 @@ alerts:
         (
           max by (namespace, timecoin_dev_network) (timecoin_operator_network_quorum_margin{$(scope)}) <= $(threshold)
           and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{$(scope)} >= 4
-          unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{$(scope)} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+          unless on (namespace, timecoin_dev_network) (timecoin_operator_network_party_info{$(scope)} unless on (namespace, timecoin_dev_network) timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
           unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)} and on (namespace, timecoin_dev_network) timecoin_operator_network_validators{$(scope)} > 6 + 3 * $(threshold))
           unless on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"NotStarted"} or timecoin_operator_member_planned_stop{$(scope), cause!="Fence"})
         )
@@ -48,7 +48,7 @@ alerts:
       expr: |-
         (
           (max by (namespace, timecoin_dev_network, timecoin_dev_member) (increase(timecoin_validator_missed_blocks_total{$(scope)}[$(window)])) > 0
-            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost"})
+            or max by (namespace, timecoin_dev_network, timecoin_dev_member) (timecoin_operator_member_condition{$(scope), type="Signing", reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"})
               and on (namespace, timecoin_dev_network) (timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"CommitsFresh"} or timecoin_operator_network_condition{$(scope), type="Quorate", reason=~"ProbesUnanswered"} and on (namespace, timecoin_dev_network) timecoin_operator_network_party_info{$(scope)})
             or max by (namespace, timecoin_dev_network, timecoin_dev_member) (up{$(scope), timecoin_dev_role="Validator"}) == 0 and on (namespace, timecoin_dev_network) changes(timecoin_block_timestamp_seconds{$(scope)}[$(window)]) > 0
               unless on (namespace, timecoin_dev_network, timecoin_dev_member) timecoin_operator_member_condition{$(scope)})

@@ -64,7 +64,11 @@ const UNLESS_PLANNED = `unless on (${MEMBER}) ${operator("member_planned_stop")}
 const LEADER = `timecoin_operator_leader${OPERATOR_SCOPE}`;
 const MARGIN = perNetwork(operator("network_quorum_margin"));
 const VALIDATORS = operator("network_validators");
-const MEMBER_SILENT = condition("member", "Signing", 'reason=~"NotSigning|Unanswered|StateLost"');
+const MEMBER_SILENT = condition(
+  "member",
+  "Signing",
+  'reason=~"NotSigning|Unanswered|StateLost|SignerUnavailable"',
+);
 const IN_CONSORTIUM = operator("network_party_info");
 /** None of this party's members can report on a chain that the partners may continue. */
 const CHAIN_UNKNOWN = `${quorate("ProbesUnanswered")} and on (${NETWORK}) ${IN_CONSORTIUM}`;
