@@ -105,6 +105,9 @@ it("moves a validator that every block needs, through crashes of its node and it
     rmSync(join(folder, "signer-data"), { recursive: true });
     await restartNode("reference.json");
     await reportsUnreachable(node);
+    await waitFor("time-cli reports it too", WAIT_MS, async () => ({
+      done: await shell.type("time-cli status | grep SIGNER_UNREACHABLE"),
+    }));
     symlinkSync(program, join(folder, "vault"));
     await vault.request("sys/mounts/transit", undefined, "DELETE");
     await shell.type(blocksOf("signer", "Prepare Vault", 2).join(""));

@@ -363,7 +363,8 @@ function assemble(
   const bans = () => opened.transport.bans.list();
   const isCaughtUp = (): boolean => hasCaughtUp({ ...node, sync });
   const rpc = { store, isCaughtUp, commits, stopping, bans, metrics, limits: config.rpc };
-  return { node, status, upkeep, api: rpcApi({ ...about, ...node, ...rpc }) };
+  const api = rpcApi({ ...about, ...node, ...rpc, remoteKeys: opened.remoteKeys });
+  return { node, status, upkeep, api };
 }
 
 const processStatus = (

@@ -14,7 +14,7 @@ import type { ConsensusFacts, NodeApi } from "../rpc/node-api.ts";
 import { PaymentQueue } from "../rpc/payment-queue.ts";
 import { RecentBlocks } from "../rpc/recent-blocks.ts";
 
-type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey";
+type About = "version" | "nodeId" | "genesis" | "genesisHash" | "nextKey" | "remoteKeys";
 
 export interface RpcApiOptions
   extends Pick<NodeApi, About | "mempool" | "isCaughtUp" | "stopping" | "bans"> {
