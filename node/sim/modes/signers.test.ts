@@ -35,3 +35,8 @@ it("pays a validator with a slow signer", () => {
   const { outcome, payShare, coverage } = simulateFair({ seed: 1, signers: true, choice });
   expect([outcome, payShare, coverage.signerRuns]).toEqual(["ok", 1, 1]);
 });
+
+it("waits for a distant voter's signer, so that nil votes cost no honest leader its turn", () => {
+  const report = simulateFair({ seed: 484, nodes: 7, signers: true });
+  expect(report).toMatchObject({ outcome: "ok", reason: "" });
+});

@@ -40,6 +40,8 @@ const PROPOSING_VERSION = 4;
 /** A missing vote is waited for this many of its link's round trips after this node's own, and at most MAX_VOTER_MS. */
 const VOTER_ROUND_TRIPS = 1.25;
 const MAX_VOTER_MS = 500;
+/** Added to those round trips, because no ping shows a voter's signer. The vote may be the third that waits for it. */
+const VOTER_SIGNER_MS = 60;
 
 export interface RoundWaitsOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
@@ -291,7 +293,8 @@ export class RoundWaits implements Feature<"proposing"> {
       .validators()
       .filter(({ validatorIndex = -1 }) => !core.hasVoted(validatorIndex, type));
     const rttMs = Math.max(0, ...missing.map((link) => link.rttMs ?? 0));
-    const atMs = current.votedAtMs + Math.min(VOTER_ROUND_TRIPS * rttMs, MAX_VOTER_MS);
+    const signerMs = missing.length > 0 ? VOTER_SIGNER_MS : 0;
+    const atMs = current.votedAtMs + Math.min(VOTER_ROUND_TRIPS * rttMs + signerMs, MAX_VOTER_MS);
     if (atMs >= this.#nowMs() + 1) current.hasWaitedForVoters = true;
     return atMs;
   }
