@@ -138,7 +138,7 @@ describe("signer", () => {
       [`key ${at}`, 2, "CLI_USAGE"],
       [`key ${at} --public-key ${other} --key-version 1`, 2, "CLI_USAGE"],
       [`key ${at} --public-key ${other}`, 6, "SIGNER_KEY_UNKNOWN"],
-      [`key ${at} --key-version 1`, 5, "SIGNER_FORBIDDEN"],
+      [`key ${at} --key-version 1`, 5, "SIGNER_BACKEND"],
       [`serve ${at} --genesis-hash 12`, 2, "CLI_USAGE"],
       [`status ${at.replace(`${id}@`, "")}`, 2, "CLI_USAGE"],
       [`status ${at.replace(id, "ab".repeat(20))}`, 4, "SIGNER_UNREACHABLE"],

@@ -155,7 +155,13 @@ export class SignerService {
       case "createKey": {
         const backend = backends.find((each) => each.create !== undefined);
         const created = await backend?.create?.(request.version);
-        return created ?? fail("SIGNER_FORBIDDEN", "only a signer with Vault creates keys");
+        return (
+          created ??
+          fail(
+            "SIGNER_BACKEND",
+            "only a signer with Vault creates keys: start it with --vault-address",
+          )
+        );
       }
       case "serve":
         return ok({ changed: guard.serve(request.genesisHash) });

@@ -15,7 +15,10 @@ export function readSeedFile(path: string, disk: Disk = systemDisk): KeyPair {
   const key = readKey(path, disk);
   if ("seed" in key) return key;
   const reason = `${path} refers to a key in a signer, and the key itself is needed here`;
-  throw new CodedError("KEY_IN_SIGNER", reason, { details: { path } });
+  throw new CodedError("KEY_IN_SIGNER", reason, {
+    details: { path },
+    action: "Name the file that holds the key.",
+  });
 }
 
 /** The public key of a key file or a key reference. */
