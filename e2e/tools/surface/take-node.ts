@@ -8,7 +8,11 @@ import { request as httpsRequest } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
+import { createLog } from "@timecoin/node/internal/adapters/log";
 import { runCli } from "@timecoin/node/internal/cli/program";
+import { fileBackend } from "@timecoin/node/internal/signer/key-backend";
+import { startSigner } from "@timecoin/node/internal/signer/start-signer";
+import { readKeyFile } from "@timecoin/runtime/local-files";
 import { parse } from "yaml";
 import { waitFor } from "../wait-for.ts";
 import { LONGEST_RUN_MS, outputOf, start } from "./programs.ts";
@@ -102,6 +106,28 @@ async function takeOffline(chain: Chain): Promise<void> {
   for (const [name, entry] of defaultEntries("config effective", config))
     if (!String(entry.default).startsWith("/") && entry.default !== null)
       chain.entries.push([name, entry]);
+}
+
+async function takeSigner(chain: Chain): Promise<void> {
+  const { folder, keys } = chain;
+  await using signer = await startSigner({
+    dataDir: join(folder, "signer"),
+    identity: readKeyFile(join(folder, "follower.json")),
+    node: keys.node.nodeId,
+    admins: [keys.payer.nodeId],
+    backends: [fileBackend([join(folder, "validator.json")])],
+    host: "127.0.0.1",
+    port: 0,
+    log: createLog({ level: "error", format: "json" }),
+    onFatal: (error) => {
+      throw error;
+    },
+  });
+  const address = `${signer.id}@127.0.0.1:${signer.port}`;
+  const cli = cliOf(chain, ["--signer", address, "--signer-identity", "payer.json"]);
+  const genesis = `--genesis-hash ${"a".repeat(64)}`;
+  await runLines(cli, ["signer key: --out reference.json", `signer serve: ${genesis}`]);
+  await runLines(cli, ["signer status", `signer rewind: ${genesis} --height 1 --force`]);
 }
 
 async function takeWallet({ folder }: Chain, cli: Cli, address: string): Promise<void> {
@@ -282,6 +308,7 @@ export async function takeNode(
     );
     run.entries.push(["http admin opened by ops.adminTokenFile", { type: String(status) }]);
     await takeOffline(chain);
+    await takeSigner(chain);
     await untilLinked(node);
     await takeListeners(chain);
     const [more] = await Promise.all([
