@@ -23,12 +23,15 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "consortium-membership: Leave": PATCHES_PARTY,
   "consortium-tutorial: Tutorial: four parties, one chain":
     "the benchmark start.paths runs `npm start`, and the tutorial's test reads the same env.sh",
+  "drain: Signers":
+    "it needs several workers; operator/src/controllers/network/signers/signers.test.ts evicts a signer on the fake API server",
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
   "restore: Restore into a new cluster": SETS_VARIABLES,
   "signer: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
   "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",
+  "validators: With a key in a signer": "node/src/cli/signer.test.ts runs these commands",
   "examples/README.md: Start the service": "it needs a machine that systemd has booted",
   "quickstart.md: Start on Kubernetes": "the benchmark start.paths runs `npm start`",
   "chaos/tutorial.md: Run it in a cluster": `${PARSED}; e2e/cluster/chaos.test.ts runs a shorter experiment`,

@@ -30,7 +30,7 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
     (name) =>
       REFERENCE.errors.includes(`\`${name}\``) ||
       REFERENCE.cli.split(/\W/).includes(name) ||
-      ["NODE_EXTRA_CA_CERTS", "GCONV_PATH", "BUILD_VERSION"].includes(name),
+      ["NODE_EXTRA_CA_CERTS", "GCONV_PATH", "BUILD_VERSION", "VAULT_KEY"].includes(name),
   ],
   [
     "field",
@@ -40,7 +40,7 @@ const KINDS: readonly (readonly [string, RegExp, (name: string) => boolean])[] =
   ],
   [
     "setting",
-    /`((?:p2p|rpc|ops|admin|store|consensus|keys|log|mempool)\.[A-Za-z0-9]+)/g,
+    /`((?:p2p|rpc|ops|admin|store|consensus|keys|log|mempool)\.(?!json`)[A-Za-z0-9]+)/g,
     (name) => REFERENCE.config.includes(`\`${name}\``),
   ],
   [

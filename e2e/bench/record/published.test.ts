@@ -56,6 +56,8 @@ const HEADLINES = {
     "Of {payments} payments through a faulty proxy, by clients that were killed and run again, {paid twice} were paid twice",
   "rpc.many-addresses":
     "One connection followed {addresses paid} addresses through a node's crash, and missed {missed payments} payments",
+  "cluster.consortium":
+    "Four parties on four clusters upgrade at the same moment, under load, with no more than {gap in the upgrade} between blocks",
   "cluster.restore":
     "After a namespace is lost and restored, the chain continues or waits, and no key signs twice: all {checks} checks hold",
 };
