@@ -6,10 +6,11 @@
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { possessionMessage, verifyPure } from "@timecoin/protocol/crypto/pure-keys";
 import { possessionContext } from "@timecoin/protocol/genesis/possession";
+import { STORED_FORMATS } from "@timecoin/protocol/types/stored-formats";
 import * as z from "zod";
 import type { NetworkSpec } from "../api/network-spec.ts";
 
-const TYPE = "timecoin/vault-key/1";
+const TYPE = STORED_FORMATS.vaultKey;
 
 const RecordSchema = z.object({
   type: z.literal(TYPE),

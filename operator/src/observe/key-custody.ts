@@ -11,6 +11,11 @@ import {
   keyHashOf,
   nodeIdOf,
 } from "@timecoin/protocol/crypto/pure-keys";
+import {
+  STORED_FORMATS,
+  typeInJson,
+  whyOtherVersion,
+} from "@timecoin/protocol/types/stored-formats";
 import { decodeText, encodingOf } from "@timecoin/protocol/types/user-text";
 import type { Identity } from "../desired/context.ts";
 import {
@@ -174,7 +179,11 @@ function validatorKeyIn(
 ): LoadedFile | (VaultKey & { readonly ok: true }) {
   const encoded = secret.data?.[VAULT_KEY_FILE];
   if (encoded === undefined) return fileIn(secret, VALIDATOR_KEY_FILE);
-  const key = parseVaultKey(decodeText(Buffer.from(encoded, "base64")), nodeKey);
+  const text = decodeText(Buffer.from(encoded, "base64"));
+  const otherVersion = whyOtherVersion(STORED_FORMATS.vaultKey, typeInJson(text));
+  if (otherVersion !== undefined)
+    return { ok: false, reason: `${VAULT_KEY_FILE}: ${otherVersion}` };
+  const key = parseVaultKey(text, nodeKey);
   const reason = `has a ${VAULT_KEY_FILE} that is damaged, or belongs to another node key`;
   return key === undefined ? { ok: false, reason } : { ok: true, ...key };
 }

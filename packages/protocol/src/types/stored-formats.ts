@@ -26,6 +26,7 @@ export const STORED_FORMATS = {
   sentPayments: "timecoin/sent-payments/1",
   signerState: "timecoin/signer-state/1",
   signState: "timecoin/sign-state/1",
+  vaultKey: "timecoin/vault-key/1",
   waitingTransactions: "timecoin/waiting-transactions/1",
   wallet: "timecoin/wallet/1",
 } as const;
