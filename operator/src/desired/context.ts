@@ -44,6 +44,8 @@ export interface GenesisFacts {
   readonly chainId: string;
   /** The rules with which the chain begins. Without them: version 1. */
   readonly firstRules?: Pick<ChangeView, "version" | "parameters" | "admissionKey">;
+  /** How long evidence counts. The time applies from rules version 2 on. */
+  readonly evidenceAge?: { readonly blocks: number; readonly ms: number };
   /** The chain's first validators. */
   readonly validators: readonly GenesisValidatorFacts[];
   /** The network's first members, if they are not all of `validators` (docs/adr/0053). */

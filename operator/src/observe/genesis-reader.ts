@@ -8,6 +8,7 @@ import { createHash } from "node:crypto";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import { type Genesis, genesisHashOf, parseGenesisFor } from "@timecoin/protocol/genesis";
+import { evidenceAgeMsOf } from "@timecoin/protocol/ledger/horizons";
 import { PARAMETER_NAMES } from "@timecoin/protocol/types/rules";
 import { z } from "zod";
 import type { TimeCoinNetwork } from "../api/network.ts";
@@ -276,6 +277,7 @@ function parsedState(
       uid,
       hash: toHex(genesisHashOf(parsed.value)),
       chainId,
+      evidenceAge: { blocks: parameters.maxEvidenceAgeBlocks, ms: evidenceAgeMsOf(parameters) },
       firstRules: firstRulesIn(parsed.value),
       validators,
       firstMembers: parseRoster(data[FIRST_MEMBERS_KEY])?.validators,

@@ -56,6 +56,8 @@ const TIMEOUT_MS = 6_000;
 const PAUSE_MS = 2_000;
 /** The pause is also this many times as long as the failed request took. */
 const PAUSE_FACTOR = 4;
+/** A failed check of Vault holds up an observation, so its pause is longer. */
+const CHECK_PAUSE_FACTOR = 15;
 const REPORTED_MS = 30_000;
 const MAX_REMEMBERED = 10_000;
 
@@ -66,6 +68,11 @@ export class SignerAdmin {
   readonly #failures = lruCache<{ readonly failure: Failure; readonly againMs: number }>(
     MAX_REMEMBERED,
   );
+  /** By the UID of the pod. */
+  readonly #vaultChecks = lruCache<{
+    readonly problem: string | undefined;
+    readonly againMs: number;
+  }>(MAX_REMEMBERED);
 
   constructor(options: SignerAdminOptions) {
     this.#options = options;
@@ -102,6 +109,24 @@ export class SignerAdmin {
     if (last === undefined || this.#options.clock.monotonicMs() > last.againMs + REPORTED_MS)
       return undefined;
     return `${last.failure.code}: ${last.failure.reason.slice(0, 300)}`;
+  }
+
+  /** Asks a signer that is ready without Vault whether it can use Vault, until it has done so once. */
+  async vaultProblemOf(target: SignerTarget): Promise<string | undefined> {
+    const { pod } = target;
+    if (pod?.ready !== true || pod.hasKeyFile !== true || pod.vaultAddress === undefined)
+      return undefined;
+    const { clock } = this.#options;
+    const last = this.#vaultChecks.get(pod.uid);
+    const sentMs = clock.monotonicMs();
+    if (last !== undefined && (last.problem === undefined || sentMs < last.againMs))
+      return last.problem;
+    const status = await this.request(target, { method: "status" });
+    const problem = (status.ok ? status.value.problem : status.reason)?.slice(0, 300);
+    const againMs =
+      sentMs + Math.max(PAUSE_MS, CHECK_PAUSE_FACTOR * (clock.monotonicMs() - sentMs));
+    this.#vaultChecks.set(pod.uid, { problem, againMs });
+    return problem;
   }
 
   /** Rejects only if the API server fails. */

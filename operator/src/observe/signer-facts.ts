@@ -55,7 +55,10 @@ export async function readSigners(
     const maxAgeMs = pod?.running === true ? RUNNING_KEY_MS : YOUNG_KEY_MS;
     const known =
       from === "Everything" && asked.includes(name)
-        ? await signers.idsOf(network, name, maxAgeMs)
+        ? {
+            ...(await signers.idsOf(network, name, maxAgeMs)),
+            vaultProblem: await signers.vaultProblemOf({ network, member: name, pod }),
+          }
         : {};
     const isCordoned =
       reflectors.Node.store.get(pod?.nodeName ?? "") !== undefined &&
@@ -108,6 +111,7 @@ function signerPodFacts(pod: KubeObject): SignerPodFacts {
   return {
     ...facts,
     address: container?.["started"] === false ? undefined : podAddressOf(pod),
+    hasKeyFile: signerFlag(pod.spec, "key") !== undefined,
     vaultAddress: signerFlag(pod.spec, "vault-address"),
     vaultKey: signerFlag(pod.spec, "vault-key"),
     // Any other refusal to start has an error code.

@@ -182,6 +182,8 @@ export interface SignersDecision {
   readonly serve: readonly string[];
   /** Signers whose volume binds them to a worker on which they cannot run. */
   readonly replaceClaims: readonly string[];
+  /** Signers of an ended chain whose keys are lost, so that no suspended workload can be built for them. */
+  readonly removeWorkloads: readonly string[];
   readonly remove: readonly string[];
 }
 

@@ -136,6 +136,8 @@ export interface PodFacts {
 }
 
 export interface SignerPodFacts extends PodFacts {
+  /** It mounts a validator key from a Secret. */
+  readonly hasKeyFile?: boolean;
   /** Undefined until it listens. */
   readonly address?: string | undefined;
   /** Its settings for Vault. */
@@ -151,6 +153,8 @@ export interface SignerFacts {
   readonly ids?: SignerIds | undefined;
   /** Why one of these Secrets is unusable, or why the operator's last request to the signer has failed. */
   readonly problem?: string | undefined;
+  /** Why a pod with a key file has not reached Vault yet. Neither its readiness nor its node shows that. */
+  readonly vaultProblem?: string | undefined;
   readonly claim: ClaimFacts | undefined;
   readonly workload: WorkloadFacts | undefined;
   /** Undefined while its keys are unknown, and if it is not to exist. */

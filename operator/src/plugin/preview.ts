@@ -156,7 +156,7 @@ function stepsOf(
   }
   const hasPods = now.members.some(({ pod }) => pod !== undefined);
   if (spec.suspend) return hasPods ? [{ action: "stop", subject: "all", why: "spec.suspend" }] : [];
-  if (heightProgress(now)?.reason === "ImageWithheld") return [];
+  if (specFault(now) !== undefined || heightProgress(now)?.reason === "ImageWithheld") return [];
   const { awaited, from } = spec.chain.genesis;
   if (awaited !== undefined && from === undefined)
     return [{ action: "start", subject: "all", why: "once this party has accepted a genesis" }];
@@ -273,11 +273,18 @@ function scaleSteps({ network: { spec, status }, members }: Facts): readonly Ste
   ];
 }
 
+function faultsOf(facts: Facts): readonly string[] {
+  const fault = specFault(facts);
+  const refusal =
+    fault && `error: the operator refuses this spec (${fault.reason}): ${fault.message}`;
+  return [refusal, dataAtRisk(facts)?.message].filter((text) => text !== undefined);
+}
+
 function obstaclesOf(facts: Facts, steps: readonly Step[]): readonly string[] {
   const { spec, status } = facts.network;
   if (spec.paused) return ["nothing happens while spec.paused is set"];
-  const fault = dataAtRisk(facts) ?? specFault(facts);
-  if (fault !== undefined) return [fault.message];
+  const faults = faultsOf(facts);
+  if (faults.length > 0) return faults;
   const atHeight = heightProgress(facts);
   if (atHeight?.reason === "Preparing") return [];
   const blocked = conditionIn(status, "DisruptionBlocked");

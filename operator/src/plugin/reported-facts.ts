@@ -110,15 +110,20 @@ function reportedSigners(
   return new Map(
     users.map(({ name }) => {
       const statefulSet = live.signers.get(`StatefulSet ${signerName(network, name)}`);
+      const podSpec = objectIn(objectIn(statefulSet?.spec, "template"), "spec");
       const ids = {
         signer: textIn(podAnnotationsOf(statefulSet), SIGNER_ID_ANNOTATION) || unknown,
-        admin:
-          signerFlag(objectIn(objectIn(statefulSet?.spec, "template"), "spec"), "admin") ?? unknown,
+        admin: signerFlag(podSpec, "admin") ?? unknown,
         firstNode: unknown,
       };
       const node = live.pods.get(podName(network, name));
       const templateHash = node?.metadata.annotations?.[SIGNER_TEMPLATE_ANNOTATION] ?? "";
-      const pod = node && { ...podFactsOf(node), templateHash };
+      const pod = node && {
+        ...podFactsOf(node),
+        name: `${signerName(network, name)}-0`,
+        hasKeyFile: signerFlag(podSpec, "key") !== undefined,
+        templateHash,
+      };
       return [name, { ...signerFactsOf(network, name, live), ids, pod }];
     }),
   );

@@ -130,11 +130,17 @@ function endpointsStatus(facts: Facts): Pick<NetworkStatus, "endpoints"> {
   return facts.genesis.state === "Present" ? { endpoints: endpointsOf(facts.network) } : {};
 }
 
+/** While its Secret is lost or damaged, its pods show where the key belongs. */
+function belongsInSecret({ identity, pod, signer }: MemberFacts): boolean {
+  if (identity.state === "Present") return !isInVault(identity);
+  return signer?.pod?.hasKeyFile === true || (pod !== undefined && pod.signer === undefined);
+}
+
 function signersStatus({ members }: Facts): Pick<NetworkStatus, "signers"> {
   if (members.every(({ signer }) => signer === undefined)) return {};
   const keysInSecrets = members
     .filter(isValidator)
-    .filter(({ identity }) => identity.state === "Present" && !isInVault(identity))
+    .filter(belongsInSecret)
     .map(({ member }) => member.name);
   return { signers: { inUse: members.filter(usesSigner).length, keysInSecrets } };
 }

@@ -3,6 +3,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import type { RunnerAnswer, RunnerRequest, RunResult } from "@timecoin/chaos/plan/runner-protocol";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { VAULT } from "../../../test/fake-signers.ts";
 import { NAMESPACE } from "../../../test/kube-harness.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { ChaosStatusSchema } from "../../api/chaos.ts";
@@ -93,8 +94,8 @@ async function beats(count = 5): Promise<void> {
   }
 }
 
-async function untilJob(): Promise<void> {
-  applyNetwork();
+async function untilJob(spec: Partial<NetworkSpecInput> = {}): Promise<void> {
+  applyNetwork(spec);
   await bench.settle();
   applyChaos("a");
   await beats();
@@ -102,11 +103,31 @@ async function untilJob(): Promise<void> {
 
 async function untilRunning(): Promise<void> {
   await untilJob();
+  await startRunner();
+}
+
+async function startRunner(): Promise<void> {
   const status = { podIP: "10.1.0.1", containerStatuses: [{ state: { running: {} } }] };
   put("Pod", "runner", { ...runnerTemplate(), status });
   await beats(1);
   expect(reasonOf("Complete")).toBe("Running");
 }
+
+it("with signers, kills only the node, and brings it back", async () => {
+  await untilJob({ validators: { replicas: 4, signer: { vault: VAULT } } });
+  await startRunner();
+  const signerUid = () => bench.object("Pod", "demo-val-1-signer-0")?.metadata.uid;
+  const before = signerUid();
+  response = KILLING;
+  await beats();
+  expect(lastRequest?.withoutReplica).toEqual(["val-1"]);
+  expect(bench.names("Pod")).not.toContain("demo-val-1-0");
+  response = { ...RUNNING, result: PASSED };
+  await beats();
+  await bench.settle();
+  expect([statusOf().verdict, bench.condition("Ready").reason]).toEqual(["Passed", "Ready"]);
+  expect([bench.cluster.evicted, signerUid()]).toEqual([["demo-val-1-0"], before]);
+});
 
 describe("an experiment that runs", () => {
   beforeEach(untilRunning);

@@ -18,7 +18,7 @@ import {
   usableIdentity,
 } from "../../plan/facts.ts";
 import { keysToCreate } from "../../plan/keys/custody.ts";
-import { isInVault, isSignerReady, usesSigner } from "../../plan/signers/signer-state.ts";
+import { canTakeKey, isInVault, usesSigner } from "../../plan/signers/signer-state.ts";
 import { hasNeverStarted } from "../../plan/validation/spec-checks.ts";
 import { hasFieldsToTake } from "./restored-fields.ts";
 
@@ -80,7 +80,7 @@ function keysToHold(
   return next?.state === "Present" ? { identity, next: next.identity } : undefined;
 }
 
-/** A node with a local key keeps it until its signer is ready, so a signer that cannot start stops no validator. */
+/** A node with a local key keeps it until its signer is ready, so a signer that cannot start or log in stops no validator. */
 export function isToUseSigner(
   { network }: Facts,
   subject: MemberFacts,
@@ -91,5 +91,5 @@ export function isToUseSigner(
   if (!isValidator(subject) || network.spec.validators.signer === undefined) return false;
   const hasLocalKey =
     workload !== undefined && workload.usesSigner !== true && !usesSigner(subject);
-  return !hasLocalKey || assumesSigners || isSignerReady(signer);
+  return !hasLocalKey || assumesSigners || canTakeKey(signer);
 }

@@ -4,6 +4,7 @@
  * The plan's steps and risks are part of its hash: rewording them invalidates approvals that users have given.
  */
 
+import { formatDuration } from "@timecoin/runtime/pure/duration";
 import { tierOfGroup } from "../../api/group-spec.ts";
 import type { TaskPlan, TaskSpec } from "../../api/task.ts";
 import { counted, noSuchMember } from "../../api/wording.ts";
@@ -98,7 +99,8 @@ function rotationOf({ facts, findings, subject }: ProposalInput): Proposal {
   if (chainState !== "Voting") return refused(`${name} does not vote, or is leaving`);
   if (listed === undefined || identity.state !== "Present")
     return waiting(`the key of ${name} is not known`);
-  if (listed.formerKey !== undefined) return refused(rotatedBefore(name));
+  if (listed.formerKey !== undefined)
+    return refused(`${rotatedBefore(name)}${expiryText(facts, listed.signsFrom)}`);
   const next = withNextKey(member);
   const before = keysName(facts.network.name, member);
   const after = keysName(facts.network.name, next);
@@ -151,6 +153,17 @@ const manualSteps = (secret: string) =>
 
 const rotatedBefore = (name: string) =>
   `${name} has changed its key before. The chain allows the next change once evidence against the old key has expired`;
+
+const HOUR_MS = 3_600_000;
+
+function expiryText({ genesis, chain }: Facts, changedAt: number | undefined): string {
+  const age = genesis.state === "Present" ? genesis.genesis.evidenceAge : undefined;
+  if (age === undefined || changedAt === undefined) return "";
+  const height = `: not before height ${changedAt + age.blocks}`;
+  if ((chain?.rules?.active.version ?? 1) < 2) return height;
+  const time = age.ms % HOUR_MS === 0 ? counted(age.ms / HOUR_MS, "hour") : formatDuration(age.ms);
+  return `${height}, and at least ${time} after block ${changedAt}`;
+}
 
 function snapshotOf({ facts, spec, findings, subject }: ProposalInput): Proposal {
   const { member, claim } = subject;

@@ -6,6 +6,7 @@
 import type { Manifest } from "../../api/manifest.ts";
 import type { TaskPlan, TimeCoinTask } from "../../api/task.ts";
 import { claimName, keysName } from "../../desired/names.ts";
+import { createsKeysInVault } from "../../desired/vault-key.ts";
 import {
   type Facts,
   FRESH_MS,
@@ -23,10 +24,13 @@ import {
   signingMembers,
   validResponse,
 } from "../../plan/health/health.ts";
+import { podsWithKeys } from "../../plan/keys/at-risk.ts";
 import { nextKeyFault } from "../../plan/keys/next-key.ts";
 import { isGoingDown, isMeantDown, subjectsOf, whyNotStop } from "../../plan/permits/tasks.ts";
 import {
+  dependsOnSigner,
   isInVault,
+  isSignerOutdated,
   isSignerReady,
   signerTrouble,
   usesSigner,
@@ -164,6 +168,15 @@ function creatingKey({ facts, plan, findings }: TaskInput, subject: MemberFacts)
   const secret = keysName(facts.network.name, { ...member, keyNumber: plan.keyNumber });
   if (nextKey.state === "Unknown" || identity.state !== "Present")
     return running(`the key of ${member.name} is not known`);
+  // An outdated signer creates no key, and its rollout waits for this task.
+  const awaitsRollout =
+    createsKeysInVault(facts.network.spec) &&
+    dependsOnSigner(subject) &&
+    isSignerOutdated(subject.signer);
+  if (nextKey.state === "Missing" && awaitsRollout)
+    return refused(
+      `the signer of ${member.name} must get its new settings first. ${member.name} keeps its key. Create a new task, which starts after that rollout`,
+    );
   if (nextKey.state === "Missing")
     return {
       ...running(withSignerTrouble(facts, subject, `creating Secret ${secret}`)),
@@ -180,17 +193,23 @@ function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFac
   const { name, keyNumber } = subject.member;
   const secret = keysName(facts.network.name, { name, keyNumber: plan.keyNumber });
   if (keyNumber === plan.keyNumber) {
-    const where = isInVault(subject.identity) ? "in Vault that is named " : "";
-    const message = `${name} has the key ${where}in Secret ${secret}. Back it up. Its pod is replaced once more, to drop the old key`;
+    const where = isInVault(subject.identity)
+      ? `in Vault that is named in Secret ${secret}. Back up Vault and that Secret`
+      : `in Secret ${secret}. Back it up`;
+    const message = `${name} has the key ${where}. Its pod is replaced once more, to drop the old key`;
     return { reason: "Done", message };
   }
   if (subject.chainState === "Ejected") return refused(`evidence has ejected ${name}`);
+  const holder =
+    podsWithKeys(subject)
+      .map((pod) => `pod ${pod}`)
+      .join(" or ") || `the pod of ${name}`;
   const saved = nextKey.state === "Present" ? nextKey.identity.publicKey : undefined;
   if (listed?.formerKey !== undefined) {
     const onChain = `the chain has key ${listed.publicKey} for ${name}`;
     if (saved !== listed.publicKey && nextKey.state !== "Unknown")
       return refused(
-        `${onChain}, and Secret ${secret} does not hold it. If that Secret was lost, restore it: the pod of ${name} may have the last copy (docs/operations/recovery.md). Otherwise someone who knew the old key has changed it, and has the vote of ${name} now`,
+        `${onChain}, and Secret ${secret} does not hold it. If that Secret was lost, restore it: ${holder} may have the last copy (docs/operations/recovery.md). Otherwise someone who knew the old key has changed it, and has the vote of ${name} now`,
       );
     return running(
       `${onChain}. It waits until ${name} has that block. If ${name} has lost its data, delete task ${task.name} and restore ${name}: it still gets the new key`,
@@ -199,7 +218,7 @@ function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFac
   const fault = nextKeyFault(facts, subject, nextKey);
   if (fault !== undefined)
     return refused(
-      `${fault}. The change may be on its way to the chain, so save the key from the pod of ${name} (docs/operations/recovery.md)`,
+      `${fault}. The change may be on its way to the chain, so save the key from ${holder} (docs/operations/recovery.md)`,
     );
   if (subject.pod?.ready !== true || own === undefined)
     return running(`the change of the key waits: ${name} is not ready, or does not respond`);

@@ -5,6 +5,7 @@ import type { GenesisFile } from "@timecoin/protocol/genesis";
 import type { LastState } from "@timecoin/protocol/genesis/last-state";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { VAULT } from "../../../test/fake-signers.ts";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { TaskBench } from "../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../api/network-spec.ts";
@@ -138,6 +139,24 @@ async function startSuccessor(): Promise<GenesisFile> {
   const text = bench.object("ConfigMap", "next-genesis")?.data?.["genesis.json"];
   return JSON.parse(text ?? "") as GenesisFile;
 }
+
+it("with signers, spares one that has a lost key, stops all, and founds the successor in Vault", async () => {
+  bench.applyNetwork({ spec: { validators: { replicas: 4, signer: { vault: VAULT } } } });
+  await tasks.turns(2);
+  await bench.settle("demo", 120);
+  await loseKeys("val-0", "val-1");
+  ask();
+  await tasks.reach("Unsafe");
+  expect(tasks.state()).toContain("pod demo-val-0-signer-0");
+  for (const member of ["val-0", "val-1"]) bench.remove("Pod", `demo-${member}-signer-0`);
+  await tasks.reach("AwaitingApproval");
+  tasks.approve();
+  await tasks.reach("Done");
+  await tasks.turns(3);
+  expect([memberPods(), bench.condition("Ready").reason]).toEqual([[], "Suspended"]);
+  await startSuccessor();
+  expect(bench.cluster.signers.vault.size).toBe(4);
+});
 
 describe("a chain that has lost two of four keys", () => {
   beforeEach(() => loseKeys("val-0", "val-1"));

@@ -7,12 +7,14 @@ import type { ConditionState } from "../../api/condition.ts";
 import { claimName, genesisName, keysName, workloadName } from "../../desired/names.ts";
 import { type Facts, isVoter, type MemberFacts } from "../facts.ts";
 import { hasLostVolume, lostVolumeOf } from "../health/lost-volume.ts";
+import { signerHasKey } from "../signers/signer-state.ts";
 import { nextKeyRisk } from "./next-key.ts";
 
 /** One sentence for each object that the member's next pod would lack; empty if it may stop. */
 export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
   const { member, claim, pod, node } = subject;
-  if (pod === undefined || facts.leftovers.length > 0) return [];
+  if (facts.leftovers.length > 0) return [];
+  if (pod === undefined) return signerRisks(facts, subject);
   const { name } = facts.network;
   const claimText = `PersistentVolumeClaim ${claimName(name, member.name)}`;
   if (claim?.deleting === true) return [`${claimText} is being deleted`];
@@ -31,6 +33,24 @@ export function risksOf(facts: Facts, subject: MemberFacts): readonly string[] {
     ...genesisRisk(facts),
   ];
 }
+
+/** The risks for which the pod of the member's signer may have the last copy. */
+export function signerRisks(facts: Facts, subject: MemberFacts): readonly string[] {
+  if (!signerHasKey(subject)) return [];
+  return [...(isVoter(subject) ? keyRisk(facts, subject) : []), ...nextKeyRisk(facts, subject)];
+}
+
+/** The pods that mount the member's keys. The validator key is in the first. */
+export const podsWithKeys = (subject: MemberFacts): readonly string[] =>
+  [signerHasKey(subject) ? subject.signer?.pod : undefined, subject.pod].flatMap(
+    (pod) => pod?.name ?? [],
+  );
+
+/** The pods that may have the last copy of what `risksOf` names. */
+export const podsAtRisk = (facts: Facts, subject: MemberFacts): readonly string[] =>
+  podsWithKeys(subject).filter(
+    (name) => name === subject.pod?.name || signerRisks(facts, subject).length > 0,
+  );
 
 function leavingMounts(facts: Facts, subject: MemberFacts): readonly string[] {
   const { identity } = subject;
@@ -70,7 +90,7 @@ export function dataAtRisk(facts: Facts): ConditionState | undefined {
   const subjects = facts.members.filter((member) => isAtRisk(facts, member));
   if (subjects.length === 0) return undefined;
   const objects = new Set(subjects.flatMap((member) => risksOf(facts, member)));
-  const pods = subjects.map(({ pod }) => pod?.name).join(", ");
-  const message = `${[...objects].join("; ")}. A pod that had it may hold the last copy, so nothing here stops ${pods}. Do not delete or drain it before you have saved the data: docs/operations/recovery.md says how`;
+  const pods = subjects.flatMap((member) => podsAtRisk(facts, member));
+  const message = `${[...objects].join("; ")}. A pod that had it may hold the last copy, so nothing here stops ${pods.join(", ")}. Do not delete or drain ${pods.length === 1 ? "it" : "them"} before you have saved the data: docs/operations/recovery.md says how`;
   return { status: "True", reason: "DataAtRisk", message };
 }

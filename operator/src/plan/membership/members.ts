@@ -38,6 +38,8 @@ export interface ListedValidator {
   readonly publicKey: string;
   /** The key that it had before. */
   readonly formerKey?: string | undefined;
+  /** The first height of the key that replaced it. */
+  readonly signsFrom?: number | undefined;
   readonly nodeId?: string | undefined;
   readonly rewardsTo?: string | undefined;
   readonly from?: number | undefined;

@@ -236,7 +236,7 @@ function hasReturned(facts: Facts, subject: MemberFacts): boolean {
   const { pod, member } = subject;
   if (isStopped(facts, subject)) return true;
   if (pod === undefined || pod.deleting || !pod.ready || podOutdated(subject)) return false;
-  if (lacksSigner(subject)) return false;
+  if (lacksSigner(subject) || subject.signer?.vaultProblem !== undefined) return false;
   if (!isVoter(subject)) return true;
   // Nobody may get to sign until the other signers are repaired too.
   if (isHaltedBySigners(facts)) return validResponse(facts, subject, FRESH_MS) !== undefined;

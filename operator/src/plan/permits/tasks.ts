@@ -15,7 +15,7 @@ import { pendingChange } from "../decision.ts";
 import { type Facts, FRESH_MS, type MemberFacts } from "../facts.ts";
 import { hasFullDisk } from "../health/failing.ts";
 import { healthOf, quorateState, reportedQuorate, validResponse } from "../health/health.ts";
-import { risksOf } from "../keys/at-risk.ts";
+import { podsAtRisk, risksOf, signerRisks } from "../keys/at-risk.ts";
 import { nextKeyFault } from "../keys/next-key.ts";
 import { frozenUpgrade } from "../lifecycle/lifecycle.ts";
 import { mayBeLastCopy } from "../storage/copies.ts";
@@ -242,10 +242,13 @@ export const mayHaveBlocks = (facts: Facts, { claim }: MemberFacts): boolean =>
 /** A chain that ends needs no quorum. But a pod with the last copy of a claim or key may be what saves the chain. */
 export function whyNotEnd(facts: Facts, subject: MemberFacts): string | undefined {
   const { member, pod, claim } = subject;
-  const [risk] = pod?.running === true || claim?.deleting === true ? risksOf(facts, subject) : [];
+  const [risk] =
+    pod?.running === true || claim?.deleting === true
+      ? risksOf(facts, subject)
+      : signerRisks(facts, subject);
   return (
     risk &&
-    `${member.name} is left alone: ${risk}, and its pod may hold the last copy. Save it (docs/operations/recovery.md), or delete that pod`
+    `${member.name} is left alone: ${risk}, and pod ${podsAtRisk(facts, subject).join(" or ")} may hold the last copy. Save it (docs/operations/recovery.md), or delete that pod`
   );
 }
 

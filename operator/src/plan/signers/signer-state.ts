@@ -43,6 +43,14 @@ export const isSignerWritten = (signer: Workload | undefined): boolean =>
 export const isSignerReady = (signer: Workload | undefined): boolean =>
   signer?.pod?.ready === true && signer.pod.templateHash === signer.wanted?.templateHash;
 
+/** A node may give up its local key for it. */
+export const canTakeKey = (signer: MemberFacts["signer"]): boolean =>
+  isSignerReady(signer) && signer?.vaultProblem === undefined;
+
+/** Its signer's pod has a copy of a validator key. */
+export const signerHasKey = ({ signer }: MemberFacts): boolean =>
+  signer?.pod?.hasKeyFile === true && (signer.pod.running || signer.pod.restarts > 0);
+
 /** These show a second node or a lost response, and may end with the next block. */
 const PASSING: ReadonlySet<string> = new Set(["SIGNER_AHEAD", "SIGNER_BUSY"]);
 
@@ -65,7 +73,7 @@ export const awaitingSigners = ({ network, members }: Facts): readonly MemberFac
           isValidator(each) &&
           each.pod !== undefined &&
           !usesSigner(each) &&
-          !isSignerReady(each.signer),
+          !canTakeKey(each.signer),
       );
 
 /** How long a signer may take to start before that is reported. */
@@ -88,8 +96,17 @@ export function signerTrouble(
   const problem = reported ? `${reported.code}: ${reported.reason}` : signer.problem;
   const isLate = pod?.deleting === false && !pod.ready && facts.nowMs - pod.createdAtMs > START_MS;
   if (problem !== undefined && !(isLate && !pod.running))
-    return `${who} does not work (${problem})`;
+    return `${who} does not work (${problem})${heldUpText(facts, signer)}`;
+  if (signer.vaultProblem !== undefined) return `${who} cannot use Vault (${signer.vaultProblem})`;
   return isLate ? `${who} is not ready: see kubectl describe pod ${pod.name}` : undefined;
+}
+
+/** No rollout runs beside a task, even if the task waits for the repair. */
+function heldUpText({ network }: Facts, signer: Workload): string {
+  const { task } = network.status;
+  return task !== undefined && isSignerOutdated(signer)
+    ? `, and gets its new settings once task ${task.name} ends or is deleted`
+    : "";
 }
 
 function whyNotRunning({

@@ -19,6 +19,7 @@ import {
   isInVault,
   isSignerOutdated,
   isSignerWritten,
+  signerHasKey,
   signerTrouble,
   usesSigner,
 } from "./signer-state.ts";
@@ -58,6 +59,13 @@ export function withSigners(facts: Facts, decision: Decision): Decision {
       (each) => validResponse(facts, each, STALE_MS)?.signerProblem?.code === "SIGNER_OTHER_CHAIN",
     ),
     replaceClaims: namesOf((each) => isAsked && isStranded(facts, each)),
+    removeWorkloads: namesOf(
+      (each) =>
+        facts.network.lastBlock !== undefined &&
+        each.identity.state !== "Unknown" &&
+        each.signer?.wanted === undefined &&
+        !signerHasKey(each),
+    ),
     remove: isRefused
       ? []
       : [...namesOf((each) => !isAsked && hasMovedBack(each)), ...formerSigners(facts, decision)],

@@ -39,7 +39,11 @@ export async function followRotations(
     const { keyNumber } = other.member;
     const noted = { ...entry, publicKey: listed.publicKey, keyNumber };
     await writeRoster(options, view, withKey(roster, noted));
-    const note = `${member.name} has the key in Secret ${keysName(network.name, other.member)} from now on. Back it up`;
+    const secret = `Secret ${keysName(network.name, other.member)}`;
+    const note =
+      known.identity.vaultKey === undefined
+        ? `${member.name} has the key in ${secret} from now on. Back it up`
+        : `${member.name} has the key in Vault that is named in ${secret} from now on. Back up Vault and that Secret`;
     const event = { type: "Normal", reason: "KeyRotated", action: "RotateKey", note } as const;
     events.record({ regarding: object, ...event });
     return;

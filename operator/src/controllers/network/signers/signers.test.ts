@@ -1,5 +1,16 @@
 /** Networks with signers. Every eviction of the operator is checked against the disruption budgets. */
 
+import { spawnSync } from "node:child_process";
+import {
+  mkdirSync,
+  mkdtempDisposableSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { networkOf } from "../../../../test/facts-fixture.ts";
@@ -9,10 +20,10 @@ import { Crash, OperatorBench } from "../../../../test/operator-bench.ts";
 import { TaskBench } from "../../../../test/task-bench.ts";
 import type { NetworkSpecInput } from "../../../api/network-spec.ts";
 import { NetworkStatusSchema } from "../../../api/network-status.ts";
-import { NETWORK_LABEL } from "../../../desired/labels.ts";
+import { NETWORK_LABEL, REFERENCE_ANNOTATION } from "../../../desired/labels.ts";
 import { selects } from "../../../desired/network-policy.ts";
 import { KINDS } from "../../../kube/kinds.ts";
-import { objectIn, podFactsOf } from "../../../observe/object-facts.ts";
+import { listIn, objectIn, podFactsOf, textIn } from "../../../observe/object-facts.ts";
 import { SIGNER_KINDS } from "../../../observe/stores.ts";
 import { planOf } from "../../../plugin/preview.ts";
 import { FACT_KINDS } from "../../../plugin/reported-facts.ts";
@@ -109,6 +120,14 @@ async function rotate(member: string): Promise<void> {
   await rest();
 }
 
+function planned(spec: Spec) {
+  const objects = FACT_KINDS.flatMap((kind) => bench.fake.table.all(KINDS[kind])).filter(
+    ({ metadata }) => metadata.labels?.[NETWORK_LABEL],
+  );
+  const members = membersIn(bench.fake.table.all(KINDS.TimeCoinNode));
+  return planOf(networkOf({ spec, status: status() }), members, objects);
+}
+
 describe("with Vault", () => {
   it("founds, grows, rotates, votes and shrinks, and no Secret has a validator's seed", async () => {
     const chain = { id: "demo-1", profile: "Devnet" } as const;
@@ -194,6 +213,41 @@ describe("with Vault", () => {
     expect(bench.condition("Ready").status).toBe("True");
   });
 
+  it("ends a rotation that would hold up the settings that it needs", async () => {
+    await apply(FILES);
+    await apply(inVault());
+    signers.address = "https://new.example";
+    tasks.apply({ action: "RotateKey", member: "val-2" });
+    await tasks.until(() => tasks.state().includes("Vault does not respond"));
+    bench.applyNetwork({ spec: inVault({ address: signers.address }) });
+    await tasks.reach("Refused");
+    expect(tasks.state()).toContain("must get its new settings first");
+    await rest();
+    bench.remove("TimeCoinTask", "a");
+    await rotate("val-2");
+    expect(status().signers?.keysInSecrets).not.toContain("val-2");
+  });
+
+  it("names the task that would hold up a repair", async () => {
+    await apply(inVault());
+    tasks.apply({ action: "RotateKey", member: "val-2" });
+    await tasks.until(() => tasks.status().step === "Rotating");
+    signers.address = "https://new.example";
+    bench.applyNetwork({ spec: inVault({ address: signers.address }) });
+    await tasks.until(() => tasks.state().includes("once task a ends or is deleted"));
+  });
+
+  it("lets no leaving validator hold up a repair", async () => {
+    await apply(inVault({}, 5));
+    signers.calls.length = 0;
+    bench.applyNetwork({ spec: inVault() });
+    while (!signers.calls.includes("sign")) await tasks.turns(1);
+    signers.address = "https://new.example";
+    await tasks.turns(3);
+    await apply(inVault({ address: signers.address }));
+    expect([bench.condition("Ready").status, status().signers?.inUse]).toEqual(["True", 4]);
+  });
+
   it("needs only the keys Secrets to use its keys again", async () => {
     await apply(inVault());
     await apply({ ...inVault(), suspend: true });
@@ -242,6 +296,12 @@ describe("with Vault", () => {
     await tasks.turns(2);
     expect(bench.condition("Accepted").message).toContain("belongs to another node key");
     expect(podsOf("val-1").filter(mayEvict)).toEqual([]);
+    bench.change("Secret", "demo-val-1-keys", (secret) => ({
+      ...secret,
+      data: { ...secret.data, "vault.json": btoa('{"type":"timecoin/vault-key/2"}') },
+    }));
+    await tasks.turns(2);
+    expect(bench.condition("Accepted").message).toContain("vault-key/2 of another release");
   });
 
   it("rewinds signers for an approved recovery, and switches one that has another chain", async () => {
@@ -299,6 +359,38 @@ describe("a move", () => {
     expect(status().signers?.keysInSecrets).toEqual(["val-0", "val-1", "val-3"]);
     expect(textOf("Pod", "demo-val-2-signer-0")).not.toContain("validator.json");
     expectHealthy();
+    expect(JSON.stringify(bench.events)).toContain("Back up Vault and that Secret");
+    expect(planned({})).toEqual({
+      steps: [],
+      obstacles: [expect.stringMatching(/^error: .*InvalidSpec/)],
+    });
+    tasks.apply({ action: "RotateKey", member: "val-2" });
+    await tasks.reach("Refused");
+    expect(tasks.state()).toMatch(/not before height 12\d{4}, and at least 168 hours after block/);
+  });
+
+  it.each([
+    ["no node with a local key", {}, []],
+    ["only one validator with a signer", FILES, podsOf("val-0")],
+  ])("restarts %s for a Vault that cannot be used", async (_, spec, evicted) => {
+    await apply(spec);
+    bench.applyNetwork({ spec: inVault({ address: "https://wrong.example" }) });
+    await tasks.turns(16);
+    // A new generation has its messages written at once.
+    bench.applyNetwork({ spec: inVault({ address: "https://wrong.example" }) });
+    await tasks.turns(1);
+    expect(bench.cluster.evicted).toEqual(evicted);
+    expect(bench.condition("Progressing").message).toContain(
+      "val-0 cannot use Vault (Vault does not respond)",
+    );
+    expect(bench.condition("Ready").message).toContain("val-0 cannot use Vault");
+    await apply(inVault());
+    expect(status().signers?.inUse).toBe(4);
+    expectHealthy();
+    signers.calls.length = 0;
+    bench.later(6_000);
+    await bench.reconcile();
+    expect(signers.calls).toEqual([]);
   });
 
   it("leaves Vault only after every key is rotated out of it", async () => {
@@ -332,6 +424,90 @@ describe("a move", () => {
     await apply({ ...FILES, ...withTag("old") });
     expect(bench.condition("Progressing").message).toContain("has no `timed signer`");
     expect(bench.cluster.evicted).toEqual([]);
+  });
+});
+
+describe("a lost keys Secret", () => {
+  const SECRET = "demo-val-0-keys";
+  /** Each pod is a folder, and so is the new Secret. */
+  const KUBECTL = `kubectl() { case $1 in
+    exec) cat "$2/$(basename "$5")";;
+    create) cp "$(echo "$6" | cut -d= -f2)"/* created;;
+    get) echo ${SECRET};;
+  esac; }`;
+
+  function mountKeys(folder: string, name: string): void {
+    const pod = bench.object("Pod", name);
+    const write = (path: string, text: string) =>
+      writeFileSync(join(folder, name, path.replace("keys/", "")), text);
+    mkdirSync(join(folder, name));
+    const reference = pod?.metadata.annotations?.[REFERENCE_ANNOTATION];
+    if (reference !== undefined) write("validator.json", reference);
+    const items = listIn(pod?.spec, "volumes")
+      .flatMap((volume) => listIn(objectIn(volume, "projected"), "sources"))
+      .map((source) => objectIn(source, "secret"))
+      .filter((source) => textIn(source, "name") === SECRET)
+      .flatMap((source) => listIn(source, "items"));
+    for (const item of items) {
+      const encoded = bench.object("Secret", SECRET)?.data?.[textIn(item, "key")];
+      if (encoded !== undefined) write(textIn(item, "path"), atob(encoded));
+    }
+  }
+
+  function followGuide(cwd: string) {
+    const guide = readFileSync(
+      new URL("../../../../../docs/operations/recovery.md", import.meta.url),
+      "utf8",
+    );
+    const [, block] = /^## A key$.*?^```sh$(.*?)^```$/ms.exec(guide) ?? [];
+    const created = join(cwd, "created");
+    mkdirSync(created);
+    const script = `set -eu; export TMPDIR=.; NETWORK=demo MEMBER=val-0; ${KUBECTL}${block}`;
+    const { status: code, stderr } = spawnSync("bash", ["-c", script], { cwd, encoding: "utf8" });
+    const data = Object.fromEntries(
+      readdirSync(created).map((file) => [file, readFileSync(join(created, file), "base64")]),
+    );
+    rmSync(created, { recursive: true });
+    return { code, stderr, data };
+  }
+
+  it.each([
+    ["a local key", {}, ["demo-val-0-0"], undefined],
+    ["a key in a signer", FILES, podsOf("val-0"), MEMBERS],
+    ["a key in Vault", inVault(), ["demo-val-0-0"], []],
+  ])(
+    "of %s is recreated by the guide, from the pods that are named",
+    async (_, spec, pods, listed) => {
+      await apply(spec);
+      using folder = mkdtempDisposableSync(join(tmpdir(), "timecoin-pods-"));
+      for (const pod of pods) mountKeys(folder.path, pod);
+      const data = bench.object("Secret", SECRET)?.data;
+      bench.remove("Secret", SECRET);
+      bench.restart();
+      await tasks.turns(2);
+      const named = `nothing here stops ${pods.join(", ")}.`;
+      expect(bench.condition("DisruptionBlocked").message).toContain(named);
+      expect(planned(spec).obstacles.join()).toContain(named);
+      expect(status().signers?.keysInSecrets).toEqual(listed);
+      expect(followGuide(folder.path)).toEqual({ code: 0, stderr: "", data });
+      rmSync(join(folder.path, pods[0] ?? ""), { recursive: true });
+      expect(followGuide(folder.path)).toEqual({
+        code: 1,
+        stderr: expect.stringContaining("found no key"),
+        data: {},
+      });
+    },
+  );
+
+  it("keeps the signer's pod, even if the node has none", async () => {
+    await apply(FILES);
+    bench.remove("Secret", SECRET);
+    bench.remove("Pod", "demo-val-0-0");
+    bench.later(6_000);
+    await bench.reconcile();
+    await bench.reconcile();
+    expect(bench.condition("DisruptionBlocked").message).toContain("stops demo-val-0-signer-0.");
+    expect(mayEvict("demo-val-0-signer-0")).toBe(false);
   });
 });
 
@@ -417,11 +593,6 @@ describe("a disruption", () => {
 
 it("the plugin plans no restart at rest, and one of each validator for new settings", async () => {
   await apply(inVault());
-  const objects = FACT_KINDS.flatMap((kind) => bench.fake.table.all(KINDS[kind])).filter(
-    ({ metadata }) => metadata.labels?.[NETWORK_LABEL],
-  );
-  const members = membersIn(bench.fake.table.all(KINDS.TimeCoinNode));
-  const planned = (spec: Spec) => planOf(networkOf({ spec, status: status() }), members, objects);
   expect(planned(inVault()).steps).toEqual([]);
   expect(planned(inVault({ role: "other" }))).toMatchObject({
     steps: MEMBERS.map((subject) => ({ subject })),

@@ -171,6 +171,8 @@ export async function retireSigners(
     await removeIfThere("PersistentVolumeClaim", signerName(network.name, member));
     options.pace.note(turn);
   }
+  for (const member of signers.removeWorkloads)
+    await removeIfThere("StatefulSet", signerName(network.name, member));
   for (const member of signers.remove) {
     if ((await nodePodNow(options, view, member))?.signer !== undefined) continue;
     for (const kind of SIGNER_KINDS) await removeIfThere(kind, signerName(network.name, member));
