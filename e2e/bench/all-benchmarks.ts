@@ -1,7 +1,7 @@
 // Every benchmark by name: the one list that main.ts serves.
 
 import type { Benchmark } from "./benchmark.ts";
-import { LEDGER_BENCHMARKS } from "./chain/ledger-benchmarks.ts";
+import { LEDGER_BENCHMARK } from "./chain/ledger-benchmarks.ts";
 import { MIGRATION_BENCHMARK } from "./chain/migration-benchmark.ts";
 import { RULES_UPGRADE_BENCHMARK } from "./chain/rules-upgrade-benchmark.ts";
 import { CHAOS_EXPERIMENTS_BENCHMARK } from "./chaos/cluster-experiments.ts";
@@ -99,7 +99,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   SPEED_BENCHMARK,
   MUTATION_BENCHMARK,
   FAULTS_BENCHMARK,
-  ...LEDGER_BENCHMARKS,
+  LEDGER_BENCHMARK,
   MIGRATION_BENCHMARK,
   ATTACK_BENCHMARK,
   MEMORY_BENCHMARK,

@@ -1,5 +1,6 @@
-// ledger.apply: the payments of a full block that are applied in a second of CPU time. All threads count, the coins are
-// read from a store on disk, and the best round counts. ledger.memory: the size of a daemon with a large state.
+// ledger.cost has two parts. ledger.apply: the payments of a full block that are applied in a second of CPU time. All
+// threads count, the coins are read from a store on disk, and the best round counts. ledger.memory: the size of a daemon
+// with a large state.
 
 import { applyBlock } from "@timecoin/protocol/ledger/apply-block";
 import type { TxRules } from "@timecoin/protocol/ledger/validate-transaction";
@@ -70,25 +71,19 @@ const measureMemory = (say: Say, wanted: number, outputs = wanted) =>
     },
   );
 
-export const LEDGER_BENCHMARKS: readonly Benchmark[] = [
-  {
-    name: "ledger.apply",
-    target: NO_TARGET,
-    what: "payments with two inputs and two outputs, applied per CPU second",
-    measure: async () => ({ figures: await measureApply(10) }),
-    small: async () => ({
-      figures: await measureApply(1, 100),
-      control: { fault: "an empty block", figure: (await measureApply(1, 0))[0] },
-    }),
-  },
-  {
-    name: "ledger.memory",
-    target: NO_TARGET,
-    what: "a validator starts with a million unspent outputs, reads them all and makes blocks",
-    measure: async (say, scale) => ({ figures: await measureMemory(say, Math.ceil(1e6 * scale)) }),
-    small: async (say) => ({
-      figures: await measureMemory(say, 1_000),
-      control: { fault: "empty blocks", figure: (await measureMemory(say, 1_000, 0))[0] },
-    }),
-  },
-];
+export const LEDGER_BENCHMARK: Benchmark = {
+  name: "ledger.cost",
+  aliases: ["ledger.apply", "ledger.memory"],
+  target: NO_TARGET,
+  what: "payments with two inputs and two outputs, applied per CPU second; the memory of a validator that reads a million unspent outputs",
+  measure: async (say, scale, { name } = {}) => ({
+    figures: [
+      ...(name === "ledger.memory" ? [] : await measureApply(10)),
+      ...(name === "ledger.apply" ? [] : await measureMemory(say, Math.ceil(1e6 * scale))),
+    ],
+  }),
+  small: async (say) => ({
+    figures: [...(await measureApply(1, 100)), ...(await measureMemory(say, 1_000))],
+    control: { fault: "empty blocks", figure: (await measureMemory(say, 1_000, 0))[0] },
+  }),
+};
