@@ -50,6 +50,7 @@ import { MANY_ADDRESSES_BENCHMARK } from "./rpc/many-addresses-benchmark.ts";
 import { PROXIED_BENCHMARK } from "./rpc/proxied-benchmark.ts";
 import { SUBSCRIPTIONS_BENCHMARK } from "./rpc/subscriptions-benchmark.ts";
 import { EXACTLY_ONCE_BENCHMARK } from "./sdk/exactly-once-benchmark.ts";
+import { SIGNER_CLUSTER_BENCHMARK } from "./signer/cluster-benchmark.ts";
 import { SIGNER_COST_BENCHMARK } from "./signer/cost-benchmark.ts";
 import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
 import { START_BENCHMARK } from "./start-benchmarks.ts";
@@ -64,6 +65,7 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   BACKUP_BENCHMARK,
   CLUSTER_UPGRADE,
   CLUSTER_CONSORTIUM,
+  SIGNER_CLUSTER_BENCHMARK,
   RULES_UPGRADE_BENCHMARK,
   FAIRNESS_BENCHMARK,
   CLUSTER_PLATFORMS,

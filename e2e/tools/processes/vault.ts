@@ -12,7 +12,7 @@ import { freePort } from "./free-port.ts";
 import { LoggedProgram } from "./logged-program.ts";
 import { VaultAdmin } from "./vault-admin.ts";
 
-/** The path of the program, which is linked statically. Errors: RUN_NOT_FOUND without micromamba. */
+/** The path of the program. Errors: RUN_NOT_FOUND without micromamba. */
 export async function ensureVault(progress: Progress): Promise<string> {
   const request = { packages: { vault: versions.condaVault }, programs: ["vault"], what: "Vault" };
   return join(await ensureCondaPrograms(progress, request), "vault");
