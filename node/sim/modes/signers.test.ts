@@ -36,7 +36,9 @@ it("pays a validator with a slow signer", () => {
   expect([outcome, payShare, coverage.signerRuns]).toEqual(["ok", 1, 1]);
 });
 
-it("waits for a distant voter's signer, so that nil votes cost no honest leader its turn", () => {
-  const report = simulateFair({ seed: 484, nodes: 7, signers: true });
-  expect(report).toMatchObject({ outcome: "ok", reason: "" });
+it.each([
+  ["waits for a distant voter's signer, so nil votes cost no honest leader its turn", 484, 7],
+  ["keeps a distant validator with a signer in the set under rules version 1", 198, 4],
+])("%s", (_what, seed, nodes) => {
+  expect(simulateFair({ seed, nodes, signers: true })).toMatchObject({ outcome: "ok", reason: "" });
 });

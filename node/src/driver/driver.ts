@@ -196,7 +196,7 @@ export class Driver implements DriverCallbacks {
 
   onSignerFree(): void {
     this.#parts.gossip.decidedPrecommits.release();
-    this.#parts.effects.releaseSigns();
+    this.#parts.effects.onSignerFree();
   }
 
   onTimeout(timeout: FiredTimeout): void {

@@ -54,6 +54,8 @@ export class Effects {
   readonly #signing: Signing;
   /** The timer that starts height 1, withheld until the node may begin it. */
   #withheld: StartTimeout | undefined;
+  /** The round whose block is still to be built. */
+  #unbuiltRound: number | undefined;
   #roundEnteredAtMs: number | undefined;
 
   constructor(options: EffectsOptions) {
@@ -68,6 +70,11 @@ export class Effects {
   /** Signs what the sign hold now allows. */
   releaseSigns(): void {
     this.#signs.release();
+  }
+
+  onSignerFree(): void {
+    this.#build();
+    this.releaseSigns();
   }
 
   /** The clock guard may have ended its pause. */
@@ -85,7 +92,8 @@ export class Effects {
     const { outbound, gossip, sync } = this.#options;
     switch (effect.type) {
       case "buildBlock":
-        return this.#build(effect);
+        this.#unbuiltRound = effect.round;
+        return this.#build();
       case "signProposal":
       case "signVote":
         gossip.decidedPrecommits.asked(effect);
@@ -107,6 +115,7 @@ export class Effects {
         return gossip.proposalFetch.ask(effect);
       case "decide":
         this.#signs.clear();
+        this.#unbuiltRound = undefined;
         return this.#options.decide(effect.certified, effect.blockHash);
       case "evidence":
         return gossip.evidence.reportEquivocation(effect);
@@ -127,8 +136,15 @@ export class Effects {
     else timers.start(timeout);
   }
 
-  #build({ round }: Extract<Effect, { type: "buildBlock" }>): void {
+  /**
+   * The block waits for this node's precommit of its parent, as its proposal must anyway. Under rules version 1, only a
+   * distant validator's own blocks carry its precommits, and without them it is removed for silence.
+   */
+  #build(): void {
     const { chain, clock, pool, flow, gossip, loop, support } = this.#options;
+    const round = this.#unbuiltRound;
+    if (round === undefined || gossip.decidedPrecommits.isWaiting) return;
+    this.#unbuiltRound = undefined;
     const { block, blockHash, refused } = chain.build(round, clock.nowMs(), {
       candidates: flow.select(round).filter(({ tx }) => support.mayPropose(tx, round)),
       latePrecommits: gossip.uncounted.candidates(),

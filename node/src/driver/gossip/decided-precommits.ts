@@ -53,6 +53,11 @@ export class DecidedPrecommits {
     this.#signing = new Signing(options);
   }
 
+  /** Whether a precommit waits for the signer. */
+  get isWaiting(): boolean {
+    return this.#waiting.length > 0;
+  }
+
   /**
    * The core wants this signed. A signer may have signed it although the sign state lacks it, also before a restart
    * that moved the key. So its position is taken.
