@@ -37,6 +37,9 @@ export const SEED_PLAN: readonly SeedRange[] = [...FAST, ...WHOLE_PLAN];
 
 /** The benchmark `safety`: together 10,000. Each kind draws chains of rules versions 1 and 2. */
 export const SAFETY_PLAN: readonly SeedRange[] = [
+  { nodes: 4, firstSeed: 1, runs: 500, mode: "members" },
+  { nodes: 4, firstSeed: 1, runs: 900, mode: "rules" },
+  { nodes: 7, firstSeed: 901, runs: 100, mode: "rules" },
   { nodes: 10, firstSeed: 531, runs: 70, mode: "fair" },
   { nodes: 7, firstSeed: 421, runs: 110, mode: "fair" },
   { nodes: 5, firstSeed: 301, runs: 120, mode: "fair" },
@@ -49,9 +52,6 @@ export const SAFETY_PLAN: readonly SeedRange[] = [
   { nodes: 13, firstSeed: 10_000_000, runs: 15, mode: "whole" },
   { nodes: 22, firstSeed: 10_000_000, runs: 3, mode: "whole" },
   { nodes: 31, firstSeed: 10_000_000, runs: 2, mode: "whole" },
-  { nodes: 4, firstSeed: 1, runs: 500, mode: "members" },
-  { nodes: 4, firstSeed: 1, runs: 900, mode: "rules" },
-  { nodes: 7, firstSeed: 901, runs: 100, mode: "rules" },
 ];
 
 /** Runs with f + 1 faulty validators, one more than the protocol tolerates. */
