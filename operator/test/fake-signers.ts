@@ -206,7 +206,8 @@ export class FakeSigners {
   }
 
   #vaultProblem({ spec }: KubeObject): string | undefined {
-    if (signerFlag(spec, "vault-address") !== this.address) return "Vault does not respond";
+    if (signerFlag(spec, "vault-address") !== this.address)
+      return "Vault does not respond: check --vault-address and --vault-ca-file";
     return this.isSealed ? "Vault is sealed" : undefined;
   }
 

@@ -10,22 +10,27 @@ import { PluginError } from "./errors.ts";
 import { columns, type Output, writePrivate } from "./output.ts";
 import { memberNamed, type View } from "./view.ts";
 
+/** A key's number is its version in Vault. */
+const keyNumberIn = (secret = ""): number => Number(/-keys-(\d+)$/.exec(secret)?.[1] ?? 1);
+
 export function showKeys(view: View, member: string | undefined): Output {
   const members = member === undefined ? view.members : [memberNamed(view, member)];
-  const value = members.map(({ name, publicKey, nodeID, signer, vaultKey }) => ({
+  const value = members.map(({ name, publicKey, nodeID, signer, vaultKey, keySecret }) => ({
     name,
     fingerprint: publicKey && toHex(keyHashOf(fromHex(publicKey))),
     publicKey,
     nodeID,
     signer,
     vaultKey,
+    vaultKeyVersion: vaultKey === undefined ? undefined : keyNumberIn(keySecret),
   }));
   const hasSigners = value.some(({ signer, vaultKey }) => (signer ?? vaultKey) !== undefined);
-  const rows = value.map(({ name, fingerprint, nodeID, vaultKey }) => [
+  const rows = value.map(({ name, fingerprint, nodeID, vaultKey, vaultKeyVersion }) => [
     name,
     fingerprint,
     nodeID,
-    fingerprint && (vaultKey === undefined ? "Secret" : `Vault: ${vaultKey}`),
+    fingerprint &&
+      (vaultKey === undefined ? "Secret" : `Vault: ${vaultKey}, version ${vaultKeyVersion}`),
   ]);
   const table = [["MEMBER", "VALIDATOR KEY", "NODE ID", "KEPT IN"], ...rows];
   const lines = columns(hasSigners ? table : table.map((row) => row.slice(0, -1)));

@@ -20,6 +20,7 @@ import { isToLeave, sharesOf } from "../plan/membership/shares.ts";
 import { mayStop } from "../plan/permits/arbiter.ts";
 import { outdatedMembers, rolloutOrder } from "../plan/permits/rollout.ts";
 import { parametersText } from "../plan/rules/parameters.ts";
+import { isSignerOutdated } from "../plan/signers/signer-state.ts";
 import { isSetToStop, planAtHeight } from "../plan/upgrade/at-height.ts";
 import { digestUnchanged } from "../plan/upgrade/digest-unchanged.ts";
 import { lostUpgrade } from "../plan/upgrade/lost-status.ts";
@@ -167,7 +168,7 @@ function stepsOf(
   const idle = outdatedMembers(end).filter(({ pod }) => pod?.running !== true);
   const others = [...idle, ...rolloutOrder(end)]
     .filter(({ member }) => !upgrade.some(({ subject }) => subject === member.name))
-    .map(({ member, pod }) => {
+    .map(({ member, pod, signer }) => {
       const subject = member.name;
       if (isFenced(spec, member)) return { action: "stop", subject, why: "it is fenced" };
       const hasSigner = pod?.signer !== undefined;
@@ -177,9 +178,10 @@ function stepsOf(
           subject,
           why: `its key moves to its ${hasSigner ? "node" : "signer"}`,
         };
+      const outdated = isSignerOutdated(signer) ? "signer" : "pod";
       const why = restarting.has(pod?.name)
         ? "a restart was requested"
-        : "its pod differs from the spec";
+        : `its ${outdated} differs from the spec`;
       return { action: "replace", subject, why };
     });
   return [...others, ...upgrade, ...scaleSteps(now)];

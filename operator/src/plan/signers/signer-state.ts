@@ -76,6 +76,19 @@ export const awaitingSigners = ({ network, members }: Facts): readonly MemberFac
           !canTakeKey(each.signer),
       );
 
+/** The fields of spec.validators.signer.vault that are not named like their flags. */
+const FIELDS: Readonly<Record<string, string>> = {
+  "auth-mount": "authMount",
+  "ca-file": "caConfigMapRef",
+  "token-file": "tokenSecretRef",
+  "jwt-file": "role",
+  key: "keyPrefix",
+};
+
+/** A signer names its flags, which the user sets through the spec. */
+const withFieldNames = (problem: string): string =>
+  problem.replace(/--vault-([a-z-]+)/g, (_, flag: string) => `vault.${FIELDS[flag] ?? flag}`);
+
 /** How long a signer may take to start before that is reported. */
 const START_MS = 30_000;
 
@@ -96,8 +109,9 @@ export function signerTrouble(
   const problem = reported ? `${reported.code}: ${reported.reason}` : signer.problem;
   const isLate = pod?.deleting === false && !pod.ready && facts.nowMs - pod.createdAtMs > START_MS;
   if (problem !== undefined && !(isLate && !pod.running))
-    return `${who} does not work (${problem})${heldUpText(facts, signer)}`;
-  if (signer.vaultProblem !== undefined) return `${who} cannot use Vault (${signer.vaultProblem})`;
+    return `${who} does not work (${withFieldNames(problem)})${heldUpText(facts, signer)}`;
+  if (signer.vaultProblem !== undefined)
+    return `${who} cannot use Vault (${withFieldNames(signer.vaultProblem)})`;
   return isLate ? `${who} is not ready: see kubectl describe pod ${pod.name}` : undefined;
 }
 

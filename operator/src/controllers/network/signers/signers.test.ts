@@ -25,9 +25,10 @@ import { selects } from "../../../desired/network-policy.ts";
 import { KINDS } from "../../../kube/kinds.ts";
 import { listIn, objectIn, podFactsOf, textIn } from "../../../observe/object-facts.ts";
 import { SIGNER_KINDS } from "../../../observe/stores.ts";
+import { showKeys } from "../../../plugin/keys.ts";
 import { planOf } from "../../../plugin/preview.ts";
 import { FACT_KINDS } from "../../../plugin/reported-facts.ts";
-import { membersIn } from "../../../plugin/view.ts";
+import { membersIn, type View } from "../../../plugin/view.ts";
 
 type Spec = Partial<NetworkSpecInput>;
 
@@ -359,6 +360,8 @@ describe("a move", () => {
     expect(status().signers?.keysInSecrets).toEqual(["val-0", "val-1", "val-3"]);
     expect(textOf("Pod", "demo-val-2-signer-0")).not.toContain("validator.json");
     expectHealthy();
+    const view = { members: membersIn(bench.fake.table.all(KINDS.TimeCoinNode)) } as View;
+    expect(showKeys(view, "val-2").lines.join()).toMatch(/Vault: \S+, version 2/);
     expect(JSON.stringify(bench.events)).toContain("Back up Vault and that Secret");
     expect(planned({})).toEqual({
       steps: [],
@@ -381,7 +384,7 @@ describe("a move", () => {
     await tasks.turns(1);
     expect(bench.cluster.evicted).toEqual(evicted);
     expect(bench.condition("Progressing").message).toContain(
-      "val-0 cannot use Vault (Vault does not respond)",
+      "val-0 cannot use Vault (Vault does not respond: check vault.address and vault.caConfigMapRef)",
     );
     expect(bench.condition("Ready").message).toContain("val-0 cannot use Vault");
     await apply(inVault());
@@ -595,7 +598,7 @@ it("the plugin plans no restart at rest, and one of each validator for new setti
   await apply(inVault());
   expect(planned(inVault()).steps).toEqual([]);
   expect(planned(inVault({ role: "other" }))).toMatchObject({
-    steps: MEMBERS.map((subject) => ({ subject })),
+    steps: MEMBERS.map((subject) => ({ subject, why: "its signer differs from the spec" })),
     obstacles: ["the chain can spare val-0"],
   });
   expect(planned({}).obstacles.join()).toContain("only Vault has the key");
