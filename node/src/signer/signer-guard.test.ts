@@ -1,5 +1,5 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ALL_CRASHES, MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { comparePositions, type SignPosition, type SignStep } from "../ports.ts";

@@ -65,6 +65,12 @@ export class SignerGuard {
     return ok(undefined);
   }
 
+  /** Whether allow() would store these bytes now. It permits nothing. */
+  expects(request: ConsensusBytes, after: SignPosition | undefined): boolean {
+    const { genesisHash, last = null } = this.#state ?? {};
+    return genesisHash === request.genesisHash && last !== null && !refuse(last, request, after);
+  }
+
   /** Signs for this chain from now on, and keeps the state of the other. Returns whether that is a change. */
   serve(genesisHash: string): boolean {
     if (this.#state?.genesisHash === genesisHash) return false;
@@ -119,7 +125,7 @@ function isRepeat(last: Last, next: Last): boolean {
 
 function refuse(
   last: Last,
-  next: Last,
+  next: SignPosition,
   after: SignPosition | undefined,
 ): SignerResult<never> | undefined {
   if (next.height > last.height) return undefined;

@@ -1,6 +1,7 @@
 // Responds to the requests of authenticated clients. A node gets votes and proposals, through the
 // guard. An administrator gets everything else, and each such act is logged.
 
+import { setImmediate } from "node:timers/promises";
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { fail, ok } from "@timecoin/protocol/types/errors";
 import {
@@ -108,25 +109,29 @@ export class SignerService {
       if (!next.ok)
         return fail(next.code, `a rotation needs both keys in the signer: ${next.reason}`);
     }
-    if (what.kind === "consensus") {
-      const allowed = this.#allow(client, what, after);
-      if (!allowed.ok) return allowed;
-    } else {
+    if (what.kind !== "consensus")
       this.#options.log.info(
         { admin: client.id, ...what, publicKey, bytes },
         "signing for an administrator",
       );
-    }
-    const signed = await found.value.backend.sign(found.value.key, message);
+    const signed = await (what.kind === "consensus"
+      ? this.#signGuarded(client, found.value, what, after)
+      : found.value.backend.sign(found.value.key, message));
     return signed.ok ? ok({ signature: toHex(signed.value) }) : signed;
   }
 
-  #allow(
+  /** The back end works while the guard writes. Its signature is returned only if the guard has allowed it. */
+  async #signGuarded(
     client: Client,
+    { backend, key }: FoundKey,
     what: ConsensusBytes,
     after: SignPosition | undefined,
-  ): SignerResult<undefined> {
+  ): Promise<SignerResult<Uint8Array>> {
     const { guard, log } = this.#options;
+    const isExpected = !this.#lease.excludes(client, this.#nowMs()) && guard.expects(what, after);
+    const early = isExpected ? backend.sign(key, what.signBytes) : undefined;
+    // The write blocks this thread, so the request to Vault must leave first.
+    await setImmediate();
     const nowMs = this.#nowMs();
     if (this.#lease.excludes(client, nowMs))
       return fail("SIGNER_BUSY", "the signer serves another connection with this node key");
@@ -135,7 +140,7 @@ export class SignerService {
     if (!this.#lease.isHeld(nowMs))
       log.info({ ip: client.ip, height: what.height }, "signing for a node");
     this.#lease.take(client, nowMs);
-    return allowed;
+    return await (early ?? backend.sign(key, what.signBytes));
   }
 
   async #find(publicKey: string): Promise<SignerResult<FoundKey>> {

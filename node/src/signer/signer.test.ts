@@ -28,7 +28,7 @@ import {
   type ValidatorKey,
 } from "@timecoin/sdk/node/validator-key";
 import { signerOf } from "@timecoin/sdk/validator-requests";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { MemoryDisk } from "../../test/memory/memory-disk.ts";
 import { createLog } from "../adapters/log.ts";
@@ -224,8 +224,8 @@ it.each([
 
 const connection = (role: "node" | "admin") => ({ id: role, role, ip: host });
 
-function serviceAt(monotonicMs: () => number) {
-  const guard = new SignerGuard("/state", new MemoryDisk());
+function serviceAt(monotonicMs: () => number, disk = new MemoryDisk()) {
+  const guard = new SignerGuard("/state", disk);
   return new SignerService({ guard, backends: [files()], clock: { monotonicMs }, log });
 }
 
@@ -250,6 +250,19 @@ it("serves one node until it is silent or gone, and is not rewound meanwhile", a
   expect([await ask(second), await ask(first)]).toEqual([true, "SIGNER_BUSY"]);
   service.closed(second);
   expect([await ask(connection("admin"), rewind), await ask(first)]).toEqual([true, true]);
+});
+
+it("returns one of two conflicting votes that are requested at once, and none that it cannot store", async () => {
+  const [disk, client] = [new MemoryDisk(), connection("node")];
+  const service = serviceAt(() => 0, disk);
+  const ask = (bytes: Uint8Array) => service.respond(client, JSON.stringify(toSign(bytes)));
+  await ask(vote(1));
+  expect(await Promise.all([ask(vote(2)), ask(vote(2, 1))])).toMatchObject([
+    { ok: true },
+    { ok: false },
+  ]);
+  disk.fill(true);
+  await expect(ask(vote(3))).rejects.toMatchObject({ code: "SIGN_DISK" });
 });
 
 it("responds to fuzzed requests, and signs for a node only the votes whose position it has stored", async () => {
