@@ -24,6 +24,8 @@ const PAIRS = 4;
 /** Where the search of perf.throughput begins. */
 const WINDOW = 4_000;
 const SECONDS = 10;
+/** A load that leaves the cores free, which shows the delay of the signatures alone. */
+const LIGHT = { mode: "even", txPerSec: 50, seconds: 4, rampSeconds: 1 } as const;
 /** Enough for two blocks on a busy machine. */
 const MIN_SECONDS = 4;
 const WAIT_MS = 180_000;
@@ -32,6 +34,7 @@ interface Run {
   readonly capacity: number;
   readonly evenTxPerSec: number;
   readonly finalityMs: number;
+  readonly lightFinalityMs: number;
   readonly lost: number;
   /** Validators whose signer's signature is in a certificate after the loads. */
   readonly remote: number;
@@ -59,11 +62,14 @@ async function loadNetwork(network: LocalNetwork, scale: number, rate?: number):
   const txPerSec = rate ?? Math.ceil(full.finalPerSec / 2);
   load.prepare(txPerSec * allSeconds);
   const even = await measureLoad(network, load, { mode: "even", txPerSec, ...period });
+  load.prepare(LIGHT.txPerSec * (LIGHT.seconds + LIGHT.rampSeconds));
+  const light = await measureLoad(network, load, LIGHT);
   return {
     capacity: full.finalPerSec,
     evenTxPerSec: txPerSec,
     finalityMs: even.finalityMs.p50,
-    lost: full.lost + even.lost,
+    lightFinalityMs: light.finalityMs.p50,
+    lost: full.lost + even.lost + light.lost,
     remote: await countRemote(network),
   };
 }
@@ -118,6 +124,9 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
   const share = median(pairs.map(({ local, vault }) => vault.capacity / local.capacity));
   const finalityMs = median(pairs.map(({ local }) => local.finalityMs));
   const addedMs = median(pairs.map(({ local, vault }) => vault.finalityMs - local.finalityMs));
+  const lightMs = median(
+    pairs.map(({ local, vault }) => vault.lightFinalityMs - local.lightFinalityMs),
+  );
   const lost = total(pairs.map(({ local, vault }) => local.lost + vault.lost));
   return {
     figures: [
@@ -126,6 +135,7 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
       timed("capacity with Vault", 100 * share, atLeast(90), "%"),
       timed("median finality with local keys", finalityMs, undefined, "ms"),
       timed("finality that Vault adds", addedMs, atMost(15), "ms"),
+      timed(`the same at ${LIGHT.txPerSec} payments a second`, lightMs, undefined, "ms"),
       figure("lost payments", lost, exactly(0)),
     ],
     tables: { pairs },
