@@ -84,6 +84,7 @@ describe("the network's status", () => {
   it("counts what it sees", () => {
     const status = statusOf(healthyFacts({ spec: { fullNodes: [{ name: "rpc", replicas: 2 }] } }));
     expect(status.quorum).toEqual({
+      knownMargin: 1,
       total: 4,
       needed: 3,
       signing: 4,
