@@ -5,6 +5,7 @@ import { addCounts, SIGNER_COUNTERS } from "../checks/coverage.ts";
 import { drawFaults } from "../faults/draw.ts";
 import { simulateFair } from "./fair.ts";
 import { simulateMembers } from "./members.ts";
+import { simulateRules } from "./rules.ts";
 import { simulate } from "./simulation.ts";
 
 const seeds = Array.from({ length: 24 }, (_, i) => i + 1);
@@ -41,4 +42,8 @@ it.each([
   ["keeps a distant validator with a signer in the set under rules version 1", 198, 4],
 ])("%s", (_what, seed, nodes) => {
   expect(simulateFair({ seed, nodes, signers: true })).toMatchObject({ outcome: "ok", reason: "" });
+});
+
+it("ends a first vote on the rules, although signers are slower than the fixed timeouts", () => {
+  expect(simulateRules({ seed: 46, signers: true })).toMatchObject({ outcome: "ok", reason: "" });
 });

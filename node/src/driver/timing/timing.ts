@@ -59,9 +59,18 @@ export function timeoutsFor(floor: HeightTimeouts, measured: Measured): HeightTi
   };
 }
 
+/** Fixed timeouts describe the links. Without the signer's time, a slow one would make every round 0 fail. */
+const fixedTimeouts = (
+  { proposeMs, voteMs }: HeightTimeouts,
+  signerMs: number,
+): HeightTimeouts => ({
+  proposeMs: proposeMs + Math.round(2 * signerMs),
+  voteMs: voteMs + Math.round(1.5 * signerMs),
+});
+
 export interface TimingOptions {
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** False: always the configured timeouts. */
+  /** False: the configured timeouts, plus a signer's time. */
   readonly adaptive: boolean;
   readonly floor: HeightTimeouts;
   readonly remote?: { readonly delayMs: number } | undefined;
@@ -133,9 +142,10 @@ export class Timing {
     this.#votes.follow(validators);
     const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
     const proposalMs = this.#proposals.quorumMs(validators, self);
-    const assumedMs = (delayMs ?? allToAllMs(validators) / 2) + (remote?.delayMs ?? 0);
+    const signerMs = remote?.delayMs ?? 0;
+    const assumedMs = (delayMs ?? allToAllMs(validators) / 2) + signerMs;
     const measured = { delayMs: assumedMs, busyMs: this.#busyMs, proposalMs, voteHops };
-    const timeouts = adaptive ? timeoutsFor(floor, measured) : floor;
+    const timeouts = adaptive ? timeoutsFor(floor, measured) : fixedTimeouts(floor, signerMs);
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
     metrics.gauge("consensus_proposal_seconds", proposalMs / 1_000);
     metrics.gauge("consensus_timeout_seconds", timeouts.proposeMs / 1_000, { step: "propose" });
