@@ -17,6 +17,7 @@ import { RELEASE_REHEARSAL } from "./clusters/rehearsal.ts";
 import { CLUSTER_RESTORE } from "./clusters/restore.ts";
 import { CLUSTER_UPGRADE } from "./clusters/upgrade.ts";
 import { YEAR_BENCHMARK } from "./clusters/year.ts";
+import { combined } from "./combined.ts";
 import { FAIRNESS_BENCHMARK } from "./consensus/fairness-benchmark.ts";
 import { MUTATION_BENCHMARK } from "./consensus/mutation-benchmark.ts";
 import { PLANTS_BENCHMARK } from "./consensus/plants-benchmark.ts";
@@ -26,18 +27,20 @@ import { VIEW_CHANGE_BENCHMARK } from "./consensus/view-change-benchmark.ts";
 import { CONSOLE_BENCHMARK } from "./console/console-benchmark.ts";
 import { DAEMON_BENCHMARK } from "./daemon-benchmarks.ts";
 import { DEVNET_BENCHMARK } from "./devnet-benchmarks.ts";
+import { LARGE_DEVNET_BENCHMARK } from "./large-devnet-benchmark.ts";
 import { MEMORY_BENCHMARK } from "./memory-benchmarks.ts";
 import { ALERTS_BENCHMARK } from "./monitoring/alerts-benchmark.ts";
 import { ATTACK_BENCHMARK } from "./network/attack-benchmarks.ts";
 import { FAULTS_BENCHMARK } from "./network/faults-benchmark.ts";
 import { FUZZ_BENCHMARK } from "./network/fuzz-benchmarks.ts";
 import { OVERHEAD_BENCHMARK } from "./network/overhead-benchmarks.ts";
+import { PROCESSES_BENCHMARK } from "./network/processes-benchmark.ts";
 import { SYNC_BENCHMARKS } from "./network/sync-benchmarks.ts";
 import { VERSIONS_BENCHMARK } from "./network/version-benchmarks.ts";
-import { CALM_BENCHMARKS } from "./operator/calm-benchmarks.ts";
+import { CALM_BENCHMARK } from "./operator/calm-benchmarks.ts";
 import { CHANGES_BENCHMARK } from "./operator/changes-benchmark.ts";
 import { CONTROL_PLANE_BENCHMARK } from "./operator/control-plane-benchmark.ts";
-import { COST_BENCHMARKS } from "./operator/cost-benchmarks.ts";
+import { COST_BENCHMARK } from "./operator/cost-benchmarks.ts";
 import { DRAIN_BENCHMARK } from "./operator/drain-benchmark.ts";
 import { MODEL_BENCHMARKS } from "./operator/model-benchmarks.ts";
 import { RACES_BENCHMARK } from "./operator/races-benchmark.ts";
@@ -54,7 +57,7 @@ import { SIGNER_CLUSTER_BENCHMARK } from "./signer/cluster-benchmark.ts";
 import { SIGNER_COST_BENCHMARK } from "./signer/cost-benchmark.ts";
 import { SOAK_BENCHMARK } from "./soak-benchmarks.ts";
 import { START_BENCHMARK } from "./start-benchmarks.ts";
-import { STRESS_BENCHMARK } from "./stress-benchmarks.ts";
+import { LARGE_STRESS_BENCHMARK, STRESS_BENCHMARK } from "./stress-benchmarks.ts";
 
 export const ALL_BENCHMARKS: readonly Benchmark[] = [
   START_BENCHMARK,
@@ -71,22 +74,24 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   CLUSTER_PLATFORMS,
   RELEASE_REHEARSAL,
   ...MODEL_BENCHMARKS,
-  ...COST_BENCHMARKS,
+  COST_BENCHMARK,
   CHANGES_BENCHMARK,
   UPGRADE_BENCHMARK,
   ALERTS_BENCHMARK,
   YEAR_BENCHMARK,
   DISK_FULL_BENCHMARK,
-  ...CALM_BENCHMARKS,
+  CALM_BENCHMARK,
   DRAIN_BENCHMARK,
   RACES_BENCHMARK,
   CONTROL_PLANE_BENCHMARK,
   STRESS_BENCHMARK,
+  LARGE_STRESS_BENCHMARK,
   CHAOS_EXPERIMENTS_BENCHMARK,
   CHAOS_MESH_BENCHMARK,
   CHAOS_MUTATION_BENCHMARK,
   CHAOS_OVERHEAD_BENCHMARK,
   DEVNET_BENCHMARK,
+  LARGE_DEVNET_BENCHMARK,
   ...PERF_BENCHMARKS,
   SIGNER_COST_BENCHMARK,
   SUBSCRIPTIONS_BENCHMARK,
@@ -100,12 +105,12 @@ export const ALL_BENCHMARKS: readonly Benchmark[] = [
   VIEW_CHANGE_BENCHMARK,
   SPEED_BENCHMARK,
   MUTATION_BENCHMARK,
+  PROCESSES_BENCHMARK,
   FAULTS_BENCHMARK,
   LEDGER_BENCHMARK,
   MIGRATION_BENCHMARK,
   ATTACK_BENCHMARK,
-  MEMORY_BENCHMARK,
-  DAEMON_BENCHMARK,
+  combined("daemon.cost", DAEMON_BENCHMARK, MEMORY_BENCHMARK),
   ...SYNC_BENCHMARKS,
   OVERHEAD_BENCHMARK,
   VERSIONS_BENCHMARK,

@@ -43,8 +43,9 @@ npm run benchmarks -- list                              name them all
   --scale N         only this share of the work, above 0 and at most 1; below 1 it never passes
   --json            the result as one line of JSON on standard output
   --consensus       without a NAME: the benchmarks of consensus
-  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, cluster.response-times, stress.fifty
-  --repeats N       N runs: perf.*, sync.thousand, cluster.response-times
+  --validators N,M  only these sizes: perf.*, net.faults, net.overhead, cluster.response-times, stress.fifty,
+                    consensus.processes
+  --repeats N       N runs: perf.*, sync.thousand, cluster.response-times, devnet.hundred
   --part K/N        the Kth of N parts. With --small: of the benchmarks; safety: of the seeds;
                     chain.rules-upgrade: 1/2 on kind, 2/2 simulated;
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;

@@ -3,10 +3,10 @@
 
 import { withRunningDaemons } from "../tools/processes/compiled-daemon.ts";
 import { allReach, type LocalNetwork } from "../tools/processes/local-network.ts";
-import { type Benchmark, NO_TARGET, type Say, type SmallRun } from "./benchmark.ts";
+import { type Benchmark, type Say, type SmallRun } from "./benchmark.ts";
 import { OfferedLoad, type Outcome } from "./comparison/offered-load.ts";
 import { paymentsOn } from "./comparison/timecoin-api.ts";
-import { exactly, figure, timed } from "./figure.ts";
+import { below, exactly, figure, timed } from "./figure.ts";
 
 const LOADED = { validators: 4, emptyBlockIntervalMs: 1_000 };
 /** The limit for each step: the blocks, the sending, and the wait for finality. */
@@ -75,7 +75,7 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
   return {
     figures: [
       finalFigure(loaded.final),
-      timed("after 1,000 blocks", quietMiB, undefined, "MiB"),
+      timed("after 1,000 blocks", (quietMiB * 2 ** 20) / 1e6, below(500), "MB"),
       timed("peak with 40,000 payments at once", loaded.mib, undefined, "MiB"),
       timed("peak if the chain is halted", halted.mib, undefined, "MiB"),
       timed("peak until it has resumed", halted.laterMiB, undefined, "MiB"),
@@ -87,7 +87,7 @@ async function measure(say: Say, scale: number): Promise<SmallRun> {
 export const MEMORY_BENCHMARK: Benchmark = {
   name: "net.memory",
   aliases: ["net.backlog"],
-  target: NO_TARGET,
+  target: "under 500 MB after 1,000 blocks",
   what: "resident memory of the largest of four daemons",
   measure,
   small: (say) => measure(say, 0.005),

@@ -22,7 +22,7 @@ const PUBLISHED_NAMES = `
   rpc.history rpc.many-addresses rpc.subscriptions safety sdk.exactly-once sim.connectivity
   sim.coverage sim.crash-points sim.liveness sim.plants sim.round-zero sim.safety sim.speed
   sim.view-change start.cold start.mishaps start.obstacles start.paths start.warm stress.fifty
-  stress.hundred sync.snapshot sync.thousand
+  stress.hundred sync.snapshot sync.thousand daemon.cpu devnet.hundred stress.hundred-validators
 `
   .trim()
   .split(/\s+/);

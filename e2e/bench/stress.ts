@@ -5,12 +5,13 @@
 import { parseOptions, reportFailure, usageFailure } from "../tools/command-line.ts";
 import type { Figure } from "./figure.ts";
 import { type StressRequest, stress } from "./stress/stress-run.ts";
+import { txPerSecOf } from "./stress/targets.ts";
 
 const OPTIONS = {
   validators: { type: "string", default: "50" },
   "full-nodes": { type: "string", default: "0" },
   minutes: { type: "string", default: "10" },
-  rate: { type: "string", default: "50" },
+  rate: { type: "string" },
   help: { type: "boolean", short: "h", default: false },
 } as const;
 
@@ -20,7 +21,7 @@ const HELP = `${USAGE}
   --validators N   4 to 100
   --full-nodes N   0 to 50; they follow the chain and do not vote
   --minutes N      how long the chain is measured under load
-  --rate N         payments a second
+  --rate N         payments a second: 50 by default, and 20 with more than 50 validators
 
 It first reports what the machine lacks for these members. Exit code 0 if every figure holds, 1 if not.`;
 
@@ -33,11 +34,12 @@ async function main(): Promise<number> {
       console.log(HELP);
       return 0;
     }
+    const validators = wholeOf("--validators", values.validators, [4, 100]);
     const request: StressRequest = {
-      validators: wholeOf("--validators", values.validators, [4, 100]),
+      validators,
       fullNodes: wholeOf("--full-nodes", values["full-nodes"], [0, 50]),
       minutes: wholeOf("--minutes", values.minutes, [1, 1_440]),
-      txPerSec: wholeOf("--rate", values.rate, [1, 1_000]),
+      txPerSec: wholeOf("--rate", values.rate ?? `${txPerSecOf(validators)}`, [1, 1_000]),
     };
     const { figures, detail } = await stress(request, (line) => console.error(line));
     console.log(`\n${tableOf(figures)}\n\n${detail}`);

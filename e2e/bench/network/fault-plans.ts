@@ -1,6 +1,6 @@
 // The table of net.faults: which faults each size of network gets. A row has the name that selects it.
 
-import { viewChangesOf } from "@timecoin/chaos/verdict/view-changes";
+import { type ViewChange, viewChangesOf } from "@timecoin/chaos/verdict/view-changes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { groups, oneWay, ring, silentAndClosed } from "../../tools/processes/faults/cuts.ts";
 import { doubleSpends } from "../../tools/processes/faults/double-spends.ts";
@@ -30,11 +30,19 @@ export interface FaultRow {
   readonly isCrowded?: boolean;
 }
 
+/** Timeouts adapt to the slowest twentieth of recent block checks. From here on that excludes the slow start. */
+export const SETTLED_HEIGHT = 21;
+
+/** From the nodes' debug logs. */
+export function viewChangesIn({ network: { nodes } }: Trial): readonly ViewChange[] {
+  const entries = nodes.flatMap((node, index) => roundEntriesOf(index, node.log()));
+  return viewChangesOf(entries, quorumPower(nodes.length));
+}
+
 /** Larger networks get longer intervals: a block of 31 daemons takes about 2 s of CPU time in all. */
 const kills = (validators: number, intervalMs: number, paymentPauseMs: number): TrialPlan => ({
   network: { validators, emptyBlockIntervalMs: intervalMs, logLevel: "debug" },
-  // Timeouts adapt to the slowest twentieth of recent block checks. From here on that excludes the slow start.
-  settledHeight: 21,
+  settledHeight: SETTLED_HEIGHT,
   paymentPauseMs,
   faults: ({ running }) => [
     ...running.map(killedAndTimed),
@@ -43,10 +51,7 @@ const kills = (validators: number, intervalMs: number, paymentPauseMs: number): 
   ],
   inspect(trial) {
     const logs = trial.network.nodes.map((node) => node.log());
-    const entries = logs.flatMap((log, node) => roundEntriesOf(node, log));
-    const changes = viewChangesOf(entries, quorumPower(validators)).filter(
-      ({ height }) => height > trial.firstHeight + 1,
-    );
+    const changes = viewChangesIn(trial).filter(({ height }) => height > trial.firstHeight + 1);
     for (const { tookMs } of changes) trial.time("viewChangeMs", tookMs);
     trial.expect(changes.length > 0, "no view change, though leaders were frozen");
     trial.expect(!logs.some((log) => log.includes("signature refused")), "a signature was refused");
@@ -115,20 +120,22 @@ const cuts = (validators: number, faults: readonly Fault[]): TrialPlan => ({
   faults: () => faults,
 });
 
+export const PROCESSES_ROW: FaultRow = {
+  name: "consensus.processes",
+  timings: ["restartMs", "viewChangeMs"],
+  plans: (scale) =>
+    [
+      kills(4, 500, 200),
+      kills(7, 1_000, 500),
+      kills(15, 1_500, 2_000),
+      CIRCLE,
+      kills(31, 3_000, 10_000),
+    ].slice(0, Math.ceil(5 * scale)),
+  small: { ...kills(4, 500, 200), settledHeight: 3 },
+};
+
 export const FAULT_ROWS: readonly FaultRow[] = [
-  {
-    name: "consensus.processes",
-    timings: ["restartMs", "viewChangeMs"],
-    plans: (scale) =>
-      [
-        kills(4, 500, 200),
-        kills(7, 1_000, 500),
-        kills(15, 1_500, 2_000),
-        CIRCLE,
-        kills(31, 3_000, 10_000),
-      ].slice(0, Math.ceil(5 * scale)),
-    small: { ...kills(4, 500, 200), settledHeight: 3 },
-  },
+  PROCESSES_ROW,
   {
     name: "chain.first-minute",
     isCrowded: true,

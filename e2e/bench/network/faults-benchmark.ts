@@ -19,7 +19,7 @@ import type { Benchmark, Measurement, Say } from "../benchmark.ts";
 import { total } from "../comparison/total.ts";
 import { atLeast, atMost, below, exactly, type Figure, figure, timed } from "../figure.ts";
 import { inParallel } from "../in-parallel.ts";
-import { FAULT_ROWS, type FaultRow } from "./fault-plans.ts";
+import { FAULT_ROWS, type FaultRow, PROCESSES_ROW } from "./fault-plans.ts";
 
 const CROWDED_NETWORKS = 4;
 
@@ -51,7 +51,7 @@ async function runRow({ isCrowded = false }: FaultRow, plans: readonly TrialPlan
   }
 }
 
-async function runRows(
+export async function runRows(
   rows: readonly FaultRow[],
   plansOf: (row: FaultRow) => readonly TrialPlan[],
   say: Say,
@@ -96,7 +96,7 @@ async function loseEverything(trial: Trial): Promise<void> {
 
 export const FAULTS_BENCHMARK: Benchmark = {
   name: "net.faults",
-  aliases: FAULT_ROWS.map(({ name }) => name),
+  aliases: FAULT_ROWS.filter((row) => row !== PROCESSES_ROW).map(({ name }) => name),
   target:
     "no fork, lost payment, early signature, ejection, halt or double spend; restarts, view changes and links in time",
   what: "3 to 31 daemons that are killed, frozen, wiped, damaged, partitioned and sent double spends",

@@ -87,7 +87,7 @@ async function measureBlocks(say: Say, scale: number, repeats: number) {
   const figures = [
     paid.count,
     timed("empty blocks", empty.seconds, undefined, "s"),
-    timed("blocks of 50 payments", paid.seconds, undefined, "s"),
+    timed("blocks of 50 payments", paid.seconds, below(300), "s"),
     timed("the same, against verifying their signatures", ratio, atMost(2.5), "times"),
     timed("speed-up of full blocks by one thread", msWith(0) / msWith(1), undefined, "times"),
   ];
@@ -119,7 +119,8 @@ export const SYNC_BENCHMARKS: readonly Benchmark[] = [
   {
     name: "sync.thousand",
     aliases: ["perf.cores"],
-    target: "at most 2.5 times what one core takes to verify the payments' signatures",
+    target:
+      "under 5 minutes, and at most 2.5 times what one core takes to verify the payments' signatures",
     what: "a new node fetches 1,000 blocks, process start included",
     measure: (say, scale, { repeats = Math.ceil(3 * scale) } = {}) =>
       measureBlocks(say, scale, repeats),

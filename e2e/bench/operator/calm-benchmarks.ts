@@ -8,6 +8,7 @@ import { NetworkHandle } from "../../tools/network/network-handle.ts";
 import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { smallNetwork } from "../../tools/network/small-network.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { combined } from "../combined.ts";
 import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { withStressNetwork } from "./cost-benchmarks.ts";
@@ -113,7 +114,8 @@ async function starve(network: NetworkHandle, cpus: number, watchedMs: number, s
 const onMembers = (count: number, cluster: object, use: (on: NetworkHandle) => Promise<SmallRun>) =>
   onCluster("starved-figures", (...on) => withStressNetwork(...on, count, use), cluster);
 
-export const CALM_BENCHMARKS: readonly Benchmark[] = [
+export const CALM_BENCHMARK: Benchmark = combined(
+  "operator.stability",
   {
     name: "operator.calm",
     aliases: ["operator.rest"],
@@ -135,4 +137,4 @@ export const CALM_BENCHMARKS: readonly Benchmark[] = [
       ),
     small: (say) => onMembers(1, OWN_CLUSTER, (network) => starve(network, 0.01, 5_000, say)),
   },
-];
+);

@@ -10,6 +10,7 @@ import { smallNetwork } from "../../tools/network/small-network.ts";
 import { Progress } from "../../tools/progress.ts";
 import { waitFor } from "../../tools/wait-for.ts";
 import type { Benchmark, Say, SmallRun } from "../benchmark.ts";
+import { combined } from "../combined.ts";
 import { atLeast, atMost, below, exactly, figure, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { NAME, Payer, stressNetwork } from "../stress/stress-network.ts";
@@ -125,7 +126,8 @@ async function measureThousand(say: Say, wanted: number, watchedMs: number): Pro
   );
 }
 
-export const COST_BENCHMARKS: readonly Benchmark[] = [
+export const COST_BENCHMARK: Benchmark = combined(
+  "operator.cost",
   {
     name: "operator.api-cost",
     target:
@@ -142,4 +144,4 @@ export const COST_BENCHMARKS: readonly Benchmark[] = [
     measure: (say, scale) => measureThousand(say, 1_000 * scale, WATCHED_MS * scale),
     small: (say) => measureThousand(say, 4, DELETE_EVERY_MS),
   },
-];
+);

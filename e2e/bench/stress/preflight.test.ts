@@ -5,10 +5,11 @@ import { lacksOf, machineOf, requireCapacity, warningOf } from "./preflight.ts";
 const FIFTY = { validators: 50, fullNodes: 0 };
 const machine = { cores: 2, memoryMiB: 20_000, inotifyInstances: 1_024, openFiles: 1_000_000 };
 
-it("lets fifty validators start if there is capacity", () => {
-  expect(lacksOf({ pods: 280, machine }, FIFTY)).toEqual([]);
-  expect(warningOf({ pods: 280, machine }, FIFTY)).toBeUndefined();
-  expect(() => requireCapacity({ pods: 50 }, FIFTY)).not.toThrow();
+it.each([50, 100])("lets %i validators start on two cores", (validators) => {
+  const members = { validators, fullNodes: 0 };
+  expect(lacksOf({ pods: 280, machine }, members)).toEqual([]);
+  expect(warningOf({ pods: 280, machine }, members)).toBeUndefined();
+  expect(() => requireCapacity({ pods: validators }, members)).not.toThrow();
 });
 
 it("names all that is missing, with both figures", () => {

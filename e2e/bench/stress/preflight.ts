@@ -4,6 +4,7 @@
 import { docker } from "../../tools/cluster/docker.ts";
 import { ToolingError } from "../../tools/coded-error.ts";
 import type { KubeAccess, KubeJson } from "../../tools/network/kube-access.ts";
+import { FULL_PACE_VALIDATORS, type Members } from "./targets.ts";
 
 export interface Capacity {
   /** How many more pods the nodes accept. */
@@ -15,11 +16,6 @@ export interface Capacity {
     readonly inotifyInstances: number;
     readonly openFiles: number;
   };
-}
-
-export interface Members {
-  readonly validators: number;
-  readonly fullNodes: number;
 }
 
 /** Of a member with its container and its share of the kubelet's work, under load. */
@@ -59,7 +55,7 @@ export function lacksOf({ pods, machine }: Capacity, { validators, fullNodes }: 
 
 /** A warning if the members will run slowly. */
 export function warningOf({ machine }: Capacity, { validators }: Members): string | undefined {
-  const cores = Math.ceil(validators / VALIDATORS_OF_CORE);
+  const cores = Math.ceil(Math.min(validators, FULL_PACE_VALIDATORS) / VALIDATORS_OF_CORE);
   if (machine === undefined || machine.cores >= cores) return undefined;
   return `${validators} validators keep about ${cores} cores busy, and there are ${machine.cores}: blocks will come late`;
 }

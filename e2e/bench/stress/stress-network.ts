@@ -13,7 +13,7 @@ import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PREPARED_CLASS } from "../../tools/network/prepared-volumes.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import type { PayingNetwork } from "../../tools/processes/spread-coins.ts";
-import type { Members } from "./preflight.ts";
+import type { Members } from "./targets.ts";
 
 export const NAME = "stress";
 const AMOUNT = "1000000";

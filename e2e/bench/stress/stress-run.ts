@@ -2,6 +2,8 @@
 // as many validators at once as it tolerates.
 
 import { setTimeout as delay } from "node:timers/promises";
+import { parseGenesis } from "@timecoin/protocol/genesis";
+import { orThrow } from "@timecoin/protocol/types/errors";
 import type { KubeAccess } from "../../tools/network/kube-access.ts";
 import { KubeGateway } from "../../tools/network/kube-gateway.ts";
 import { NetworkHandle } from "../../tools/network/network-handle.ts";
@@ -13,18 +15,17 @@ import { type Say, type SmallRun, seconds } from "../benchmark.ts";
 import { OfferedLoad } from "../comparison/offered-load.ts";
 import { paymentsOn } from "../comparison/timecoin-api.ts";
 import { total } from "../comparison/total.ts";
-import { atLeast, atMost, exactly, type Figure, figure, timed } from "../figure.ts";
+import { atLeast, exactly, type Figure, figure, type Target, timed } from "../figure.ts";
 import { onCluster } from "../on-cluster.ts";
 import { type BlockFacts, type BlockFigures, blockFigures } from "./blocks.ts";
 import { podMemoryMiB } from "./pod-memory.ts";
-import { capacityOf, type Members, requireCapacity, warningOf } from "./preflight.ts";
+import { capacityOf, requireCapacity, warningOf } from "./preflight.ts";
 import { NAME, Payer, payingNetwork, stressNetwork } from "./stress-network.ts";
+import { type Members, targetsOf } from "./targets.ts";
 
 const START_MS = 1_200_000;
 const BACK_MS = 600_000;
 const REPORT_MS = 15_000;
-/** The 2 s that the genesis sets, and a tenth more. */
-const BLOCK_SECONDS = 2.2;
 /** The most payments that are pending at once: those of 40 s, at 50 a second. */
 const CHAINS = 2_000;
 /** For new blocks, through the API server. */
@@ -35,6 +36,8 @@ const IN_BATCH = 10;
 export interface StressRequest extends Members {
   readonly minutes: number;
   readonly txPerSec: number;
+  /** Ends after the load, and kills no validator. */
+  readonly isLoadOnly?: boolean;
 }
 
 interface Trial {
@@ -64,11 +67,11 @@ async function measure(
   product: InstalledProduct,
   { request, say }: Pick<Trial, "request" | "say">,
 ): Promise<SmallRun> {
-  const { validators, fullNodes, minutes, txPerSec } = request;
+  const { validators, fullNodes, minutes, txPerSec, isLoadOnly = false } = request;
   const payer = new Payer();
   const network = new NetworkHandle(kube, NAME);
   const object = stressNetwork(request, payer, { product, isPrepared: kube.cluster.isKind });
-  const ofStart = await start(network, object, say);
+  const ofStart = await start(network, object, say, targetsOf(request).quorate);
   const gateway = await KubeGateway.open(network);
   try {
     const trial = { network, gateway, request, say };
@@ -78,13 +81,17 @@ async function measure(
     load.prepare(txPerSec * (60 * minutes + BACK_MS / 1_000));
     const offer = { txPerSec, seconds: 86_400, inBatch: IN_BATCH, pollMs: POLL_MS };
     const sending = load.send({ mode: "even", ...offer });
+    using running = new DisposableStack();
+    running.defer(() => load.stop());
     const blocks = await watchBlocks(trial);
-    const ofLoad = await loadFigures(trial, blocks);
-    const ofKill = await killTolerated(trial).finally(() => load.stop());
+    const { minBlockMs } = orThrow(parseGenesis(paying.genesisText)).parameters;
+    const ofLoad = await loadFigures(trial, blocks, minBlockMs);
+    const ofKill = isLoadOnly ? [] : await killTolerated(trial);
+    running.dispose();
     await sending;
     return {
       figures: [...ofStart, ...ofLoad, ...ofKill],
-      detail: `${validators} validators, ${fullNodes} full nodes; ${blocks.count} blocks in ${minutes} minutes with ${txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}, longest ${seconds(blocks.longestMs)}`,
+      detail: `${validators} validators, ${fullNodes} full nodes; ${blocks.count} blocks in ${minutes} minutes with ${txPerSec} payments a second; interval p99 ${seconds(blocks.p99Ms)}`,
       control: { fault: "killed validators", figure: await restarts(network) },
     };
   } finally {
@@ -93,7 +100,12 @@ async function measure(
 }
 
 /** Applies the network, and times how long it takes to decide blocks and to be ready. */
-async function start(network: NetworkHandle, object: object, say: Say): Promise<Figure[]> {
+async function start(
+  network: NetworkHandle,
+  object: object,
+  say: Say,
+  quorate?: Target,
+): Promise<Figure[]> {
   const startedMs = performance.now();
   await network.kube.apply(object);
   const report = async (): Promise<void> => {
@@ -102,18 +114,19 @@ async function start(network: NetworkHandle, object: object, say: Say): Promise<
   };
   const reporting = setInterval(() => void report().catch((error) => say(`${error}`)), REPORT_MS);
   // Polling would take CPU time from the members that start.
-  const until = async (condition: string): Promise<Figure> => {
+  const until = async (condition: string, target?: Target): Promise<Figure> => {
     const wait = ["wait", `tcn/${network.name}`, `--for=condition=${condition}`];
     await network.kube.run([...wait, `--timeout=${START_MS / 1_000}s`], { timeoutMs: START_MS });
-    return timed(`apply to ${condition}`, (performance.now() - startedMs) / 1_000, undefined, "s");
+    return timed(`apply to ${condition}`, (performance.now() - startedMs) / 1_000, target, "s");
   };
-  return await Promise.all(["Quorate", "Ready"].map(until)).finally(() => clearInterval(reporting));
+  const figures = [until("Quorate", quorate), until("Ready")];
+  return await Promise.all(figures).finally(() => clearInterval(reporting));
 }
 
 const blocksSince = async ({ gateway }: Trial, from: number): Promise<BlockFigures> =>
   blockFigures(await gateway.blocksFrom<BlockFacts>(from));
 
-/** The blocks of the requested minutes. */
+/** The blocks of the requested minutes, and the next one, so that a halt at the end counts as a gap. */
 async function watchBlocks(trial: Trial): Promise<BlockFigures> {
   const { gateway, request, say } = trial;
   const from = await gateway.rpc<number>("getblockcount");
@@ -121,6 +134,12 @@ async function watchBlocks(trial: Trial): Promise<BlockFigures> {
     say(`${request.txPerSec} payments a second; minutes left: ${left}`);
     await delay(60_000 * Math.min(1, left));
   }
+  const last = await gateway.rpc<number>("getblockcount");
+  const poll = async () =>
+    (await gateway.rpc<number>("getblockcount")) > last
+      ? { done: undefined }
+      : { waiting: `height ${last}` };
+  await waitFor("one more block", BACK_MS, poll, POLL_MS);
   return await blocksSince(trial, from);
 }
 
@@ -129,10 +148,18 @@ async function restarts(network: NetworkHandle): Promise<Figure> {
   return figure("restarts under load", total(counts), exactly(0));
 }
 
-async function loadFigures({ network, request }: Trial, blocks: BlockFigures): Promise<Figure[]> {
+async function loadFigures(
+  { network, gateway, request }: Trial,
+  blocks: BlockFigures,
+  minBlockMs: number,
+): Promise<Figure[]> {
+  const { interval, gapUnderLoad } = targetsOf(request);
+  const { validators } = await gateway.rpc<{ validators: unknown[] }>("getconsensusinfo");
   const memory = await podMemoryMiB(network.kube, await network.pods());
   return [
-    timed("mean time between blocks", blocks.meanMs / 1_000, atMost(BLOCK_SECONDS), "s"),
+    figure("validators", validators.length, exactly(request.validators)),
+    timed("mean time between blocks", blocks.meanMs / 1_000, interval(minBlockMs), "s"),
+    timed("longest gap under load", blocks.longestMs / 1_000, gapUnderLoad, "s"),
     timed("heights decided in their first round", 100 * blocks.inFirstRound, undefined, "%"),
     timed("payments final each second", blocks.txPerSec, atLeast(0.95 * request.txPerSec)),
     await restarts(network),
@@ -144,6 +171,7 @@ async function loadFigures({ network, request }: Trial, blocks: BlockFigures): P
 /** Kills as many validators at once as the chain tolerates. */
 async function killTolerated(trial: Trial): Promise<Figure[]> {
   const { network, gateway, request, say } = trial;
+  const { recovery, gapInRecovery } = targetsOf(request);
   const tolerated = Math.floor((request.validators - 1) / 3);
   const validators = (await network.pods()).filter(
     ({ metadata }) => metadata.labels?.["timecoin.dev/role"] === "Validator",
@@ -168,7 +196,7 @@ async function killTolerated(trial: Trial): Promise<Figure[]> {
   const { longestMs } = await blocksSince(trial, height);
   return [
     figure("validators killed at once", victims.length, exactly(tolerated)),
-    timed("until all of them sign again", backMs / 1_000, atMost(90), "s"),
-    timed("longest time without a block meanwhile", longestMs / 1_000, atMost(10), "s"),
+    timed("until all of them sign again", backMs / 1_000, recovery, "s"),
+    timed("longest time without a block meanwhile", longestMs / 1_000, gapInRecovery, "s"),
   ];
 }
