@@ -4,7 +4,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { currentPage } from "../e2e/bench/record/record.ts";
+import { currentPage, currentRoadmap } from "../e2e/bench/record/record.ts";
 import { operatorFiles } from "../operator/gen/generate.ts";
 import { cliReference, pluginReference } from "./generators/cli-reference.ts";
 import { configReference } from "./generators/config-reference.ts";
@@ -30,6 +30,7 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   { path: "docs/reference/openrpc.json", render: openRpcReference },
   { path: "docs/reference/rpc.md", render: rpcReference },
   { path: "docs/reference/status.md", render: statusReference },
+  { path: "docs/roadmap.md", render: currentRoadmap },
   { path: SDK_METHODS_PATH, render: sdkMethods },
   ...operatorFiles().map(({ path, text }) => ({ path, render: () => text })),
 ];

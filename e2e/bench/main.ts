@@ -51,7 +51,7 @@ npm run benchmarks -- list                              name them all
                     chaos.experiments: 1/5 latency, 2/5 crashes, 3/5 load, 4/5 random, 5/5 Byzantine;
                     cluster.restore: 1/4 with volumes, 2/4 from files, 3/4 without volumes, 4/4 version 0.1.0
 
-A whole run updates docs/benchmarks/figures.json and its page. --validators updates the figures that name those sizes.
+A whole run updates docs/benchmarks/figures.json and its pages. --validators updates the figures that name those sizes.
 Exit code 0 if the benchmark holds, 1 if not, 2 for a wrong command line.`;
 
 const say: Say = (line) => console.error(line);

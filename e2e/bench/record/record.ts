@@ -1,4 +1,4 @@
-// Reads and writes the one record of figures, docs/benchmarks/figures.json, and the page that is generated from it.
+// Reads and writes the one record of figures, docs/benchmarks/figures.json, and the pages that are generated from it.
 // Only a run of one unchanged commit is written, and a write never loses the figures of another run.
 
 import { renameSync, writeFileSync } from "node:fs";
@@ -12,10 +12,12 @@ import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
 import type { Benchmark, Measurement } from "../benchmark.ts";
 import { type Conditions, currentCommit, currentConditions } from "./conditions.ts";
 import { figuresPage } from "./page.ts";
+import { roadmapPage } from "./roadmap-page.ts";
 import { definitionOf, type RecordedRun, recordText, withRun } from "./runs.ts";
 
 const RECORD = "docs/benchmarks/figures.json";
 const PAGE = "docs/benchmarks/figures.md";
+const ROADMAP_PAGE = "docs/roadmap.md";
 
 /** Errors: BENCHMARK_RECORD. */
 export function readRecord(root: string = fromRoot()): readonly RecordedRun[] {
@@ -33,6 +35,7 @@ export function readRecord(root: string = fromRoot()): readonly RecordedRun[] {
 }
 
 export const currentPage = (root?: string): string => figuresPage(ALL_BENCHMARKS, readRecord(root));
+export const currentRoadmap = (root?: string): string => roadmapPage(readRecord(root));
 
 /** Call it before a run that is to be recorded. It reports at once what would prevent that. */
 export async function prepareRecord(): Promise<Conditions> {
@@ -58,8 +61,9 @@ export async function record(
     writeFileSync(draft, recordText(withRun(readRecord(root), { ...added, samples, figures })));
     renameSync(draft, join(root, RECORD));
     writeFileSync(join(root, PAGE), currentPage(root));
+    writeFileSync(join(root, ROADMAP_PAGE), currentRoadmap(root));
     return Promise.resolve();
   };
   await withCacheLock(new Progress(), write, "record.lock");
-  console.error(`Recorded. Commit ${RECORD} and ${PAGE}.`);
+  console.error(`Recorded. Commit ${RECORD}, ${PAGE} and ${ROADMAP_PAGE}.`);
 }
