@@ -25,6 +25,10 @@ const OPTIONS = {
   seconds: { type: "string", default: "15" },
   ramp: { type: "string", default: "3" },
   coins: { type: "string" },
+  batch: { type: "string" },
+  connections: { type: "string" },
+  reconnect: { type: "boolean", default: false },
+  "node-flag": { type: "string", multiple: true },
   "one-entry": { type: "boolean", default: false },
   "cpu-prof": { type: "string" },
   daemon: { type: "string" },
@@ -43,6 +47,10 @@ const HELP = `${USAGE}
                    flood: --rate calls a second; refused payments are sent again at once
   --seconds N      how long the load is measured, after --ramp seconds (3)
   --coins N        the most payments that can be under way at once (200,000 / validators)
+  --batch N        calls in a request, with even and flood (those that are due)
+  --connections N  the most requests in flight to one node (64; 100 in a flood)
+  --reconnect      open a connection for each request
+  --node-flag=F    a flag for Node.js in our nodes; may be repeated
   --one-entry      send to the second node only, instead of all in turn
   --cpu-prof DIR   write a CPU profile of the second node there
   --daemon FILE    a compiled daemon, instead of compiling this checkout's
@@ -61,6 +69,12 @@ function paceOf({ mode, rate }: Choice): Pace {
   if (mode === "even" || mode === "flood") return { mode, txPerSec: wholeOf("--rate", rate) };
   throw usageFailure(`there is no mode "${mode}"`, USAGE);
 }
+
+const clientOf = ({ batch, connections, reconnect }: Choice) => ({
+  ...(batch !== undefined && { inBatch: wholeOf("--batch", batch) }),
+  ...(connections !== undefined && { connections: wholeOf("--connections", connections) }),
+  reconnects: reconnect,
+});
 
 async function contenderOf(choice: Choice): Promise<Contender> {
   const application = choice.cometbft;
@@ -124,9 +138,19 @@ function rowsOf(load: MeasuredLoad, checkUs: number): Readonly<Record<string, st
 async function probe(choice: Choice): Promise<void> {
   const validators = wholeOf("--validators", choice.validators);
   const rampSeconds = wholeOf("--ramp", choice.ramp);
-  const offer = { ...paceOf(choice), seconds: wholeOf("--seconds", choice.seconds), rampSeconds };
+  const offer = {
+    ...paceOf(choice),
+    ...clientOf(choice),
+    seconds: wholeOf("--seconds", choice.seconds),
+    rampSeconds,
+  };
   const chains = wholeOf("--coins", choice.coins ?? `${chainsFor(validators)}`);
-  const conditions = { validators, blockMs: BLOCK_MS, pauseMs: wholeOf("--pause", choice.pause) };
+  const conditions = {
+    validators,
+    blockMs: BLOCK_MS,
+    pauseMs: wholeOf("--pause", choice.pause),
+    nodeFlags: choice["node-flag"] ?? [],
+  };
   const contender = await contenderOf(choice);
   const checkUs = signatureCheckUs();
   await withChain(contender, conditions, 0, async (chain) => {

@@ -31,6 +31,10 @@ export type Offer = Pace & {
   readonly seconds: number;
   /** Calls in a request at a rate; by default, those that are due. */
   readonly inBatch?: number;
+  /** Requests in flight to one node, instead of the mode's own number. */
+  readonly connections?: number;
+  /** Opens a connection for each request. */
+  readonly reconnects?: boolean;
   /** The pause when nothing is due. */
   readonly turnMs?: number;
   /** How long to wait afterwards for accepted transactions to become final; by default, not at all. */
@@ -110,7 +114,7 @@ export class OfferedLoad {
     const run: Run = {
       offer,
       startMs: performance.now(),
-      agent: new Agent({ keepAlive: true }),
+      agent: new Agent({ keepAlive: offer.reconnects !== true }),
       sent: [],
       refusals: new Map(),
       requests: new Set(),
@@ -162,9 +166,10 @@ export class OfferedLoad {
   }
 
   #freeEntry({ offer }: Run): Entry | undefined {
+    const most = offer.connections ?? MAX_REQUESTS[offer.mode];
     for (let tried = 0; tried < this.#entries.length; tried++, this.#turn++) {
       const entry = this.#entries[this.#turn % this.#entries.length];
-      if (entry !== undefined && entry.requests < MAX_REQUESTS[offer.mode]) return entry;
+      if (entry !== undefined && entry.requests < most) return entry;
     }
     return undefined;
   }
