@@ -2,7 +2,7 @@
 // 0 if every target is met, 1 if one is missed, 2 for a wrong command line.
 
 import { parseOptions, reportFailure, usageFailure, wholeNumber } from "../tools/command-line.ts";
-import { DEFAULT_REPEATS, DEFAULT_SECONDS, TrialRunner } from "./comparison/trial-runner.ts";
+import { DEFAULT_SECONDS, repeatsOf, TrialRunner } from "./comparison/trial-runner.ts";
 import { describeFigure } from "./figure.ts";
 import { PERF_BENCHMARKS } from "./perf-benchmarks.ts";
 import { prepareRecord, readRecord, record } from "./record/record.ts";
@@ -15,7 +15,7 @@ const OPTIONS = {
   validators: { type: "string" },
   seconds: { type: "string", default: `${DEFAULT_SECONDS}` },
   rate: { type: "string" },
-  repeats: { type: "string", default: `${DEFAULT_REPEATS}` },
+  repeats: { type: "string" },
   append: { type: "boolean", default: false },
   try: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
@@ -30,7 +30,7 @@ const HELP = `${USAGE}
   --validators N,M instead of each row's own sizes
   --seconds N      how long each run is measured (${DEFAULT_SECONDS}); a flood lasts twice as long. Another value records nothing
   --rate N         transactions offered a second for \`finality\`, instead of half of our capacity; records nothing
-  --repeats N      runs of each program (${DEFAULT_REPEATS})
+  --repeats N      runs of each program, instead of each row's own number
   --append         adds the runs to those on record for this code, and uses their rates and windows
   --try            records nothing
 
@@ -55,8 +55,8 @@ async function compare(): Promise<number> {
     validators: choice.validators?.split(",").map((one) => wholeOf("--validators", one)),
     seconds: wholeOf("--seconds", choice.seconds),
     txPerSec: choice.rate === undefined ? undefined : wholeOf("--rate", choice.rate),
-    repeats: wholeOf("--repeats", choice.repeats),
   };
+  const repeats = choice.repeats === undefined ? undefined : wholeOf("--repeats", choice.repeats);
   const isMethodKept = extent.seconds === DEFAULT_SECONDS && choice.rate === undefined;
   const conditions = await prepareRecord();
   const last = readRecord();
@@ -70,7 +70,8 @@ async function compare(): Promise<number> {
     const { name: benchmark, trials } = definition;
     const chosen = trials.filter(({ name }) => rows.includes(name));
     if (chosen.length === 0) continue;
-    const measured = await runner.run(chosen, extent);
+    const needed = repeatsOf(chosen);
+    const measured = await runner.run(chosen, { ...extent, repeats: repeats ?? needed });
     const { figures } = measured;
     const onRecord = last.flatMap((run) => (run.benchmark === benchmark ? run.figures : []));
     for (const one of figures) {
@@ -81,12 +82,10 @@ async function compare(): Promise<number> {
     const isWhole =
       chosen.length === trials.length &&
       extent.validators === undefined &&
-      extent.repeats >= DEFAULT_REPEATS;
+      (repeats ?? needed) >= needed;
     // A figure is a median, so fewer runs must not replace it.
-    const hasRuns = Object.values(measured.samples ?? {}).some(
-      (runs) => runs.length >= DEFAULT_REPEATS,
-    );
-    if (!hasRuns) console.error(`Not recorded: a figure needs ${DEFAULT_REPEATS} runs.`);
+    const hasRuns = Object.values(measured.samples ?? {}).some((runs) => runs.length >= needed);
+    if (!hasRuns) console.error(`Not recorded: a figure needs ${needed} runs.`);
     else if (isMethodKept && !choice.try && !choice.ours)
       await record(definition, { ...conditions, isWhole }, measured);
   }

@@ -14,9 +14,9 @@ import {
 import { sampleKey } from "./comparison/samples.ts";
 import type { Trial } from "./comparison/trial.ts";
 import {
-  DEFAULT_REPEATS,
   DEFAULT_SECONDS,
   type Extent,
+  repeatsOf,
   TrialRunner,
   type TrialRunnerOptions,
 } from "./comparison/trial-runner.ts";
@@ -60,7 +60,7 @@ const measuring = (trials: readonly Trial[], planted: PlantedFault) => ({
     runner ??= new TrialRunner();
     return runner.run(trials, {
       validators,
-      repeats: repeats ?? Math.ceil(DEFAULT_REPEATS * scale),
+      repeats: repeats ?? Math.ceil(repeatsOf(trials) * scale),
       seconds: Math.max(MIN_SECONDS, Math.round(DEFAULT_SECONDS * scale)),
     });
   },
@@ -102,8 +102,8 @@ export const PERF_BENCHMARKS: readonly PerfBenchmark[] = [
   {
     name: "perf.throughput",
     target:
-      "1.1, 1.4 and 2.0 times CometBFT's at 4, 16 and 50 validators; a payment costs a validator at most 3 signature checks",
-    what: "the most payments a second that are sustained, beside CometBFT with the same ledger",
+      "medians of 1.3, 1.5 and 2.0 times CometBFT's at 4, 16 and 50 validators; a payment costs a validator at most 3 signature checks",
+    what: "the most payments a second that are sustained, beside CometBFT with the same ledger, in five pairs of runs",
     ...measuring([THROUGHPUT_TRIAL], {
       fault: "one payment in each block",
       figure: "CPU for a payment",

@@ -1,11 +1,11 @@
 // The most that each network sustains. It is measured once for each run, and shared by the trials that need it.
 
 import { signatureCheckUs } from "../signature-check.ts";
-import { type Chain, type Contender } from "./chain.ts";
-import { measureLoad } from "./measured-load.ts";
+import type { Contender } from "./chain.ts";
+import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
-import { bestWindow } from "./window-search.ts";
+import { rankWindows } from "./window-search.ts";
 import { withChain } from "./with-chain.ts";
 
 /** The interval of empty blocks, and CometBFT's pause after each block. */
@@ -52,23 +52,41 @@ export interface CapacitiesOptions {
   readonly log: (line: string) => void;
 }
 
+/** Keeps a window of transactions pending for some seconds after a ramp. */
+type Step = (window: number, seconds: number) => Promise<MeasuredLoad>;
+
 export class Capacities {
   readonly #options: CapacitiesOptions;
   readonly #runs: (CapacityRun & Capacity)[] = [];
+  readonly #windows: (CapacityRun & Pick<Capacity, "window">)[] = [];
 
   constructor(options: CapacitiesOptions) {
     this.#options = options;
   }
 
-  /** The first run of a size searches for the window; later ones measure at that window on a new network. */
+  /** The best window of a program at a size. It is searched for once, on networks whose rates do not count. */
+  async windowOf(run: CapacityRun): Promise<number> {
+    const { contender, validators } = run;
+    const known =
+      this.#windows.find((one) => one.contender === contender && one.validators === validators)
+        ?.window ?? this.#options.known.window(contender, validators);
+    if (known !== undefined) return known;
+    const window = await this.#search(run);
+    this.#windows.push({ ...run, window });
+    return window;
+  }
+
+  /** Measures the best window on a new network. */
   async of(run: CapacityRun): Promise<Capacity> {
     const { contender, validators } = run;
     const done = this.#runsOf(contender, validators).find(({ repeat }) => repeat === run.repeat);
     if (done !== undefined) return done;
+    const window = await this.windowOf(run);
     const checkUs = signatureCheckUs();
-    const conditions = { validators, blockMs: BLOCK_MS, pauseMs: BLOCK_MS };
-    const found = await withChain(contender, conditions, 0, (chain) => this.#measure(chain, run));
-    const capacity = { ...found, checksPerTx: found.cpuUsPerTx / checkUs };
+    const { finalPerSec, cpuUsPerTx, lost } = await this.#measure(run, window);
+    if (finalPerSec === 0) throw new Error("there are no two blocks to measure between");
+    if (lost > 0) throw new Error(`${lost} accepted transactions did not become final`);
+    const capacity = { txPerSec: finalPerSec, window, checksPerTx: cpuUsPerTx / checkUs };
     this.#runs.push({ ...run, ...capacity });
     return capacity;
   }
@@ -87,38 +105,61 @@ export class Capacities {
     return this.#runs.filter((run) => run.contender === contender && run.validators === validators);
   }
 
-  /** The rate is measured again after the search, because the best of several steps is also the luckiest. */
-  async #measure(chain: Chain, { contender, validators, seconds, coins: most }: CapacityRun) {
-    const { known, log } = this.#options;
-    const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(most));
-    const rampSeconds = rampSecondsOf(validators);
-    const step = async (size: number, forSeconds: number) => {
-      load.prepare(size + contender.mostTxPerSec(validators) * (rampSeconds + forSeconds));
-      const offer = { mode: "window", size, seconds: forSeconds, rampSeconds } as const;
-      const measured = await measureLoad(chain, load, offer);
-      log(`a window of ${size}: ${measured.finalPerSec.toFixed(0)} a second`);
-      return measured;
-    };
-    const first = Math.min(most, Math.ceil(FIRST_WINDOW / Math.max(4, validators)));
-    let lastRate = Infinity;
-    const rateAt = async (size: number): Promise<number> => {
-      const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
-      let forSeconds = Math.min(seconds, Math.ceil(wanted));
-      let measured = await step(size, forSeconds);
-      while (measured.blocks.length < MIN_BLOCKS && forSeconds < seconds) {
-        forSeconds = Math.min(seconds, 2 * forSeconds);
-        measured = await step(size, forSeconds);
-      }
-      lastRate = measured.finalPerSec;
-      return lastRate;
-    };
-    const window =
-      this.#runsOf(contender, validators)[0]?.window ??
-      known.window(contender, validators) ??
-      (await bestWindow({ least: Math.ceil(first / 8), first, most }, rateAt));
-    const { finalPerSec, cpuUsPerTx, lost } = await step(window, seconds);
-    if (finalPerSec === 0) throw new Error("there are no two blocks to measure between");
-    if (lost > 0) throw new Error(`${lost} accepted transactions did not become final`);
-    return { txPerSec: finalPerSec, window, cpuUsPerTx };
+  /**
+   * The steps of a search are short, and later ones meet a larger database. That must not cost CometBFT its best window,
+   * so its two fastest are measured again as a run would measure them.
+   */
+  async #search(run: CapacityRun): Promise<number> {
+    const first = Math.ceil(FIRST_WINDOW / Math.max(4, run.validators));
+    if (run.coins <= first) return run.coins;
+    const range = { least: Math.ceil(first / 8), first, most: run.coins };
+    const [best = first, second = first] = await this.#onNewNetwork(run, (step) =>
+      rankWindows(range, shortSteps(run, step)),
+    );
+    if (run.contender === this.#options.ours) return best;
+    const [ofBest, ofSecond] = [await this.#measure(run, best), await this.#measure(run, second)];
+    return ofSecond.finalPerSec > ofBest.finalPerSec ? second : best;
   }
+
+  #measure(run: CapacityRun, window: number): Promise<MeasuredLoad> {
+    return this.#onNewNetwork(run, (step) => step(window, run.seconds));
+  }
+
+  #onNewNetwork<T>(run: CapacityRun, use: (step: Step) => Promise<T>): Promise<T> {
+    const { contender, validators, coins } = run;
+    const conditions = { validators, blockMs: BLOCK_MS, pauseMs: BLOCK_MS };
+    const rampSeconds = rampSecondsOf(validators);
+    return withChain(contender, conditions, 0, async (chain) => {
+      const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
+      return await use(async (size, seconds) => {
+        load.prepare(size + contender.mostTxPerSec(validators) * (rampSeconds + seconds));
+        const measured = await measureLoad(chain, load, {
+          mode: "window",
+          size,
+          seconds,
+          rampSeconds,
+        });
+        this.#options.log(
+          `${contender.name}, a window of ${size}: ${measured.finalPerSec.toFixed(0)} a second`,
+        );
+        return measured;
+      });
+    });
+  }
+}
+
+/** Returns the function that measures a window's rate for a few blocks. */
+function shortSteps({ validators, seconds }: CapacityRun, step: Step) {
+  let lastRate = Infinity;
+  return async (size: number): Promise<number> => {
+    const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
+    let forSeconds = Math.min(seconds, Math.ceil(wanted));
+    let measured = await step(size, forSeconds);
+    while (measured.blocks.length < MIN_BLOCKS && forSeconds < seconds) {
+      forSeconds = Math.min(seconds, 2 * forSeconds);
+      measured = await step(size, forSeconds);
+    }
+    lastRate = measured.finalPerSec;
+    return lastRate;
+  };
 }

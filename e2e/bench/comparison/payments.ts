@@ -1,8 +1,9 @@
 // The trials with payments: the most that a network sustains, how ours behaves when it is offered ten times as much,
 // and how long a payment takes at half of it.
 
-import { atLeast, atMost, exactly } from "../figure.ts";
+import { atLeast, atMost, below, exactly } from "../figure.ts";
 import { BLOCK_MS, rampSecondsOf } from "./capacities.ts";
+import { chainsFor } from "./chain.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { OfferedLoad } from "./offered-load.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
@@ -81,12 +82,22 @@ export const THROUGHPUT_TRIAL: Trial = {
   name: "throughput",
   validators: SIZES,
   peer: "ledger",
+  repeats: 5,
+  prepare: (run) => run.capacities.windowOf(run),
   quantities: {
     payments: {
       what: "final payments a second",
       ratio: {
         what: "rate against CometBFT's",
-        target: { 4: atLeast(1.1), 16: atLeast(1.4), 50: atLeast(2) },
+        target: { 4: atLeast(1.3), 16: atLeast(1.5), 50: atLeast(2) },
+      },
+    },
+    paymentsWindow: {
+      what: "window",
+      // A best window that takes all coins of the load might have been larger.
+      theirs: {
+        what: "CometBFT's window",
+        target: Object.fromEntries(SIZES.map((size) => [size, below(chainsFor(size))])),
       },
     },
     paymentCpu: { what: "CPU for a payment", unit: "checks", target: atMost(3) },

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Samples } from "../benchmark.ts";
 import { atLeast, atMost, describeFigure, exactly } from "../figure.ts";
-import { appendSamples, figuresOf } from "./samples.ts";
+import { appendSamples, figuresOf, orderIn } from "./samples.ts";
 import type { Quantity } from "./trial.ts";
 
 const COST: Quantity = {
@@ -22,16 +22,16 @@ function described(quantity: Quantity, samples: Samples, validators = 4): readon
 }
 
 describe("the figures of a trial", () => {
-  it("are the medians of both programs, their ratio, and the number of runs", () => {
+  it("are the medians of both programs, the ratios of complete pairs, and the number of runs", () => {
     const samples = {
       "x/4/ours": [10, 90, 20],
-      "x/4/cometbft": [100, 100],
+      "x/4/cometbft": [125, 75],
       "idle.complete/4/ours": [1, 1, 1],
       "idle.complete/4/cometbft": [1, 0, 1],
     };
     expect(described(COST, samples)).toEqual([
       "4 validators: cost: 20 ms (CometBFT: 100)",
-      "4 validators: ratio: 0.2",
+      "4 validators: ratio: 0.173 (0.08 to 0.267)",
       "4 validators: complete idle runs: 5 (MISSED, target: 6)",
     ]);
   });
@@ -49,11 +49,20 @@ describe("the figures of a trial", () => {
     expect(described(rate, { "x/4/cometbft": [100] })[1]).toContain("not measured (MISSED");
   });
 
+  it("miss if CometBFT ran at a limit of the load", () => {
+    const window = { what: "window", theirs: { what: "theirs", target: atMost(9) } };
+    expect(described(window, { "x/4/cometbft": [10] })[1]).toContain("theirs: 10 (MISSED");
+  });
+
   it("count the worst run for failures", () => {
     const lost = { what: "lost", target: exactly(0), isFailureCount: true };
     expect(described(lost, { "x/4/ours": [0, 1, 0] })[0]).toContain("lost: 1 (MISSED");
     expect(described(lost, {})[0]).toContain("not measured (MISSED");
   });
+});
+
+it("alternates the order within pairs", () => {
+  expect([0, 1, 2].flatMap((pair) => orderIn(pair, ["a", "b"])).join("")).toBe("abbaab");
 });
 
 it("appends runs to the earlier ones of what was measured again", () => {

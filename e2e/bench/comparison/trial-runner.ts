@@ -1,5 +1,5 @@
-// Runs trials: for each size the programs in turn, several times, so that a machine that is slower for a while is
-// slower for both. A run that fails is counted, and the others go on. Each program is built when it is first needed.
+// Runs trials: for each size several pairs with one run of each program, so that a machine that is slower for a while
+// is slower for both. A run that fails is counted, and the others go on. Each program is built when it is first needed.
 
 import { reasonOf } from "../../tools/coded-error.ts";
 import { compiledDaemon } from "../../tools/processes/compiled-daemon.ts";
@@ -9,12 +9,23 @@ import { Capacities } from "./capacities.ts";
 import { type Application, type Contender, chainsFor } from "./chain.ts";
 import { cometbft } from "./cometbft.ts";
 import { programOf } from "./cometbft-program.ts";
-import { appendSamples, completionOf, figuresOf, resultsOf, sampleKey } from "./samples.ts";
+import {
+  appendSamples,
+  completionOf,
+  figuresOf,
+  orderIn,
+  resultsOf,
+  sampleKey,
+} from "./samples.ts";
 import { timecoin } from "./timecoin.ts";
 import type { Trial, TrialRun, Values } from "./trial.ts";
 
 export const DEFAULT_SECONDS = 30;
-export const DEFAULT_REPEATS = 3;
+const DEFAULT_REPEATS = 3;
+
+/** The runs of each program that the figures of these trials need. */
+export const repeatsOf = (trials: readonly Trial[]): number =>
+  Math.max(...trials.map(({ repeats = DEFAULT_REPEATS }) => repeats));
 
 export interface Extent {
   /** Instead of each trial's own sizes. */
@@ -111,8 +122,14 @@ export class TrialRunner {
     return (extent.validators ?? trial.validators).flatMap((validators) => {
       const coins = extent.coins ?? chainsFor(validators);
       const shared = { trial, validators, seconds, txPerSec, coins, capacities: this.#capacities };
+      const done =
+        this.#options.earlier?.[sampleKey(completionOf(trial), validators, "ours")] ?? [];
       return repeats.flatMap((repeat) =>
-        contenders.map((contender) => ({ ...shared, contender, repeat })),
+        orderIn(done.length + repeat, contenders).map((contender) => ({
+          ...shared,
+          contender,
+          repeat,
+        })),
       );
     });
   }
@@ -126,7 +143,12 @@ export class TrialRunner {
   }
 
   async #measure(run: Run): Promise<Values> {
-    const values = await this.#progress.step("bench", stepOf(run), () => run.trial.measure(run));
+    const { trial } = run;
+    const contenders = await this.#contendersOf(trial);
+    const values = await this.#progress.step("bench", stepOf(run), async () => {
+      for (const contender of contenders) await trial.prepare?.({ ...run, contender });
+      return await trial.measure(run);
+    });
     const missing = Object.keys(values).filter((name) => !Number.isFinite(values[name]));
     if (missing.length > 0) {
       throw new Error(`too little became final to measure ${missing.join(", ")}`);

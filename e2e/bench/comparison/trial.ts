@@ -14,8 +14,10 @@ export interface Quantity {
   /** It counts failures: the worst run counts instead of the median, and the machine's speed is no excuse. */
   readonly isFailureCount?: boolean;
   readonly target?: Targets;
-  /** The figure of our value as a multiple of CometBFT's. */
+  /** The figure of our value as a multiple of CometBFT's: the median of the pairs of runs. */
   readonly ratio?: { readonly what: string; readonly target: Targets };
+  /** A figure of CometBFT's value, which must meet its target for the comparison to be fair. */
+  readonly theirs?: { readonly what: string; readonly target: Targets };
 }
 
 export interface TrialRun extends CapacityRun {
@@ -32,6 +34,10 @@ export interface Trial {
   readonly validators: readonly number[];
   /** The application with which CometBFT runs it; the kvstore if absent. */
   readonly peer?: Application | "none";
+  /** Runs of each program that a figure needs, if more than usual. */
+  readonly repeats?: number;
+  /** Called for both programs before a run, so that work which is done once never separates the runs of a pair. */
+  prepare?(run: TrialRun): Promise<unknown>;
   readonly quantities: Readonly<Record<string, Quantity>>;
   /** A value for each quantity. Further values are only printed. */
   measure(run: TrialRun): Promise<Values>;

@@ -2,8 +2,10 @@
 // transactions sent and not yet final cannot build up a backlog, so the rate that it sees is sustained. A window that
 // is too small leaves the network idle, and one that is too large may slow it down. Pure.
 
-/** A step must gain this much for the search to go on. */
+/** A step gains if its rate is this many times the best one so far. */
 const WORTH_A_STEP = 1.05;
+/** Steps in a row without a gain that end a direction. One alone may be noise. */
+const STEPS_WITHOUT_GAIN = 2;
 
 export interface WindowRange {
   readonly least: number;
@@ -12,23 +14,25 @@ export interface WindowRange {
 }
 
 /**
- * Doubles the window while the rate gains 5 %. If the first doubling lowers the rate, it halves the first window in
- * the same way. Returns the window with the highest rate.
+ * Doubles the window until two steps in a row gain less than 5 %. If no doubling has gained, it halves the first window
+ * in the same way. Returns the windows that it tried, the fastest first.
  */
-export async function bestWindow(
+export async function rankWindows(
   { least, first, most }: WindowRange,
   rateAt: (window: number) => Promise<number>,
-): Promise<number> {
-  let best = { window: first, rate: await rateAt(first) };
-  const climb = async (next: (window: number) => number): Promise<void> => {
-    for (let window = next(best.window); window !== best.window; window = next(window)) {
-      const rate = await rateAt(window);
-      const isGain = rate >= WORTH_A_STEP * best.rate;
-      if (rate > best.rate) best = { window, rate };
-      if (!isGain || best.window !== window) return;
+): Promise<readonly number[]> {
+  const rates = new Map([[first, await rateAt(first)]]);
+  const gains = async (next: (window: number) => number): Promise<boolean> => {
+    let [hasGained, misses] = [false, 0];
+    for (let at = next(first); !rates.has(at) && misses < STEPS_WITHOUT_GAIN; at = next(at)) {
+      const rate = await rateAt(at);
+      if (rate > WORTH_A_STEP * Math.max(...rates.values())) [hasGained, misses] = [true, 0];
+      else misses++;
+      rates.set(at, rate);
     }
+    return hasGained;
   };
-  await climb((window) => Math.min(most, 2 * window));
-  if (best.window === first) await climb((window) => Math.max(least, Math.floor(window / 2)));
-  return best.window;
+  if (!(await gains((window) => Math.min(most, 2 * window))))
+    await gains((window) => Math.max(least, Math.floor(window / 2)));
+  return [...rates].toSorted(([, a], [, b]) => b - a).map(([window]) => window);
 }
