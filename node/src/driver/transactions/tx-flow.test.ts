@@ -2,6 +2,7 @@
 
 import { frameTypeOf } from "@timecoin/protocol/codec/frames";
 import { txidOf } from "@timecoin/protocol/crypto/ids";
+import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { Transaction } from "@timecoin/protocol/types/chain";
 import type { CounterName } from "@timecoin/protocol/types/metrics";
 import { describe, expect, it } from "vitest";
@@ -83,6 +84,25 @@ describe("under a flood", () => {
     for (const tx of [...payments.slice(0, 199), urgent]) entry.node.driver.submit(tx);
     network.until("it is final", () => heightOf(entry, urgent) !== undefined);
     expect(entry.height - before).toBeLessThanOrEqual(2);
+  });
+
+  it("a leader that is slow to store the previous block keeps its round", () => {
+    const world = scene();
+    const { network } = world;
+    const { store } = network.at(3);
+    const commit = store.commit.bind(store);
+    store.commit = (blocks, done) => {
+      const { context } = network.at(3).node.driver.core;
+      const leadsNext = leaderOf({ ...context, height: context.height + 1 }, 0) === context.self;
+      network.clock.startTimer(leadsNext ? 800 : 0, () => commit(blocks, done));
+    };
+    const before = network.at(0).commits.length;
+    flood(world, [network.at(3)]);
+    const rounds = network
+      .at(0)
+      .commits.slice(before)
+      .map(({ certificate }) => certificate.round);
+    expect(new Set(rounds)).toEqual(new Set([0]));
   });
 
   it("dead leaders are left out", () => {
