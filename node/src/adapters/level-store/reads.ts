@@ -16,7 +16,7 @@ export type { LevelDatabase };
  * each table overlaps all others, and the work of compaction falls as tables get fewer and larger.
  * A second buffer fills while the first is written. write-buffer.ts keeps it small without load.
  */
-const WRITE_BUFFER_BYTES = 24 * 1024 * 1024;
+const WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
 /** LevelDB's block cache. Outputs and balances have their own (unspent-outputs.ts). */
 const CACHE_BYTES = 8 * 1024 * 1024;
 
