@@ -100,6 +100,24 @@ it("serves clients in rotation, and the calls of each in the order of asking", a
   expect(ran).toEqual(["a1", "a2", "b1", "c1", "a3", "b2", "a4"]);
 });
 
+it.each([
+  { slowdown: 1, calls: 25 },
+  { slowdown: 5, calls: 10 },
+])("admits $calls payments in a slice with 1/$slowdown of a core", async ({ slowdown, calls }) => {
+  let ran = 0;
+  const turns = new CallScheduler(
+    () => ran,
+    () => slowdown * ran,
+  );
+  const inFirstSlice = new Promise((resolve) => setImmediate(() => resolve(ran)));
+  const pay = (): void => {
+    ran++;
+    turns.lengthenSlice();
+  };
+  await Promise.all(Array.from({ length: 30 }, () => turns.run("a", pay, false)));
+  expect(await inFirstSlice).toBe(calls);
+});
+
 it("reads the CPU time again only when half a millisecond has passed", () => {
   let nowMs = 0;
   const cpuMs = sampled(

@@ -14,19 +14,24 @@ const SLICE_MS = 5;
  * bounds them. With short slices, consensus would leave them too little time to fill its blocks.
  */
 const PAYING_SLICE_MS = 25;
+/** On a shared machine, that much CPU time may take longer than a round. So the longer slice also ends by the clock. */
+const PAYING_CLOCK_MS = 50;
 
 type Start = () => void;
 
 export class CallScheduler {
   readonly #cpuMs: () => number;
+  readonly #monotonicMs: () => number;
   /** Queued calls by client; the next client to be served comes first. */
   readonly #waiting = new Map<string, Start[]>();
   #isBusy = false;
   /** When the first call of this event loop iteration started; undefined if none has. */
   #sliceStartMs: number | undefined;
   #sliceMs = SLICE_MS;
+  #sliceClockMs = 0;
 
-  constructor(cpuMs: () => number) {
+  constructor(cpuMs: () => number, monotonicMs = cpuMs) {
+    this.#monotonicMs = monotonicMs;
     this.#cpuMs = cpuMs;
   }
 
@@ -53,7 +58,8 @@ export class CallScheduler {
 
   /** A payment was admitted in this slice. */
   lengthenSlice(): void {
-    this.#sliceMs = PAYING_SLICE_MS;
+    const isOverdue = this.#monotonicMs() - this.#sliceClockMs >= PAYING_CLOCK_MS;
+    this.#sliceMs = isOverdue ? SLICE_MS : PAYING_SLICE_MS;
   }
 
   #turnOf(client: string): Promise<void> {
@@ -83,6 +89,7 @@ export class CallScheduler {
     const nowMs = this.#cpuMs();
     if (this.#sliceStartMs === undefined) {
       this.#sliceStartMs = nowMs;
+      this.#sliceClockMs = this.#monotonicMs();
       this.#sliceMs = SLICE_MS;
       setImmediate(() => {
         this.#sliceStartMs = undefined;
@@ -110,15 +117,18 @@ export function sampled(cpuMs: () => number, monotonicMs: () => number): () => n
 
 /** A few milliseconds' worth of the most expensive items, which are whole transactions. */
 const SLICE = 16;
+/** The same for their ids. On a busy node each slice waits for consensus, and all other calls wait with it. */
+export const ID_SLICE = 1_024;
 
 /** Maps a list that can have thousands of items, yielding to the event loop between slices. */
 export async function mapInSlices<T, R>(
   items: readonly T[],
   map: (item: T) => R,
+  slice = SLICE,
 ): Promise<readonly R[]> {
   const mapped: R[] = [];
   for (const [index, item] of items.entries()) {
-    if (index > 0 && index % SLICE === 0) await new Promise((resolve) => setImmediate(resolve));
+    if (index > 0 && index % slice === 0) await new Promise((resolve) => setImmediate(resolve));
     mapped.push(map(item));
   }
   return mapped;

@@ -1,6 +1,18 @@
-import { expect, it } from "vitest";
+import { TRANSACTION } from "@timecoin/protocol/test/sample-messages";
+import { expect, it, vi } from "vitest";
 import { FakeNode } from "../../test/fake-node.ts";
 import { RecentBlocks } from "./recent-blocks.ts";
+
+it("keeps only two large blocks", () => {
+  const node = new FakeNode();
+  node.commit([]);
+  const transactions = Array.from({ length: 2_001 }, () => TRANSACTION);
+  const [large] = node.blocks.map((one) => ({ ...one, block: { ...one.block, transactions } }));
+  const read = vi.fn((_height: number) => large);
+  const recent = new RecentBlocks(read);
+  for (const height of [1, 2, 1, 3, 1]) recent.block(height);
+  expect(read.mock.calls.flat()).toEqual([1, 2, 3, 1]);
+});
 
 it("decodes a block once, and keeps few blocks for few commits", () => {
   const node = new FakeNode();

@@ -4,6 +4,8 @@
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 
 const MAX_BLOCKS = 4;
+/** In the blocks before the two read last. A decoded payment takes over a kilobyte. */
+const MAX_OLDER_TXS = 2_000;
 const KEPT_COMMITS = 8;
 
 export class RecentBlocks {
@@ -20,10 +22,17 @@ export class RecentBlocks {
     if (kept !== undefined) return kept.certified;
     const certified = this.#read(height);
     if (certified === undefined) return undefined;
-    const [oldest] = this.#kept.keys();
-    if (oldest !== undefined && this.#kept.size === MAX_BLOCKS) this.#kept.delete(oldest);
+    this.#makeSpace();
     this.#kept.set(height, { certified, commitsLeft: KEPT_COMMITS });
     return certified;
+  }
+
+  #makeSpace(): void {
+    let [blocks, txs] = [0, 0];
+    for (const [height, { certified }] of [...this.#kept].toReversed()) {
+      if (blocks > 0) txs += certified.block.transactions.length;
+      if (++blocks >= MAX_BLOCKS || txs > MAX_OLDER_TXS) this.#kept.delete(height);
+    }
   }
 
   committed(): void {

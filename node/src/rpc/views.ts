@@ -24,7 +24,7 @@ import { bondOfTier, TIERS } from "@timecoin/protocol/types/tiers";
 import type { Ejected } from "@timecoin/protocol/types/validator-state";
 import { changeView, RulesSchema } from "@timecoin/sdk/rules";
 import * as z from "zod";
-import { mapInSlices } from "./call-scheduler.ts";
+import { ID_SLICE, mapInSlices } from "./call-scheduler.ts";
 import { amountFields, hash, height } from "./method.ts";
 import type { NodeApi } from "./node-api.ts";
 import { storedBlock } from "./stored-block.ts";
@@ -216,9 +216,9 @@ export async function blockView(
     ...headerView(api, certified),
     size: blockSizeBytes(certified.block),
     tx: [
-      ...(await mapInSlices(transactions, (transaction) =>
-        isWhole ? transactionView(api, transaction) : toHex(txidOf(transaction.body)),
-      )),
+      ...(isWhole
+        ? await mapInSlices(transactions, (transaction) => transactionView(api, transaction))
+        : await mapInSlices(transactions, ({ body }) => toHex(txidOf(body)), ID_SLICE)),
     ],
   };
 }
