@@ -6,7 +6,7 @@ import { numberTable } from "@timecoin/node/internal/rpc/error-numbers";
 import type { RpcMethod } from "@timecoin/node/internal/rpc/method";
 import { RPC_METHODS } from "@timecoin/node/internal/rpc/method-table";
 import { openRpcDocument } from "@timecoin/node/internal/rpc/open-rpc";
-import { SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/payment-queue";
+import { EARLY_RETRY_MS, SLOT_CHARACTERS } from "@timecoin/node/internal/rpc/payment-queue";
 import { MAX_BODY_VALUES } from "@timecoin/node/internal/rpc/raw-ids";
 import { LEAST_WAITING } from "@timecoin/node/internal/rpc/request-limits";
 import { RESPONSE_LIMITS } from "@timecoin/node/internal/rpc/response-buffer";
@@ -70,9 +70,9 @@ Limits that name a key can be [configured](config.md). The others are fixed. [Pu
 | size of a response, or of a batch's responses | ${RESPONSE_LIMITS.maxResponseBytes / MIB} MiB, else \`RPC_ANSWER_TOO_LARGE\` |
 | unread responses | ${RESPONSE_LIMITS.maxPendingBytes / MIB} MiB, and for one client as much as is free, else \`RPC_BUSY\` |
 | calls that wait for a transaction, in total and per client | half of \`rpc.maxConnections\` but at least ${LEAST_WAITING}, \`rpc.maxPerAddress\`, else \`RPC_BUSY\` |
-| time that a request's payments wait for the admission window | \`rpc.admissionWaitMs\`, then \`RPC_BUSY\` |
+| time that a request's payments wait for the admission window | \`rpc.admissionWaitMs\`, then \`RPC_BUSY\`. Twice that, but at most ${EARLY_RETRY_MS / SECOND_MS} s more, if it comes before the \`retryAfterMs\` of its connection's last refusal |
 | requests that wait for the window, in total and per client | a quarter of \`rpc.maxConnections\`, half of \`rpc.maxPerAddress\`, else \`RPC_BUSY\`. Each started ${SLOT_CHARACTERS / 1024} KiB of a body counts as one |
-| a connection whose payments were refused without a wait is not read for | ${PAUSE_LIMITS.requestMs} ms plus ${PAUSE_LIMITS.callMs} ms a payment, after the pauses of other connections; at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s. Behind a trusted proxy, the response is delayed instead, as is every refusal of a client beyond its share |
+| a connection whose payments were refused without a wait is not read for | ${PAUSE_LIMITS.requestMs} ms plus ${PAUSE_LIMITS.callMs} ms a payment, after the pauses of other connections; at most ${PAUSE_LIMITS.maxMs / SECOND_MS} s, and always that long if the queue was full. Behind a trusted proxy, and for a connection's first request, the response is delayed instead, as is every refusal of a client beyond its share |
 
 Calls run one at a time, also within a batch, and clients take turns. Each call is followed by a pause of the same length, so RPC uses at most about half of the processor. The operations and admin listeners each keep ${maxConnections} connections open, and ${maxPerAddress} per address.
 `;

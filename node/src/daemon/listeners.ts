@@ -99,8 +99,8 @@ function rpcAppOf({ config, log, ...options }: RpcOptions): RequestListener {
     log: log.child({ part: "rpc" }),
     monotonicMs,
     cpuMs: threadCpuMs,
-    slowDown: (socket, refusedCalls) => paused.pause(socket, refusedCalls),
-    delay: (refusedCalls) => paused.delay(refusedCalls),
+    slowDown: (socket, refusedCalls, isFlood) => paused.pause(socket, refusedCalls, isFlood),
+    delay: (refusedCalls, isFlood) => paused.delay(refusedCalls, isFlood),
   });
 }
 

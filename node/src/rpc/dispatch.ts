@@ -41,7 +41,9 @@ export interface RequestContext extends CallContext {
   /** The client sends its batches as 2.0, but expects an array whose responses all have `error`, as in 1.x. */
   readonly readsBatchesAsVersion1?: boolean;
   /** Called for payments that are refused with RPC_BUSY. */
-  readonly onBusy?: (retryAfterMs: number, calls: number) => void;
+  readonly onBusy?: (retryAfterMs: number, calls: number, reason: BusyReason) => void;
+  /** Called before a method that pays is run. */
+  readonly onPayment?: () => void;
 }
 
 /** A request body while its calls run. */
@@ -139,6 +141,7 @@ async function replyTo(call: Call, options: DispatchOptions): Promise<Reply> {
     api.paymentQueue.refuse(context.ticket, obstacle);
     return busyReply(call, obstacle, api);
   }
+  if (method.skipsQueue !== undefined) context.onPayment?.();
   const { pendingBytes } = api.admission;
   const outcome =
     obstacle === undefined
@@ -165,7 +168,8 @@ function refusePayments(
 ): RpcErrorObject {
   const retryAfterMs = Math.ceil(api.admission.retryAfterMs());
   api.paymentQueue.countRefusals(reason, calls);
-  context.onBusy?.(retryAfterMs, calls);
+  api.paymentQueue.expectRetry(context.ticket, retryAfterMs);
+  context.onBusy?.(retryAfterMs, calls, reason);
   return busyError(BUSY_MESSAGES[reason], retryAfterMs);
 }
 

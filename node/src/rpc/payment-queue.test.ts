@@ -127,6 +127,25 @@ it("refuses after the wait with a time to retry, and never admits that payment",
   ]);
 });
 
+it.each([
+  { afterMs: 1_400, waitMs: 4_000 },
+  { afterMs: 1_500, waitMs: 2_000 },
+])(
+  "holds a retry after $afterMs of 1500 ms for $waitMs ms, unless it pays more",
+  async ({ afterMs, waitMs }) => {
+    node.skipsQueue = (transaction) => numberOf(transaction) === 2;
+    const own = connect("a");
+    await Promise.all([own.send(1), pass(2_000)]);
+    await pass(afterMs);
+    expect(await own.send(2)).toBe("ok");
+    const again = own.send(1);
+    await pass(waitMs - 100);
+    expect(api.paymentQueue.size).toBe(1);
+    await pass(100);
+    expect(await again).toBe("RPC_BUSY");
+  },
+);
+
 it("lets a batch wait once, refuses its remaining payments, and runs its other calls", async () => {
   const sent = connect("a").codes([pay(1), pay(2), { method: "uptime" }, pay(3)]);
   await pass(1_500);

@@ -3,7 +3,8 @@
 //   that is not trusted count as one. A turn is one payment.
 // - The payments of a connection keep their order. If one is refused, so are all that wait behind
 //   it, which might spend its outputs.
-// - A request waits at most `maxWaitMs`, however many payments it holds.
+// - A request waits at most `maxWaitMs`, however many payments it holds. One that ignores its
+//   connection's time to retry waits longer, because each refusal brings the next request.
 // - One payment is let through at a time, so the window is checked again after each.
 // - A full queue refuses whoever asks for most, so a flood cannot keep a modest client out.
 
@@ -13,6 +14,8 @@ import type { Metrics } from "../ports.ts";
 export const SLOT_CHARACTERS = 64 * 1024;
 /** How often the queue looks for expired requests and closed connections, while it is not empty. */
 const SWEEP_MS = 100;
+/** A request that comes before its time to retry waits twice as long, but at most this much longer. */
+export const EARLY_RETRY_MS = 2_000;
 
 export type BusyReason = "full" | "timeout" | "disconnected" | "stopping" | "buffer";
 
@@ -54,6 +57,8 @@ export class PaymentQueue {
   readonly #clients = new Map<string, Client>();
   /** Body characters that each connection has brought to the queue since it was last empty. */
   #demand = new WeakMap<AbortSignal, number>();
+  /** The last refusal on each connection. A proxy's connection also carries other addresses. */
+  readonly #retries = new WeakMap<AbortSignal, { address: string; atMs: number }>();
   /** The request whose payment is being admitted. */
   #served: Ticket | undefined;
   #slots = 0;
@@ -116,11 +121,23 @@ export class PaymentQueue {
     this.#options.metrics.count("rpc_payments_refused_total", { reason }, calls);
   }
 
+  /** The client of a refused request should not send again for this long. */
+  expectRetry({ address, connection }: Ticket, afterMs: number): void {
+    this.#retries.set(connection, { address, atMs: this.#options.monotonicMs() + afterMs });
+  }
+
+  #waitMsOf({ address, connection }: Ticket, nowMs: number): number {
+    const { maxWaitMs } = this.#options;
+    const retry = this.#retries.get(connection);
+    const isEarly = retry?.address === address && nowMs < retry.atMs;
+    return maxWaitMs + (isEarly ? Math.min(maxWaitMs, EARLY_RETRY_MS) : 0);
+  }
+
   #join(ticket: Ticket): void {
-    const { maxWaitMs, monotonicMs, stopping } = this.#options;
+    const { monotonicMs, stopping } = this.#options;
     const { address, connection, bodyCharacters } = ticket;
     const nowMs = monotonicMs();
-    ticket.deadlineMs ??= nowMs + maxWaitMs;
+    ticket.deadlineMs ??= nowMs + this.#waitMsOf(ticket, nowMs);
     this.#demand.set(connection, this.#demandOf(connection) + bodyCharacters);
     if (stopping.aborted) return refuse(ticket, "stopping");
     if (ticket.deadlineMs <= nowMs) return refuse(ticket, "timeout");

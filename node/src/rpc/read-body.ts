@@ -32,6 +32,9 @@ function isPlainText({ headers }: IncomingMessage): boolean {
   return encoding === "identity" && UTF8.test(charset);
 }
 
+const joined = (chunks: readonly Buffer[]): Buffer =>
+  (chunks.length === 1 ? chunks[0] : undefined) ?? Buffer.concat(chunks);
+
 export class BodyReader {
   readonly #limits: BodyLimits;
   /** Those that are not dropped, oldest first. */
@@ -49,21 +52,24 @@ export class BodyReader {
       return { refused: "tooLarge" };
     const reading: Reading = { client, chunks: [], sizeBytes: 0 };
     this.#readings.add(reading);
-    try {
-      // Keep the socket open if the body is too large: the error response needs it.
-      const parts: AsyncIterable<Buffer> = request.iterator({ destroyOnReturn: false });
-      for await (const chunk of parts) {
-        if (reading.sizeBytes + chunk.length > maxBodyBytes) return { refused: "tooLarge" };
-        this.#grow(reading, chunk);
-      }
-      if (!this.#readings.has(reading)) return { refused: "busy" };
-      const body = Buffer.concat(reading.chunks);
-      return isUtf8(body) ? { text: body.toString("utf8") } : { refused: "notPlainText" };
-    } catch {
-      return { refused: "gone" };
-    } finally {
-      this.#drop(reading);
-    }
+    const refused = await this.#receive(request, reading);
+    const body = refused ?? (this.#readings.has(reading) ? joined(reading.chunks) : "busy");
+    this.#drop(reading);
+    if (typeof body === "string") return { refused: body };
+    return isUtf8(body) ? { text: body.toString("utf8") } : { refused: "notPlainText" };
+  }
+
+  /** Resolves at the end of the body. Plain listeners cost a fraction of a stream's iterator. */
+  #receive(request: IncomingMessage, reading: Reading): Promise<"tooLarge" | "gone" | undefined> {
+    return new Promise((resolve) => {
+      if (request.destroyed) resolve("gone");
+      request.on("data", (chunk: Buffer) => {
+        if (reading.sizeBytes + chunk.length > this.#limits.maxBodyBytes) resolve("tooLarge");
+        else this.#grow(reading, chunk);
+      });
+      request.on("end", () => resolve(undefined));
+      request.on("close", () => resolve("gone"));
+    });
   }
 
   #grow(reading: Reading, chunk: Buffer): void {

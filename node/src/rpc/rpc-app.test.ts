@@ -9,7 +9,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { FakeNode, fakeHash } from "../../test/fake-node.ts";
 import { RecordedMetrics } from "../../test/recorded-metrics.ts";
 import { type HttpListener, listenHttp } from "../adapters/http/http-server.ts";
-import { PausedConnections } from "../adapters/http/paused-connections.ts";
+import { OneRequestATurn } from "../adapters/http/one-request-a-turn.ts";
 import { REMEMBER_MS, Refusals } from "./refusals.ts";
 import { ResponseBuffer } from "./response-buffer.ts";
 import { createRpcApp, type RpcAppOptions } from "./rpc-app.ts";
@@ -21,6 +21,7 @@ let nowMs: number;
 let crashes: InvariantError[];
 let metrics: RecordedMetrics;
 let refusals: Refusals;
+let resume: () => void;
 
 beforeEach(() => start());
 
@@ -31,7 +32,7 @@ async function start(more: Partial<RpcAppOptions> = {}): Promise<void> {
   isReady = true;
   const ignore = (): void => {};
   nowMs = 0;
-  const paused = new PausedConnections(() => nowMs);
+  resume = ignore;
   refusals = new Refusals({ metrics, log: { warn: ignore }, monotonicMs: () => nowMs });
   const app = createRpcApp({
     refusals,
@@ -44,7 +45,11 @@ async function start(more: Partial<RpcAppOptions> = {}): Promise<void> {
     maxWaiting: 1,
     maxReadingBytes: 2_000,
     monotonicMs: () => nowMs,
-    slowDown: (socket, refusedCalls) => paused.pause(socket, refusedCalls),
+    slowDown: (socket) => {
+      if (!(socket instanceof OneRequestATurn)) return;
+      socket.setPaused(true);
+      resume = () => socket.setPaused(false);
+    },
     cpuMs: () => performance.now(),
     crash: (error) => crashes.push(error),
     ...more,
@@ -209,17 +214,40 @@ const requestOf = (body: string): string =>
 it("sends Retry-After with RPC_BUSY, and reads that connection again only in its turn", async () => {
   node.windowTxs = 0;
   node.stopping.abort();
-  const head = vi.spyOn(node.api, "head");
   const socket = connect(listener.port, "127.0.0.1");
   onTestFinished(() => void socket.destroy());
+  socket.write(requestOf(CALL));
+  await once(socket, "data");
+  const head = vi.spyOn(node.api, "head");
   socket.write(requestOf(PAYMENT));
   expect(String(await once(socket, "data"))).toMatch(/^HTTP\/1.1 200 .*retry-after: 2\r\n/s);
   await new Promise((written) => socket.write(requestOf(CALL), written));
   expect((await post(CALL)).status).toBe(200);
   expect(head).toHaveBeenCalledTimes(1);
-  nowMs += 1_000;
+  resume();
   expect(String(await once(socket, "data"))).not.toContain("retry-after");
   expect(head).toHaveBeenCalledTimes(2);
+});
+
+it("holds back a flood on new connections, and serves reads and higher fees of its address", async () => {
+  const held = Promise.withResolvers<void>();
+  const delay = vi.fn(() => held.promise);
+  await listener.close(0);
+  await start({ delay, maxConnections: 100, maxPerAddress: 5 });
+  node.windowTxs = 0;
+  const flood = [];
+  for (let sent = 1; sent <= 10; sent++) {
+    flood.push(post(PAYMENT));
+    await expect.poll(() => node.api.paymentQueue.size + delay.mock.calls.length).toBe(sent);
+  }
+  expect(delay).toHaveBeenLastCalledWith(1, true);
+  expect((await post(CALL)).reply).toHaveProperty("result");
+  node.skipsQueue = () => true;
+  expect((await post(PAYMENT)).reply).toHaveProperty("result");
+  held.resolve();
+  node.stopping.abort();
+  for (const refused of await Promise.all(flood))
+    expect(refused).toMatchObject({ status: 200, reply: { id: 1, error: { code: -12 } } });
 });
 
 it("drops the waiting payments of a connection that closes, also pipelined ones", async () => {
@@ -302,7 +330,7 @@ describe("behind a proxy", () => {
     node.windowTxs = 0;
     node.stopping.abort();
     expect(await post(PAYMENT, from(1))).toMatchObject({ reply: { error: { code: -12 } } });
-    expect([slowDown.mock.calls, delay.mock.calls]).toEqual([[], [[1]]]);
+    expect([slowDown.mock.calls, delay.mock.calls]).toEqual([[], [[1, false]]]);
   });
 
   it("leaves response bytes to others while one client does not read", () => {

@@ -25,13 +25,13 @@ export interface RpcAppOptions extends Omit<DispatchOptions, "turns">, RequestLi
   readonly cpuMs: () => number;
   /** Addresses and ranges of the proxies whose X-Forwarded-For names the client. */
   readonly trustedProxies?: readonly string[];
-  /** Stops reading a connection for a while, after payments on it were refused without a wait. */
-  readonly slowDown?: (socket: Socket, refusedCalls: number) => void;
+  /** Stops reading a connection for a while, after payments on it were refused without a wait, or by a full queue (`isFlood`). */
+  readonly slowDown?: (socket: Socket, refusedCalls: number, isFlood: boolean) => void;
   /**
    * The response to a client beyond its share waits for it, so that repeating at once does not crowd out the others.
-   * For a client behind a proxy, it also takes the place of `slowDown`.
+   * It also takes the place of `slowDown` if the client's next request may come on another connection.
    */
-  readonly delay?: (refusedCalls: number) => Promise<void>;
+  readonly delay?: (refusedCalls: number, isFlood?: boolean) => Promise<void>;
   /** Exits the process on a broken invariant. */
   readonly crash: (error: InvariantError) => void;
 }
@@ -128,43 +128,86 @@ interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly client: Client;
-  readonly body: string;
   readonly signal: AbortSignal;
+  /** The client has sent an earlier request on this connection, and has it to itself. */
+  readonly keepsConnection: boolean;
 }
 
-async function serve(
-  { request, response, client, body, signal }: Exchange,
-  admitted: Admitted,
-  options: RpcAppOptions & DispatchOptions,
-): Promise<void> {
-  const { monotonicMs } = options;
-  const { buffer, takeWaitingSlot } = admitted;
-  whenOver(response, signal, () => buffer.end());
-  const startMs = monotonicMs();
-  const busy = { calls: 0, retryAfterMs: RETRY_MS };
-  const context: RequestContext = {
+/** What became of a request's payments. */
+interface Payments {
+  refused: number;
+  retryAfterMs: number;
+  isQueueFull: boolean;
+  hasAnyRun: boolean;
+}
+
+function contextOf(
+  { request, client, signal }: Exchange,
+  { buffer, takeWaitingSlot }: Admitted,
+  payments: Payments,
+): RequestContext {
+  return {
     client: client.key,
     signal,
     takeWaitingSlot,
     buffer,
     readsBatchesAsVersion1: request.headers["user-agent"]?.startsWith(AUTH_SERVICE_PROXY) === true,
-    onBusy: (retryAfterMs, calls) => {
-      busy.calls += calls;
-      busy.retryAfterMs = retryAfterMs;
+    onPayment: () => {
+      payments.hasAnyRun = true;
+    },
+    onBusy: (retryAfterMs, calls, reason) => {
+      payments.refused += calls;
+      payments.retryAfterMs = retryAfterMs;
+      payments.isQueueFull = reason === "full";
     },
   };
-  const text = await dispatch(body, context, options);
-  const limitedBy = admitted.limitedBy();
-  if (busy.calls > 0 || limitedBy !== undefined)
-    response.setHeader("retry-after", Math.ceil(busy.retryAfterMs / 1_000));
-  if (busy.calls > 0 && monotonicMs() - startMs < QUICK_REFUSAL_MS) {
-    if (client.isProxied) await options.delay?.(busy.calls);
-    else options.slowDown?.(request.socket, busy.calls);
-  } else if (limitedBy === "client") await options.delay?.(1);
+}
+
+async function respondAfter(
+  delay: Promise<void> | undefined,
+  text: string | undefined,
+  { response, signal }: Exchange,
+  { buffer }: Admitted,
+): Promise<void> {
+  if (delay !== undefined) await delay;
   // Nobody will read the response, so its share is not released by sending it.
   if (signal.aborted) buffer.end();
   if (text !== undefined) send(response, 200, text);
   else if (!response.destroyed) response.writeHead(204).end();
+}
+
+/** Resolves when the request no longer needs its slot or its body. */
+async function serve(
+  body: string,
+  exchange: Exchange,
+  admitted: Admitted,
+  options: RpcAppOptions & DispatchOptions,
+): Promise<void> {
+  const { request, response, signal, keepsConnection } = exchange;
+  const { monotonicMs, delay, slowDown } = options;
+  whenOver(response, signal, () => admitted.buffer.end());
+  const startMs = monotonicMs();
+  const payments = { refused: 0, retryAfterMs: RETRY_MS, isQueueFull: false, hasAnyRun: false };
+  const text = await dispatch(body, contextOf(exchange, admitted, payments), options);
+  const { refused, retryAfterMs, isQueueFull, hasAnyRun } = payments;
+  const limitedBy = admitted.limitedBy();
+  if (refused > 0 || limitedBy !== undefined)
+    response.setHeader("retry-after", Math.ceil(retryAfterMs / 1_000));
+  const isQuick = refused > 0 && monotonicMs() - startMs < QUICK_REFUSAL_MS;
+  if (isQuick && !keepsConnection) {
+    const sent = respondAfter(delay?.(refused, isQueueFull), text, exchange, admitted);
+    if (hasAnyRun) return await sent;
+    // Nothing was paid, so the listener may send a 429 instead if it needs the socket. The slot is free for reads.
+    response.statusCode = 429;
+    return undefined;
+  }
+  if (keepsConnection && (isQuick || isQueueFull)) slowDown?.(request.socket, refused, isQueueFull);
+  return await respondAfter(
+    limitedBy === "client" ? delay?.(1) : undefined,
+    text,
+    exchange,
+    admitted,
+  );
 }
 
 /** The RPC application, for listenHttp. */
@@ -176,12 +219,13 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
   const limits = new RequestLimits(options);
   const dispatchOptions = {
     ...options,
-    turns: new CallScheduler(sampled(options.cpuMs, monotonicMs)),
+    turns: new CallScheduler(sampled(options.cpuMs, monotonicMs), monotonicMs),
   };
 
   // A request takes its slot once it is read. So a trickling body holds none, and a refusal leaves nothing unread.
   const post = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const client = clients.of(request);
+    const keepsConnection = !client.isProxied && SIGNALS.has(request.socket);
     const signal = signalOf(request.socket);
     const body = await bodies.read(request, client.key);
     if ("refused" in body) {
@@ -199,8 +243,8 @@ export function createRpcApp(options: RpcAppOptions): RequestListener {
       );
       return undefined;
     }
-    const exchange = { request, response, client, body: body.text, signal };
-    return await serve(exchange, admitted, dispatchOptions).finally(admitted.release);
+    const exchange = { request, response, client, signal, keepsConnection };
+    return await serve(body.text, exchange, admitted, dispatchOptions).finally(admitted.release);
   };
 
   return (request, response) => {

@@ -1,6 +1,7 @@
 // Slows down clients whose calls are refused. Their connections are not read for a while, so TCP
 // holds back what they send. The pauses follow each other, which bounds the time spent on refusals
-// however many connections cause them. One timer serves all connections.
+// however many connections cause them. A client that overflows the payment queue gets the longest
+// pause at once: a share of each node's time is too much if many nodes share a machine.
 
 import type { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -16,49 +17,38 @@ export const PAUSE_LIMITS = {
 
 export class PausedConnections {
   readonly #monotonicMs: () => number;
-  /** When each is read again, the earliest first. None stays longer than `maxMs`. */
-  readonly #untilMs = new Map<OneRequestATurn, number>();
+  /** The timer that resumes each. None runs longer than `maxMs`. */
+  readonly #timers = new WeakMap<OneRequestATurn, NodeJS.Timeout>();
   #lastUntilMs = 0;
-  #timer: NodeJS.Timeout | undefined;
 
   constructor(monotonicMs: () => number) {
     this.#monotonicMs = monotonicMs;
   }
 
-  /** @param connection the socket of a request that listenHttp has passed on. */
-  pause(connection: Duplex, refusedCalls: number): void {
+  /**
+   * @param connection the socket of a request that listenHttp has passed on.
+   * @param isFlood the longest pause applies. It does not lengthen those of others.
+   */
+  pause(connection: Duplex, refusedCalls: number, isFlood = false): void {
     if (!(connection instanceof OneRequestATurn) || connection.destroyed) return;
-    this.#extend(refusedCalls);
+    const pauseMs = this.#nextPauseMs(refusedCalls, isFlood);
     connection.setPaused(true);
-    this.#untilMs.delete(connection);
-    this.#untilMs.set(connection, this.#lastUntilMs);
-    if (this.#timer === undefined) this.#resumeDue();
+    clearTimeout(this.#timers.get(connection));
+    this.#timers.set(connection, setTimeout(() => connection.setPaused(false), pauseMs).unref());
   }
 
   /** A pause for a response to wait for. It spares the connection, on which a proxy sends the calls of others. */
-  async delay(refusedCalls: number): Promise<void> {
-    await sleep(this.#extend(refusedCalls), undefined, { ref: false });
+  async delay(refusedCalls: number, isFlood = false): Promise<void> {
+    await sleep(this.#nextPauseMs(refusedCalls, isFlood), undefined, { ref: false });
   }
 
   /** Adds a pause behind the others, and returns the time until it ends. */
-  #extend(refusedCalls: number): number {
+  #nextPauseMs(refusedCalls: number, isFlood: boolean): number {
     const { requestMs, callMs, maxMs } = PAUSE_LIMITS;
+    if (isFlood) return maxMs;
     const nowMs = this.#monotonicMs();
     const untilMs = Math.max(nowMs, this.#lastUntilMs) + requestMs + callMs * refusedCalls;
     this.#lastUntilMs = Math.min(untilMs, nowMs + maxMs);
     return this.#lastUntilMs - nowMs;
-  }
-
-  #resumeDue(): void {
-    const nowMs = this.#monotonicMs();
-    this.#timer = undefined;
-    for (const [connection, untilMs] of this.#untilMs) {
-      if (untilMs > nowMs) {
-        this.#timer = setTimeout(() => this.#resumeDue(), Math.ceil(untilMs - nowMs)).unref();
-        return;
-      }
-      this.#untilMs.delete(connection);
-      connection.setPaused(false);
-    }
   }
 }
