@@ -97,7 +97,7 @@ describe("under a flood", () => {
       network.clock.startTimer(leadsNext ? 800 : 0, () => commit(blocks, done));
     };
     const before = network.at(0).commits.length;
-    flood(world, [network.at(3)]);
+    flood(world, network.nodes);
     const rounds = network
       .at(0)
       .commits.slice(before)
