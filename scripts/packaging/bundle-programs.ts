@@ -28,6 +28,25 @@ const BUNDLE = {
 const DEFINE_REQUIRE =
   'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);';
 
+/**
+ * Loads built-in modules and addons with `require`. As imports, they would move to the top of the bundle, so every
+ * command would load all of them, with all their lazy exports.
+ */
+const REQUIRE_LATE: Plugin = {
+  name: "require-late",
+  setup(bundler) {
+    const namespace = "require-late";
+    bundler.onResolve(
+      { filter: new RegExp(`^(node:.*|${ADDONS.join("|")})$`) },
+      ({ path, kind }) =>
+        kind === "require-call" ? { path, external: true } : { path, namespace },
+    );
+    bundler.onLoad({ filter: /./, namespace }, ({ path }) => ({
+      contents: `module.exports = require(${JSON.stringify(path)});`,
+    }));
+  },
+};
+
 /** Puts the console's finished page in place of the module that builds it. */
 async function withBuiltPage(): Promise<{
   readonly plugins: Plugin[];
@@ -50,13 +69,11 @@ export async function bundlePrograms(outdir: string): Promise<string[]> {
   const { plugins, bundled } = await withBuiltPage();
   const { outputFiles, metafile } = await build({
     ...BUNDLE,
-    plugins,
+    plugins: [...plugins, REQUIRE_LATE],
     entryPoints: ENTRY_POINTS.map((path) => join(CHECKOUT, "node/src", path)),
     outdir,
     write: false,
     entryNames: "[name]",
-    splitting: true,
-    external: ADDONS,
     banner: { js: DEFINE_REQUIRE },
   });
   mkdirSync(outdir, { recursive: true });

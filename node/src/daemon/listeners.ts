@@ -132,19 +132,36 @@ async function openAdmin(
   controls: AdminControls,
   token: () => BearerToken,
 ): Promise<HttpListener> {
-  const { config, log, identity, faults, rpc, requestStop } = options;
-  // Loaded lazily: express is 1.2 MB of code that a node without an admin token does not need.
+  const { config, log, identity } = options;
+  let loading: Promise<RequestListener> | undefined;
+  const app: RequestListener = (request, response) => {
+    loading ??= loadAdminApp(options, controls, token);
+    loading
+      .then((loaded) => loaded(request, response))
+      .catch((cause: unknown) => {
+        log.error({ cause }, "the admin API could not be loaded");
+        response.destroy();
+      });
+  };
+  const { host, port } = config.admin;
+  return await listenHttp(app, { what: "admin", host, port, tls: identity.serverOptions() });
+}
+
+/** At the first request: express is 1.2 MB of code, which most nodes never need. */
+async function loadAdminApp(
+  { log, faults, rpc, requestStop }: ControlOptions,
+  controls: AdminControls,
+  token: () => BearerToken,
+): Promise<RequestListener> {
   const { createAdminApp } = await import("../ops/admin-app.ts");
   const { nodeWallet } = await import("./node-wallet.ts");
-  const app = createAdminApp({
+  return createAdminApp({
     rpc: rpcAppOf({ ...rpc, api: { ...rpc.api, wallet: nodeWallet(rpc), requestStop } }),
     controls,
     token,
     log: log.child({ part: "admin" }),
     addMore: faults && ((routes) => faults.addRoutes(routes)),
   });
-  const { host, port } = config.admin;
-  return await listenHttp(app, { what: "admin", host, port, tls: identity.serverOptions() });
 }
 
 interface ControlOptions {

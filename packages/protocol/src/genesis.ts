@@ -276,8 +276,11 @@ function checkParameters(file: ParsedPlan, validators: number, faults: string[])
 function allocationsOf(file: ParsedPlan, faults: string[]): GenesisAllocation[] {
   const allocations: GenesisAllocation[] = [];
   let sum = 0n;
+  // An account often has hundreds of coins.
+  const decoded = new Map<string, ReturnType<typeof decodeAddress>>();
   for (const [i, { address, amount }] of file.allocations.entries()) {
-    const keyHash = decodeAddress(address, addressNetworkOf(file.profile));
+    const keyHash = decoded.get(address) ?? decodeAddress(address, addressNetworkOf(file.profile));
+    decoded.set(address, keyHash);
     if (!keyHash.ok) faults.push(`allocations[${i}].address: ${keyHash.reason}`);
     const value = parseTime(amount);
     if (!value.ok) faults.push(`allocations[${i}].amount: ${value.reason}`);
