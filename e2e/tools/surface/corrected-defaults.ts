@@ -69,6 +69,12 @@ export const CORRECTED_DEFAULTS: readonly CorrectedDefault[] = [
     notedAs: "`rpc.maxBatch`",
   },
   {
+    entries: ["config file.p2p.maxOutbound", "config effective.p2p.maxOutbound"],
+    now: 256,
+    reason: "With 64, a validator could not dial all others of a larger set.",
+    notedAs: "`p2p.maxOutbound`",
+  },
+  {
     entries: ["commands time-cli wallet restore --gap"],
     now: 1_000,
     reason: "A shop's unpaid orders leave longer gaps, and the coins behind them were not found.",

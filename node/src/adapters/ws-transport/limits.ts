@@ -7,7 +7,7 @@ export const DEFAULT_PEER_LIMITS = {
   /** Inbound links from untrusted peers; protected peers have separate slots. */
   maxInbound: 128,
   /** Links that this node dialled. */
-  maxOutbound: 64,
+  maxOutbound: 256,
   /** Inbound links from untrusted peers at one IP address (one /64 for IPv6). */
   maxPerIp: 8,
   /** The same for one network (/24, or /48 for IPv6). */

@@ -92,6 +92,7 @@ export class WsTransport implements Transport {
       isValidator: options.role === "validator",
       isProtected: (peerId) => protectedPeers.isValidator(peerId),
       comingLeaders: () => protectedPeers.idsOf(this.#comingLeaders()),
+      yieldsTo: (peerId) => protectedPeers.dialsFirst(peerId, options.identity.nodeId),
       lacksQuorum: () => protectedPeers.lacksQuorum(options.identity.nodeId, this.peers()),
       isGroupFull: (group) => this.#isGroupFull(group),
       outboundLinks: () => this.#table?.count(true) ?? 0,

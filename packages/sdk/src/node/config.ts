@@ -139,7 +139,7 @@ const P2p = z.strictObject({
   ),
   maxOutbound: count(
     1024,
-    64,
+    256,
     "Maximum outbound links, apart from those to addresses in peersFile",
   ),
   maxPerIp: count(1024, 8, "Maximum inbound links from untrusted peers at one IP address"),

@@ -14,7 +14,7 @@ const addressOf = (number: number, host = "host"): PeerAddress => {
 };
 
 /** A dialler whose dials the test ends; by default they hang. */
-function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
+function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false, yields = false) {
   const clock = new VirtualClock();
   const validators = new Set<string>();
   const leaders: string[] = [];
@@ -39,6 +39,7 @@ function openDialler(limits: Partial<PeerLimits> = {}, isValidator = false) {
     isValidator,
     outboundLinks: () => linked.size,
     isProtected,
+    yieldsTo: () => yields,
     comingLeaders: () => leaders,
     lacksQuorum: () => apart.now,
     isGroupFull: (group) => fullGroups.has(group),
@@ -80,6 +81,24 @@ const waits = (dials: readonly { atMs: number }[]): number[] =>
   dials.slice(1).map(({ atMs }, i) => atMs - (dials[i]?.atMs ?? 0));
 
 describe("dialler", () => {
+  it("lets peers dial first while they keep coming, and one that reconnects delays nobody", () => {
+    const { clock, book, validators, dials, dialler, lose } = openDialler({}, true, true);
+    for (const number of [1, 2, 3]) {
+      validators.add(idOf(number));
+      book.learn(addressOf(number), "source");
+    }
+    const startMs = clock.monotonicMs();
+    dialler.linked(idOf(1), "first process");
+    dialler.start();
+    clock.advance(2_000);
+    dialler.linked(idOf(2), "first process");
+    clock.advance(2_000);
+    lose(idOf(1));
+    dialler.linked(idOf(1), "second process");
+    clock.advance(10_000);
+    expect(dials).toEqual([{ id: idOf(3), atMs: startMs + 5_000 }]);
+  });
+
   it("reaches a learned validator although configured peers hang in every dial", () => {
     const { clock, book, validators, dials, dialler } = openDialler({ maxDialing: 1 }, true);
     for (const hanging of [1, 2]) book.configure(addressOf(hanging));

@@ -3,6 +3,8 @@
 //   are dialled until there are targetPeers outbound links.
 // - The address that has been due longest goes first. At a start all are due at once, and the coming
 //   leaders go first: they collect the votes.
+// - In a large set, a validator leaves half of the others to dial first, for as long as one of those
+//   connects every YIELD_MS. Dials that cross waste a handshake.
 // - Each address backs off exponentially, with jitter, from minBackoffMs up to maxBackoffMs
 //   (maxUntrustedBackoffMs for untrusted peers). Only a link that lasts stableAfterMs resets the
 //   backoff, so a flapping address is rarely dialled.
@@ -54,6 +56,8 @@ export interface DiallerOptions {
   readonly isProtected: (peerId: string) => boolean;
   /** The node ids of the validators, in the order in which they lead from now on. */
   readonly comingLeaders: () => readonly string[];
+  /** Whether that peer should be the one to dial, if both start together. */
+  readonly yieldsTo?: (peerId: string) => boolean;
   /** Whether this node is a validator that is linked to less than a quorum. */
   readonly lacksQuorum: () => boolean;
   /** Whether this address group has reached its limit of outbound links to untrusted peers. */
@@ -73,6 +77,7 @@ const HURRY_EVERY_MS = 1_000;
  */
 const NO_QUORUM_MS_PER_MISSING_PEER = 200;
 const SLOT_MS = 1_000;
+const YIELD_MS = 3_000;
 
 export class Dialler {
   readonly #options: DiallerOptions;
@@ -90,6 +95,7 @@ export class Dialler {
   #isRunning = false;
   /** Keeps a flapping peer from triggering a redial of all the others each time. */
   #hurryFromMs = -Infinity;
+  #yieldUntilMs = 0;
 
   constructor(options: DiallerOptions) {
     this.#options = options;
@@ -116,6 +122,8 @@ export class Dialler {
     const entry = book.get(peerId);
     if (entry === undefined) return;
     const isBack = this.#isLost(entry) && entry.session === session;
+    if (!entry.isDialing && this.#yields(entry))
+      this.#yieldUntilMs = clock.monotonicMs() + YIELD_MS;
     entry.session = session;
     entry.linkedSinceMs ??= clock.monotonicMs();
     entry.lastLinkedMs = clock.nowMs();
@@ -302,7 +310,18 @@ export class Dialler {
   }
 
   #dueAt(entry: AddressEntry): number {
-    return Math.max(entry.nextDialMs, this.#options.bannedUntil(entry.address.id) ?? 0);
+    const yieldsUntilMs = this.#yields(entry) ? this.#yieldUntilMs : 0;
+    return Math.max(
+      entry.nextDialMs,
+      yieldsUntilMs,
+      this.#options.bannedUntil(entry.address.id) ?? 0,
+    );
+  }
+
+  /** Only before a peer's first link, so each peer can delay the others once. */
+  #yields(entry: AddressEntry): boolean {
+    if (entry.lastLinkedMs > 0 || isConfigured(entry)) return false;
+    return this.#options.yieldsTo?.(entry.address.id) === true;
   }
 
   #mayDial(entry: AddressEntry): boolean {

@@ -6,16 +6,21 @@
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import { nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 import type { IpGroups } from "../ip-groups.ts";
 
 /** A restarted pod gets a new address, and its old ones are soon reused. */
 const MAX_ADDRESSES = 2;
+
+const isOdd = (id: string): boolean => Number.parseInt(id.slice(-1), 16) % 2 === 1;
 
 export class ProtectedPeers {
   #configured: ReadonlySet<string>;
   #validators: ReadonlySet<string> = new Set();
   /** Caches node ids by key hex, because a set of 100 changes by one at a time. */
   #idOfKey: ReadonlyMap<string, string> = new Map();
+  /** The same by the arrays that `follow` got. Each dial asks for the whole set, mostly with those. */
+  #idOfSame: ReadonlyMap<Uint8Array, string | undefined> = new Map();
   /** The latest addresses of each protected peer, the newest last. */
   readonly #addresses = new Map<string, readonly string[]>();
 
@@ -37,6 +42,7 @@ export class ProtectedPeers {
       idOfKey.set(hex, this.#idOfKey.get(hex) ?? nodeIdOf(key));
     }
     this.#idOfKey = idOfKey;
+    this.#idOfSame = new Map(nodeKeys.map((key) => [key, idOfKey.get(toHex(key))]));
     this.#validators = new Set(idOfKey.values());
     this.#forgetOthers();
   }
@@ -47,7 +53,8 @@ export class ProtectedPeers {
 
   /** The node ids of those keys that belong to validators, in the same order. */
   idsOf(nodeKeys: readonly Uint8Array[]): readonly string[] {
-    return nodeKeys.flatMap((key) => this.#idOfKey.get(toHex(key)) ?? []);
+    const idOf = (key: Uint8Array) => this.#idOfSame.get(key) ?? this.#idOfKey.get(toHex(key));
+    return nodeKeys.map(idOf).filter((id) => id !== undefined);
   }
 
   get validatorCount(): number {
@@ -62,6 +69,13 @@ export class ProtectedPeers {
   lacksQuorum(selfId: string, linked: readonly { readonly id: string }[]): boolean {
     const reached = linked.filter(({ id }) => this.#validators.has(id)).length + 1;
     return this.#validators.has(selfId) && reached < quorumPower(this.#validators.size);
+  }
+
+  /** Of two validators of a large set, exactly one dials first, and each does so for about half of the others. */
+  dialsFirst(id: string, otherId: string): boolean {
+    const isPair = this.#validators.has(id) && this.#validators.has(otherId);
+    if (!isPair || this.#validators.size <= FAST_VALIDATORS) return false;
+    return id < otherId === (isOdd(id) === isOdd(otherId));
   }
 
   isValidator(peerId: string): boolean {
