@@ -134,7 +134,7 @@ export class Driver implements DriverCallbacks {
     transactions.greet(peer, pool.ids(GREETED_TXS));
     gossip.evidence.greet(peer);
     roundTrips.ping(peer);
-    heartbeat.sendAddresses(peer);
+    heartbeat.greet(peer);
   }
 
   #onDisconnect(peerId: string): void {

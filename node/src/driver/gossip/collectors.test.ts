@@ -35,7 +35,7 @@ function collectorsOf(setting: Setting): Collectors {
   const collectors = new Collectors({
     voteRelay,
     slowLeaders: { isSlow: () => false },
-    core: { context },
+    core: { context, proposalIn: () => undefined, hasBlockPrevote: () => false },
     peers,
     leaders: {
       isAbsent: (index) => absent.includes(index),

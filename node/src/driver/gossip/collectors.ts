@@ -1,7 +1,7 @@
 // Decides whether this node relays its votes, and who collects those of a round
 // (docs/reference/protocol.md#vote-relay). The collector is the round's leader. If that is absent, the next two leaders
-// that are not absent collect, so that one of them may be frozen or still catching up. A round with a slow collector uses the
-// mesh.
+// that are not absent collect, so that one of them may be frozen or still catching up. In a large set they also collect
+// if the leader is connected but silent. A round with a slow collector uses the mesh.
 //
 // Nodes may disagree on all of this: each has its own configuration, links and measurements. So a leader serves as the
 // collector in every set in which others may relay, even if it does not relay itself.
@@ -12,6 +12,7 @@ import type { Round } from "@timecoin/protocol/types/chain";
 import type { HeightContext } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Peer } from "../../ports.ts";
+import { isLargeSet } from "../peers/all-to-all.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { LiveLeaders } from "../timing/live-leaders.ts";
 import type { SlowLeaders } from "../timing/slow-leaders.ts";
@@ -30,7 +31,7 @@ const COLLECTOR_VERSION = 4;
 
 export interface CollectorsOptions {
   readonly voteRelay: VoteRelayMode;
-  readonly core: Pick<CoreView, "context">;
+  readonly core: Pick<CoreView, "context" | "proposalIn" | "hasBlockPrevote">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly leaders: Pick<LiveLeaders, "isAbsent" | "from">;
   readonly slowLeaders: Pick<SlowLeaders, "isSlow">;
@@ -41,6 +42,7 @@ export class Collectors {
   /** Whether the mode and the size of the set turn the relay on, for peers of every version. */
   #isAlwaysOn = false;
   #isOn = false;
+  #nilRound: Round | undefined;
 
   constructor(options: CollectorsOptions) {
     this.#options = options;
@@ -55,16 +57,30 @@ export class Collectors {
   entered(context: HeightContext): void {
     const { voteRelay: mode } = this.#options;
     const { length } = context.validators;
+    this.#nilRound = undefined;
     this.#isAlwaysOn = mode === "leader" || (mode === "auto" && length > MESH_VALIDATORS);
     this.#isOn =
       this.#isAlwaysOn ||
       (mode === "auto" && length >= RELAY_VALIDATORS && this.#hasFastQuorum(context));
   }
 
-  /** Whether the leader of this round is absent. */
+  /** This node has prevoted nil in this round. */
+  prevotedNil(round: Round): void {
+    this.#nilRound = round;
+  }
+
+  /** Whether the leader of this round is absent or silent, so that nil votes are expected. */
   isSkipped(round: Round): boolean {
     const { core, leaders } = this.#options;
-    return leaders.isAbsent(leaderOf(core.context, round));
+    return leaders.isAbsent(leaderOf(core.context, round)) || this.isSilent(round);
+  }
+
+  /** Whether this node of a large set has given up on a leader that is connected, and has seen no sign of its block. */
+  isSilent(round: Round): boolean {
+    const { core, leaders } = this.#options;
+    if (round !== this.#nilRound || !isLargeSet(core.context.validators)) return false;
+    if (leaders.isAbsent(leaderOf(core.context, round))) return false;
+    return core.proposalIn(round) === undefined && !core.hasBlockPrevote(round);
   }
 
   /** Whether this node leads this round, and must broadcast its polka and its commit. */
@@ -103,7 +119,9 @@ export class Collectors {
   #of(round: Round): readonly number[] {
     const { core, leaders } = this.#options;
     const { height } = core.context;
-    return leaders.from({ height, round }, this.isSkipped(round) ? SUBSTITUTES : 1);
+    return this.isSkipped(round)
+      ? leaders.from({ height, round: round + 1 }, SUBSTITUTES)
+      : leaders.from({ height, round }, 1);
   }
 
   #linksTo(indices: readonly number[]): readonly Peer[] {

@@ -2,7 +2,7 @@
 // goes to every validator: 3 network delays to finality, and n² messages. With the relay, a vote goes only to the
 // collectors of its round (collectors.ts), which broadcast each quorum as a certificate: 5 delays, and O(n) messages.
 //
-// Only the expected vote is relayed: for a block if the leader is present, for nil if it is absent. Any other goes to
+// Only the expected vote is relayed: for nil if the leader is skipped, and otherwise for a block. Any other goes to
 // everybody. A round falls back to the mesh once it shows that its collectors will get no quorum, or that more than f
 // power does not relay. The whole height does once it stalls. So a silent collector costs at most one T_rebroadcast.
 //
@@ -54,6 +54,7 @@ export interface VoteRelayOptions extends CollectorsOptions {
     | "othersPower"
     | "faultyPower"
     | "hasSplitRound"
+    | "proposalIn"
     | "polkaOf"
     | "dissentIn"
   >;
@@ -62,6 +63,8 @@ export interface VoteRelayOptions extends CollectorsOptions {
 /** An own vote that only collectors have received. */
 interface RelayedVote {
   readonly vote: Vote;
+  /** It was cast because the leader was silent. */
+  readonly isAfterSilence: boolean;
   readonly peerIds: Set<string>;
 }
 
@@ -115,7 +118,9 @@ export class VoteRelay {
 
   /** Sends a vote that this node has just signed. */
   vote(vote: Vote): void {
-    const relayed = { vote, peerIds: new Set<string>() };
+    if (vote.type === PREVOTE && isNil(vote.blockHash)) this.#collectors.prevotedNil(vote.round);
+    const isAfterSilence = this.#collectors.isSilent(vote.round);
+    const relayed = { vote, isAfterSilence, peerIds: new Set<string>() };
     this.#relayed = this.#relayed.filter((earlier) => earlier.vote.round === vote.round);
     if (this.#relay(relayed)) this.#relayed.push(relayed);
     else this.#options.outbound.toValidators({ type: "vote", vote });
@@ -136,10 +141,19 @@ export class VoteRelay {
   onNewInput(input: Input): void {
     const { round, isDecided } = this.#options.core;
     if (isDecided) return;
+    if (this.#relayed[0]?.isAfterSilence === true) this.#reviewSilence(round);
     if (input.type === "vote" && this.#collectors.isOn) this.#countDirect(input.vote);
     if (this.#collectors.isOn && !this.#isMesh(round) && this.#isDivided(round))
       this.#revealRound();
     if (this.#collectors.servesAsLeader(round)) this.#broadcastPolka(round);
+  }
+
+  /** If the leader was only late, its voters must see the nil votes, but the round may still succeed through it. */
+  #reviewSilence(round: Round): void {
+    if (this.#collectors.isSkipped(round)) return;
+    for (const { vote } of this.#relayedNow())
+      this.#options.outbound.toValidators({ type: "vote", vote });
+    this.#relayed = [];
   }
 
   /**

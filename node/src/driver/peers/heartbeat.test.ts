@@ -26,6 +26,19 @@ it("sends a new link addresses when it has more, and then every minute", () => {
   expect(later).toBeLessThanOrEqual(5);
 });
 
+it("exchanges addresses on few links of a large set, and with every other peer", () => {
+  const network = new DriverNetwork({ validators: 40 });
+  network.start();
+  network.untilHeight(1);
+  const counts = network.nodes.map(({ metrics }) =>
+    metrics.value("p2p_messages_total", { direction: "in", type: "peers" }),
+  );
+  expect(Math.min(...counts)).toBeGreaterThanOrEqual(8);
+  expect(counts.reduce((sum, count) => sum + count)).toBeLessThan(0.6 * 40 * 39);
+  const peer = network.loosePeer();
+  network.until("it has addresses", () => peer.heard.some(({ type }) => type === "peers"));
+});
+
 it("pings a validator at least once a minute, in any set", () => {
   expect([3, 15, 49, 255].map(pingIntervalMs)).toEqual([5_000, 15_000, 50_000, 60_000]);
 });

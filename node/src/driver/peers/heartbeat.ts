@@ -4,7 +4,9 @@
 // Validators get as little of this as they need, because every consensus message shows its sender's height too:
 // - After a block that was relayed to all, only those that lag get a status, and those of an older version.
 // - Each beat goes to a few of them in turn. While the chain is not healthy it goes to all, or to a third of a large
-//   set: timeouts and the clock guard need new samples then.
+//   set: timeouts and the clock guard need new samples then. While a large set makes its first links, it goes to one.
+// - In a large set, few new links carry addresses, and one link of each beat while a validator is not connected. Whoever
+//   receives them responds with its own, once for each link.
 // Every other peer gets each status and each beat.
 
 import type { Message } from "@timecoin/protocol/codec/frames";
@@ -14,7 +16,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer, Store, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { MANY_LINKS } from "./all-to-all.ts";
+import { isLargeSet, MANY_LINKS } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -30,6 +32,8 @@ const LARGE_SET_TURNS = 3;
 const NEW_LINK_MS = 30_000;
 /** Older links get them with every twelfth beat that they get. */
 const BEATS_PER_ADDRESS_LIST = 12;
+/** A validator of a large set sends addresses on this many first links, and then on one in as many. */
+const LINKS_PER_EXCHANGE = 8;
 /** The first version of the peer protocol that takes a sender's height from its consensus messages. */
 const IMPLIED_HEIGHT_VERSION = 4;
 
@@ -51,6 +55,7 @@ export interface HeartbeatOptions {
   readonly outbound: Outbound;
   readonly roundTrips: { ping(peer: Peer): void };
   readonly clocks: { readonly isGood: boolean };
+  readonly reach: { readonly isLinking: boolean };
   readonly isHeadRecent: () => boolean;
 }
 
@@ -68,7 +73,10 @@ export class Heartbeat implements Feature<"peers"> {
   }
 
   onMessage(sender: Peer, { addresses }: MessageOf<"peers">): undefined {
-    this.#options.transport.learn(addresses, sender.id);
+    const { transport, peers } = this.#options;
+    transport.learn(addresses, sender.id);
+    const state = peers.get(sender.id);
+    if (state?.addressesSent === 0 && this.#isOneOfMany(state)) this.#sendAddresses(state);
   }
 
   /** A peer that is catching up gets the next status, so that it knows how far it has to go. */
@@ -101,12 +109,27 @@ export class Heartbeat implements Feature<"peers"> {
     this.#wasRelayed = wasRelayed;
   }
 
-  sendAddresses(peer: Peer): void {
-    const { transport, peers, outbound } = this.#options;
-    const addresses = transport.known().slice(0, MAX_PEER_ADDRESSES);
+  /** Sends a new peer the addresses known here, unless enough other links exchange them. */
+  greet(peer: Peer): void {
+    const { peers } = this.#options;
     const state = peers.get(peer.id);
-    if (state !== undefined) state.addressesSent = addresses.length;
-    if (addresses.length > 0) outbound.to(peer.id, { type: "peers", addresses });
+    if (state === undefined) return;
+    const { length: links } = peers.validators();
+    const isDue = links < LINKS_PER_EXCHANGE || links % LINKS_PER_EXCHANGE === 0;
+    if (isDue || !this.#isOneOfMany(state)) this.#sendAddresses(state);
+  }
+
+  /** Whether the link joins two validators of a large set. */
+  #isOneOfMany({ validatorIndex }: PeerState): boolean {
+    const { selfIndex, validators } = this.#options.chain;
+    return validatorIndex !== undefined && selfIndex !== undefined && isLargeSet(validators);
+  }
+
+  #sendAddresses(state: PeerState): void {
+    const { transport, outbound } = this.#options;
+    const addresses = transport.known().slice(0, MAX_PEER_ADDRESSES);
+    state.addressesSent = addresses.length;
+    if (addresses.length > 0) outbound.to(state.peer.id, { type: "peers", addresses });
   }
 
   #needingStatus(): readonly PeerState[] {
@@ -120,32 +143,37 @@ export class Heartbeat implements Feature<"peers"> {
   }
 
   #beat(): void {
-    const { peers, outbound, clock, transport, roundTrips } = this.#options;
+    const { peers, outbound, clock, chain, transport, roundTrips } = this.#options;
     const others = peers.all().filter(({ validatorIndex }) => validatorIndex === undefined);
     const receivers = [...this.#nextValidators(), ...others];
     outbound.toEach(receivers, this.#status());
     const known = Math.min(MAX_PEER_ADDRESSES, transport.known().length);
+    const lacksLinks = peers.validators().length + 1 < chain.validators.length;
     for (const state of receivers) {
       const { peer, addressesSent } = state;
       roundTrips.ping(peer);
       state.beatsSent++;
       const isListDue = state.beatsSent % BEATS_PER_ADDRESS_LIST === 0;
       const isNew = clock.nowMs() - peer.connectedAtMs < NEW_LINK_MS;
-      if (isListDue || (isNew && known > addressesSent)) this.sendAddresses(peer);
+      const isUseful = this.#isOneOfMany(state)
+        ? lacksLinks && state === receivers[0]
+        : isNew && known > addressesSent;
+      if (isListDue || isUseful) this.#sendAddresses(state);
     }
   }
 
   /** Each node goes through the set from its own index on, so that each validator hears from some in every beat. */
   #nextValidators(): readonly PeerState[] {
-    const { peers, chain } = this.#options;
+    const { peers, chain, reach } = this.#options;
     const { length } = chain.validators;
     const distanceOf = ({ validatorIndex = 0 }: PeerState): number =>
       (validatorIndex + length - (chain.selfIndex ?? 0)) % length;
     const links = peers.validators().toSorted((a, b) => distanceOf(a) - distanceOf(b));
     if (links.length === 0) return [];
+    const isStarting = isLargeSet(chain.validators) && reach.isLinking;
     const turns = this.#isHealthy() ? slowTurns(links.length) : fastTurns(links.length);
     const first = this.#offset % links.length;
-    this.#offset = first + Math.ceil(links.length / turns);
+    this.#offset = first + (isStarting ? 1 : Math.ceil(links.length / turns));
     return [...links, ...links].slice(first, this.#offset);
   }
 

@@ -12,7 +12,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, quietMs } from "./all-to-all.ts";
+import { allToAllMs, quietMs, sharedMachineMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -242,7 +242,7 @@ const keyOf = (keys: readonly Uint8Array[]): string => keys.map((key) => toHex(k
  * time that the handshakes need. Linking ends when all validators are connected, or when no further one has come for
  * quietMs. Validators that come late on purpose cannot prolong it:
  * - a link that breaks and comes back does not count again;
- * - it ends at most two quietMs after a quorum was connected;
+ * - it ends at most a fixed time after a quorum was connected;
  * - on a chain with blocks it never begins again.
  */
 class Linking {
@@ -270,6 +270,6 @@ class Linking {
     const nowMs = clock.monotonicMs();
     this.#untilMs = links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators);
     if (links + 1 >= quorumPower(validators.length))
-      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + 2 * quietMs(validators));
+      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + 8 * sharedMachineMs(validators));
   }
 }

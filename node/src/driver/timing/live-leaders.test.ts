@@ -1,5 +1,6 @@
 // What absent leaders cost, and that a leader whom others hear is waited for. Production drivers on the memory network.
 
+import { frameTypeOf } from "@timecoin/protocol/codec/frames";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import { invariant } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";
@@ -111,6 +112,42 @@ describe("a leader without a link", () => {
     const nilPrevotes = () => network.nodes.some(({ node }) => node.driver.core.nilPower(0) > 0);
     network.until("eight more", () => nilPrevotes() || network.at(0).height >= 28);
     expect(nilPrevotes()).toBe(false);
+  });
+});
+
+describe("a connected leader of 32", () => {
+  it("costs each validator fewer frames than one broadcast if it is frozen", () => {
+    const { network, leader, frozen } = waiting({ validators: 32 });
+    frozen.add(leader(0).options.id);
+    const running = network.nodes.filter((node) => node !== leader(0));
+    const frames = () => sent(running, "vote", "certificate", "roundCertificate", "reach", "ping");
+    const before = frames();
+    expect(decideNext(network, running).round).toBe(1);
+    expect((frames() - before) / running.length).toBeLessThan(31);
+  });
+
+  it("is replaced although both next collectors are frozen too", () => {
+    const { network, leader, frozen } = waiting({ validators: 32 });
+    for (const round of [0, 1, 2]) frozen.add(leader(round).options.id);
+    const running = network.nodes.filter(({ options }) => !frozen.has(options.id));
+    expect(decideNext(network, running).round).toBe(3);
+  });
+
+  it.each([
+    { reached: "half", late: 16, delayMs: undefined, round: 1 },
+    { reached: "half in time", late: 16, delayMs: 1_200, round: 1 },
+    { reached: "a quorum in time", late: 10, delayMs: 1_200, round: 0 },
+  ])("ends its round if its proposal reaches $reached", ({ late, delayMs, round }) => {
+    const delayed = new Set<string>();
+    const { network, leader } = waiting({
+      validators: 32,
+      delayMs: (from, to, frame) =>
+        frame && frameTypeOf(frame) === "proposal" && delayed.has(`${from}>${to}`) ? delayMs : 2,
+    });
+    for (let i = 1; i <= late; i++) delayed.add(`${leader(0).options.id}>${leader(i).options.id}`);
+    const decided = decideNext(network, network.nodes);
+    expect(decided.round).toBe(round);
+    expect(decided.tookMs).toBeLessThan(8_000);
   });
 });
 

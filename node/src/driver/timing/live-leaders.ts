@@ -14,6 +14,7 @@ import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { Height, Round, ValidatorSet } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
+import { isLargeSet } from "../peers/all-to-all.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { Reachability } from "../peers/reachability.ts";
 import { isAfter, type Position } from "./position.ts";
@@ -85,12 +86,17 @@ export class LiveLeaders {
     return failures;
   }
 
-  /** Pings each validator whose link has carried nothing since this time, unless a probe of it is open. */
-  probe(sinceMs: number): void {
+  /**
+   * Pings each validator whose link has carried nothing since this time, unless a probe of it is open. A large set
+   * leaves out those whose votes of `round` came in a certificate.
+   */
+  probe(sinceMs: number, round: Round): void {
     const { clock, core, peers, reach, roundTrips } = this.#options;
     const sentAtMs = clock.monotonicMs();
     const probe = { sentAtMs, overdueAtMs: sentAtMs + Math.max(PROBE_MS, core.proposeMs) };
-    for (const { peer } of peers.validators()) {
+    const isLarge = isLargeSet(core.context.validators);
+    for (const { peer, validatorIndex = -1 } of peers.validators()) {
+      if (isLarge && core.highestRoundOf(validatorIndex) >= round) continue;
       if (!reach.isQuietSince(peer.id, sinceMs) || this.#probes.has(peer.id)) continue;
       this.#probes.set(peer.id, probe);
       roundTrips.ping(peer);

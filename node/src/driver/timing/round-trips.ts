@@ -4,7 +4,7 @@
 import type { Clock, Metrics, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { MANY_LINKS } from "../peers/all-to-all.ts";
+import { isLargeSet } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import type { ClockGuard } from "../safety/clock-guard.ts";
@@ -51,7 +51,7 @@ export class RoundTrips implements Feature<"ping" | "pong"> {
     if (roundTripMs === undefined) return;
     metrics.observe("p2p_rtt_seconds", roundTripMs / 1_000);
     clocks.heard(peer.id, roundTripMs, nowMs);
-    const wanted = chain.validators.length - 1 > MANY_LINKS ? FEW_FIRST_PINGS : FIRST_PINGS;
+    const wanted = isLargeSet(chain.validators) ? FEW_FIRST_PINGS : FIRST_PINGS;
     if ((peers.get(peer.id)?.rttSamples ?? wanted) < wanted) this.ping(peer);
   }
 }

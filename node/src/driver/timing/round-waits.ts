@@ -21,7 +21,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { allToAllMs, quietMs } from "../peers/all-to-all.ts";
+import { quietMs, sharedMachineMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { isLarge, isLargeSize } from "./large-blocks.ts";
@@ -199,7 +199,7 @@ export class RoundWaits implements Feature<"proposing"> {
     };
     this.#review();
     if (last !== undefined && last.timedOutAtMs !== Infinity)
-      this.#options.leaders.probe(last.enteredAtMs);
+      this.#options.leaders.probe(last.enteredAtMs, last.height === height ? last.round : Infinity);
     this.#announce({ height, round });
   }
 
@@ -303,7 +303,7 @@ export class RoundWaits implements Feature<"proposing"> {
   #votesMs(round: Round): number {
     const { voteMs, context } = this.#options.core;
     if (!this.#isRelayed(round)) return 2 * voteMs;
-    return Math.min(Math.max(2 * voteMs, allToAllMs(context.validators) / 2), MAX_PROPOSE_MS);
+    return Math.min(Math.max(2 * voteMs, sharedMachineMs(context.validators) / 2), MAX_PROPOSE_MS);
   }
 
   #isRelayed(round: Round): boolean {

@@ -14,7 +14,7 @@ import type { HashHex, Height, Round } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { MANY_LINKS, quietMs } from "../peers/all-to-all.ts";
+import { isLargeSet, quietMs, sharedMachineMs } from "../peers/all-to-all.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import { LeaderSamples } from "./leader-samples.ts";
 
@@ -96,7 +96,9 @@ export class SlowLeaders {
     const { height, validators, self } = core.context;
     if (this.#quorum.height !== height)
       this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
-    return USUAL_FACTOR * (this.#quorum.ms + chain.blockWorkMs);
+    // It is 0 until f + 1 validators have led, which takes minutes in a large set.
+    const assumedMs = isLargeSet(validators) ? sharedMachineMs(validators) / 4 : 0;
+    return USUAL_FACTOR * ((this.#quorum.ms || assumedMs) + chain.blockWorkMs);
   }
 
   /**
@@ -105,7 +107,7 @@ export class SlowLeaders {
    */
   allowanceMs(leader: number): number {
     if (this.#owes(leader, DEEP_DEBT_MS)) return 0;
-    const isShared = this.#options.core.context.validators.length <= MANY_LINKS + 1;
+    const isShared = !isLargeSet(this.#options.core.context.validators);
     const sharedMs = isShared ? this.#shared.at(this.#nowMs()) : 0;
     return Math.max(0, this.#fullMs() - Math.max(sharedMs, this.#debtMs(leader)));
   }

@@ -6,7 +6,7 @@
 // - D is the shortest one-way delay within which a quorum of the power is reached, with this node at 0. For a link it
 //   is half of (round trip + 4 deviations), as in RFC 6298. For a validator without a link it is the lateness of its
 //   votes (vote-times.ts). If less than a quorum is measured, an estimate from the size of the set is used
-//   (peers/all-to-all.ts). If this node has a signer, the time of a signature is added.
+//   (peers/all-to-all.ts). A large set has a minimum. If this node has a signer, the time of a signature is added.
 // - X is the time that proposals take (proposal-times.ts). A 20-byte ping does not predict a block of a megabyte.
 // - B is the time that the last large block took here, from its arrival until it was stored. The next leader may
 //   still be busy with it. B halves with each height, so an idle network does not wait for it.
@@ -19,7 +19,7 @@ import type { Block, HashHex, Height, ValidatorSet } from "@timecoin/protocol/ty
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
-import { allToAllMs } from "../peers/all-to-all.ts";
+import { allToAllMs, isLargeSet, sharedMachineMs } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import { isLarge } from "./large-blocks.ts";
 import type { Position } from "./position.ts";
@@ -34,6 +34,8 @@ export const MAX_VOTE_MS = 3_000;
 const PROPOSAL_MARGIN = 1.25;
 /** With fewer round trips than this, a link counts no more than if its fastest were its only one. */
 const FEW_SAMPLES = 5;
+/** A process takes several times longer for its first blocks, because it compiles their code. */
+const COLD_BLOCKS = 3;
 
 /** What the timeouts of a height follow. */
 export interface Measured {
@@ -84,6 +86,8 @@ export class Timing {
   /** When the last proposal arrived, or this node began to build its own. */
   #lastProposal: { readonly height: Height; readonly atMs: number } | undefined;
   #busyMs = 0;
+  /** Stored since the start. */
+  #blocks = 0;
 
   constructor(options: TimingOptions) {
     this.#options = options;
@@ -94,6 +98,7 @@ export class Timing {
    * @param usualMs the most that counts as work. A leader may have added the rest by holding votes back.
    */
   committed(block: Block, validators: ValidatorSet, usualMs = Infinity): void {
+    this.#blocks++;
     const last = this.#lastProposal;
     const isSample = last?.height === block.header.height && isLarge(block, validators);
     const tookMs = isSample ? Math.min(this.#nowMs() - last.atMs, usualMs, MAX_PROPOSE_MS) : 0;
@@ -143,7 +148,8 @@ export class Timing {
     const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
     const proposalMs = this.#proposals.quorumMs(validators, self);
     const signerMs = remote?.delayMs ?? 0;
-    const assumedMs = (delayMs ?? allToAllMs(validators) / 2) + signerMs;
+    const estimatedMs = delayMs ?? allToAllMs(validators) / 2;
+    const assumedMs = Math.max(estimatedMs, this.#leastDelayMs(validators)) + signerMs;
     const measured = { delayMs: assumedMs, busyMs: this.#busyMs, proposalMs, voteHops };
     const timeouts = adaptive ? timeoutsFor(floor, measured) : fixedTimeouts(floor, signerMs);
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
@@ -151,6 +157,12 @@ export class Timing {
     metrics.gauge("consensus_timeout_seconds", timeouts.proposeMs / 1_000, { step: "propose" });
     metrics.gauge("consensus_timeout_seconds", timeouts.voteMs / 1_000, { step: "vote" });
     return timeouts;
+  }
+
+  /** Pings on an idle machine do not show how long a large set takes if all its nodes work at once. */
+  #leastDelayMs(validators: ValidatorSet): number {
+    if (!isLargeSet(validators)) return 0;
+    return sharedMachineMs(validators) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
   }
 
   #noteProposal({ height }: Position): void {
