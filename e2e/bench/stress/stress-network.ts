@@ -13,7 +13,7 @@ import type { InstalledProduct } from "../../tools/network/operator-release.ts";
 import { PREPARED_CLASS } from "../../tools/network/prepared-volumes.ts";
 import { fromRoot } from "../../tools/network/product-images.ts";
 import type { PayingNetwork } from "../../tools/processes/spread-coins.ts";
-import type { Members } from "./targets.ts";
+import { FULL_PACE_VALIDATORS, type Members } from "./targets.ts";
 
 export const NAME = "stress";
 const AMOUNT = "1000000";
@@ -39,6 +39,13 @@ export class Payer {
   }
 }
 
+/** What two cores carry beside Kubernetes: a block every 6 s for 100 validators. The files have the pace for 50. */
+function paceOf(validators: number): object {
+  if (validators <= FULL_PACE_VALIDATORS) return {};
+  const interval = `${Math.ceil((2 * validators) / 25) - 2}s`;
+  return { blockInterval: interval, emptyBlockInterval: interval };
+}
+
 /** @param isPrepared its claims bind to volumes that were created beforehand. */
 export function stressNetwork(
   { validators, fullNodes }: Members,
@@ -49,7 +56,7 @@ export function stressNetwork(
   const text = readFileSync(fromRoot("e2e/networks", name), "utf8");
   const { spec, ...object } = parse(text) as NetworkFile;
   const { chain, template } = spec;
-  const create = { ...chain.genesis.create, allocations: payer.allocations };
+  const create = { ...chain.genesis.create, ...paceOf(validators), allocations: payer.allocations };
   const storage = { ...template.storage, ...(isPrepared ? { className: PREPARED_CLASS } : {}) };
   return {
     ...object,

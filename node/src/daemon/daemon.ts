@@ -50,6 +50,7 @@ import { ArchivedHeight } from "./disk/archived-height.ts";
 import { DiskWatch } from "./disk/disk-watch.ts";
 import { freeSpaceForStart } from "./disk/free-space.ts";
 import { handOver, takeOver } from "./hand-over.ts";
+import { awaitRelease } from "./held-start.ts";
 import { FirstStart } from "./keys/first-start.ts";
 import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { openSignerLink } from "./keys/open-signer-link.ts";
@@ -187,6 +188,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     { chainId, genesisHash, height, nodeId: identity.nodeId, validator: self.validator },
     "node starting",
   );
+  await awaitRelease(options.stopRequested);
   upkeep.start();
   steps.add("pruning", () => upkeep.stop());
   node.driver.start();

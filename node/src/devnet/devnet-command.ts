@@ -6,7 +6,7 @@ import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
 import { corsOriginOption } from "../faucet/cors-option.ts";
-import { runDevnet } from "./run-devnet.ts";
+import { FIRST_BLOCK_SECONDS, runDevnet } from "./run-devnet.ts";
 
 interface CommandOptions {
   readonly validators: number;
@@ -74,7 +74,10 @@ async function run(command: Command, timedEntry: string): Promise<void> {
       parameters: blockInterval === undefined ? {} : { emptyBlockIntervalMs: blockInterval },
       timedEntry,
       env: process.env,
-      firstBlockTimeoutMs: msOfSeconds(options.firstBlockTimeout),
+      firstBlockTimeoutMs:
+        command.getOptionValueSource("firstBlockTimeout") === "default"
+          ? undefined
+          : msOfSeconds(options.firstBlockTimeout),
       stopTimeoutMs: STOP_TIMEOUT_MS,
       randomBytes: (sizeBytes) => new Uint8Array(randomBytes(sizeBytes)),
       out: (text) => output.write(text),
@@ -117,9 +120,9 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
     )
     .option(
       "--first-block-timeout <seconds>",
-      "maximum wait for the first block",
+      "maximum wait for the first block; the default counts for each 25 nodes",
       secondsOption(1, 3600),
-      60,
+      FIRST_BLOCK_SECONDS,
     )
     .addOption(corsOriginOption("the nodes and the faucet"))
     .option(

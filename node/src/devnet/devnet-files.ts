@@ -8,6 +8,7 @@ import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { addressOf } from "@timecoin/protocol/crypto/address";
 import { formatSeed } from "@timecoin/protocol/crypto/key-file";
+import { verifyPossessionNative } from "@timecoin/protocol/crypto/keys";
 import { generateKeyPair, nodeIdOf } from "@timecoin/protocol/crypto/pure-keys";
 import {
   formatGenesis,
@@ -35,12 +36,15 @@ import {
   type NodePlan,
   peersOf,
 } from "./devnet-plan.ts";
+import { limitForAllMs } from "./shared-machine.ts";
 
 /** Per account. The ladder for a million TIME has twenty coins. */
 const MAX_COINS = 32;
 /** The faucet's account, in TIME, and its coins. */
 const FAUCET_AMOUNT = "200000";
 const FAUCET_COINS = 12;
+/** A node's default. */
+const SHUTDOWN_MS = 8_000;
 const SECRET_MODE = 0o600;
 const PUBLIC_MODE = 0o644;
 
@@ -123,15 +127,18 @@ function allocationsOf(accounts: readonly AccountPlan[], faucet: Allocations): A
 
 /** Returns the genesis hash. */
 function writeGenesis(spec: DevnetSpec, plan: DevnetPlan, members: readonly Member[]): Uint8Array {
-  const parsed = parseGenesis({
-    chainId: plan.chainId,
-    profile: "Devnet",
-    nonce: toHex(spec.randomBytes(32)),
-    timeMs: spec.nowMs,
-    parameters: { ...parametersFor(spec.nodes.length), ...spec.parameters },
-    validators: members.map(({ entry }) => entry),
-    allocations: allocationsOf(plan.accounts, spec.hasFaucet === true ? writeFaucet(spec) : []),
-  });
+  const parsed = parseGenesis(
+    {
+      chainId: plan.chainId,
+      profile: "Devnet",
+      nonce: toHex(spec.randomBytes(32)),
+      timeMs: spec.nowMs,
+      parameters: { ...parametersFor(spec.nodes.length), ...spec.parameters },
+      validators: members.map(({ entry }) => entry),
+      allocations: allocationsOf(plan.accounts, spec.hasFaucet === true ? writeFaucet(spec) : []),
+    },
+    verifyPossessionNative,
+  );
   const genesis = orThrow(parsed);
   writeNewFile(devnetPaths(spec.directory).genesis, formatGenesis(genesis), PUBLIC_MODE);
   return genesisHashOf(genesis);
@@ -168,6 +175,8 @@ function configOf(members: readonly Member[], index: number, spec: DevnetSpec): 
       ? { admin: { host, port: adminPortOf(self), tokenFile: "admin-token" } }
       : {}),
     log: { level: spec.logLevel, format: "json" },
+    // All nodes close their links at once.
+    shutdownTimeoutMs: limitForAllMs(SHUTDOWN_MS, members.length),
   };
 }
 

@@ -15,6 +15,10 @@ export interface NodeProcess {
   /** Undefined if the program could not be started. */
   readonly pid: number | undefined;
   readonly exited: Promise<NodeExit>;
+  /** A held node is ready to dial, or has exited. */
+  readonly loaded: Promise<unknown>;
+  /** Lets a held node dial. */
+  release(): void;
   isRunning(): boolean;
   kill(signal: NodeJS.Signals): void;
 }
@@ -64,6 +68,11 @@ export function startNode(options: NodeProcessOptions): NodeProcess & { child: C
     child,
     pid: child.pid,
     exited,
+    loaded: Promise.race([exited, new Promise((resolve) => child.once("message", resolve))]),
+    release() {
+      // A failure means that the node has exited, which `exited` reports.
+      if (child.connected) child.send("released", () => undefined);
+    },
     isRunning: () => isRunning,
     kill: (signal) => void child.kill(signal),
   };

@@ -1,9 +1,11 @@
 // Starts and stops the nodes of a devnet.
 
+import { HELD_VARIABLE } from "../daemon/held-start.ts";
 import { compileCacheDirectory } from "./compile-cache.ts";
-import { devnetPaths } from "./devnet-plan.ts";
+import { type DevnetPlan, devnetPaths } from "./devnet-plan.ts";
 import { memoryFlags } from "./memory-flags.ts";
 import { type NodeProcess, type NodeProcessOptions, startNode } from "./node-process.ts";
+import { limitForAllMs, sharedMachineFlags } from "./shared-machine.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -33,12 +35,23 @@ export function nodeCommand(
   };
 }
 
-export const nodeStarter =
-  (directory: string, options: StarterOptions) =>
-  (name: string): NodeProcess =>
-    startNode(nodeCommand(directory, name, options));
+/** The first process of each node is held until its `release()`. */
+export function nodeStarter(
+  directory: string,
+  { nodes }: DevnetPlan,
+  options: StarterOptions,
+): (name: string) => NodeProcess {
+  const started = new Set<string>();
+  return (name) => {
+    const env = { ...options.env, [HELD_VARIABLE]: started.has(name) ? "0" : "1" };
+    started.add(name);
+    const command = nodeCommand(directory, name, { ...options, env });
+    return startNode({ ...command, args: [...sharedMachineFlags(nodes.length), ...command.args] });
+  };
+}
 
 export interface StopOptions {
+  /** For each 25 nodes. */
   readonly stopTimeoutMs: number;
   /** Kills the remaining nodes immediately. */
   readonly stopNow: AbortSignal;
@@ -56,9 +69,10 @@ export async function stopNodes(
       node.kill("SIGKILL");
     }
   };
-  const seconds = stopTimeoutMs / 1000;
+  const limitMs = limitForAllMs(stopTimeoutMs, nodes.length);
+  const seconds = limitMs / 1000;
   const tooSlow = `still running ${seconds} s after SIGTERM (DEVNET_STOP)`;
-  const timer = setTimeout(() => kill(tooSlow), stopTimeoutMs);
+  const timer = setTimeout(() => kill(tooSlow), limitMs);
   const onNow = (): void => kill("stopped at once");
   stopNow.addEventListener("abort", onNow);
   if (stopNow.aborted) onNow();

@@ -3,22 +3,23 @@
 // on a signal or when a node dies. No child outlives it.
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
 import type { RunningConsole } from "@timecoin/console/server/start-console";
 import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
 import type { RunningFaucet } from "../faucet/start-faucet.ts";
-import { awaitFirstBlock } from "./await-first-block.ts";
 import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
 import { checkConsolePort, choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
 import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
+import { reachFirstBlock } from "./first-block.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
 import { nodeStarter, stopNodes } from "./node-starter.ts";
-import { restartedNode } from "./restarted-node.ts";
+import { type RestartedNode, restartedNode } from "./restarted-node.ts";
+import { limitForAllMs, slowerPaceOf } from "./shared-machine.ts";
 
 export interface DevnetOptions {
   readonly validators: number;
@@ -46,7 +47,8 @@ export interface DevnetOptions {
   /** Path of timed.ts or timed.js. */
   readonly timedEntry: string;
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly firstBlockTimeoutMs: number;
+  /** If absent, it grows with the number of nodes. */
+  readonly firstBlockTimeoutMs?: number | undefined;
   readonly stopTimeoutMs: number;
   readonly randomBytes: (sizeBytes: number) => Uint8Array;
   readonly out: (text: string) => void;
@@ -57,12 +59,23 @@ export interface DevnetOptions {
   readonly onRunning?: (plan: DevnetPlan, directory: string, running: RunningDevnet) => void;
 }
 
+export const FIRST_BLOCK_SECONDS = 60;
 const TAIL_LINES = 15;
 
 interface Prepared {
   readonly plan: DevnetPlan;
   readonly claim: PortClaim;
   readonly isNew: boolean;
+}
+
+/** Slows a large devnet down to what this machine carries, unless the user has chosen an interval. */
+function withPace({ validators, parameters, out }: DevnetOptions): DevnetOptions["parameters"] {
+  const pace = slowerPaceOf(validators, availableParallelism());
+  if (pace === undefined || parameters.emptyBlockIntervalMs !== undefined) return parameters;
+  out(
+    `==> note: a block every ${pace.minBlockMs / 1_000} s, because ${validators} validators share this machine's cores\n`,
+  );
+  return { ...pace, ...parameters };
 }
 
 async function preparePlan(options: DevnetOptions, directory: string): Promise<Prepared> {
@@ -78,13 +91,14 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
       );
     return { plan: kept, claim, isNew: false };
   }
-  const { validators, accounts, amount, logLevel, parameters, randomBytes } = options;
+  const { validators, accounts, amount, logLevel, randomBytes } = options;
   if (!(validators >= 1 && validators <= MAX_DEVNET_VALIDATORS)) {
     throw new CodedError("CLI_USAGE", `a devnet has 1 to ${MAX_DEVNET_VALIDATORS} validators`);
   }
   const { nodes, claim, note } = await choosePorts(validators, options.basePort);
   if (note !== undefined) options.out(`==> note: ${note}\n`);
   options.out(`==> devnet of ${validators}: keys, genesis and configuration in ${directory}\n`);
+  const parameters = withPace(options);
   const nowMs = Date.now();
   try {
     const spec = { directory, nodes, accounts, amount, logLevel, parameters, randomBytes, nowMs };
@@ -108,15 +122,6 @@ const untilAborted = (signal: AbortSignal): Promise<void> =>
     if (signal.aborted) done();
     else signal.addEventListener("abort", () => done(), { once: true });
   });
-
-/** Rejects with the first unexpected end of a node; never resolves. */
-const firstDeath = (nodes: readonly NodeProcess[]): Promise<never> =>
-  Promise.race(
-    nodes.map(async (node) => {
-      const exit = await node.exited;
-      throw exitError(node, exit);
-    }),
-  );
 
 /** A relative path if it is below the working directory. */
 function typed(path: string): string {
@@ -146,18 +151,22 @@ async function live(
   { directory, isKept }: { readonly directory: string; readonly isKept: boolean },
 ): Promise<void> {
   const startMs = performance.now();
-  const start = nodeStarter(directory, options);
+  const { firstBlockTimeoutMs = limitForAllMs(FIRST_BLOCK_SECONDS * 1_000, plan.nodes.length) } =
+    options;
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);
-  const { nodes, death } = startAll(plan, start, { ...options, stop });
+  const { start, nodes, death } = supervise(nodeStarter(directory, plan, options), {
+    ...options,
+    stop,
+  });
   let starting: Promise<RunningFaucet | undefined> | undefined;
   let webConsole: RunningConsole | undefined;
   try {
-    const ready = awaitFirstBlock(plan.nodes, options.firstBlockTimeoutMs, stop);
+    const ready = reachFirstBlock(plan.nodes, start, firstBlockTimeoutMs, stop);
     await Promise.race([ready, death]);
     if (!options.stop.aborted) {
       options.out(firstBlockReport(plan, performance.now() - startMs));
-      starting = startDevnetFaucet(directory, plan, { ...options, stop });
+      starting = startDevnetFaucet(directory, plan, { ...options, firstBlockTimeoutMs, stop });
     }
     const faucetUrl = (await Promise.race([starting, death]))?.url;
     if (!options.stop.aborted) {
@@ -189,32 +198,36 @@ async function live(
   }
 }
 
-interface Started {
+interface Supervisor {
+  readonly start: (name: string) => NodeProcess;
+  /** Those that have been started. */
   readonly nodes: () => readonly NodeProcess[];
-  /** Rejects if a node's exit stops the devnet. */
+  /** Rejects if a node's exit stops the devnet; never resolves. */
   readonly death: Promise<never>;
 }
 
-function startAll(
-  { nodes: planned }: DevnetPlan,
-  start: (name: string) => NodeProcess,
+function supervise(
+  spawn: (name: string) => NodeProcess,
   {
     restartAfterMs: firstWaitMs,
     out,
     stop,
   }: Pick<DevnetOptions, "restartAfterMs" | "out" | "stop">,
-): Started {
-  if (firstWaitMs === undefined) {
-    const nodes = planned.map(({ name }) => start(name));
-    return { nodes: () => nodes, death: firstDeath(nodes) };
-  }
-  const nodes = planned.map(({ name }) =>
-    restartedNode({ start: () => start(name), firstWaitMs, out, stop }),
-  );
-  return {
-    nodes: () => nodes.map(({ current }) => current()),
-    death: new Promise(() => undefined),
+): Supervisor {
+  const started: RestartedNode[] = [];
+  const { promise: death, reject } = Promise.withResolvers<never>();
+  const start = (name: string): NodeProcess => {
+    if (firstWaitMs !== undefined) {
+      const restarted = restartedNode({ start: () => spawn(name), firstWaitMs, out, stop });
+      started.push(restarted);
+      return restarted.current();
+    }
+    const node = spawn(name);
+    started.push({ current: () => node });
+    node.exited.then((exit) => reject(exitError(node, exit))).catch(reject);
+    return node;
   };
+  return { start, nodes: () => started.map(({ current }) => current()), death };
 }
 
 async function run(options: DevnetOptions, directory: string, isKept: boolean): Promise<void> {

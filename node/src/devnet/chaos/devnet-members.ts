@@ -42,7 +42,7 @@ export class DevnetMembers implements MemberHost {
     this.#start = start;
   }
 
-  start(name: string): void {
+  start(name: string): NodeProcess {
     const slot: Slot = { process: this.#start(name), isHeldDown: false };
     this.#slots.set(name, slot);
     const { process } = slot;
@@ -53,6 +53,7 @@ export class DevnetMembers implements MemberHost {
       },
       () => undefined,
     );
+    return process;
   }
 
   async takeAway(name: string, action: Absence, forMs: number): Promise<void> {

@@ -24,7 +24,6 @@ import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
-import { awaitFirstBlock } from "../await-first-block.ts";
 import { writeDevnet } from "../devnet-files.ts";
 import {
   adminUrlOf,
@@ -35,7 +34,9 @@ import {
   rpcUrlOf,
 } from "../devnet-plan.ts";
 import { choosePorts } from "../devnet-ports.ts";
+import { reachFirstBlock } from "../first-block.ts";
 import { nodeStarter, type StarterOptions } from "../node-starter.ts";
+import { limitForAllMs } from "../shared-machine.ts";
 import { DevnetMembers } from "./devnet-members.ts";
 
 const FIRST_BLOCK_MS = 120_000;
@@ -137,12 +138,12 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   const { directory, spec, say, signals } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
-  const processes = new DevnetMembers(nodeStarter(directory, options));
+  const processes = new DevnetMembers(nodeStarter(directory, plan, options));
   const { targets } = devnetPaths(directory);
   try {
     say(`starting ${plan.nodes.length} validators`);
-    for (const { name } of plan.nodes) processes.start(name);
-    await awaitFirstBlock(plan.nodes, FIRST_BLOCK_MS, signals.stop);
+    const limitMs = limitForAllMs(FIRST_BLOCK_MS, plan.nodes.length);
+    await reachFirstBlock(plan.nodes, (name) => processes.start(name), limitMs, signals.stop);
     if (spec.alerts !== undefined) {
       writeTargets(targets, plan);
       say(`scrape targets for Prometheus: ${targets}`);

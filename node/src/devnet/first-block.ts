@@ -1,0 +1,46 @@
+// Starts the nodes of a devnet, and waits until each has committed a block. It polls one node's /status at a time,
+// because each request takes CPU time from the start.
+
+import { setTimeout as pause } from "node:timers/promises";
+import { CodedError } from "@timecoin/protocol/types/errors";
+import { readStatus } from "@timecoin/sdk/ops-client";
+import { type NodePlan, opsUrlOf } from "./devnet-plan.ts";
+import { type StartHeld, startInTurn } from "./start-in-turn.ts";
+
+const POLL_MS = 100;
+const STATUS_TIMEOUT_MS = 2_000;
+
+/**
+ * Resolves once every node is at height 1 or above, or `stop` is aborted.
+ * @throws CodedError DEVNET_NO_BLOCK after `timeoutMs`, naming the nodes that lag.
+ */
+export async function reachFirstBlock(
+  nodes: readonly NodePlan[],
+  start: StartHeld,
+  timeoutMs: number,
+  stop: AbortSignal,
+): Promise<void> {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  const over = AbortSignal.any([stop, timeout]);
+  await startInTurn(
+    nodes.map(({ name }) => name),
+    start,
+    over,
+  );
+  for (const node of nodes)
+    while (!over.aborted && ((await heightOf(node, over)) ?? 0) === 0) await pause(POLL_MS);
+  if (!timeout.aborted) return;
+  const heights = await Promise.all(nodes.map((node) => heightOf(node, stop)));
+  const lagging = nodes.filter((_, i) => (heights[i] ?? 0) === 0);
+  const [first] = lagging;
+  if (first === undefined || stop.aborted) return;
+  const isSilent = heights[nodes.indexOf(first)] === undefined;
+  throw new CodedError(
+    "DEVNET_NO_BLOCK",
+    `${lagging.length} of ${nodes.length} nodes have no block after ${timeoutMs} ms; ` +
+      `${first.name} ${isSilent ? "has no valid /status" : "is at height 0"}`,
+  );
+}
+
+const heightOf = async (node: NodePlan, signal: AbortSignal): Promise<number | undefined> =>
+  (await readStatus(opsUrlOf(node), STATUS_TIMEOUT_MS, signal))?.height;
