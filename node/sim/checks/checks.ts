@@ -147,6 +147,10 @@ export class Checks {
     const reaches = (one: SignStage): boolean => (stage ?? one) === one;
     if (isDecided && reaches("requested")) this.#ofDecided.add(request);
     if (reaches("released")) this.#released(machine, request);
+    // A local key may have stored it in the moment of a crash, before the key moved. Then it is first seen here.
+    if (stage === "used" && isDecided)
+      this.#signatures.signsDecided(machine.options.index, request);
+    else if (stage === "used") this.#released(machine, request);
     if (!isHonest || this.#options.mayFork === true) return;
     if (stage === "released") this.#wholeHeights.gets(machine, request);
     if (stage === "requested") this.#signatures.requests(machine, machine.options.index, request);

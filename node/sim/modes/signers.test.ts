@@ -47,3 +47,8 @@ it.each([
 it("ends a first vote on the rules, although signers are slower than the fixed timeouts", () => {
   expect(simulateRules({ seed: 46, signers: true })).toMatchObject({ outcome: "ok", reason: "" });
 });
+
+it("counts a vote that a local key stored as it crashed, and that is sent after the move to a signer", () => {
+  const report = simulate({ seed: 10_005_898, nodes: 4, mode: "whole", signers: true });
+  expect(report).toMatchObject({ outcome: "ok" });
+});
