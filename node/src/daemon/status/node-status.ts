@@ -20,7 +20,16 @@ import type { ChainTurns } from "./chain-turns.ts";
 import type { RecentSigners } from "./recent-signers.ts";
 import type { SyncState } from "./sync-state.ts";
 
+/** Each probe asks for the status, and the list changes only with a block. */
+const HASHES = new WeakMap<readonly Member[], ReturnType<typeof computeHashes>>();
+
 function hashesOf(members: readonly Member[]) {
+  const hashes = HASHES.get(members) ?? computeHashes(members);
+  HASHES.set(members, hashes);
+  return hashes;
+}
+
+function computeHashes(members: readonly Member[]) {
   const listed = members.map(({ validator, from, until, convictedAt, former }) => ({
     publicKey: toHex(validator.publicKey),
     from: from === NEVER ? undefined : from,

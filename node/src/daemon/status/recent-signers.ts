@@ -67,12 +67,14 @@ export class RecentSigners {
   }
 
   #find(): Recent {
-    const keys = new Set<string>();
+    // The sets of recent heights mostly share their arrays, so each key is converted once.
+    const found = new Set<Uint8Array>();
     for (const { height, signers } of this.#certificates) {
       for (const [index, { publicKey }] of this.#chain.validatorsAt(height).entries()) {
-        if (signers[index] === true) keys.add(toHex(publicKey));
+        if (signers[index] === true) found.add(publicKey);
       }
     }
+    const keys = new Set(Array.from(found, (key) => toHex(key)));
     const signed = this.#chain.validators.filter(({ publicKey }) => keys.has(toHex(publicKey)));
     return {
       publicKeys: signed.map(({ publicKey }) => toHex(publicKey)),

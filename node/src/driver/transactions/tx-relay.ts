@@ -18,6 +18,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import { EarlyTransactions } from "../../mempool/early-transactions.ts";
 import type { Clock, Metrics, Peer, Transport } from "../../ports.ts";
 import type { Feature, MessageOf, Work } from "../feature.ts";
+import { isLargeSet } from "../peers/all-to-all.ts";
 import { hasSendCapacity, type Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { type Penalize, violation } from "../peers/penalties.ts";
@@ -262,11 +263,17 @@ export class TxRelay implements Feature<TxType> {
   #ask(peerId: string): void {
     const { clock, outbound, flow } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#late.isAwaited(peerId, nowMs)) return;
+    if (this.#late.isAwaited(peerId, nowMs) || this.#isFarAhead(peerId)) return;
     const isHere = (hex: HashHex): boolean => this.#isKnown(hex);
     const most = flow.pullLimit(peerId, Math.max(1, this.#wants.senders));
     const witnessIds = this.#wants.request(peerId, nowMs, isHere, most);
     if (witnessIds.length > 0) outbound.to(peerId, { type: "getTxs", witnessIds });
+  }
+
+  /** Its pending transactions will be in blocks by the time that this node has caught up. A large set offers many. */
+  #isFarAhead(peerId: string): boolean {
+    const { chain, peers } = this.#options;
+    return isLargeSet(chain.validators) && (peers.get(peerId)?.height ?? 0) > chain.head.height + 1;
   }
 
   /** False if the transaction proves that its sender forwards without checking. */

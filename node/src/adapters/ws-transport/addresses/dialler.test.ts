@@ -81,6 +81,25 @@ const waits = (dials: readonly { atMs: number }[]): number[] =>
   dials.slice(1).map(({ atMs }, i) => atMs - (dials[i]?.atMs ?? 0));
 
 describe("dialler", () => {
+  it.each([
+    { lost: 16, lacksQuorum: false, isCalm: true },
+    { lost: 16, lacksQuorum: true, isCalm: false },
+    { lost: 10, lacksQuorum: false, isCalm: false },
+  ])("dials $lost lost peers once in 5 s: $isCalm", ({ lost, lacksQuorum, isCalm }) => {
+    const { clock, book, dials, dialler, succeeds, lose, apart } = openDialler({}, true);
+    for (let number = 1; number <= lost; number++) book.configure(addressOf(number));
+    succeeds.set("all", true);
+    dialler.start();
+    clock.advance(20_000);
+    succeeds.set("all", false);
+    apart.now = lacksQuorum;
+    for (const { id } of dials.splice(0)) lose(id);
+    clock.advance(5_000);
+    expect(dials.length === lost).toBe(isCalm);
+    clock.advance(6_000);
+    expect(dials.length).toBeGreaterThanOrEqual(2 * lost);
+  });
+
   it("lets peers dial first while they keep coming, and one that reconnects delays nobody", () => {
     const { clock, book, validators, dials, dialler, lose } = openDialler({}, true, true);
     for (const number of [1, 2, 3]) {

@@ -10,6 +10,8 @@
 //   backoff, so a flapping address is rarely dialled.
 // - When a lost protected peer returns, the other lost ones are dialled at once, unless it has
 //   restarted. Then the network was not at fault, and each of the others dials when it is up.
+// - If more than MANY_LOST protected peers are lost, each gets one quick dial, and then
+//   the longest backoff. Failed dials would take the CPU time that they need to restart.
 // - While a validator cannot reach a quorum, one missing link may be halting the chain, so
 //   protected peers back off for at most a second (longer if more than five are missing).
 // - Untrusted peers are dialled at a bounded rate and at random: first a source, then one of its
@@ -76,6 +78,7 @@ const HURRY_EVERY_MS = 1_000;
  * up yet.
  */
 const NO_QUORUM_MS_PER_MISSING_PEER = 200;
+const MANY_LOST = 10;
 const SLOT_MS = 1_000;
 const YIELD_MS = 3_000;
 
@@ -342,13 +345,25 @@ export class Dialler {
     );
   }
 
-  #noQuorumBackoffMs(): number {
-    const { book, limits } = this.#options;
-    const missing = [...book.entries()].filter(
+  /** Those that this process has been linked to. */
+  #lostPeers(): number {
+    const entries = [...this.#options.book.entries()];
+    return entries.filter((entry) => entry.session !== undefined && this.#isLost(entry)).length;
+  }
+
+  #missingPeers(): number {
+    return [...this.#options.book.entries()].filter(
       (entry) =>
         entry.linkedSinceMs === undefined && this.#isProtected(entry) && !this.#isOnlyListed(entry),
+    ).length;
+  }
+
+  #noQuorumBackoffMs(): number {
+    const { limits } = this.#options;
+    const sharedMs = Math.min(
+      limits.maxBackoffMs,
+      this.#missingPeers() * NO_QUORUM_MS_PER_MISSING_PEER,
     );
-    const sharedMs = Math.min(limits.maxBackoffMs, missing.length * NO_QUORUM_MS_PER_MISSING_PEER);
     return Math.max(limits.maxNoQuorumBackoffMs, sharedMs);
   }
 
@@ -357,7 +372,9 @@ export class Dialler {
     const isUrgent = lacksQuorum() && !this.#isOnlyListed(entry);
     const sureMs = isUrgent ? this.#noQuorumBackoffMs() : limits.maxBackoffMs;
     const mostMs = this.#isProtected(entry) ? sureMs : limits.maxUntrustedBackoffMs;
-    const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** Math.min(entry.failures, 16));
+    const isOneOfMany = entry.failures > 0 && this.#isLost(entry) && this.#lostPeers() > MANY_LOST;
+    const doublings = isOneOfMany && !isUrgent ? Infinity : Math.min(entry.failures, 16);
+    const ceilingMs = Math.min(mostMs, limits.minBackoffMs * 2 ** doublings);
     const [byte = 0] = random.bytes(1);
     entry.nextDialMs = clock.monotonicMs() + ceilingMs * (0.5 + byte / 512);
   }
