@@ -199,6 +199,7 @@ async function serve(
     if (hasAnyRun) return await sent;
     // Nothing was paid, so the listener may send a 429 instead if it needs the socket. The slot is free for reads.
     response.statusCode = 429;
+    sent.catch((cause: unknown) => options.log.error({ cause }, "RPC request failed"));
     return undefined;
   }
   if (keepsConnection && (isQuick || isQueueFull)) slowDown?.(request.socket, refused, isQueueFull);
