@@ -39,12 +39,12 @@ export class ConsensusTimers {
   }
 
   /**
-   * Restarts the wait before the height with a shorter delay, if it is running. This happens only once: each new
-   * transaction asks for it, and under a flood the timer would never fire.
+   * Restarts the wait before the height with a shorter delay, if it is running. Without `isAgain` this happens only
+   * once: each new transaction asks for it, and under a flood the timer would never fire.
    */
-  hurry(delayMs: number): void {
+  hurry(delayMs: number, isAgain = false): void {
     const waiting = this.#beforeHeight;
-    if (waiting === undefined || waiting.isHurried) return;
+    if (waiting === undefined || (waiting.isHurried && !isAgain)) return;
     waiting.timer.cancel();
     this.#running.delete(waiting.timer);
     this.#beforeHeight = undefined;

@@ -18,3 +18,6 @@ export function isLarge({ transactions }: Block, validators: ValidatorSet): bool
   }
   return false;
 }
+
+/** The first peer protocol with `proposing`. */
+export const PROPOSING_VERSION = 4;

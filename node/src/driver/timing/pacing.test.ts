@@ -240,3 +240,35 @@ describe("a validator out of step", () => {
     expectInStep(network);
   });
 });
+
+it.each([
+  [4, "mesh"],
+  [7, "leader"],
+] as const)(
+  "brings one of %i (%s) back in step under a long minBlockMs",
+  (validators, voteRelay) => {
+    const network = new DriverNetwork({
+      validators,
+      consensus: { voteRelay },
+      parameters: { minBlockMs: 2_000, emptyBlockIntervalMs: 2_000 },
+      delayMs: () => 40,
+    });
+    network.start();
+    network.untilHeight(1);
+    const [watched, late] = [network.at(0), network.at(1)];
+    late.crash();
+    network.untilHeight(2, watched);
+    late.start();
+    for (let height = 3; height <= 4; height++) {
+      expect(watched.node.driver.submit(network.payment(height - 3, 2)).ok).toBe(true);
+      network.untilHeight(height);
+    }
+    const hasPrevoted = ({ node }: typeof late) => node.driver.core.step === "prevote";
+    network.until(
+      "most have prevoted",
+      () => network.nodes.filter(hasPrevoted).length > validators / 2,
+    );
+    network.run(20);
+    expect(hasPrevoted(late)).toBe(true);
+  },
+);

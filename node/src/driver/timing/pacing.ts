@@ -18,7 +18,12 @@
 // If a height was decided before it began here, this node lags, and the others may already wait for its proposal. So if
 // it leads one of the next two heights and transactions are pending, it begins up to T_propose / 4 sooner. The others
 // keep their own pace.
+//
+// If minBlockMs is long, a node that has caught up would stay late, and miss the votes of every
+// height. There it begins once a quorum has voted without it, and counts from the arrival of the proposal. That moves at
+// most f honest nodes, and each by at most a quarter of minBlockMs before those votes.
 
+import { quorumPower, totalPowerOf } from "@timecoin/protocol/crypto/certificate";
 import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { UnixMs } from "@timecoin/protocol/types/chain";
 import type { HeightContext, Input } from "../../consensus/api.ts";
@@ -32,6 +37,7 @@ export interface PacingParams {
 }
 
 const CURRENT_MS = 10_000;
+const SHORT_BLOCK_MS = 100;
 /** For this many heights after one that it missed, a leader begins sooner. */
 const LATE_HEIGHTS = 2;
 /** A leader that was not late after all is early by this share of T_propose, which costs it no vote. */
@@ -65,6 +71,11 @@ export class Pace {
   /** Heights decided since the last one that never began here, that one included. */
   #heightsSinceMissed = Infinity;
   #headStartMs = 0;
+  /** The power whose votes show that this node is late for the current height; Infinity if minBlockMs is short. */
+  #latePower = Infinity;
+  #isOvertaken = false;
+  /** When the proposal came, if the current height had not begun. */
+  #proposedAtMs = Infinity;
 
   constructor(options: PaceOptions) {
     this.#options = options;
@@ -76,6 +87,13 @@ export class Pace {
     const isLate = this.#heightsSinceMissed <= LATE_HEIGHTS;
     const isLateLeader = isLate && leaderOf(context, 0) === context.self;
     this.#headStartMs = isLateLeader ? HEAD_START_SHARE * this.#options.core.proposeMs : 0;
+    const { validators } = context;
+    this.#latePower =
+      this.#options.pacing.minBlockMs > SHORT_BLOCK_MS
+        ? quorumPower(totalPowerOf(validators))
+        : Infinity;
+    this.#isOvertaken = false;
+    this.#proposedAtMs = Infinity;
   }
 
   /** How long the height that is entered now has to wait. */
@@ -87,7 +105,10 @@ export class Pace {
 
   /** A height begins now. */
   begun(): void {
-    this.#startedAtMs = this.#options.clock.monotonicMs();
+    const { clock, pacing } = this.#options;
+    const nowMs = clock.monotonicMs();
+    const lateMs = this.#isOvertaken ? Math.max(0, nowMs - this.#proposedAtMs) : 0;
+    this.#startedAtMs = nowMs - Math.min(lateMs, pacing.minBlockMs / 4);
   }
 
   /**
@@ -111,13 +132,18 @@ export class Pace {
     if (input.type !== "proposal" || !input.valid || round !== 0) return;
     const { proposal, block } = input.message;
     if (proposal.round !== 0) return;
-    if (step !== "newHeight") this.#beganWith(block.header.timestampMs);
-    else if (block.transactions.length > 0) this.hurry();
+    if (step !== "newHeight") return this.#beganWith(block.header.timestampMs);
+    this.#proposedAtMs = Math.min(this.#proposedAtMs, this.#options.clock.monotonicMs());
+    if (block.transactions.length > 0) this.hurry();
   }
 
   /** An input changed the core's state. */
   onNewInput(): void {
     const { timers, core } = this.#options;
+    if (timers.waitsForHeight && !this.#isOvertaken && core.othersPower >= this.#latePower) {
+      this.#isOvertaken = true;
+      timers.hurry(0, true);
+    }
     // More than f power includes an honest validator, which has begun.
     if (timers.waitsForHeight && core.othersPower > core.faultyPower) this.hurry();
   }

@@ -24,7 +24,7 @@ import type { Feature, MessageOf } from "../feature.ts";
 import { quietMs, sharedMachineMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import { isLarge, isLargeSize } from "./large-blocks.ts";
+import { isLarge, isLargeSize, PROPOSING_VERSION } from "./large-blocks.ts";
 import type { LiveLeaders } from "./live-leaders.ts";
 import type { Pace } from "./pacing.ts";
 import { isSame, type Position } from "./position.ts";
@@ -35,8 +35,6 @@ type StartTimeout = Extract<Effect, { type: "startTimeout" }>;
 
 /** A timer that fires later than this shows that the process was busy or not running. */
 const LATE_MS = 20;
-/** The first peer protocol with `proposing`. */
-const PROPOSING_VERSION = 4;
 /** A missing vote is waited for this many of its link's round trips after this node's own, and at most MAX_VOTER_MS. */
 const VOTER_ROUND_TRIPS = 1.25;
 const MAX_VOTER_MS = 500;

@@ -161,3 +161,19 @@ describe("on slow links", () => {
     expect(timeouts?.proposeMs).toBe(Math.round(propose * 1_000));
   });
 });
+
+it("keeps T_propose of a large set short although most pings meet busy nodes, but not T_vote", () => {
+  let pongs = 0;
+  const network = new DriverNetwork({ validators: 32 });
+  network.start();
+  network.untilHeight(3);
+  const { peers, core } = network.at(0).node.driver;
+  for (const { peer } of peers.validators())
+    for (const roundTripMs of [4, 600, 700, 800, 900, 1_000]) {
+      peers.pinged(peer.id, ++pongs, 0);
+      peers.ponged(peer.id, pongs, roundTripMs);
+    }
+  network.untilHeight(4);
+  expect(core.context.timeouts?.proposeMs).toBe(300);
+  expect(core.context.timeouts?.voteMs).toBeGreaterThan(1_000);
+});

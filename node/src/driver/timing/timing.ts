@@ -41,6 +41,8 @@ const COLD_BLOCKS = 3;
 export interface Measured {
   /** D. */
   readonly delayMs: number;
+  /** D for T_propose, if that is another. */
+  readonly proposeDelayMs?: number;
   /** B. */
   readonly busyMs: number;
   /** X. */
@@ -51,10 +53,10 @@ export interface Measured {
 
 /** T_propose and T_vote, between the configured values and the upper bounds. */
 export function timeoutsFor(floor: HeightTimeouts, measured: Measured): HeightTimeouts {
-  const { delayMs, busyMs, proposalMs, voteHops } = measured;
+  const { delayMs, proposeDelayMs = delayMs, busyMs, proposalMs, voteHops } = measured;
   const within = (ms: number, least: number, most: number): number =>
     Math.max(least, Math.round(Math.min(ms, most)));
-  const proposeMs = Math.max(2 * (delayMs + busyMs), PROPOSAL_MARGIN * proposalMs);
+  const proposeMs = Math.max(2 * (proposeDelayMs + busyMs), PROPOSAL_MARGIN * proposalMs);
   return {
     proposeMs: within(proposeMs, floor.proposeMs, MAX_PROPOSE_MS),
     voteMs: within(1.5 * delayMs * voteHops, floor.voteMs, MAX_VOTE_MS * voteHops),
@@ -145,12 +147,23 @@ export class Timing {
   ): HeightTimeouts {
     const { adaptive, floor, remote, metrics } = this.#options;
     this.#votes.follow(validators);
-    const delayMs = delayTo(validators, self, peers, (key) => this.#votes.delayMs(key));
+    const votesDelayMs = (key: HashHex) => this.#votes.delayMs(key);
+    const delayMs = delayTo(validators, self, peers, votesDelayMs);
+    // Many pings of a large set meet the work for a block. That delays votes, but X shows if it delays proposals.
+    const idleMs = isLargeSet(validators)
+      ? delayTo(validators, self, peers.map(atItsBest), votesDelayMs)
+      : delayMs;
     const proposalMs = this.#proposals.quorumMs(validators, self);
     const signerMs = remote?.delayMs ?? 0;
-    const estimatedMs = delayMs ?? allToAllMs(validators) / 2;
-    const assumedMs = Math.max(estimatedMs, this.#leastDelayMs(validators)) + signerMs;
-    const measured = { delayMs: assumedMs, busyMs: this.#busyMs, proposalMs, voteHops };
+    const assumed = (ms = allToAllMs(validators) / 2): number =>
+      Math.max(ms, this.#leastDelayMs(validators)) + signerMs;
+    const measured = {
+      delayMs: assumed(delayMs),
+      proposeDelayMs: assumed(idleMs),
+      busyMs: this.#busyMs,
+      proposalMs,
+      voteHops,
+    };
     const timeouts = adaptive ? timeoutsFor(floor, measured) : fixedTimeouts(floor, signerMs);
     metrics.gauge("consensus_delay_seconds", (delayMs ?? 0) / 1_000);
     metrics.gauge("consensus_proposal_seconds", proposalMs / 1_000);
@@ -175,6 +188,16 @@ export class Timing {
   }
 }
 
+type Link = Pick<PeerState, "validatorIndex" | "rttMs" | "rttDeviationMs" | "rttRecentMs">;
+
+/** The link as if its fastest recent round trip were its only one. */
+const atItsBest = ({ validatorIndex, rttMs, rttDeviationMs, bestRttMs = 0 }: PeerState): Link => ({
+  validatorIndex,
+  rttMs,
+  rttDeviationMs,
+  rttRecentMs: [bestRttMs],
+});
+
 /**
  * D of a height. A set that tolerates no fault (up to three validators) cannot do without its slowest
  * member, so there is nothing to gain by giving up on it early: it waits for twice as long.
@@ -182,7 +205,7 @@ export class Timing {
 export function delayTo(
   validators: ValidatorSet,
   self: number | undefined,
-  peers: readonly PeerState[],
+  peers: readonly Link[],
   votesDelayMs: (publicKey: HashHex) => number | undefined = () => undefined,
 ): number | undefined {
   const total = totalPowerOf(validators);
@@ -198,7 +221,7 @@ export function delayTo(
 /** By validator index, of those whose links were measured. */
 function linkDelaysMs(
   self: number | undefined,
-  peers: readonly PeerState[],
+  peers: readonly Link[],
 ): ReadonlyMap<number, number> {
   const delaysMs = new Map<number, number>();
   for (const { validatorIndex, rttMs, rttDeviationMs, rttRecentMs } of peers) {

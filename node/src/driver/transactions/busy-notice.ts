@@ -8,12 +8,9 @@ import { leaderOf } from "@timecoin/protocol/ledger/proposer";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
-import { isLargeSize } from "../timing/large-blocks.ts";
+import { isLargeSize, PROPOSING_VERSION } from "../timing/large-blocks.ts";
 import type { Position } from "../timing/position.ts";
 import type { Admission } from "./admission.ts";
-
-/** The first peer protocol with `proposing`. */
-const PROPOSING_VERSION = 4;
 
 export interface BusyNoticeOptions {
   readonly core: Pick<CoreView, "context" | "step" | "isDecided" | "round">;
