@@ -17,7 +17,6 @@ spec:
     profile: Mainnet
     genesis:
       create:
-        # A new node can then trust a block for 22 hours. The default of 50ms is faster, but gives 67 minutes.
         blockInterval: 1s
         allocations:
           # Change: a TIME1 address whose key you hold, and the initial supply.

@@ -411,7 +411,7 @@ describe("ws transport against what the network brings", () => {
       expect(a.transport.peers()).toEqual([]);
     });
 
-    it("that sends faster than its rate is slowed down, not dropped, and loses nothing", async () => {
+    it("that sends faster than its rate is not dropped, and loses nothing", async () => {
       const a = await nodes.listening({ limits: { rateBytesPerSec: 8 * 1024 * 1024 } });
       const { ws } = await rawPeer(a.transport.port, identityOf(50));
       const frame = new Uint8Array(1024 * 1024).fill(0x22);

@@ -207,7 +207,7 @@ const Rpc = z.strictObject({
     .max(30_000)
     .default(2_000)
     .describe(
-      "How long a request's payments wait for the admission window before they get RPC_BUSY. The window opens once a block. Keep it below the timeouts of clients",
+      "How long a request's payments wait for the admission window before they get RPC_BUSY. The window opens once a block. A request that repeats too early waits up to twice as long, at most 2 s more. Keep it below the timeouts of clients",
     ),
   // Google's load balancers keep an idle connection for 600 s, those of AWS for 60 s.
   idleTimeoutMs: durationMs(
