@@ -411,6 +411,25 @@ describe("ws transport against what the network brings", () => {
       expect(a.transport.peers()).toEqual([]);
     });
 
+    it("keeps its link if this process is the one that stalls", async () => {
+      const a = await nodes.listening({ limits: { stallTimeoutMs: 100 } });
+      const identity = identityOf(50);
+      const { ws } = await rawPeer(a.transport.port, identity);
+      await until(() => a.transport.peers().length === 1, "connected");
+      const outcome = new Promise((resolve) => {
+        ws.once("close", () => resolve("closed"));
+        ws.once("message", () => setImmediate(resolve, "received"));
+      });
+      // The overdue check runs in the same phase of the event loop, before the write can complete.
+      setTimeout(() => {
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+        a.transport.send(identity.nodeId, Uint8Array.of(0x40));
+      });
+      expect(await outcome).toBe("received");
+      expect(a.transport.send(identity.nodeId, Uint8Array.of(0x40))).toBe(true);
+      ws.terminate();
+    });
+
     it("that sends faster than its rate is not dropped, and loses nothing", async () => {
       const a = await nodes.listening({ limits: { rateBytesPerSec: 8 * 1024 * 1024 } });
       const { ws } = await rawPeer(a.transport.port, identityOf(50));

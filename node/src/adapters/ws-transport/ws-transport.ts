@@ -417,7 +417,7 @@ export class WsTransport implements Transport {
   #startSweep(): void {
     const periodMs = this.#limits.stallTimeoutMs / SWEEPS_PER_STALL;
     this.#sweep = this.#options.clock.startTimer(periodMs, () => {
-      this.#table?.checkStalled();
+      this.#table?.checkStalled(periodMs);
       // Injected partitions hold frames on open links. Closing one would cut the other direction too.
       if (this.#options.isCutOff === undefined) this.#table?.checkSilent(periodMs);
       this.#reports.gauges(this.peers(), this.#table?.queuedBytes() ?? 0);

@@ -172,8 +172,8 @@ export class LinkTable {
     queueMicrotask(() => this.#announceEnd(entry, detail, closeReason));
   }
 
-  checkStalled(): void {
-    for (const link of this.#links) link.checkStalled();
+  checkStalled(periodMs: number): void {
+    for (const link of this.#links) link.checkStalled(periodMs);
   }
 
   checkSilent(periodMs: number): void {

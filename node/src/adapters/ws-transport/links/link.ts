@@ -90,7 +90,7 @@ export class Link {
   #workTimer: Timer | undefined;
   #resumeTimer: Timer | undefined;
   #graceTimer: Timer | undefined;
-  #progress = { writes: 0, atMs: 0 };
+  #progress = { writes: 0, stalledMs: 0 };
   /** A peer that has pinged keeps doing so. One that loads a snapshot neither pings nor responds to pings. */
   #hasPinged = false;
   #silentMs = 0;
@@ -108,7 +108,6 @@ export class Link {
     this.#buffer = options.buffer.newPart(() => this.#endsNoFrame());
     this.#isProtected = options.isProtected;
     const nowMs = this.#clock.monotonicMs();
-    this.#progress.atMs = nowMs;
     this.#outbox = new Outbox(
       {
         write: (fragment, last, taken) => {
@@ -162,15 +161,15 @@ export class Link {
     return result === "queued";
   }
 
-  /** Drops the link if frames are queued and nothing was written for stallTimeoutMs. */
-  checkStalled(): void {
-    const nowMs = this.#clock.monotonicMs();
+  /** Drops the link if frames are queued and nothing was written for stallTimeoutMs. It counts time like checkSilent(). */
+  checkStalled(periodMs: number): void {
     const writes = this.#outbox.completedWrites;
     if (this.#outbox.pendingBytes === 0 || writes !== this.#progress.writes) {
-      this.#progress = { writes, atMs: nowMs };
-    } else if (nowMs - this.#progress.atMs >= this.#limits.stallTimeoutMs) {
-      this.#tooSlow();
+      this.#progress = { writes, stalledMs: 0 };
+      return;
     }
+    this.#progress.stalledMs += periodMs;
+    if (this.#progress.stalledMs >= this.#limits.stallTimeoutMs) this.#tooSlow();
   }
 
   /**
