@@ -5,9 +5,9 @@
 /** With more links to validators than this, periodic messages are sent less often. */
 export const MANY_LINKS = 30;
 const MS_PER_LINK = 1;
-const MAX_MS = 3_000;
 /** That of 100 validators. Larger sets do not fit on one machine. */
-const MAX_SHARED_MS = 10_000;
+const MAX_MS = 10_000;
+const MAX_LARGE_BLOCK_MS = 12_000;
 
 export const isLargeSet = ({ length }: { readonly length: number }): boolean =>
   length - 1 > MANY_LINKS;
@@ -16,9 +16,9 @@ export const isLargeSet = ({ length }: { readonly length: number }): boolean =>
 export const allToAllMs = ({ length }: { readonly length: number }): number =>
   Math.min(MAX_MS, MS_PER_LINK * length ** 2);
 
-/** The same with a higher cap, for waits that have a bound of their own or occur once in a start. */
-export const sharedMachineMs = ({ length }: { readonly length: number }): number =>
-  Math.min(MAX_SHARED_MS, MS_PER_LINK * length ** 2);
-
 /** After this long without a frame a link counts as silent, and no further link is expected. */
 export const quietMs = (set: { readonly length: number }): number => 4 * allToAllMs(set);
+
+/** The extra time that a large block may need. Its cap is lower, because any leader can claim it. */
+export const largeBlockMs = (set: { readonly length: number }): number =>
+  Math.min(MAX_LARGE_BLOCK_MS, quietMs(set));

@@ -12,7 +12,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, quietMs, sharedMachineMs } from "./all-to-all.ts";
+import { allToAllMs, isLargeSet, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -269,7 +269,9 @@ class Linking {
     this.#mostLinks = links;
     const nowMs = clock.monotonicMs();
     this.#untilMs = links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators);
+    // In a new large network, the first node has its quorum long before the last one.
+    const periods = head.height === 0 && isLargeSet(validators) ? 6 : 2;
     if (links + 1 >= quorumPower(validators.length))
-      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + 8 * sharedMachineMs(validators));
+      this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + periods * quietMs(validators));
   }
 }

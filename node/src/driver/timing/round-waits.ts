@@ -2,7 +2,7 @@
 // core asks for timeouts that were fixed when the height began. This module fires one early, or postpones it.
 //
 // T_propose fires at once if the leader is absent (live-leaders.ts), and early if it has been slow (slow-leaders.ts).
-// Relayed votes wait at most 5 s for their certificate. A timeout is postponed:
+// Relayed votes wait at most 5 s for their certificate, or 10 s in the largest sets. A timeout is postponed:
 // - while a large block is on its way or being verified. Its leader announces it with `proposing`. This lasts only as
 //   long as the leader's allowance (slow-leaders.ts);
 // - while a distant validator's vote for the block may be on its way. Byzantine validators that vote nil at once must
@@ -21,7 +21,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ConsensusTimers, FiredTimeout } from "../core/timers.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { quietMs, sharedMachineMs } from "../peers/all-to-all.ts";
+import { allToAllMs, largeBlockMs } from "../peers/all-to-all.ts";
 import type { Outbound } from "../peers/outbound.ts";
 import type { PeerBook } from "../peers/peer-book.ts";
 import { isLarge, isLargeSize, PROPOSING_VERSION } from "./large-blocks.ts";
@@ -268,7 +268,7 @@ export class RoundWaits implements Feature<"proposing"> {
   #limitMs(current: CurrentRound, step: Step, wait: Wait, isBusy: boolean): number {
     const { core } = this.#options;
     // A large set that gives up on a slow round goes back to the mesh, which makes the next round slower still.
-    const busyMs = isBusy ? Math.max(MAX_PROPOSE_MS, quietMs(core.context.validators)) : 0;
+    const busyMs = isBusy ? Math.max(MAX_PROPOSE_MS, largeBlockMs(core.context.validators)) : 0;
     if (step === "prevote" || step === "precommit")
       return isBusy
         ? wait.startedAtMs + Math.max(MAX_VOTE_MS, busyMs / 2)
@@ -301,7 +301,8 @@ export class RoundWaits implements Feature<"proposing"> {
   #votesMs(round: Round): number {
     const { voteMs, context } = this.#options.core;
     if (!this.#isRelayed(round)) return 2 * voteMs;
-    return Math.min(Math.max(2 * voteMs, sharedMachineMs(context.validators) / 2), MAX_PROPOSE_MS);
+    const exchangeMs = allToAllMs(context.validators);
+    return Math.min(Math.max(2 * voteMs, exchangeMs / 2), Math.max(MAX_PROPOSE_MS, exchangeMs));
   }
 
   #isRelayed(round: Round): boolean {

@@ -14,12 +14,12 @@ import type { HashHex, Height, Round } from "@timecoin/protocol/types/chain";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { isLargeSet, quietMs, sharedMachineMs } from "../peers/all-to-all.ts";
+import { allToAllMs, isLargeSet, largeBlockMs } from "../peers/all-to-all.ts";
 import type { Warnings } from "../peers/warnings.ts";
 import { LeaderSamples } from "./leader-samples.ts";
 
 const USUAL_FACTOR = 3;
-/** What a full allowance holds, or quietMs in a large set. */
+/** What a full allowance holds, or largeBlockMs in a large set. */
 const ALLOWANCE_MS = 3_000;
 /** The share of the time by which a leader's debt shrinks, and the shared one. */
 const OWN_REFILL = 0.003;
@@ -97,7 +97,7 @@ export class SlowLeaders {
     if (this.#quorum.height !== height)
       this.#quorum = { height, ms: this.#rounds.quorumMs(validators, self) };
     // It is 0 until f + 1 validators have led, which takes minutes in a large set.
-    const assumedMs = isLargeSet(validators) ? sharedMachineMs(validators) / 4 : 0;
+    const assumedMs = isLargeSet(validators) ? allToAllMs(validators) / 4 : 0;
     return USUAL_FACTOR * ((this.#quorum.ms || assumedMs) + chain.blockWorkMs);
   }
 
@@ -175,7 +175,7 @@ export class SlowLeaders {
   }
 
   #fullMs(): number {
-    return Math.max(ALLOWANCE_MS, quietMs(this.#options.core.context.validators));
+    return Math.max(ALLOWANCE_MS, largeBlockMs(this.#options.core.context.validators));
   }
 
   #nowMs(): number {

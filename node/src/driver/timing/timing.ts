@@ -19,7 +19,7 @@ import type { Block, HashHex, Height, ValidatorSet } from "@timecoin/protocol/ty
 import type { Vote } from "@timecoin/protocol/types/consensus";
 import type { HeightTimeouts } from "../../consensus/api.ts";
 import type { Clock, Metrics } from "../../ports.ts";
-import { allToAllMs, isLargeSet, sharedMachineMs } from "../peers/all-to-all.ts";
+import { allToAllMs, isLargeSet } from "../peers/all-to-all.ts";
 import type { PeerState } from "../peers/peer-book.ts";
 import { isLarge } from "./large-blocks.ts";
 import type { Position } from "./position.ts";
@@ -175,7 +175,7 @@ export class Timing {
   /** Pings on an idle machine do not show how long a large set takes if all its nodes work at once. */
   #leastDelayMs(validators: ValidatorSet): number {
     if (!isLargeSet(validators)) return 0;
-    return sharedMachineMs(validators) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
+    return allToAllMs(validators) / (this.#blocks < COLD_BLOCKS ? 2 : 16);
   }
 
   #noteProposal({ height }: Position): void {
