@@ -28,6 +28,8 @@ const EXEMPT: Readonly<Record<string, string>> = {
   "install: Install": SETS_VARIABLES,
   "recovery: Recovery": SETS_VARIABLES,
   "restore: Restore into a new cluster": SETS_VARIABLES,
+  "sizing: Number of validators":
+    "the benchmarks devnet.hundred and stress.hundred-validators run them",
   "signer: Log in with service accounts":
     "e2e/bench/signer/cluster-vault.ts sets up the same login and policy through Vault's API",
   "validators: By RPC": "e2e/process/admin.test.ts calls the same methods through the client",

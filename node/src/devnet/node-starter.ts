@@ -35,8 +35,16 @@ export function nodeCommand(
   };
 }
 
+/** @public */
+export const nodeStarter =
+  (directory: string, options: StarterOptions, flags: readonly string[] = []) =>
+  (name: string): NodeProcess => {
+    const command = nodeCommand(directory, name, options);
+    return startNode({ ...command, args: [...flags, ...command.args] });
+  };
+
 /** The first process of each node is held until its `release()`. */
-export function nodeStarter(
+export function heldStarter(
   directory: string,
   { nodes }: DevnetPlan,
   options: StarterOptions,
@@ -45,8 +53,7 @@ export function nodeStarter(
   return (name) => {
     const env = { ...options.env, [HELD_VARIABLE]: started.has(name) ? "0" : "1" };
     started.add(name);
-    const command = nodeCommand(directory, name, { ...options, env });
-    return startNode({ ...command, args: [...sharedMachineFlags(nodes.length), ...command.args] });
+    return nodeStarter(directory, { ...options, env }, sharedMachineFlags(nodes.length))(name);
   };
 }
 

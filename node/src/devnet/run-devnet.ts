@@ -10,14 +10,14 @@ import type { GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
 import type { RunningFaucet } from "../faucet/start-faucet.ts";
+import { reachFirstBlock } from "./await-first-block.ts";
 import { hasFaucet, startDevnetFaucet } from "./devnet-faucet.ts";
 import { readDevnet, writeDevnet } from "./devnet-files.ts";
 import { type DevnetPlan, devnetPaths, MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
 import { checkConsolePort, choosePorts, claimPorts, type PortClaim } from "./devnet-ports.ts";
 import { devnetReport, firstBlockReport, runningDevnetOf } from "./devnet-report.ts";
-import { reachFirstBlock } from "./first-block.ts";
 import { endOf, type NodeExit, type NodeProcess, tailOf } from "./node-process.ts";
-import { nodeStarter, stopNodes } from "./node-starter.ts";
+import { heldStarter, stopNodes } from "./node-starter.ts";
 import { type RestartedNode, restartedNode } from "./restarted-node.ts";
 import { limitForAllMs, slowerPaceOf } from "./shared-machine.ts";
 
@@ -155,7 +155,7 @@ async function live(
     options;
   const ended = new AbortController();
   const stop = AbortSignal.any([options.stop, ended.signal]);
-  const { start, nodes, death } = supervise(nodeStarter(directory, plan, options), {
+  const { start, nodes, death } = supervise(heldStarter(directory, plan, options), {
     ...options,
     stop,
   });

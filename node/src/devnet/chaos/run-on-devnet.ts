@@ -24,6 +24,7 @@ import { type Genesis, parseGenesis } from "@timecoin/protocol/genesis";
 import { CodedError, orThrow, reasonOf } from "@timecoin/protocol/types/errors";
 import { readKeyFile } from "@timecoin/runtime/local-files";
 import type { StopSignals } from "@timecoin/runtime/stop-on-signals";
+import { reachFirstBlock } from "../await-first-block.ts";
 import { writeDevnet } from "../devnet-files.ts";
 import {
   adminUrlOf,
@@ -34,8 +35,7 @@ import {
   rpcUrlOf,
 } from "../devnet-plan.ts";
 import { choosePorts } from "../devnet-ports.ts";
-import { reachFirstBlock } from "../first-block.ts";
-import { nodeStarter, type StarterOptions } from "../node-starter.ts";
+import { heldStarter, type StarterOptions } from "../node-starter.ts";
 import { limitForAllMs } from "../shared-machine.ts";
 import { DevnetMembers } from "./devnet-members.ts";
 
@@ -138,7 +138,7 @@ async function runOn(options: DevnetRunOptions, plan: DevnetPlan): Promise<Obser
   const { directory, spec, say, signals } = options;
   const genesis = orThrow(parseGenesis(readFileSync(devnetPaths(directory).genesis, "utf8")));
   const keys = readKeyFile(devnetPaths(directory).accountKey(plan.accounts[0]?.name ?? ""));
-  const processes = new DevnetMembers(nodeStarter(directory, plan, options));
+  const processes = new DevnetMembers(heldStarter(directory, plan, options));
   const { targets } = devnetPaths(directory);
   try {
     say(`starting ${plan.nodes.length} validators`);

@@ -10,10 +10,7 @@ import { type StartHeld, startInTurn } from "./start-in-turn.ts";
 const POLL_MS = 100;
 const STATUS_TIMEOUT_MS = 2_000;
 
-/**
- * Resolves once every node is at height 1 or above, or `stop` is aborted.
- * @throws CodedError DEVNET_NO_BLOCK after `timeoutMs`, naming the nodes that lag.
- */
+/** `timeoutMs` covers the start too. */
 export async function reachFirstBlock(
   nodes: readonly NodePlan[],
   start: StartHeld,
@@ -21,12 +18,26 @@ export async function reachFirstBlock(
   stop: AbortSignal,
 ): Promise<void> {
   const timeout = AbortSignal.timeout(timeoutMs);
-  const over = AbortSignal.any([stop, timeout]);
   await startInTurn(
     nodes.map(({ name }) => name),
     start,
-    over,
+    AbortSignal.any([stop, timeout]),
   );
+  await awaitFirstBlock(nodes, timeoutMs, stop, timeout);
+}
+
+/**
+ * Resolves once every node is at height 1 or above, or `stop` is aborted.
+ * @throws CodedError DEVNET_NO_BLOCK after `timeoutMs`, naming the nodes that lag.
+ * @public
+ */
+export async function awaitFirstBlock(
+  nodes: readonly NodePlan[],
+  timeoutMs: number,
+  stop: AbortSignal,
+  timeout = AbortSignal.timeout(timeoutMs),
+): Promise<void> {
+  const over = AbortSignal.any([stop, timeout]);
   for (const node of nodes)
     while (!over.aborted && ((await heightOf(node, over)) ?? 0) === 0) await pause(POLL_MS);
   if (!timeout.aborted) return;
