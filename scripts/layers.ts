@@ -54,7 +54,7 @@ const NODE: Layers = {
     ...SHARED,
     ...driver("safety", "timing", "transactions"),
   ],
-  "driver/transactions": [...DRIVER_BASE, "mempool", ...SHARED],
+  "driver/transactions": [...DRIVER_BASE, ...driver("timing"), "mempool", ...SHARED],
   "driver/sync/plan": [],
   "driver/sync/snapshots": ["ports", ...driver("chain", "peers")],
   "driver/sync": [...DRIVER_BASE, ...SHARED, ...driver("safety", "sync/plan")],

@@ -420,8 +420,8 @@ describe("ws transport against what the network brings", () => {
         ws.once("close", () => resolve("closed"));
         ws.once("message", () => setImmediate(resolve, "received"));
       });
-      // The overdue check runs in the same phase of the event loop, before the write can complete.
-      setTimeout(() => {
+      // The overdue check runs next, before the write can complete.
+      setImmediate(() => {
         Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
         a.transport.send(identity.nodeId, Uint8Array.of(0x40));
       });

@@ -105,7 +105,7 @@ function world(peerCount = 2, options: WorldOptions = {}) {
   const verifyAhead = (all: readonly IdentifiedTx[]) => void ahead.push(...all.map(({ tx }) => tx));
   const relay = new TxRelay({
     support: { refuse: () => undefined, areRulesSettled: true },
-    chain: { head: { height: 0 } },
+    chain: { head: { height: 0 }, validators: [] },
     core: { proposeMs: options.proposeMs ?? 300 },
     clock,
     transport: { queuedBytes: () => 0 },

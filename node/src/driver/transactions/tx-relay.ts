@@ -66,7 +66,10 @@ const FAULTS_BY_RULES: ReadonlySet<string> = new Set(["TX_PAYLOAD", "TX_DUST", "
 
 export interface TxRelayOptions {
   readonly support: Pick<RuleSupport, "refuse" | "areRulesSettled">;
-  readonly chain: { readonly head: Pick<ChainHead, "height"> };
+  readonly chain: {
+    readonly head: Pick<ChainHead, "height">;
+    readonly validators: { readonly length: number };
+  };
   readonly clock: Clock;
   readonly transport: Pick<Transport, "queuedBytes">;
   readonly outbound: Pick<Outbound, "to">;
