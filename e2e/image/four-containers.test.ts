@@ -198,10 +198,10 @@ describe("the node's image", () => {
   });
 
   it("stops for a SIGTERM that comes while it loads its code", async () => {
-    // The signal comes when the program begins to load the daemon.
+    // The signal comes while the program loads the daemon, with the database.
     const hook = `import { registerHooks } from "node:module";
       registerHooks({ resolve(name, context, next) {
-        if (name.includes("run-command")) process.kill(1, "SIGTERM");
+        if (name === "classic-level") process.kill(1, "SIGTERM");
         return next(name, context);
       } });`;
     // This container is on another Docker network, so it reaches none of the four.
