@@ -48,6 +48,8 @@ describe("the record", () => {
 
 /** The README's figures. `{name}` stands for the value of that figure of the benchmark. */
 const HEADLINES = {
+  safety:
+    "Of {runs} simulated runs with Byzantine validators, {unsafe runs} forked, {stuck runs} halted and {unfair runs} were unfair to an honest validator",
   "chain.fairness":
     "On uneven links, each honest validator earns {least pay of an honest validator, against the best} of what the best one does, and slow leaders cost at most {cost of slow leaders, against dead ones} what dead ones do",
   "sdk.exactly-once":
