@@ -61,13 +61,14 @@ describe("a large set", () => {
   it("says its votes again less than once a second while it has no quorum, and then goes on", () => {
     const network = new DriverNetwork({ validators: VALIDATORS });
     network.start();
-    network.untilHeight(2);
+    // The first three blocks of a process have longer timeouts.
+    network.untilHeight(3);
     for (const node of network.nodes.slice(QUORUM - 1)) node.crash();
     network.clock.advance(14_000);
     expect(mostOf(network, "consensus_rebroadcasts_total")).toBeGreaterThan(5);
     expect(mostOf(network, "consensus_rebroadcasts_total")).toBeLessThan(14);
     network.start(network.at(QUORUM - 1));
-    network.untilHeight(4, ...network.nodes.slice(0, QUORUM));
+    network.untilHeight(5, ...network.nodes.slice(0, QUORUM));
     network.checkSafety();
   });
 });

@@ -12,7 +12,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, isLargeSet, quietMs } from "./all-to-all.ts";
+import { allToAllMs, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -20,6 +20,8 @@ import type { PeerBook, PeerState } from "./peer-book.ts";
 const SILENT_MS = 1_000;
 /** Nodes of the rules-0 build speak version 1, and ban the sender of a report. */
 const REACH_VERSION = 2;
+/** In a new network of more, the first node has its quorum long before the last one. */
+const SLOW_START_VALIDATORS = 50;
 const FORWARDERS = 4;
 /** With this effort everybody forwards, in the largest set, too. */
 const MAX_EFFORT = 12;
@@ -269,8 +271,7 @@ class Linking {
     this.#mostLinks = links;
     const nowMs = clock.monotonicMs();
     this.#untilMs = links + 1 >= validators.length ? nowMs : nowMs + quietMs(validators);
-    // In a new large network, the first node has its quorum long before the last one.
-    const periods = head.height === 0 && isLargeSet(validators) ? 6 : 2;
+    const periods = head.height === 0 && validators.length > SLOW_START_VALIDATORS ? 6 : 2;
     if (links + 1 >= quorumPower(validators.length))
       this.#deadlineMs = Math.min(this.#deadlineMs, nowMs + periods * quietMs(validators));
   }
