@@ -49,9 +49,12 @@ COPY --from=build /src/node/dist ./dist
 RUN mkdir -p /var/lib/timecoin compile-cache && chown 1000:0 /var/lib/timecoin compile-cache \
  && chmod g+w /var/lib/timecoin
 USER 1000:1000
-# V8's bytecode of the daemon, made once here instead of at each start. It holds for this user and these options of Node.
+# V8's bytecode, made once here instead of at each start. It holds for this user. A devnet runs until it reports its
+# first block, so that the functions for links and consensus are in it.
 ENV NODE_COMPILE_CACHE=/app/compile-cache
-RUN node --max-semi-space-size=8 dist/timed.js run --help > /dev/null
+RUN node dist/timed.js --version && mkfifo /tmp/stop \
+ && node dist/timed.js devnet --no-console --json --stop-with-stdin < /tmp/stop | head -n 1 > /tmp/stop \
+ && rm /tmp/stop
 VOLUME /var/lib/timecoin
 EXPOSE 24000 24001 24003 24100 24101 24103
 STOPSIGNAL SIGTERM

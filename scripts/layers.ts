@@ -89,6 +89,7 @@ const NODE: Layers = {
   signer: ["ports", "adapters", "daemon", "driver/peers"],
   devnet: ["adapters", "daemon", "faucet"],
   cli: ["version", "devnet"],
+  "timed-launcher": ["adapters", "daemon"],
   timed: ["adapters", "backup", "daemon", "devnet", "faucet", "signer"],
   "time-cli": ["version", "cli"],
 };

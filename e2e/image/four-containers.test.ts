@@ -186,6 +186,19 @@ describe("the node's image", () => {
     expect(queue.isProved(signed)).toBe(true);
   });
 
+  it("has bytecode that V8 accepts with a pod's options, and no keys of the devnet that made it", async () => {
+    const source = readFileSync(fromRoot("node/src/adapters/cached-script.ts"), "utf8");
+    const program = `${source}
+      const { globSync } = await import("node:fs");
+      const [cache] = globSync("/app/compile-cache/timed-run-*");
+      const { isFromCache } = new CachedScript("/app/dist/timed-bundle.js", cache);
+      console.log(isFromCache, globSync("/{tmp,home,app}/**/*-key.json"));`;
+    const run = ["run", "--rm", "--read-only", "--entrypoint", "node", image];
+    const heap = ["--max-semi-space-size=8", "--max-old-space-size=384"];
+    const args = [...run, ...heap, "--input-type=module-typescript", "-e", program];
+    expect((await docker(args, { timeoutMs: WAIT_MS })).stdout.trim()).toBe("true []");
+  });
+
   it("counts no core as free that the CPU limit of its container forbids", async () => {
     const source = readFileSync(
       fromRoot("node/src/adapters/verify-threads/spare-cores.ts"),

@@ -6,12 +6,22 @@ import { build, type Plugin } from "esbuild";
 import { ADDONS } from "./addons.ts";
 import { bundledFolders, CHECKOUT } from "./bundled-packages.ts";
 
-const ENTRY_POINTS = [
-  "timed.ts",
-  "time-cli.ts",
-  "adapters/level-store/merge-process.ts",
-  "adapters/verify-threads/verify-thread.ts",
-];
+const sourceOf = (path: string): string => join(CHECKOUT, "node/src", path);
+
+const MODULES = {
+  timed: sourceOf("timed-launcher.ts"),
+  "time-cli": sourceOf("time-cli.ts"),
+  "merge-process": sourceOf("adapters/level-store/merge-process.ts"),
+  "verify-thread": sourceOf("adapters/verify-threads/verify-thread.ts"),
+};
+
+/** A script whose value is a function, because V8 saves no bytecode of a module that has run. */
+const TIMED_SCRIPT = {
+  entryPoints: { "timed-bundle": sourceOf("timed.ts") },
+  define: { "import.meta": "bundleMeta" },
+  banner: { js: '(async function (require, bundleMeta) { "use strict";' },
+  footer: { js: "})" },
+};
 
 const BUNDLE = {
   absWorkingDir: CHECKOUT,
@@ -28,6 +38,17 @@ const BUNDLE = {
 const DEFINE_REQUIRE =
   'import { createRequire as createBundleRequire } from "node:module"; const require = createBundleRequire(import.meta.url);';
 
+/** A built-in module gets named exports. From `module.exports`, each importer would copy all properties. */
+function lateModule(path: string): string {
+  const loaded = `require(${JSON.stringify(path)})`;
+  const builtIn = process.getBuiltinModule(path);
+  if (builtIn === undefined) return `module.exports = ${loaded};`;
+  const named = Object.keys(builtIn).map(
+    (name) => `export const ${name} = /* @__PURE__ */ exportOf("${name}");`,
+  );
+  return `const all = ${loaded}, exportOf = (name) => all[name]; export default all; ${named.join("")}`;
+}
+
 /**
  * Loads built-in modules and addons with `require`. As imports, they would move to the top of the bundle, so every
  * command would load all of them, with all their lazy exports.
@@ -42,7 +63,7 @@ const REQUIRE_LATE: Plugin = {
         kind === "require-call" ? { path, external: true } : { path, namespace },
     );
     bundler.onLoad({ filter: /./, namespace }, ({ path }) => ({
-      contents: `module.exports = require(${JSON.stringify(path)});`,
+      contents: lateModule(path),
     }));
   },
 };
@@ -67,21 +88,17 @@ async function withBuiltPage(): Promise<{
 /** Returns the folders of the packages that are in the bundles. */
 export async function bundlePrograms(outdir: string): Promise<string[]> {
   const { plugins, bundled } = await withBuiltPage();
-  const { outputFiles, metafile } = await build({
-    ...BUNDLE,
-    plugins: [...plugins, REQUIRE_LATE],
-    entryPoints: ENTRY_POINTS.map((path) => join(CHECKOUT, "node/src", path)),
-    outdir,
-    write: false,
-    entryNames: "[name]",
-    banner: { js: DEFINE_REQUIRE },
-  });
+  const shared = { ...BUNDLE, plugins: [...plugins, REQUIRE_LATE], outdir };
+  const results = await Promise.all([
+    build({ ...shared, write: false, entryPoints: MODULES, banner: { js: DEFINE_REQUIRE } }),
+    build({ ...shared, write: false, ...TIMED_SCRIPT }),
+  ]);
   mkdirSync(outdir, { recursive: true });
-  for (const { path, text } of outputFiles) {
+  for (const { path, text } of results.flatMap(({ outputFiles }) => outputFiles)) {
     // Only comments still have such characters. One of them, and V8 keeps the whole file with two bytes for each: 5 MiB.
     writeFileSync(path, text.replace(/\P{ASCII}/gu, "?"));
   }
-  return [...bundledFolders(metafile), ...bundled];
+  return [...results.flatMap(({ metafile }) => bundledFolders(metafile)), ...bundled];
 }
 
 /** Returns the folders of the packages that are in the bundle. */

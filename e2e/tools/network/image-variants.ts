@@ -19,12 +19,12 @@ const VARIANTS = {
   pulled: ";",
   crashing: "process.exit(1);",
   // Each block that it leads takes 200 ms to build: not enough for the others to time out.
-  slow: `process.getBuiltinModule("module").registerHooks({ load(url, context, next) {
-    const loaded = next(url, context);
-    if (loaded.format !== "module") return loaded;
+  slow: `const fs = process.getBuiltinModule("fs"), read = fs.readFileSync;
+  fs.readFileSync = (path, options) => {
+    if (path !== "/app/dist/timed-bundle.js") return read(path, options);
     const sleep = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);";
-    return { ...loaded, source: String(loaded.source).replace(/function buildBlock\\(.*\\{/, "$&" + sleep) };
-  } });`,
+    return Buffer.from(read(path, "utf8").replace(/function buildBlock\\(.*\\{/, "$&" + sleep));
+  };`,
 };
 
 type Variant = keyof typeof VARIANTS;

@@ -1,4 +1,4 @@
-// The compile cache halves the CPU time of a node's start. It is in the user's own directory, because whoever can write
+// The compile cache saves much of the CPU time of a node's start. It is in the user's own directory, because whoever can write
 // there controls what runs.
 
 import { homedir } from "node:os";
