@@ -56,6 +56,7 @@ import { openSigners, type Signers } from "./keys/open-signer.ts";
 import { openSignerLink } from "./keys/open-signer-link.ts";
 import { checkOwnKeys, isValidatorOf } from "./keys/own-keys.ts";
 import { seenSigning } from "./keys/seen-signing.ts";
+import { applyLargeSetFlags } from "./large-set-flags.ts";
 import { openControl, openLevels, openOps, openRpc } from "./listeners.ts";
 import { harmDiskAsOrdered, loadFaults } from "./load-faults.ts";
 import { openMigrated } from "./migration/migrate.ts";
@@ -189,6 +190,7 @@ async function start(options: DaemonOptions, steps: ShutdownSteps): Promise<Daem
     "node starting",
   );
   await awaitRelease(options.stopRequested);
+  applyLargeSetFlags(node.chain.validators.length);
   upkeep.start();
   steps.add("pruning", () => upkeep.stop());
   node.driver.start();

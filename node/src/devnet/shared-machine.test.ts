@@ -1,5 +1,7 @@
+import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { slowerPaceOf } from "./shared-machine.ts";
+import { memoryFlags } from "./memory-flags.ts";
+import { sharedMachineFlags, slowerPaceOf } from "./shared-machine.ts";
 
 it.each([
   { validators: 31, cores: 1, paceMs: undefined },
@@ -13,3 +15,9 @@ it.each([
     expect([pace?.minBlockMs, pace?.emptyBlockIntervalMs]).toEqual([paceMs, paceMs]);
   },
 );
+
+it("starts nodes with no flag for which V8 rejects saved bytecode", () => {
+  const tagWith = (...flags: readonly string[]) =>
+    execFileSync(process.execPath, [...flags, "-p", "v8.cachedDataVersionTag()"]).toString();
+  expect(tagWith(...sharedMachineFlags(100), ...memoryFlags({}))).toBe(tagWith());
+});

@@ -27,13 +27,8 @@ export function slowerPaceOf(validators: number, cores: number): Pace | undefine
 export const limitForAllMs = (limitMs: number, nodes: number): number =>
   limitMs * Math.ceil(nodes / 25);
 
-/** A large devnet lacks CPU time before it lacks memory: its nodes collect garbage and optimize code later. */
+/** A large devnet lacks CPU time before it lacks memory. Most other flags would make V8 reject saved bytecode. */
 export const sharedMachineFlags = (nodes: number): readonly string[] =>
   nodes <= FAST_VALIDATORS
     ? []
-    : [
-        "--initial-heap-size=96",
-        "--no-memory-reducer",
-        "--invocation-count-for-maglev=8000",
-        "--invocation-count-for-turbofan=60000",
-      ];
+    : ["--min-semi-space-size=8", "--no-memory-reducer", "--single-threaded-gc"];

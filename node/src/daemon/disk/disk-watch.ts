@@ -32,6 +32,9 @@ export const DISK_USAGE_FILE = "disk-usage.json";
 
 const MIB = 1024 * 1024;
 const PAUSE_MS = 5_000;
+/** A chain with slow blocks fills its disk slowly, and often shares its cores with many nodes. */
+const PAUSE_BLOCKS = 10;
+const MAX_SLOW_PAUSE_MS = 30_000;
 /** A directory of many files is measured less often: 10 GiB have about 5,000. */
 const PAUSE_PER_FILE_MS = 5;
 /** Under full retention, the changes of a shorter time are mostly those of compactions. */
@@ -141,10 +144,11 @@ export class DiskWatch {
   }
 
   async #measure(): Promise<void> {
-    const { config } = this.#options;
+    const { config, genesis } = this.#options;
     const { dataDir } = config;
     const { usedBytes, historyBytes, files } = await measureDirectory(dataDir);
-    this.#pauseMs = Math.max(PAUSE_MS, PAUSE_PER_FILE_MS * files);
+    const blocksMs = Math.min(MAX_SLOW_PAUSE_MS, PAUSE_BLOCKS * genesis.parameters.minBlockMs);
+    this.#pauseMs = Math.max(PAUSE_MS, blocksMs, PAUSE_PER_FILE_MS * files);
     await this.#sample(historyBytes);
     const sizes = { usedBytes, reserveBytes: reserveBytesIn(dataDir) };
     const space = diskSpaceAt(dataDir);

@@ -1,0 +1,19 @@
+// V8's settings for a node of a large validator set (docs/adr/0097).
+
+import { setFlagsFromString } from "node:v8";
+import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
+
+/**
+ * Loops over the set make much code look hot, although it runs once in a block, and optimizing it costs more than it
+ * saves. These are thresholds that V8 reads whenever it needs them, so they can change while it runs.
+ */
+const FLAGS = [
+  "--invocation-count-for-maglev=1500",
+  "--invocation-count-for-turbofan=60000",
+  "--heap-growing-percent=100",
+];
+
+/** Call it once the code is loaded: with these flags V8 rejects all saved bytecode, even that of Node's own modules. */
+export function applyLargeSetFlags(validators: number): void {
+  if (validators > FAST_VALIDATORS) setFlagsFromString(FLAGS.join(" "));
+}
