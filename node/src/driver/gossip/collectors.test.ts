@@ -8,6 +8,9 @@ interface Setting {
   readonly count: number;
   readonly voteRelay?: VoteRelayMode;
   readonly roundTripMs?: number;
+  /** Of a ping long ago. */
+  readonly firstRoundTripMs?: number;
+  readonly blockWorkMs?: number;
   readonly version?: number;
   readonly absent?: readonly number[];
   readonly self?: number;
@@ -16,7 +19,7 @@ interface Setting {
 /** Validator r leads round r, and has the peer id "vr". By default this node is the last. */
 function collectorsOf(setting: Setting): Collectors {
   const { count, voteRelay = "auto", roundTripMs = 1, version = 4, absent = [] } = setting;
-  const { self = count - 1 } = setting;
+  const { self = count - 1, firstRoundTripMs = roundTripMs, blockWorkMs = 0 } = setting;
   const leaderOrder = Array.from({ length: count }, (_, index) => index);
   const validators = leaderOrder.map((index) => {
     const key = new Uint8Array(32).fill(index + 1);
@@ -28,12 +31,15 @@ function collectorsOf(setting: Setting): Collectors {
     const id = `v${index}`;
     const link = { address: id, outbound: true, connectedAtMs: 0, version };
     peers.connected({ id, nodeKey, role: "validator", ...link });
-    peers.pinged(id, 1, 0);
-    peers.ponged(id, 1, roundTripMs);
+    for (let nonce = 0; nonce < 30; nonce++) {
+      peers.pinged(id, nonce, 0);
+      peers.ponged(id, nonce, nonce === 0 ? firstRoundTripMs : roundTripMs);
+    }
   }
   const context = { height: count, validators, leaderOrder, self, parentTimestampMs: 0 };
   const collectors = new Collectors({
     voteRelay,
+    chain: { blockWorkMs },
     slowLeaders: { isSlow: () => false },
     core: { context, proposalIn: () => undefined, hasBlockPrevote: () => false },
     peers,
@@ -53,6 +59,9 @@ describe("Collectors", () => {
     [{ count: 10 }, true],
     [{ count: 31, roundTripMs: 100 }, false],
     [{ count: 32, roundTripMs: 100 }, true],
+    [{ count: 16, roundTripMs: 100, firstRoundTripMs: 1, blockWorkMs: 50 }, true],
+    [{ count: 16, roundTripMs: 100, firstRoundTripMs: 1, blockWorkMs: 5 }, false],
+    [{ count: 16, roundTripMs: 100, blockWorkMs: 500 }, false],
     [{ count: 50, voteRelay: "mesh" }, false],
     [{ count: 4, voteRelay: "leader", roundTripMs: 100 }, true],
   ])("relays with %j: %s", (setting, isOn) => {

@@ -12,8 +12,9 @@ import type { Round } from "@timecoin/protocol/types/chain";
 import type { HeightContext } from "../../consensus/api.ts";
 import type { CoreView } from "../../consensus/core-view.ts";
 import type { Peer } from "../../ports.ts";
-import { isLargeSet } from "../peers/all-to-all.ts";
-import type { PeerBook } from "../peers/peer-book.ts";
+import type { ChainState } from "../chain/chain-state.ts";
+import { isLargeSet, RELAY_VALIDATORS } from "../peers/all-to-all.ts";
+import type { PeerBook, PeerState } from "../peers/peer-book.ts";
 import type { LiveLeaders } from "../timing/live-leaders.ts";
 import type { SlowLeaders } from "../timing/slow-leaders.ts";
 
@@ -21,8 +22,6 @@ export type VoteRelayMode = "mesh" | "leader" | "auto";
 
 /** `auto` relays in sets larger than this, whatever the links. */
 export const MESH_VALIDATORS = 31;
-/** From this size on, `auto` relays if links are fast. */
-const RELAY_VALIDATORS = 10;
 /** On links with a shorter round trip, the relay's two further delays cost less than the mesh's frames. */
 export const FAST_ROUND_TRIP_MS = 20;
 const SUBSTITUTES = 2;
@@ -32,6 +31,7 @@ const COLLECTOR_VERSION = 4;
 export interface CollectorsOptions {
   readonly voteRelay: VoteRelayMode;
   readonly core: Pick<CoreView, "context" | "proposalIn" | "hasBlockPrevote">;
+  readonly chain: Pick<ChainState, "blockWorkMs">;
   readonly peers: Pick<PeerBook, "validators">;
   readonly leaders: Pick<LiveLeaders, "isAbsent" | "from">;
   readonly slowLeaders: Pick<SlowLeaders, "isSlow">;
@@ -131,12 +131,16 @@ export class Collectors {
       .map(({ peer }) => peer);
   }
 
+  /** Under load a ping waits for a block's work at both ends. The mesh would add to that load. */
+  #isFast({ leastRttMs, bestRttMs = Infinity }: PeerState): boolean {
+    const waitMs = 2 * this.#options.chain.blockWorkMs;
+    return leastRttMs <= FAST_ROUND_TRIP_MS && bestRttMs <= FAST_ROUND_TRIP_MS + waitMs;
+  }
+
   #hasFastQuorum({ validators, self }: HeightContext): boolean {
     let power = self === undefined ? 0 : (validators[self]?.power ?? 0);
-    for (const { validatorIndex, bestRttMs = Infinity } of this.#options.peers.validators()) {
-      if (validatorIndex !== undefined && bestRttMs <= FAST_ROUND_TRIP_MS)
-        power += validators[validatorIndex]?.power ?? 0;
-    }
+    for (const link of this.#options.peers.validators())
+      if (this.#isFast(link)) power += validators[link.validatorIndex ?? -1]?.power ?? 0;
     return power >= quorumPower(totalPowerOf(validators));
   }
 }

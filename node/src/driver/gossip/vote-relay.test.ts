@@ -61,6 +61,20 @@ describe("relayed votes", () => {
     expect(network.at(0).metrics.value("consensus_vote_relay")).toBe(0);
   });
 
+  it("rest on pings that validators do not send together, although they started together", () => {
+    const network = started("auto", 10);
+    network.clock.advance(1_250);
+    const pings = () =>
+      network.nodes.map(({ metrics }) =>
+        metrics.value("p2p_messages_total", { direction: "out", type: "ping" }),
+      );
+    for (let tick = 0; tick < 10; tick++) {
+      const before = pings();
+      network.clock.advance(500);
+      expect(pings().filter((count, index) => count !== before[index])).toHaveLength(1);
+    }
+  });
+
   it("pass leaders that are down", () => {
     const network = started("leader");
     network.untilHeight(3);

@@ -4,6 +4,8 @@
 
 /** With more links to validators than this, periodic messages are sent less often. */
 export const MANY_LINKS = 30;
+/** From this size on, `voteRelay: auto` relays if links are fast. */
+export const RELAY_VALIDATORS = 10;
 const MS_PER_LINK = 1;
 /** That of 100 validators. Larger sets do not fit on one machine. */
 const MAX_MS = 10_000;

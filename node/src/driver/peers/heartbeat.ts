@@ -16,7 +16,7 @@ import type { CoreView } from "../../consensus/core-view.ts";
 import type { Clock, Peer, Store, Transport } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
 import type { Feature, MessageOf } from "../feature.ts";
-import { isLargeSet, MANY_LINKS } from "./all-to-all.ts";
+import { isLargeSet, MANY_LINKS, RELAY_VALIDATORS } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -90,7 +90,10 @@ export class Heartbeat implements Feature<"peers"> {
 
   onTick(): void {
     this.#ticks++;
-    if (this.#ticks % TICKS_PER_BEAT === 0) this.#beat();
+    const { validators, selfIndex = 0 } = this.#options.chain;
+    // If all that started together pinged at once, they would measure that burst, and avoid the relay.
+    const phase = validators.length >= RELAY_VALIDATORS ? selfIndex : 0;
+    if ((this.#ticks + phase) % TICKS_PER_BEAT === 0) this.#beat();
   }
 
   sendStatus(peer: Peer): void {

@@ -32,6 +32,8 @@ export class PeerState {
   rttSamples = 0;
   /** The last round trips (median.ts), the newest last. */
   rttRecentMs: readonly number[] = [];
+  /** The shortest round trip since the link opened. */
+  leastRttMs = Infinity;
   /** How many addresses it was last sent. */
   addressesSent = 0;
   beatsSent = 0;
@@ -203,6 +205,7 @@ function smooth(state: PeerState, sampleMs: number): void {
   const rttMs = median(recentMs);
   state.rttSamples++;
   state.rttRecentMs = recentMs;
+  state.leastRttMs = Math.min(state.leastRttMs, sampleMs);
   state.rttMs = rttMs;
   state.rttDeviationMs = recentMs.length === 1 ? rttMs / 2 : deviationMs(recentMs, rttMs);
 }

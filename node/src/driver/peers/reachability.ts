@@ -12,7 +12,7 @@ import { faultyPower, quorumPower } from "@timecoin/protocol/crypto/certificate"
 import type { HashHex, Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Peer } from "../../ports.ts";
 import type { ChainState } from "../chain/chain-state.ts";
-import { allToAllMs, quietMs } from "./all-to-all.ts";
+import { allToAllMs, isLargeSet, quietMs } from "./all-to-all.ts";
 import type { Outbound } from "./outbound.ts";
 import type { PeerBook, PeerState } from "./peer-book.ts";
 
@@ -130,8 +130,13 @@ export class Reachability {
   /** Sends a new report if the last one is out of date. */
   check(): void {
     const sinceMs = this.#options.clock.monotonicMs() - this.#reportedAtMs;
-    if (this.#reported === "" || sinceMs < allToAllMs(this.#options.chain.validators)) return;
+    const { validators } = this.#options.chain;
+    if (this.#reported === "" || sinceMs < allToAllMs(validators)) return;
     const unheard = this.#unheard();
+    // While validators return one by one, a report for each would cost more than the copies that it saves.
+    const mayWait =
+      isLargeSet(validators) && sinceMs < 2 * quietMs(validators) && unheard.length > 0;
+    if (mayWait && unheard.every((key) => this.#reported.includes(toHex(key)))) return;
     if (keyOf(unheard) !== this.#reported) this.#report(unheard);
   }
 

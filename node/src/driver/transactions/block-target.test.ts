@@ -90,3 +90,14 @@ describe("the block target", () => {
     expect(few.target.bytesIn(6)).toBe(2_100);
   });
 });
+
+it.each([
+  [16, 6_000, 32],
+  [32, 50, 16],
+  [32, 1_000, 16],
+  [32, 6_000, 96],
+])("starts %i validators with blocks every %i ms at %i KiB", (validators, minBlockMs, sizeKiB) => {
+  const params = { maxBlockBytes: 2 ** 20, maxBlockTxs: 5_000 };
+  const options = { clock: { monotonicMs: () => 0 }, params, pacing: { minBlockMs } };
+  expect(new BlockTarget(options, validators).bytes).toBe(1_024 * sizeKiB);
+});

@@ -8,6 +8,7 @@
 import type { LedgerParams } from "@timecoin/protocol/ledger/params";
 import type { Height, Round } from "@timecoin/protocol/types/chain";
 import type { Clock } from "../../ports.ts";
+import { isLargeSet } from "../peers/all-to-all.ts";
 
 /** Divided by the number of validators, as they may all share a few cores. */
 const INITIAL_BYTES = 512 * 1024;
@@ -53,7 +54,11 @@ export class BlockTarget {
 
   constructor(options: BlockTargetOptions, validators: number) {
     this.#options = options;
-    this.#estimateBytes = this.#bounded(INITIAL_BYTES / validators);
+    // The fixed cost of a large set fills most of its budget, so an estimate that is too low would grow for minutes.
+    const paceMs = isLargeSet({ length: validators }) ? options.pacing.minBlockMs : 0;
+    this.#estimateBytes = this.#bounded(
+      (INITIAL_BYTES / validators) * Math.max(1, paceMs / LOAD_MS),
+    );
   }
 
   /** The target, within the ledger's limits. */
