@@ -1,7 +1,9 @@
 // V8's settings for a node of a large validator set (docs/adr/0097).
 
 import { setFlagsFromString } from "node:v8";
-import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
+
+/** A smaller set carries more payments, which repay early optimization and already fill the heap. */
+const MIN_VALIDATORS = 10;
 
 /**
  * Loops over the set make much code look hot, although it runs once in a block, and optimizing it costs more than it
@@ -15,5 +17,5 @@ const FLAGS = [
 
 /** Call it once the code is loaded: with these flags V8 rejects all saved bytecode, even that of Node's own modules. */
 export function applyLargeSetFlags(validators: number): void {
-  if (validators > FAST_VALIDATORS) setFlagsFromString(FLAGS.join(" "));
+  if (validators >= MIN_VALIDATORS) setFlagsFromString(FLAGS.join(" "));
 }
