@@ -2,8 +2,8 @@ import type { ValidatorSet } from "@timecoin/protocol/types/chain";
 import { expect, it } from "vitest";
 import { type EndedRound, SlowLeaders } from "./slow-leaders.ts";
 
-/** Seen from validator 0. Each leader has led one round of 10 ms, so the usual time is 30 ms. */
-function started(count = 7) {
+/** Seen from validator 0. By default each leader has led one round of 10 ms, so the usual time is 30 ms. */
+function started(count = 7, rounds = count - 1) {
   const validators: ValidatorSet = Array.from({ length: count }, (_, i) => {
     const publicKey = new Uint8Array(32).fill(i);
     return { publicKey, nodeKey: publicKey, power: 1 };
@@ -21,7 +21,7 @@ function started(count = 7) {
     leaders.ended({ leader, ...usual, ...round });
     context.height++;
   };
-  for (let leader = 1; leader < count; leader++) lead(leader);
+  for (let leader = 1; leader <= rounds; leader++) lead(leader);
   return { leaders, lead, world, context };
 }
 
@@ -50,6 +50,13 @@ it("shares no allowance in a large set", () => {
   const { leaders, lead } = started(50);
   lead(1, { extraMs: 10_000 });
   expect([1, 2].map((leader) => leaders.allowanceMs(leader))).toEqual([0, 10_000]);
+});
+
+it("blames no leader of a large set for the first height after a start", () => {
+  const { leaders, lead, world } = started(34, 0);
+  for (const leader of [1, 2]) lead(leader, { tookMs: 7_000, relayedMs: 7_000 });
+  expect([leaders.isSlow(1), leaders.isSlow(2)]).toEqual([false, true]);
+  expect(world.warnings).toEqual(["validator 2"]);
 });
 
 it("avoids a collector that holds votes back, unless the others turn out to be as slow", () => {

@@ -85,6 +85,7 @@ export class SlowLeaders {
   readonly #records = new Map<HashHex, LeaderRecord>();
   /** The time of a quorum's rounds, as of this height. */
   #quorum = { height: 0, ms: 0 };
+  #firstHeight: Height | undefined;
 
   constructor(options: SlowLeadersOptions) {
     this.#options = options;
@@ -132,10 +133,13 @@ export class SlowLeaders {
 
   ended({ leader, tookMs, extraMs, relayedMs, failedMs, hasFailedLate }: EndedRound): void {
     const { core, warnings } = this.#options;
-    const { height } = core.context;
+    const { height, validators } = core.context;
     const key = this.#keyOf(leader);
     const debtMs = Math.max(extraMs, Math.max(relayedMs, failedMs) - this.usualMs);
     this.#rounds.add(key, { height, ms: tookMs });
+    this.#firstHeight ??= height;
+    // A large set that restarts needs seconds to connect, and its first leader would bear that debt for many minutes.
+    if (height === this.#firstHeight && isLargeSet(validators)) return;
     if (debtMs <= 0 && !hasFailedLate) return;
     const record = this.#records.get(key) ?? this.#newRecord(key);
     if (hasFailedLate) record.failedLateAt = height;
