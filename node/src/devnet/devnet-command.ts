@@ -6,6 +6,7 @@ import { stopOnSignals } from "@timecoin/runtime/stop-on-signals";
 import { wholeNumber } from "@timecoin/runtime/whole-number";
 import { type Command, Option } from "commander";
 import { corsOriginOption } from "../faucet/cors-option.ts";
+import { MAX_DEVNET_VALIDATORS } from "./devnet-plan.ts";
 import { FIRST_BLOCK_SECONDS, runDevnet } from "./run-devnet.ts";
 
 interface CommandOptions {
@@ -98,7 +99,12 @@ export function addDevnetCommand(program: Command, timedEntry: string): void {
   program
     .command("devnet")
     .description("run a complete network on this machine until Ctrl-C")
-    .option("-n, --validators <count>", "validators", wholeNumber(1, 100), 4)
+    .option(
+      "-n, --validators <count>",
+      `validators, 1 to ${MAX_DEVNET_VALIDATORS}`,
+      wholeNumber(1, MAX_DEVNET_VALIDATORS),
+      4,
+    )
     .option("--dir <path>", "keep the devnet in this directory, or restart the one that is there")
     .option("--keep", "keep the temporary directory", false)
     .option("--base-port <port>", "first port of the range to use", wholeNumber(1, 64_000))

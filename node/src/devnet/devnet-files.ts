@@ -196,6 +196,11 @@ export function writeDevnet(spec: DevnetSpec): DevnetPlan {
   return plan;
 }
 
+const whyNoDevnet = (names: readonly string[]): string =>
+  names.some((name) => /^node-\d+$/.test(name))
+    ? "has node directories but no devnet.json. If a devnet was interrupted while it was created, it has no block, and you can delete it"
+    : "is not empty and holds no devnet";
+
 /**
  * The plan of a directory: undefined if it is empty. A missing directory is created.
  * @throws CodedError DEVNET_DIRECTORY if it holds anything but a devnet.
@@ -211,7 +216,7 @@ export function readDevnet(directory: string): DevnetPlan | undefined {
     throw refused(reasonOf(cause));
   }
   if (names.length === 0) return undefined;
-  if (!names.includes("devnet.json")) throw refused("is not empty and holds no devnet");
+  if (!names.includes("devnet.json")) throw refused(whyNoDevnet(names));
   let plan: { readonly type?: unknown } | null;
   try {
     plan = JSON.parse(readText(devnetPaths(directory).plan));

@@ -106,6 +106,8 @@ describe("runDevnet", () => {
     const forNew = ["--validators", "--amount"];
     await runDevnet(options({ forNew, onRunning: () => stop.abort() }));
     expect(output).toContain("2 nodes kept in");
+    expect(output).toContain("only a new devnet uses --amount");
+    await runDevnet(options({ forNew, validators: 3 }));
     expect(output).toContain("only a new devnet uses --validators, --amount");
     expect(readFileSync(paths.genesis, "utf8")).toBe(text);
   });
@@ -179,6 +181,8 @@ describe("runDevnet", () => {
   it("refuses a directory that holds something else, and impossible sizes", async () => {
     mkdirSync(join(directory, "something"), { recursive: true });
     await expect(runDevnet(options())).rejects.toMatchObject({ code: "DEVNET_DIRECTORY" });
+    mkdirSync(join(directory, "node-1"));
+    await expect(runDevnet(options())).rejects.toThrow("interrupted while it was created");
     const none = options({ directory: undefined, validators: 0 });
     await expect(runDevnet(none)).rejects.toMatchObject({ code: "CLI_USAGE" });
   });

@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { dirname, extname, join, relative, resolve } from "node:path";
 import type { RunningConsole } from "@timecoin/console/server/start-console";
-import type { GenesisFile } from "@timecoin/protocol/genesis";
+import { FAST_VALIDATORS, type GenesisFile } from "@timecoin/protocol/genesis";
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunningDevnet } from "@timecoin/sdk/node/devnet-schema";
 import type { RunningFaucet } from "../faucet/start-faucet.ts";
@@ -84,7 +84,9 @@ async function preparePlan(options: DevnetOptions, directory: string): Promise<P
   if (kept !== undefined) {
     const claim = await claimPorts(kept.nodes, hasFaucet(directory));
     options.out(`==> ${kept.chainId}: ${kept.nodes.length} nodes kept in ${directory}\n`);
-    const ignored = options.forNew?.join(", ") ?? "";
+    const ignored = (options.forNew ?? [])
+      .filter((flag) => flag !== "--validators" || options.validators !== kept.nodes.length)
+      .join(", ");
     if (ignored !== "")
       options.out(
         `==> note: the existing devnet is unchanged; only a new devnet uses ${ignored}\n`,
@@ -161,6 +163,8 @@ async function live(
   });
   let starting: Promise<RunningFaucet | undefined> | undefined;
   let webConsole: RunningConsole | undefined;
+  if (plan.nodes.length > FAST_VALIDATORS)
+    options.out(`==> starting the nodes; waiting up to ${firstBlockTimeoutMs / 1_000} s\n`);
   try {
     const ready = reachFirstBlock(plan.nodes, start, firstBlockTimeoutMs, stop);
     await Promise.race([ready, death]);

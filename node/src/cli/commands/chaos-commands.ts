@@ -82,7 +82,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .requiredOption("--devnet", "on a new network of processes on this machine")
     .option(
       "-n, --validators <count>",
-      "number of validators",
+      `number of validators, 1 to ${MAX_DEVNET_VALIDATORS}`,
       wholeNumber(1, MAX_DEVNET_VALIDATORS),
       4,
     )
@@ -95,7 +95,7 @@ export function addChaosCommands(program: Command, io: CliIo): void {
     .argument("<file>", FILE_HELP)
     .option(
       "-n, --validators <count>",
-      "number of validators to plan for",
+      `number of validators to plan for, 1 to ${MAX_DEVNET_VALIDATORS}`,
       wholeNumber(1, MAX_DEVNET_VALIDATORS),
       4,
     )
