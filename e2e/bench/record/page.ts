@@ -56,9 +56,13 @@ export function figuresPage(benchmarks: readonly Listed[], runs: readonly Record
     );
   const unmeasured = sorted
     .filter((one) => !runsOf(one).some(({ isWhole }) => isWhole))
-    .map(({ name, what, target }) => [`\`${name}\``, what, target]);
+    .map((one) => [
+      `\`${one.name}\``,
+      runsOf(one).length > 0 ? `measured [in parts](${anchorOf(one.name)})` : one.what,
+      one.target,
+    ]);
   const rest = [
-    "## Not measured on this version",
+    "## Not measured as a whole on this version",
     table(["benchmark", "subject", "target"], unmeasured),
   ];
   const count = `${sorted.length - unmeasured.length} of ${sorted.length} benchmarks have a whole run on this version.`;

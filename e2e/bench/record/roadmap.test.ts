@@ -39,9 +39,10 @@ it("cites only figures that a whole run has judged", () => {
 it.each([
   [["a"], false, "met"],
   [["a", "b"], false, "**missed**"],
-  [["a", "c"], true, "not measured"],
+  [["a", "c"], true, "partly measured"],
+  [["c"], true, "not measured"],
   [[], false, "**missed**"],
-  [[], true, "not measured"],
+  [[], true, "partly measured"],
 ])("judges the figures %j of a partial run in which b is %s", (names, holds, state) => {
   const conditions = { definition: "", version: "", commit: "", hardware: "", date: "" };
   const figures = [check("a", true), check("b", holds)];

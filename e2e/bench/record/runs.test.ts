@@ -48,7 +48,7 @@ describe("its page", () => {
 
   it("counts a benchmark as measured only after a whole run", () => {
     expect(page).toContain("0 of 2 benchmarks");
-    expect(page.split("## Not measured")[1]).toContain("`net.a`");
+    expect(page.split("## Not measured")[1]).toContain("|`net.a`|measured [in parts](#neta)|");
     expect(figuresPage(listed, [run("c1", true, ["x"])])).toContain("1 of 2 benchmarks");
   });
 });
