@@ -161,6 +161,8 @@ export interface FaultPlan extends Conditions {
   readonly prevoteLoss: number;
   /** Extra loss of precommits, so that nodes lock but do not decide. */
   readonly precommitLoss: number;
+  /** Extra loss of forwarded payments, as if no leader had space for them. Only gossip then spreads them. */
+  readonly forwardLoss: number;
   readonly straggle: number;
   /** Added to every delay, permanently. It exceeds the allowed clock difference. */
   readonly farMs: number;

@@ -44,6 +44,8 @@ export const WEIGHTS: Readonly<Record<FaultName, Weight>> = {
   jumps: { share: 0.3 },
   payments: { share: 0.5, calm: 0.3 },
   floods: { share: 0.06, calm: 0.1 },
+  // Of the runs with floods and reliable links.
+  forwardLoss: { share: 0.7, calm: 0.7 },
   oldNodes: { share: 0.1, calm: 0.1 },
   // Only with --signers.
   signers: { share: 0 },

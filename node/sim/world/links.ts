@@ -17,6 +17,7 @@ const OVERHEAD_BYTES = 80;
 const PROPOSAL_BYTE = 0x10;
 const VOTE_BYTE = 0x11;
 const COMPACT_BYTE = 0x14;
+const FORWARDED_BYTE = 0x33;
 
 interface World {
   readonly nodeIds: readonly string[];
@@ -150,7 +151,8 @@ export class Links {
   }
 
   #lossOf(frame: Uint8Array | undefined): number {
-    const { loss, prevoteLoss, precommitLoss } = this.#plan;
+    const { loss, prevoteLoss, precommitLoss, forwardLoss } = this.#plan;
+    if (frame?.[0] === FORWARDED_BYTE) return loss + forwardLoss;
     if (frame?.[0] !== VOTE_BYTE) return loss;
     return loss + (frame[1] === PRECOMMIT ? precommitLoss : prevoteLoss);
   }
