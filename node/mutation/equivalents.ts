@@ -164,4 +164,8 @@ export const EQUIVALENTS: readonly Equivalent[] = [
     reason:
       "the same height again writes the same, and by then the memory counts as lost: nothing changes",
   },
+  {
+    id: "packages/protocol/src/ledger/snapshot.ts partOfSnapshot: error instanceof CodedError -> true",
+    reason: "decodeSsz turns every error into a CodedError",
+  },
 ];

@@ -4,6 +4,7 @@ import type { AppliedBlock } from "@timecoin/protocol/ledger/apply-block";
 import { BLOCK, CERTIFICATE } from "@timecoin/protocol/test/sample-messages";
 import { expect, it } from "vitest";
 import type { DurableSigner } from "../../ports.ts";
+import type { DecidedBlock } from "../chain/block-run.ts";
 import { OwnSignatures, type OwnSignaturesOptions } from "./own-signatures.ts";
 
 /**
@@ -53,6 +54,28 @@ it("lets the signer forget what it finds first, and not at every block of a catc
 
 it("logs a signature that it did not know", () => {
   expect(elsewhere(1_842, 0).errors).toEqual([{ height: 1_843, lastSigned: 1_842 }]);
+});
+
+it("finds its own late precommits above the sign state, and no other validator's", () => {
+  const members = [0, 1].map((index) => ({
+    validator: { publicKey: Uint8Array.of(index) },
+    from: 1,
+    until: 9_000,
+  }));
+  const late = (height: number, validatorIndex: number) => ({ height, validatorIndex });
+  const latePrecommits = [late(1_837, 0), late(1_838, 0), late(1_839, 0), late(1_840, 1)];
+  const forgotten: number[] = [];
+  const options = {
+    chain: { hasSigned: () => false, isSelf: (key: Uint8Array) => key[0] === 0 },
+    signer: { minHeight: 1_838, forget: (height: number) => forgotten.push(height) },
+    hold: { signedElsewhere: () => true },
+    log: { error: () => undefined },
+  };
+  new OwnSignatures(options as unknown as OwnSignaturesOptions).decided({
+    certified: { block: { ...BLOCK, latePrecommits }, certificate: CERTIFICATE },
+    applied: { head: { height: 1_843, validatorState: { members } } },
+  } as unknown as DecidedBlock);
+  expect(forgotten).toEqual([1_839]);
 });
 
 it("warns if the log ends before the last signature", () => {
