@@ -19,8 +19,8 @@ function send(this: OfferedLoad, offer: Offer): Promise<Outcome> {
   return Promise.resolve({ startMs: 0, endMs, sent: [], calls: 0, refusals: new Map(), blocks });
 }
 
-it("gives CometBFT the window that is best on a new network, and each run a new network", async () => {
-  const spy = vi.spyOn(OfferedLoad.prototype, "send").mockImplementation(send);
+function measuredWith(sender: typeof send) {
+  const spy = vi.spyOn(OfferedLoad.prototype, "send").mockImplementation(sender);
   onTestFinished(() => spy.mockRestore());
   const create = vi.fn().mockImplementation(() => ({
     nodes: [],
@@ -35,10 +35,32 @@ it("gives CometBFT the window that is best on a new network, and each run a new 
     known: { window: () => undefined, txPerSec: () => [] },
     log: vi.fn(),
   });
+  return { capacities, contender, create };
+}
+
+it("gives CometBFT the window that is best on a new network, and each run a new network", async () => {
+  const { capacities, contender, create } = measuredWith(send);
   for (const repeat of [0, 1]) {
     const run = { contender, validators: 4, seconds: 30, coins: 50_000, repeat };
     expect(await capacities.of(run)).toMatchObject({ window: 8_000, txPerSec: 110 });
   }
   // One for the search, two for its best windows, and two for the runs.
   expect(create).toHaveBeenCalledTimes(5);
+});
+
+it("measures a network that finalizes its window once in 40 s, with empty blocks between", async () => {
+  const { capacities, contender } = measuredWith(async (offer) => {
+    const blocks = [];
+    const finalMs: number[] = [];
+    let endMs = 0;
+    while (endMs < 1_000 * offer.seconds || offer.continuesWhile?.(finalMs, endMs) === true) {
+      endMs += 10_000;
+      const count = endMs % 40_000 === 30_000 ? 320 : 0;
+      blocks.push({ height: endMs / 10_000, atMs: endMs, count });
+      if (count > 0) finalMs.push(endMs);
+    }
+    return { startMs: 0, endMs, sent: [], calls: 0, refusals: new Map(), blocks };
+  });
+  const run = { contender, validators: 50, seconds: 30, coins: 320, repeat: 0 };
+  expect(await capacities.of(run)).toMatchObject({ txPerSec: 8 });
 });

@@ -2,6 +2,7 @@
 
 import { signatureCheckUs } from "../signature-check.ts";
 import type { Contender } from "./chain.ts";
+import { loadFiguresOf } from "./load-figures.ts";
 import { type MeasuredLoad, measureLoad } from "./measured-load.ts";
 import { median } from "./median.ts";
 import { OfferedLoad } from "./offered-load.ts";
@@ -17,8 +18,12 @@ const FIRST_WINDOW = 16_000;
 export const rampSecondsOf = (validators: number): number => Math.ceil(2 + validators / 16);
 /** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
 const WINDOWS_IN_STEP = 3;
-/** A step with fewer blocks is unreliable, and is repeated for longer. */
-const MIN_BLOCKS = 3;
+/**
+ * A load continues until so many blocks with payments have followed its ramp. A network may finalize a whole window in
+ * one block, with empty ones between, and take longer for that than the load was meant to last.
+ */
+const MIN_BLOCKS = 4;
+const MAX_LOAD_MS = 300_000;
 const leastStepSecondsOf = (validators: number): number => 5 + validators / 5;
 
 export interface Capacity {
@@ -52,8 +57,10 @@ export interface CapacitiesOptions {
   readonly log: (line: string) => void;
 }
 
+type Sustained = Pick<MeasuredLoad, "finalPerSec" | "nodeCores" | "lost">;
+
 /** Keeps a window of transactions pending for some seconds after a ramp. */
-type Step = (window: number, seconds: number) => Promise<MeasuredLoad>;
+type Step = (window: number, seconds: number) => Promise<Sustained>;
 
 export class Capacities {
   readonly #options: CapacitiesOptions;
@@ -83,9 +90,10 @@ export class Capacities {
     if (done !== undefined) return done;
     const window = await this.windowOf(run);
     const checkUs = signatureCheckUs();
-    const { finalPerSec, cpuUsPerTx, lost } = await this.#measure(run, window);
+    const { finalPerSec, nodeCores, lost } = await this.#measure(run, window);
     if (finalPerSec === 0) throw new Error("there are no two blocks to measure between");
     if (lost > 0) throw new Error(`${lost} accepted transactions did not become final`);
+    const cpuUsPerTx = (1e6 * nodeCores) / validators / finalPerSec;
     const capacity = { txPerSec: finalPerSec, window, checksPerTx: cpuUsPerTx / checkUs };
     this.#runs.push({ ...run, ...capacity });
     return capacity;
@@ -121,7 +129,7 @@ export class Capacities {
     return ofSecond.finalPerSec > ofBest.finalPerSec ? second : best;
   }
 
-  #measure(run: CapacityRun, window: number): Promise<MeasuredLoad> {
+  #measure(run: CapacityRun, window: number): Promise<Sustained> {
     return this.#onNewNetwork(run, (step) => step(window, run.seconds));
   }
 
@@ -129,20 +137,27 @@ export class Capacities {
     const { contender, validators, coins } = run;
     const conditions = { validators, blockMs: BLOCK_MS, pauseMs: BLOCK_MS };
     const rampSeconds = rampSecondsOf(validators);
+    const rampMs = 1_000 * rampSeconds;
     return withChain(contender, conditions, 0, async (chain) => {
       const load = new OfferedLoad(chain.rpcUrls, await chain.transactions(coins));
       return await use(async (size, seconds) => {
-        load.prepare(size + contender.mostTxPerSec(validators) * (rampSeconds + seconds));
-        const measured = await measureLoad(chain, load, {
+        const inTime = contender.mostTxPerSec(validators) * (rampSeconds + seconds);
+        load.prepare(size + Math.max(inTime, (MIN_BLOCKS + 1) * size));
+        const { outcome, nodeCores, lost } = await measureLoad(chain, load, {
           mode: "window",
           size,
           seconds,
           rampSeconds,
+          continuesWhile: (finalMs, nowMs) =>
+            nowMs < MAX_LOAD_MS && finalMs.filter((atMs) => atMs >= rampMs).length < MIN_BLOCKS,
         });
+        // A rate that began at an empty block would leave out work on the payments of the next.
+        const blocks = outcome.blocks.filter(({ count }) => count > 0);
+        const { finalPerSec } = loadFiguresOf({ ...outcome, blocks }, rampMs);
         this.#options.log(
-          `${contender.name}, a window of ${size}: ${measured.finalPerSec.toFixed(0)} a second`,
+          `${contender.name}, a window of ${size}: ${finalPerSec.toFixed(0)} a second`,
         );
-        return measured;
+        return { finalPerSec, nodeCores, lost };
       });
     });
   }
@@ -153,13 +168,7 @@ function shortSteps({ validators, seconds }: CapacityRun, step: Step) {
   let lastRate = Infinity;
   return async (size: number): Promise<number> => {
     const wanted = Math.max(leastStepSecondsOf(validators), (WINDOWS_IN_STEP * size) / lastRate);
-    let forSeconds = Math.min(seconds, Math.ceil(wanted));
-    let measured = await step(size, forSeconds);
-    while (measured.blocks.length < MIN_BLOCKS && forSeconds < seconds) {
-      forSeconds = Math.min(seconds, 2 * forSeconds);
-      measured = await step(size, forSeconds);
-    }
-    lastRate = measured.finalPerSec;
+    lastRate = (await step(size, Math.min(seconds, Math.ceil(wanted)))).finalPerSec;
     return lastRate;
   };
 }

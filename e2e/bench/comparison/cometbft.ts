@@ -40,6 +40,8 @@ const START_MS = 300_000;
 /** As large as our payment with one input and two outputs. */
 const TRANSACTION_BYTES = 210;
 const KEY_DIGITS = 9;
+/** Its timeouts begin anew at each height, so one slow block that funds the load has no effect on the run. */
+const SPLIT_BLOCKS = 1;
 
 async function heightOf(node: CometbftNode): Promise<number> {
   type Reply = { readonly sync_info: { readonly latest_block_height: string } };
@@ -113,7 +115,7 @@ async function chainOf({ path, application }: Program, plan: CometbftPlan): Prom
     transactions: async (chains) =>
       genesis === undefined
         ? new Transactions(api, chains, keyToSet)
-        : await fundedPayments({ ...genesis, api, rpcUrls }, chains),
+        : await fundedPayments({ ...genesis, api, rpcUrls }, chains, SPLIT_BLOCKS),
     sentBytes: async () => total(await Promise.all(network.nodes.map(sentBy))),
     remove: () => network.remove(),
   };

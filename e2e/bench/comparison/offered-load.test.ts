@@ -59,3 +59,14 @@ it.each<Pace>([
   expect([...refusals]).toEqual([["RPC_BUSY", calls - COUNT]]);
   expect(unconfirmedSpends).toEqual([]);
 });
+
+it("continues after its time until enough blocks have held its transactions", async () => {
+  const { load } = await smallChain();
+  const { sent } = await load.send({
+    mode: "window",
+    size: 1,
+    seconds: 0,
+    continuesWhile: (finalMs) => finalMs.length < 3,
+  });
+  expect(sent).toHaveLength(3);
+});

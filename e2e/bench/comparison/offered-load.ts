@@ -29,6 +29,11 @@ export type Pace =
 
 export type Offer = Pace & {
   readonly seconds: number;
+  /**
+   * After its seconds, the load continues while this holds, and `drainMs` grows by as much. `finalMs` has the times of
+   * the blocks with its transactions. All times count from its start.
+   */
+  readonly continuesWhile?: (finalMs: readonly number[], nowMs: number) => boolean;
   /** Calls in a request at a rate; by default, those that are due. */
   readonly inBatch?: number;
   /** Requests in flight to one node, instead of the mode's own number. */
@@ -77,6 +82,8 @@ export class OfferedLoad {
   readonly #entries: readonly Entry[];
   readonly #backlog: Backlog;
   readonly #follower: BlockFollower;
+  /** When the blocks with transactions of the current `send` were seen. */
+  #finalMs: number[] = [];
   #turn = 0;
   #isStopped = false;
 
@@ -85,9 +92,10 @@ export class OfferedLoad {
     this.#transactions = transactions;
     this.#entries = rpcUrls.map((url) => ({ url: new URL(url), requests: 0 }));
     this.#backlog = new Backlog(transactions);
-    this.#follower = new BlockFollower(transactions, (indices, moment) =>
-      this.#backlog.finalized(indices, moment),
-    );
+    this.#follower = new BlockFollower(transactions, (indices, moment) => {
+      if (indices.length > 0) this.#finalMs.push(moment.nowMs);
+      this.#backlog.finalized(indices, moment);
+    });
   }
 
   /** Signs what is missing for `count` more transactions. */
@@ -109,6 +117,7 @@ export class OfferedLoad {
   async send(offer: Offer): Promise<Outcome> {
     await this.#follower.catchUp();
     this.#backlog.rewind();
+    this.#finalMs = [];
     const over = new AbortController();
     const following = this.#follower.follow(over.signal, offer.pollMs);
     const run: Run = {
@@ -125,7 +134,10 @@ export class OfferedLoad {
       for (; !this.#isOver(run); await sleep(offer.turnMs ?? TURN_MS)) this.#sendDue(run);
       endMs = performance.now();
       await Promise.all(run.requests);
-      await this.#drain(offer.drainMs ?? 0);
+      const overtimeMs = Math.max(0, endMs - run.startMs - 1_000 * offer.seconds);
+      await this.#drain(
+        (offer.drainMs ?? 0) + (offer.continuesWhile === undefined ? 0 : overtimeMs),
+      );
     } finally {
       over.abort();
       run.agent.destroy();
@@ -135,9 +147,13 @@ export class OfferedLoad {
   }
 
   #isOver({ offer, startMs, sent }: Run): boolean {
-    const seconds = (performance.now() - startMs) / 1_000;
+    if (this.#isStopped) return true;
+    const nowMs = performance.now() - startMs;
     const isEven = offer.mode === "even";
-    if (this.#isStopped || seconds >= offer.seconds * (isEven ? 2 : 1)) return true;
+    if (nowMs >= 1_000 * offer.seconds * (isEven ? 2 : 1)) {
+      const finalMs = this.#finalMs.map((atMs) => atMs - startMs);
+      if (offer.continuesWhile?.(finalMs, nowMs) !== true) return true;
+    }
     const { isUsedUp, open, pending } = this.#backlog;
     const isAllSent = isUsedUp || (isEven && sent.length >= totalOf(offer));
     return isAllSent && open === pending;

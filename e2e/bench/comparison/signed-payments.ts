@@ -75,7 +75,11 @@ function split(coin: OwnedCoin, parts: number, first: number, genesisHash: Uint8
 }
 
 /** Sends transactions that do not depend on each other, and waits until all are final. */
-async function finalize({ api, rpcUrls }: Funds, all: readonly Transaction[]): Promise<void> {
+async function finalize(
+  { api, rpcUrls }: Funds,
+  all: readonly Transaction[],
+  blocks = 1,
+): Promise<void> {
   const transactions = new Transactions(api, all.length, (index) => {
     const tx = all[index];
     if (tx === undefined) throw new RangeError(`there is no transaction ${index}`);
@@ -83,7 +87,7 @@ async function finalize({ api, rpcUrls }: Funds, all: readonly Transaction[]): P
   });
   const { sent, refusals } = await new OfferedLoad(rpcUrls, transactions.prepare(all.length)).send({
     mode: "window",
-    size: Math.ceil(all.length / SPLIT_BLOCKS),
+    size: Math.ceil(all.length / blocks),
     seconds: SPLIT_SECONDS,
     drainMs: SPLIT_SECONDS * 1_000,
     pollMs: 100,
@@ -126,7 +130,11 @@ export function paymentMaker(
  * Splits the coin into `chains` final coins, at most 128,000, and returns the payments that spend them, none signed
  * yet. At most `chains` payments can be under way at once.
  */
-export async function fundedPayments(funds: Funds, chains: number): Promise<Transactions> {
+export async function fundedPayments(
+  funds: Funds,
+  chains: number,
+  splitBlocks = SPLIT_BLOCKS,
+): Promise<Transactions> {
   const { api, genesisHash, coin } = funds;
   const root = split(coin, Math.ceil(chains / SPLIT), 0, genesisHash);
   await finalize(funds, [root.tx]);
@@ -134,6 +142,7 @@ export async function fundedPayments(funds: Funds, chains: number): Promise<Tran
   await finalize(
     funds,
     leaves.map(({ tx }) => tx),
+    splitBlocks,
   );
   const coins = leaves.flatMap((leaf) => leaf.coins).slice(0, chains);
   return new Transactions(api, chains, paymentMaker(coins, genesisHash));
