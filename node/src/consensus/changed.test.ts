@@ -6,17 +6,26 @@ import { anyInput, begun } from "../../test/consensus-inputs.ts";
 import type { Input } from "./api.ts";
 import type { ConsensusState } from "./state.ts";
 import { step } from "./step.ts";
+import type { Tally, ValueTally } from "./tally.ts";
 
 /**
  * The state without what only saves a look-up or keeps the same from being said twice: evidence, the PoLC that a
  * voter's second vote calls for, and whether a polka's block was asked for, which a rebroadcast (never logged) does
- * again.
+ * again. A rebroadcast also caches a certificate, which is left out if the counted votes can build one.
  */
 function comparable(state: ConsensusState): unknown {
+  const uncached = (value: ValueTally) =>
+    value.power >= state.quorumPower ? { ...value, certificate: undefined } : value;
+  const counted = (tally: Tally) => ({
+    ...tally,
+    accused: undefined,
+    values: tally.values.map(uncached),
+    quorum: tally.quorum && uncached(tally.quorum),
+  });
   const rounds = [...state.rounds.values()].map(({ prevotes, precommits, ...rest }) => ({
     ...rest,
-    prevotes: { ...prevotes, accused: undefined },
-    precommits: { ...precommits, accused: undefined },
+    prevotes: counted(prevotes),
+    precommits: counted(precommits),
   }));
   const said = { polcSentRound: undefined, polkaAskedRound: undefined };
   return { ...state, rounds, latest: undefined, changed: undefined, ...said };
