@@ -22,7 +22,9 @@ describe("a plan", () => {
     expect(new Set(drawn.map((plan) => JSON.stringify(plan))).size).toBe(seeds.length);
   });
 
-  it.each(FAULT_NAMES)("has %s about as often as its weight specifies", (name) => {
+  const independent = FAULT_NAMES.filter((name) => name !== "forwardLoss");
+
+  it.each(independent)("has %s about as often as its weight specifies", (name) => {
     const share = drawn.filter((plan) => !isEmpty(plan[name])).length / seeds.length;
     // Few runs have an amnesia culprit. The other parts get a tolerance, because a drawn list may be empty.
     if (name === "forgets") expect(share).toBeLessThan(0.1);
@@ -30,6 +32,16 @@ describe("a plan", () => {
       const expected = CALM * shareOf(name, true) + (1 - CALM) * shareOf(name, false);
       expect(Math.abs(share - expected)).toBeLessThan(0.09);
     }
+  });
+
+  it("loses forwards only in floods on reliable links, and in most of those", () => {
+    const eligible = drawn.filter(
+      ({ floods, loss, roundCuts, partitions, stalls }) =>
+        floods.length > 0 && [loss, roundCuts, partitions, stalls].every(isEmpty),
+    );
+    const losing = drawn.filter(({ forwardLoss }) => forwardLoss > 0);
+    expect(eligible).toEqual(expect.arrayContaining(losing));
+    expect(losing.length).toBeGreaterThan(eligible.length / 2);
   });
 
   it("keeps all other parts if one is left out", () => {
