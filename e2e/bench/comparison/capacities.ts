@@ -19,7 +19,7 @@ export const rampSecondsOf = (validators: number): number => Math.ceil(2 + valid
 /** A step lasts for several blocks: it finalizes its window this often at the rate of the step before. */
 const WINDOWS_IN_STEP = 3;
 /**
- * A load continues until so many blocks with payments have followed its ramp. A network may finalize a whole window in
+ * A load continues until this many blocks with payments have followed its ramp. A network may finalize a whole window in
  * one block, with empty ones between, and take longer for that than the load was meant to last.
  */
 const MIN_BLOCKS = 4;

@@ -40,7 +40,7 @@ const START_MS = 300_000;
 /** As large as our payment with one input and two outputs. */
 const TRANSACTION_BYTES = 210;
 const KEY_DIGITS = 9;
-/** Its timeouts begin anew at each height, so one slow block that funds the load has no effect on the run. */
+/** Its timeouts start again at each height, so one slow block that funds the load has no effect on the run. */
 const SPLIT_BLOCKS = 1;
 
 async function heightOf(node: CometbftNode): Promise<number> {
