@@ -30,23 +30,27 @@ function measuredWith(sender: typeof send) {
     remove: vi.fn(),
   }));
   const contender: Contender = { name: "cometbft", mostTxPerSec: () => 0, create };
+  const ours: Contender = { ...contender, name: "ours" };
   const capacities = new Capacities({
-    ours: { ...contender, name: "ours" },
+    ours,
     known: { window: () => undefined, txPerSec: () => [] },
     log: vi.fn(),
   });
-  return { capacities, contender, create };
+  return { capacities, contender, ours, create };
 }
 
-it("gives CometBFT the window that is best on a new network, and each run a new network", async () => {
-  const { capacities, contender, create } = measuredWith(send);
-  for (const repeat of [0, 1]) {
-    const run = { contender, validators: 4, seconds: 30, coins: 50_000, repeat };
-    expect(await capacities.of(run)).toMatchObject({ window: 8_000, txPerSec: 110 });
-  }
-  // One for the search, two for its best windows, and two for the runs.
-  expect(create).toHaveBeenCalledTimes(5);
-});
+it.each(["contender", "ours"] as const)(
+  "gives %s the window that is best on a new network, and each run a new network",
+  async (program) => {
+    const { capacities, [program]: contender, create } = measuredWith(send);
+    for (const repeat of [0, 1]) {
+      const run = { contender, validators: 4, seconds: 30, coins: 50_000, repeat };
+      expect(await capacities.of(run)).toMatchObject({ window: 8_000, txPerSec: 110 });
+    }
+    // One for the search, two for its best windows, and two for the runs.
+    expect(create).toHaveBeenCalledTimes(5);
+  },
+);
 
 it("measures a network that finalizes its window once in 40 s, with empty blocks between", async () => {
   const { capacities, contender } = measuredWith(async (offer) => {

@@ -114,7 +114,7 @@ export class Capacities {
   }
 
   /**
-   * The steps of a search are short, and later ones meet a larger database. That must not cost CometBFT its best window,
+   * The steps of a search are short, and later ones meet a larger database. That must not cost a program its best window,
    * so its two fastest are measured again as a run would measure them.
    */
   async #search(run: CapacityRun): Promise<number> {
@@ -124,7 +124,6 @@ export class Capacities {
     const [best = first, second = first] = await this.#onNewNetwork(run, (step) =>
       rankWindows(range, shortSteps(run, step)),
     );
-    if (run.contender === this.#options.ours) return best;
     const [ofBest, ofSecond] = [await this.#measure(run, best), await this.#measure(run, second)];
     return ofSecond.finalPerSec > ofBest.finalPerSec ? second : best;
   }
