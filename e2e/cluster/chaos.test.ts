@@ -17,9 +17,15 @@ import { fromRoot } from "../tools/network/product-images.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 180_000;
-/** Lenient, because another test file shares the cores. */
-const SLO = { noProgress: "60s" };
+const WAIT_MS = 420_000;
+/** They only detect a hang: beside other test files, a member may get a twentieth of a core. */
+const LIMITS = {
+  deadline: "30m",
+  recovery: { within: "5m" },
+  slo: { noProgress: "60s", catchUp: "5m" },
+};
+/** A step fails without a block, and on shared cores one can take five seconds. */
+const BRIEF = "15s";
 const CHAIN = { id: "demo", profile: "Devnet", genesis: { create: { faultInjection: true } } };
 
 const step = (name: string, length: string, fault: object) => ({
@@ -27,6 +33,10 @@ const step = (name: string, length: string, fault: object) => ({
   for: length,
   faults: [{ target: { count: 1 }, ...fault }],
 });
+
+/** Starts at the verdict's reason, because the summary of a test run shows only the first line of a failure. */
+const reasonFirst = (output: string): string =>
+  `${/^[\w-]+: (?:Failed|Inconclusive)\n +(.*\n)/m.exec(output)?.[1] ?? ""}${output}`;
 
 /** The whole output of a command that failed. */
 const refusalOf = (command: Promise<unknown>): Promise<string> =>
@@ -53,7 +63,7 @@ describe("experiments on a network of four validators", () => {
   function chaosRun(name: string, spec: object, ...flags: readonly string[]) {
     const { cluster, namespace } = fixture().kube;
     const file = join(folder, `${name}.yaml`);
-    writeFileSync(file, JSON.stringify({ baseline: "1s", slo: SLO, ...spec }));
+    writeFileSync(file, JSON.stringify({ baseline: "1s", ...LIMITS, ...spec }));
     const target = ["--kubeconfig", cluster.kubeconfigPath, "--context", cluster.context];
     return execa(
       fromRoot("operator/bin/kubectl-timecoin"),
@@ -171,7 +181,7 @@ describe("experiments on a network of four validators", () => {
       expect(await ui.barriers()).toEqual([]);
     });
     const { exitCode, all } = await running;
-    expect(exitCode, all).toBe(2);
+    expect(exitCode, reasonFirst(all)).toBe(2);
     const { end, injection } = await completed("long");
     expect(end).toMatch(/^Inconclusive, Aborted: the run was stopped/);
     // The table has 104 ms each way, and no machine can make that shorter.
@@ -185,11 +195,11 @@ describe("experiments on a network of four validators", () => {
     const { exitCode, all } = await chaosRun("twice", {
       load: { ratePerSecond: 5, conflictingPermille: 100, invalidPermille: 100 },
       steps: [
-        step("crash", "6s", { target: { leader: "Current" }, process: { action: "Kill" } }),
-        step("cut", "4s", { partition: {} }),
+        step("crash", BRIEF, { target: { leader: "Current" }, process: { action: "Kill" } }),
+        step("cut", BRIEF, { partition: {} }),
       ],
     });
-    expect(exitCode, all).toBe(0);
+    expect(exitCode, reasonFirst(all)).toBe(0);
     expect(all).toContain("==> step cut, run 1");
     const { end, resolved, injection } = await completed("twice");
     expect(end).toMatch(/^Passed, Finished/);
@@ -210,10 +220,10 @@ describe("experiments on a network of four validators", () => {
   });
 
   it("are Failed if a service level does not hold, also under the name of one that Passed", async () => {
-    const steps = [step("frozen", "5s", { process: { action: "Pause" } })];
-    const spec = { load: { ratePerSecond: 5 }, steps, slo: { ...SLO, finalityP99: "1ms" } };
+    const steps = [step("frozen", BRIEF, { process: { action: "Pause" } })];
+    const spec = { load: { ratePerSecond: 5 }, steps, slo: { ...LIMITS.slo, finalityP99: "1ms" } };
     const { exitCode, all, stdout } = await chaosRun("twice", spec, "--replace", "--json");
-    expect(exitCode, all).toBe(1);
+    expect(exitCode, reasonFirst(all)).toBe(1);
     for (const json of [stdout, saved("report.json")])
       expect(JSON.parse(json)).toMatchObject({ outcome: "Failed" });
     const { end, injection } = await completed("twice");
@@ -227,18 +237,18 @@ describe("experiments on a network of four validators", () => {
     await kubectl("patch", "tcn/demo", "--type=merge", "-p", policy);
     const slow = { target: { all: true }, network: { delay: "50ms", direction: "Egress" } };
     const follower = { target: { role: "FullNode", count: 1 }, disk: { action: "Damage" } };
-    const wipe = step("wipe", "3s", { disk: { action: "Wipe" } });
+    const wipe = step("wipe", "10s", { disk: { action: "Wipe" } });
     const { exitCode, all } = await chaosRun("changes", {
       load: { ratePerSecond: 5 },
       steps: [
         { ...wipe, faults: [...wipe.faults, follower] },
         ...["Rollout", "Join", "Leave"].map((change) => ({
-          ...step(change.toLowerCase(), "3m", slow),
+          ...step(change.toLowerCase(), "8m", slow),
           change,
         })),
       ],
     });
-    expect(exitCode, all).toBe(0);
+    expect(exitCode, reasonFirst(all)).toBe(0);
     expect((await completed("changes")).injection?.map(({ after }) => after)).toEqual(
       expect.arrayContaining(["Empty", "Damaged", "2 of 2", "5 of 5"]),
     );
@@ -266,7 +276,7 @@ describe("experiments on a network of four validators", () => {
     await network().waitForCondition("Quorate", "True", WAIT_MS);
     // A later file that found no available operator would install it again.
     await operator.run(
-      ["wait", "deployment/timecoin-operator", "--for=condition=Available", "--timeout=120s"],
+      ["wait", "deployment/timecoin-operator", "--for=condition=Available", "--timeout=5m"],
       { timeoutMs: WAIT_MS },
     );
   });

@@ -9,8 +9,8 @@ import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const WAIT_MS = 420_000;
-/** Three times what five members need to restart, at a block a second. */
-const LEAD_BLOCKS = 110;
+/** What the guide asks for: a minute for each of five members, at a block a second. */
+const LEAD_BLOCKS = 300;
 
 /** The sidecar reports whether it sees the node's keys, and what the init container has left. */
 function withSidecar(image: string): object {
@@ -125,10 +125,11 @@ describe("a network with groups", () => {
 
   it("runs the old image up to a height, and the new one above it", async () => {
     const height = (await network().nodeStatus("demo-val-0-0")).height + LEAD_BLOCKS;
-    expect(await follow("upgrading", "Upgrade at a height", { tag, height })).toContain(
-      `until they have reached height ${height}`,
-    );
-    expect(await network().condition("Progressing")).toMatchObject({ reason: "Complete" });
+    expect(
+      await follow("upgrading", "Upgrade at a height", { tag, height, timeoutMs: 2 * WAIT_MS }),
+    ).toContain(`until they have reached height ${height}`);
+    const progress = await network().condition("Progressing");
+    expect(progress?.reason, progress?.message).toBe("Complete");
     for (const { metadata, spec } of await network().pods()) {
       expect(JSON.stringify(spec)).toContain(tag);
       const log = await kubectl("logs", metadata.name);
@@ -151,7 +152,7 @@ describe("a network with groups", () => {
     const fast = { name: "fast", replicas: 1, startFrom: "Snapshot" };
     await kubectl(...patch({ fullNodes: [{ name: "rpc", replicas: 1 }, fast] }));
     await network().waitForRest(WAIT_MS);
-    const ready = ["wait", "pod/demo-fast-0-0", "--for=condition=Ready", "--timeout=60s"];
+    const ready = ["wait", "pod/demo-fast-0-0", "--for=condition=Ready", "--timeout=5m"];
     await fixture().kube.run(ready, { timeoutMs: WAIT_MS });
     const lives = await network().lives();
     expect(lives).toEqual({ ...others, "demo-fast-0-0": expect.stringMatching(/\/0$/) });

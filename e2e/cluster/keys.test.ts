@@ -17,7 +17,7 @@ import { DirectAccess } from "./direct-access.ts";
 import { emptyNamespace, releaseNamespace, smallNetwork, useCluster } from "./setup.ts";
 
 const ELSEWHERE = "keys-elsewhere";
-const WAIT_MS = 240_000;
+const WAIT_MS = 300_000;
 const JOIN = "Validators of a chain that lives elsewhere";
 
 /** A validator that no operator knows. */

@@ -10,7 +10,7 @@ import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
 const NAMESPACE = "recovery";
-const WAIT_MS = 180_000;
+const WAIT_MS = 300_000;
 const CONFIRMED = "timecoin.dev/confirm-deletion=true";
 
 describe("a network that loses parts of itself", () => {

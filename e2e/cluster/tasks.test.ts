@@ -6,7 +6,7 @@ import { NetworkHandle } from "../tools/network/network-handle.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 150_000;
+const WAIT_MS = 300_000;
 
 describe("tasks on a network of four", () => {
   const fixture = useCluster("tasks");

@@ -9,7 +9,7 @@ import { withConsole } from "../tools/network/plugin-console.ts";
 import { waitFor } from "../tools/wait-for.ts";
 import { smallNetwork, useCluster } from "./setup.ts";
 
-const WAIT_MS = 240_000;
+const WAIT_MS = 300_000;
 /** Whole blocks are counted. In 3 s, one block fewer would be enough to call a good canary slow. */
 const OBSERVE = "8s";
 

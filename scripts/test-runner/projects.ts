@@ -113,6 +113,6 @@ export const LONGEST_E2E = [
     "alerts",
   ),
   ...filesIn("cluster", "chaos", "consortium", "network-life", "scaling", "deletion"),
-  ...filesIn("cluster", "upgrading", "tasks", "groups", "keys", "recovery"),
+  ...filesIn("cluster", "groups", "upgrading", "tasks", "keys", "recovery"),
   ...filesIn("cluster", "drift", "admission", "restore"),
 ];
