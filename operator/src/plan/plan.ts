@@ -1,6 +1,7 @@
 /**
- * The plan step: a pure function from facts to a decision. A reconcile does nothing that the decision does not list,
- * and planning again on the result of a finished decision changes nothing.
+ * The plan step: a pure function from facts to a decision. Planning again on the result of a finished decision changes
+ * nothing. The decision does not list the actions for the faucet, the HTTP route, backups and `spec.restore`:
+ * controllers/network/reconcile.ts runs those after it has acted on the decision.
  */
 
 import type { ConditionState } from "../api/condition.ts";
