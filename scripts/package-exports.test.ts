@@ -1,12 +1,11 @@
-// Every module that a release exported still resolves, with all its names (docs/compatibility.md). The SDK exports no
+// Every module that a release exported still resolves, with all its names (docs/compatibility.md). No package exports a
 // module by accident.
 
-import { globSync } from "node:fs";
-import { createRequire } from "node:module";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import released from "../fixtures/package-exports.json" with { type: "json" };
-import sdkModules from "../fixtures/sdk-modules.json" with { type: "json" };
+import root from "../package.json" with { type: "json" };
 
 const importsOf = async (specifier: string): Promise<string[]> =>
   Object.keys((await import(specifier)) as object);
@@ -25,14 +24,9 @@ it.each([
   expect(await importsOf(specifier)).toContain(name);
 });
 
-it("exports only the listed modules of the SDK, and hides those in src/internal", () => {
-  const files = globSync("**/*.ts", { cwd: join(import.meta.dirname, "../packages/sdk/src") });
-  const exported = files.filter((file) => !/^internal\/|\.test\.ts$/.test(file));
-  expect(
-    exported.map((file) => file.replace(/\.ts$/, "")).toSorted(),
-    "move a new module to src/internal, or publish it in fixtures/sdk-modules.json",
-  ).toEqual(sdkModules);
-  expect(() => createRequire(import.meta.url).resolve("@timecoin/sdk/internal/any")).toThrow(
-    expect.objectContaining({ code: "ERR_PACKAGE_PATH_NOT_EXPORTED" }),
-  );
+it.each(root.workspaces)("%s lists each public module, so that a new file is private", (folder) => {
+  const manifest = readFileSync(join(import.meta.dirname, "..", folder, "package.json"), "utf8");
+  const { exports = {} } = JSON.parse(manifest) as { exports?: object };
+  const wildcards = Object.keys(exports).filter((path) => path.includes("*"));
+  expect(wildcards.filter((path) => !/^\.\/(internal|sim|test)\//.test(path))).toEqual([]);
 });

@@ -44,6 +44,7 @@ const pathsOf = (libraries: readonly string[]): object =>
     libraries.flatMap((each) => [
       [`@timecoin/${basename(each)}`, [join(CHECKOUT, each, "src/index.ts")]],
       [`@timecoin/${basename(each)}/*`, [join(CHECKOUT, each, "src/*.ts")]],
+      [`@timecoin/${basename(each)}/internal/*`, [join(CHECKOUT, each, "src/*.ts")]],
     ]),
   );
 
@@ -85,7 +86,7 @@ function importLibrariesByPath(outDir: string): void {
   for (const name of globSync("**/*.{js,d.ts}", { cwd: outDir })) {
     const file = join(outDir, name);
     const text = readFileSync(file, "utf8").replaceAll(
-      /(?<=(?:from |import |import\()")@timecoin\/(\w+)(?:\/([^"]+))?/g,
+      /(?<=(?:from |import |import\()")@timecoin\/(\w+)(?:\/(?:internal\/)?([^"]+))?/g,
       (_, library: string, module: string = "index") =>
         `./${relative(dirname(file), join(outDir, "packages", library, "src", module))}.js`,
     );

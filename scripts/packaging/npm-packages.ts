@@ -15,15 +15,14 @@ export const LIB = "lib";
 export const LIBRARIES = ["protocol", "runtime", "sdk", "chaos"].map((name) => `packages/${name}`);
 
 /** Only the tests of this repository use these exports. */
-const UNPUBLISHED_EXPORT = /^\.\/(internal|sim|test)\//;
+const TEST_EXPORT = /^\.\/(sim|test)\//;
 
 interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly description: string;
   readonly engines: { readonly node: string };
-  /** null hides the modules that a wildcard would export. */
-  readonly exports: Readonly<Record<string, string | null>>;
+  readonly exports: Readonly<Record<string, string>>;
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
@@ -59,10 +58,9 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
   const lib = join(folder, LIB);
   const programs = PROGRAMS[workspace];
   const included = programs === undefined ? [] : LIBRARIES;
-  const entries = Object.entries(exports);
-  const hidden = Object.fromEntries(entries.filter(([, source]) => source === null));
-  const published = entries.flatMap(([path, source]) =>
-    source === null || UNPUBLISHED_EXPORT.test(path) ? [] : [[path, source] as const],
+  // The libraries import each other's internal modules. No package imports those of a program.
+  const published = Object.entries(exports).filter(([path]) =>
+    path.startsWith("./internal/") ? programs === undefined : !TEST_EXPORT.test(path),
   );
   const manifest = {
     name,
@@ -71,10 +69,7 @@ export async function buildWorkspacePackage(workspace: string, folder: string): 
     type: "module",
     engines,
     files: [LIB],
-    exports: {
-      ...compileModules({ workspace, included, exports: published, outDir: lib }),
-      ...hidden,
-    },
+    exports: compileModules({ workspace, included, exports: published, outDir: lib }),
     dependencies,
   };
   if (workspace === SDK) return await makeSdkStandalone(lib, manifest);

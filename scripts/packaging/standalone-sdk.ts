@@ -15,7 +15,7 @@ const ENTRIES = { ".": "index", "./file-store": "file-store", "./testing": "test
 interface CompiledManifest {
   readonly name: string;
   readonly version: string;
-  readonly exports: Readonly<Record<string, string | null>>;
+  readonly exports: Readonly<Record<string, string>>;
   readonly dependencies: Readonly<Record<string, string>>;
 }
 
