@@ -3,6 +3,7 @@ import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { BUNDLES } from "./scripts/bundle-for-tests.ts";
 import { PROJECTS, type Project, TIERS } from "./scripts/test-runner/projects.ts";
+import { testSeed } from "./scripts/test-runner/seed.ts";
 import { startRank, testFiles } from "./scripts/test-runner/tiers.ts";
 
 // One project for each level (docs/adr/0002), so that what a level needs is known before it runs. A timeout detects a
@@ -60,7 +61,10 @@ export default defineConfig({
     env: {
       GOGC: "400",
       NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/tests"),
+      TEST_SEED: `${testSeed()}`,
     },
+    globalSetup: "scripts/test-runner/print-seed.ts",
+    setupFiles: "scripts/test-runner/apply-seed.ts",
     sequence: { sequencer: LongestFirst },
     expect: { poll: { timeout: 60_000 } },
     // Process and cluster tests mostly wait for blocks and for Kubernetes, so some run side by side.

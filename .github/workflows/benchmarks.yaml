@@ -1,5 +1,6 @@
 # Runs the small form of every benchmark, which proves that it still runs and can fail. It records no figure.
 # Another job checks the charts and the operator against the newest supported Kubernetes.
+# A third job tries new seeds, because the test workflow always uses the same seed for one commit.
 name: benchmarks
 
 on:
@@ -69,3 +70,20 @@ jobs:
           name: logs-newest-kubernetes
           path: ~/.cache/timecoin/logs
           include-hidden-files: true
+
+  new-seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Some tests read the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: TEST_SEED=$(shuf -i 0-2147483647 -n 1) npm test -- --all --levels unit,integration
+      - run: npm run sim:long -- --minutes 30
+        if: ${{ !cancelled() }}

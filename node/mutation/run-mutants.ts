@@ -109,7 +109,8 @@ async function inCopy(work: (copy: string) => Promise<void>): Promise<void> {
       mkdirSync(join(copy, folder, "node_modules"), { recursive: true });
       symlinkSync(join(copy, "packages"), join(copy, folder, "node_modules/@timecoin"));
     }
-    cpSync(join(ROOT, "package.json"), join(copy, "package.json"));
+    for (const path of ["package.json", "scripts/test-runner"])
+      cpSync(join(ROOT, path), join(copy, path), { recursive: true });
     symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
     await work(copy);
   } finally {

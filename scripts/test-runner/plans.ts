@@ -50,10 +50,10 @@ const TOOLS = [
   tool("dead code", "knip"),
 ];
 
-/** Seeds that change daily. */
+/** Each commit has its own seeds. The runs take about 20 s of one core. */
 const NEW_SEEDS = tool(
-  "a minute of new seeds",
-  "node node/sim/main.ts --seed today --seconds 60 --nodes 4,7,10 --idle",
+  "seeds of this commit",
+  "node node/sim/main.ts --seed commit --runs 12 --nodes 4,7,10 --idle",
 );
 
 /** The steps of these levels in a tier. The tools belong to the first. */

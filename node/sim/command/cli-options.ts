@@ -3,6 +3,7 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
+import { testSeed } from "../../../scripts/test-runner/seed.ts";
 import { drawFaults } from "../faults/draw.ts";
 import type { FaultName, PlanChange } from "../faults/plan.ts";
 import { FAULT_NAMES } from "../faults/weights.ts";
@@ -62,7 +63,7 @@ export const DEPRECATED_FLAGS: ReadonlyMap<string, string> = new Map([
   ["--deep", "--deep is deprecated and has no effect: every run makes the same checks"],
 ]);
 
-export const USAGE = `npm run sim -- [--seed N|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
+export const USAGE = `npm run sim -- [--seed N|commit|today] [--nodes 4,7|mixed] [--heights H] [--mode fast|whole|timed]
   [--runs N | --seconds S | --minutes M] [--jobs N|all] [--idle] [--json] [--trace] [--covers]
   [--only-faults a,b] [--without a,b] [--plan JSON] [--faulty f|f+1] [--twins|--members|--rules|--fair]
   [--signers] [--plant "bug"]
@@ -108,7 +109,7 @@ export function readOptions(args: readonly string[], nowMs: number): CliOptions 
   }
   const only = values["only-faults"];
   return {
-    seed: values.seed === "today" ? seedOfDay(nowMs) : wholeNumber("seed", values.seed, 0),
+    seed: seedOf(values.seed, nowMs),
     runs: wholeNumber("runs", values.runs, 1),
     seconds: secondsOf(values),
     sizes: twins || members ? [TWINS_VALIDATORS] : sizesOf(values.nodes),
@@ -150,7 +151,11 @@ function modeOf(given: string): Mode {
 const SEEDS_A_DAY = 10_000_000;
 const DAY_MS = 86_400_000;
 
-const seedOfDay = (nowMs: number): number => Math.floor(nowMs / DAY_MS) * SEEDS_A_DAY;
+function seedOf(given: string, nowMs: number): number {
+  if (given === "commit") return testSeed();
+  if (given === "today") return Math.floor(nowMs / DAY_MS) * SEEDS_A_DAY;
+  return wholeNumber("seed", given, 0);
+}
 
 function secondsOf(values: { readonly seconds?: string; readonly minutes?: string }) {
   if (values.minutes !== undefined) return wholeNumber("minutes", values.minutes, 1) * 60;

@@ -2,6 +2,7 @@
 
 import { IS_LONG_FORM, longFormCount } from "@timecoin/protocol/test/long-form";
 import { describe, expect, it, vi } from "vitest";
+import { testSeed } from "../../../scripts/test-runner/seed.ts";
 import { COUNTERS } from "../checks/coverage.ts";
 import { simCli } from "./cli.ts";
 import { readOptions } from "./cli-options.ts";
@@ -148,11 +149,12 @@ describe("simCli", () => {
     );
     expect(traced.logged.some((line) => line.includes("COMMITS 1: precommits"))).toBe(true);
     const quick = ["--nodes", "7", "--heights", "1", "--only-faults", "none", "--json"];
-    const timed = await call("--seconds", "1", "--seed", "today", ...quick);
+    const timed = await call("--seconds", "1", "--seed", "commit", ...quick);
     expect(timed.code).toBe(0);
     const { runs, seed } = outcome(timed.logged);
     expect(runs).toBeGreaterThan(0);
-    expect(seed).toBeGreaterThan(2e11);
+    expect(seed).toBe(testSeed());
+    expect(readOptions(["--seed", "today"], Date.UTC(1970, 0, 3, 12)).seed).toBe(20_000_000);
   });
 
   it("finds forks with one culprit too many, which is not a failure", async () => {
