@@ -5,7 +5,7 @@ kind: TimeCoinNetwork
 metadata:
   name: stress
 spec:
-  image: { repository: timecoin/timed, tag: 0.2.0 }
+  image: { repository: timecoin/timed, tag: 0.3.0 }
   chain:
     id: stress-50
     profile: Devnet
