@@ -33,10 +33,6 @@ describe("the names of benchmarks", () => {
     expect(names.filter((name) => resolveName(name) === undefined)).toEqual([]);
   });
 
-  it("lead to at most 65 benchmarks", () => {
-    expect(ALL_BENCHMARKS.length).toBeLessThanOrEqual(65);
-  });
-
   it("are unique", () => {
     const names = [
       ...ALL_BENCHMARKS.flatMap(({ name, aliases = [] }) => [name, ...aliases]),

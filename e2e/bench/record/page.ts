@@ -1,7 +1,7 @@
 // The page docs/benchmarks/figures.md, from the list of benchmarks and the record. Pure.
 
 import type { Benchmark } from "../benchmark.ts";
-import type { RecordedRun } from "./runs.ts";
+import { type RecordedRun, versionsOf } from "./runs.ts";
 
 type Listed = Pick<Benchmark, "name" | "what" | "target">;
 
@@ -31,7 +31,7 @@ function missedSection(runs: readonly RecordedRun[]): string {
     rows.length === 0
       ? "No figure on record misses its target."
       : table(["benchmark", "figures"], rows),
-    "[Known misses](missed-targets.md) has the causes, also for benchmarks that are not measured on this version.",
+    "[Known misses](missed-targets.md) has the causes, also for benchmarks that have no run on record.",
   ].join("\n\n");
 }
 
@@ -62,10 +62,10 @@ export function figuresPage(benchmarks: readonly Listed[], runs: readonly Record
       one.target,
     ]);
   const rest = [
-    "## Not measured as a whole on this version",
+    "## Not measured as a whole",
     table(["benchmark", "subject", "target"], unmeasured),
   ];
-  const count = `${sorted.length - unmeasured.length} of ${sorted.length} benchmarks have a whole run on this version.`;
+  const count = `${sorted.length - unmeasured.length} of ${sorted.length} benchmarks have a whole run on record. The figures were measured on ${versionsOf(runs)}. Each table names its version, and a later version may behave differently.`;
   const sections = [INTRODUCTION, count, missedSection(runs), "## Measured", ...measured];
   return `${[...sections, ...(unmeasured.length === 0 ? [] : rest)].join("\n\n")}\n`;
 }

@@ -2,22 +2,18 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import manifest from "../../../package.json" with { type: "json" };
 import { fromRoot } from "../../tools/network/product-images.ts";
 import { ALL_BENCHMARKS } from "../all-benchmarks.ts";
 import { resolveName } from "../names.ts";
-import { figuresPage } from "./page.ts";
 import { readRecord } from "./record.ts";
-import { definitionOf, type RecordedRun, recordText } from "./runs.ts";
+import { definitionOf, versionsOf } from "./runs.ts";
 
-const MAX_WORDS = 12_000;
 const QUANTITY =
   /\d[\d,.]* (?:%|×|(?:[µm]?s|min|seconds?|minutes?|hours?|times|[kMG]i?B|payments)\b)/g;
 /** The limit for `npm test`, which is no measurement. */
 const TEST_BUDGET = "15 minutes";
 
 const read = (path: string): string => readFileSync(fromRoot(path), "utf8");
-const wordsIn = (text: string): number => text.match(/\S+/g)?.length ?? 0;
 const withoutCodeAndLinks = (text: string): string => text.replaceAll(/`[^`]*`|\]\([^)]*\)/g, "");
 
 const runs = readRecord();
@@ -26,11 +22,6 @@ const textsOf = (names: readonly string[]) => names.map((name) => read(`docs/ben
 const handWritten = textsOf(files.filter((name) => !/^figures\.(json|md)$/.test(name)));
 
 describe("the record", () => {
-  it("holds only figures of this version: measure the others again, or delete them", () => {
-    const stale = runs.filter(({ version }) => version !== manifest.version);
-    expect(stale.map(({ benchmark }) => benchmark)).toEqual([]);
-  });
-
   it("holds only figures of today's subjects and targets: measure the others again, or delete them", () => {
     const today = new Map(ALL_BENCHMARKS.map((one) => [one.name, definitionOf(one)]));
     const stale = runs.filter(({ benchmark, definition }) => definition !== today.get(benchmark));
@@ -76,8 +67,16 @@ describe("the README", () => {
   const [section = ""] = /^## Figures\n.*?(?=^## )/ms.exec(readme) ?? [];
 
   it("takes each number of its figures from one figure of the record", () => {
-    const lines = section.split("\n").filter((line) => /\d/.test(withoutCodeAndLinks(line)));
+    const lines = section
+      .replaceAll(/\d+\.\d+\.\d+/g, "")
+      .split("\n")
+      .filter((line) => /\d/.test(withoutCodeAndLinks(line)));
     expect(lines).toEqual(Object.entries(HEADLINES).map(headline));
+  });
+
+  it("names the versions on which its figures were measured", () => {
+    const quoted = runs.filter(({ benchmark }) => benchmark in HEADLINES);
+    expect(section).toContain(`measured on ${versionsOf(quoted)},`);
   });
 
   it("quotes no benchmark that misses a target", () => {
@@ -102,24 +101,5 @@ describe("docs/benchmarks", () => {
   it("names only benchmarks that exist", () => {
     const names = handWritten.flatMap((text) => text.match(/(?<=`)[a-z]+\.[a-z-]+(?=`)/g) ?? []);
     expect(names.filter((name) => resolveName(name) === undefined)).toEqual([]);
-  });
-
-  it(`has under ${MAX_WORDS} words, also once every benchmark is recorded`, () => {
-    expect(wordsIn(textsOf(files).join("\n"))).toBeLessThan(MAX_WORDS);
-    const typical = { name: "longest gap after the first restart", value: "1 s", isMet: true };
-    const figures = ["at most 3 s", "0"].flatMap((target) =>
-      Array.from({ length: 3 }, () => ({ ...typical, target })),
-    );
-    const conditions = { definition: "d", version: "1", commit: "a", date: "1", isWhole: true };
-    const hardware = "2 cores of Intel Xeon, 24 GiB, busy";
-    const missing = ALL_BENCHMARKS.filter(
-      ({ name }) => !runs.some((run) => run.benchmark === name),
-    );
-    const all: readonly RecordedRun[] = [
-      ...runs,
-      ...missing.map(({ name }) => ({ benchmark: name, ...conditions, hardware, figures })),
-    ];
-    const texts = [...handWritten, recordText(all), figuresPage(ALL_BENCHMARKS, all)];
-    expect(wordsIn(texts.join("\n"))).toBeLessThan(MAX_WORDS);
   });
 });

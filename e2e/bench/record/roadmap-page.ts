@@ -2,7 +2,7 @@
 
 import { anchorOf, table } from "./page.ts";
 import { type CitedFigures, type Goal, ROADMAP } from "./roadmap.ts";
-import type { RecordedRun } from "./runs.ts";
+import { type RecordedRun, versionsOf } from "./runs.ts";
 
 const INTRODUCTION = `# The roadmap's checklist
 
@@ -49,7 +49,8 @@ function evidenceOf(
   const results = figures.map((cited) => {
     const [{ benchmark }, result] = [cited, resultOf(cited, record)];
     const link = `[\`${benchmark}\`](benchmarks/figures.md${anchorOf(benchmark)})`;
-    return `${result === "not measured" ? `\`${benchmark}\`` : link}: ${result}`;
+    if (result === "not measured") return `\`${benchmark}\`: ${result}`;
+    return `${link}: ${result} on ${versionsOf(record.filter((run) => run.benchmark === benchmark))}`;
   });
   const sentences = [lacks, links && `Tests: ${links}`, results.join("; "), note];
   return `${sentences.filter(Boolean).join(". ")}.`;

@@ -41,6 +41,13 @@ describe("its page", () => {
     expect(page).toContain("|x|5 s|under 3 s|\n|y|**5 s: missed**|under 3 s|");
   });
 
+  it("keeps the figures of an earlier version under that version", () => {
+    const later = { ...run("c2", false, ["x"]), version: "1.1.0" };
+    const mixed = figuresPage(listed, withRun([run("c1", true, ["x", "y"])], later));
+    expect(mixed).toContain("measured on versions 1.0.0 and 1.1.0.");
+    expect(mixed).toMatch(/Version 1\.0\.0 \(c1\).*\|y\|.*Version 1\.1\.0 \(c2\).*\|x\|/s);
+  });
+
   it("lists missed targets, and the targets of unmeasured benchmarks", () => {
     expect(page).toContain("|[net.a](#neta)|y|");
     expect(page.split("## Not measured")[1]).toMatch(/\|\n\|`net.b`\|a gap\|none \\\| 3\|\n$/);

@@ -21,6 +21,13 @@ export interface RecordedRun extends Conditions {
 export const definitionOf = ({ what, target }: Pick<Benchmark, "what" | "target">): string =>
   hash("sha256", `${what}\n${target}`).slice(0, 8);
 
+/** The versions that these runs measured, for a sentence: "version 0.2.0", or "versions 0.2.0 and 0.3.0". */
+export function versionsOf(runs: readonly RecordedRun[]): string {
+  const versions = [...new Set(runs.map(({ version }) => version))];
+  versions.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  return `version${versions.length === 1 ? "" : "s"} ${new Intl.ListFormat("en").format(versions)}`;
+}
+
 /** A whole run replaces all figures of its benchmark. A run of some sizes replaces only those that it measured. */
 export function withRun(runs: readonly RecordedRun[], added: RecordedRun): readonly RecordedRun[] {
   const isKept = ({ name }: RecordedFigure): boolean =>
