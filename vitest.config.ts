@@ -6,8 +6,8 @@ import { PROJECTS, type Project, TIERS } from "./scripts/test-runner/projects.ts
 import { testSeed } from "./scripts/test-runner/seed.ts";
 import { startRank, testFiles } from "./scripts/test-runner/tiers.ts";
 
-// One project for each level (docs/adr/0002), so that what a level needs is known before it runs. A timeout detects a
-// hang, not a slow machine: each is many times what its slowest test takes.
+// One project for each level (docs/design/tests.md#levels), so that what a level needs is known before it runs. A
+// timeout detects a hang, not a slow machine: each is many times what its slowest test takes.
 
 /**
  * Unit and integration files share a process and its modules, in no fixed order, so they must not change global state.

@@ -1,7 +1,7 @@
 /**
  * Makes node/dist, all that a machine with Node needs to run the node: its programs as bundles, the native addons of
- * this platform, and the notices and the SBOM of both (docs/adr/0034). An image is built on its own architecture, so
- * it gets the right addons.
+ * this platform, and the notices and the SBOM of both (docs/design/performance.md#startup). An image is built on its
+ * own architecture, so it gets the right addons.
  */
 import { chmodSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -44,5 +44,6 @@ COPY --from=build /src/operator/dist/ ./
 USER 1000:1000
 EXPOSE 8080
 STOPSIGNAL SIGTERM
-# A small heap and no optimizing compilers: less memory for a little more CPU (docs/adr/0060).
+# A small heap and no optimizing compilers: less memory for a little more CPU
+# (docs/design/operator.md#cost).
 ENTRYPOINT ["node", "--optimize-for-size", "--max-opt=1", "/app/operator.mjs"]

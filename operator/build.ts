@@ -1,6 +1,6 @@
 /**
  * Bundles the operator for its image, so that it needs no node_modules at run time. What only a kubeconfig needs is a
- * file of its own, which a pod never loads (docs/adr/0060).
+ * file of its own, which a pod never loads (docs/design/operator.md#cost).
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

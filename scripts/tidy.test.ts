@@ -1,4 +1,4 @@
-// Style rules that a machine can check (docs/adr/0002).
+// Style rules that a machine can check (CONTRIBUTING.md#style).
 // This file checks module comments and READMEs, marks of unfinished work, commit subjects, file names, names of
 // releases, and words.
 
@@ -79,11 +79,10 @@ describe("tidy", () => {
 
   it("names no commit on a page, except as the origin of a measurement or of test vectors", () => {
     const commit = /(?<![\w/#"-])(?=\d*[a-f])(?=[a-f]*\d)(?!ed25519)[0-9a-f]{7,12}(?![\w…"-])/;
-    const exempt = /^docs\/adr\/0004-/;
-    const pages = files.filter((path) => path.endsWith(".md") && !exempt.test(path));
+    const pages = files.filter((path) => path.endsWith(".md"));
     const others = pages.filter((path) => path !== RELEASES_PAGE && path !== FIGURES_PAGE);
-    // An ADR names the commit that has the probe behind its figure.
-    const namesProbe = /^docs\/adr\/.*\bprobes?\b.* of commit /;
+    // A design page names the commit that has a probe, or the vectors that a probe read.
+    const namesProbe = /^docs\/design\/.*\bprobes?\b.* of commit /;
     expect(linesMatching(others, commit).filter((line) => !namesProbe.test(line))).toEqual([]);
   });
 

@@ -2,7 +2,7 @@
 // (node/test/memory), on which the simulator runs the production driver.
 //
 // Reads are synchronous, and writes report back through `done`. So the driver has no await: it drains one input
-// queue, and a run is a pure function of its inputs (docs/adr/0005).
+// queue, and a run is a pure function of its inputs (docs/design/consensus.md#pure-core).
 
 import type {
   BlockHeader,
@@ -47,7 +47,7 @@ export interface Random {
   bytes(sizeBytes: number): Uint8Array;
 }
 
-/** Verifies the signatures of transactions, on other cores if it can (docs/adr/0063). */
+/** Verifies the signatures of transactions, on other cores if it can (docs/design/performance.md#threads). */
 export interface Verifier {
   /** A hint that these signatures will be verified soon. It returns at once and changes no result. */
   readonly verifyAhead: (
@@ -64,7 +64,7 @@ export interface SnapshotSums {
   finish(): Result<Snapshot>;
 }
 
-/** The state after some recent blocks, for nodes that join (docs/adr/0025). */
+/** The state after some recent blocks, for nodes that join (docs/design/storage.md#snapshots). */
 export interface Snapshots {
   /** The newest at or below `maxHeight`. */
   newest(maxHeight: Height): SnapshotManifest | undefined;
@@ -107,7 +107,7 @@ export interface Store {
   utxo(outPoint: OutPoint): Utxo | undefined;
   /**
    * At most `limit` outputs as of one committed block: the largest first, ties in outpoint order (txid, then index).
-   * For RPC only: it walks an index on disk, so the result is asynchronous (docs/adr/0007).
+   * For RPC only: it walks an index on disk, so the result is asynchronous (docs/design/storage.md#the-store).
    */
   utxosOf(
     address: Uint8Array,
@@ -214,7 +214,7 @@ export interface RemoteRequest extends SignRequest {
 
 export type RemoteResult = Result<Uint8Array, SignRefusal | SignerFailure>;
 
-/** The validator keys that `timed signer` holds for this node (docs/adr/0095). */
+/** The validator keys that `timed signer` holds for this node (docs/design/signing.md#signers). */
 export interface RemoteKeys {
   holds(publicKey: Uint8Array): boolean;
   /** Calls `done` once, later and within a time limit. A signature is valid. After a failure, it may still have been made. */
@@ -275,11 +275,14 @@ export interface Transport {
   disconnect(peerId: string, reason: string, banMs: number): void;
   /** Bytes that wait to be sent to the peer; 0 if it is gone. */
   queuedBytes(peerId: string): number;
-  /** How long work for an untrusted peer must wait. Such peers share a part of this node's time (docs/adr/0019). */
+  /**
+   * How long work for an untrusted peer must wait. Such peers share a part of this node's time
+   * (docs/design/peers.md#work-budget).
+   */
   workWaitMs(peerId: string): number;
   /** Charges work to an untrusted peer. The transport itself measures only the delivery of frames. */
   worked(peerId: string, ms: number): void;
-  /** Adds points to the peer's score, which may close its link (docs/adr/0019). */
+  /** Adds points to the peer's score, which may close its link (docs/design/peers.md#slots-and-bans). */
   penalize(peerId: string, penalty: ScoredPenalty): void;
   /** Addresses that a peer sent, as "nodeId@host:port". */
   learn(addresses: readonly string[], fromPeerId: string): void;

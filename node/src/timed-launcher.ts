@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// The entry of the bundled `timed`: runs the bundle of timed.ts from its saved bytecode (docs/adr/0034).
+// The entry of the bundled `timed`: runs the bundle of timed.ts from its saved bytecode
+// (docs/design/performance.md#startup).
 
 import { subscribe } from "node:diagnostics_channel";
 import { createRequire } from "node:module";

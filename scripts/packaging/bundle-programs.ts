@@ -1,4 +1,4 @@
-// Bundles timed and time-cli without their native addons (docs/adr/0034), and the kubectl plugin.
+// Bundles timed and time-cli without their native addons (docs/design/performance.md#startup), and the kubectl plugin.
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -25,7 +25,10 @@ interface Size {
   readonly priority: number;
 }
 
-/** Provable misbehaviour ends in bans. Mere load does not, because an honest peer can cause it too (docs/adr/0023). */
+/**
+ * Provable misbehaviour ends in bans. Mere load does not, because an honest peer can cause it too
+ * (docs/design/peers.md#work-budget).
+ */
 const ENDS_IN_BANS: ReadonlySet<string> = new Set([
   "bad transactions",
   "false ids",

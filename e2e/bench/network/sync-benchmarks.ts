@@ -1,6 +1,7 @@
 // How long a new node takes from the start of its process to the head of a generated chain, which three of four
 // validators have. sync.thousand fetches blocks: empty ones, blocks of 50 payments, and full ones with and without a
-// thread that verifies signatures (docs/adr/0063). sync.snapshot joins by snapshot from a trusted block.
+// thread that verifies signatures (docs/design/performance.md#threads). sync.snapshot joins by snapshot from a trusted
+// block.
 
 import { cpSync, rmSync } from "node:fs";
 import { metricSum } from "@timecoin/runtime/pure/prometheus-text";

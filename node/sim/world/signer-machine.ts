@@ -160,7 +160,7 @@ export class SignerMachine {
     this.options.coverage.count("signerWipes");
     if (this.#guard !== undefined) this.#stop("powerLoss");
     this.#disk = new MemoryDisk();
-    // An empty signer trusts its first request (docs/adr/0095), so the thief waits for that.
+    // An empty signer trusts its first request (docs/design/signing.md#signers), so the thief waits for that.
     this.#thief = new StolenNode(this.options.rng);
   }
 }

@@ -1,5 +1,6 @@
-// A script whose bytecode is saved after it has run (docs/adr/0034). Node's own compile cache is taken before a module
-// runs, so it lacks every function. A cache that is missing, outdated, damaged or read-only costs only time.
+// A script whose bytecode is saved after it has run (docs/design/performance.md#startup). Node's own compile cache is
+// taken before a module runs, so it lacks every function. A cache that is missing, outdated, damaged or read-only costs
+// only time.
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";

@@ -1,11 +1,12 @@
 // The write-ahead log, in one file. append() only buffers; sync() writes the buffer with one write
 // and one fdatasync. reset() takes effect at the next sync(): the new height's records follow a
-// mark in the same file, because a file per height is many times slower (docs/adr/0031). Once the
-// file is large, a new one atomically replaces it, so the path always holds a complete log.
+// mark in the same file, because a file per height is many times slower
+// (docs/design/signing.md#disk-writes). Once the file is large, a new one atomically replaces it,
+// so the path always holds a complete log.
 //
 // A log that is damaged before its end is moved to <path>.damaged, and a new one is started. The
 // driver then finds that the log does not reach the last signature, and signs only above it
-// (docs/adr/0013).
+// (docs/design/signing.md#checks).
 //
 // After a failed write or sync the disk's state is unknown, so every later call fails the same way
 // until the log is reopened. The log has no size limit of its own; the driver bounds each height.

@@ -1,7 +1,7 @@
 // The halt marker: a human-readable JSON file in the data directory. It is written when the node
-// sees two certified blocks at one height (docs/adr/0013), or a certified block that its ledger
-// rejects (docs/adr/0024). While the file exists, whatever it holds, the node does not start.
-// Clearing renames it, because it is the proof.
+// sees two certified blocks at one height (docs/design/signing.md#forks), or a certified block that
+// its ledger rejects (docs/design/signing.md#divergence). While the file exists, whatever it holds,
+// the node does not start. Clearing renames it, because it is the proof.
 
 import { dirname, join } from "node:path";
 import { encodeCertificate } from "@timecoin/protocol/codec/chain";

@@ -1,5 +1,5 @@
-// The files that record a move of a data directory (docs/adr/0088). Only their names count, so
-// most file systems need no free block for one. Each name ends with the id of its move.
+// The files that record a move of a data directory (docs/design/backups.md#moves). Only their names
+// count, so most file systems need no free block for one. Each name ends with the id of its move.
 
 import { readdirSync } from "node:fs";
 import { CodedError } from "@timecoin/protocol/types/errors";

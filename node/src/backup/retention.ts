@@ -1,4 +1,4 @@
-// Deletes old backups and leftovers, without a lock (docs/adr/0089).
+// Deletes old backups and leftovers, without a lock (docs/design/backups.md#buckets).
 //
 // A backup is deleted only after a verified one with a greater id was seen in its series. So the
 // greatest that was ever verified has no run that deletes it, however runs overlap or crash.

@@ -1,4 +1,5 @@
-// Loads a key file, or a key reference in its place (docs/adr/0095). The public key needs no signer and no identity.
+// Loads a key file, or a key reference in its place (docs/design/signing.md#signers). The public key needs no signer
+// and no identity.
 
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";
 import { signWithSeed } from "@timecoin/protocol/crypto/pure-keys";

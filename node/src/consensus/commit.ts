@@ -11,7 +11,8 @@ import { certificateOf, isNil, valueOf } from "./tally.ts";
 /**
  * Paper lines 49-54. Decides if a commit is known and its block is held, and otherwise requests the block once. A
  * block that was found invalid here is requested too, and never decided: when it arrives with its certificate, the
- * driver finds that the local state has diverged, and halts (docs/adr/0024). Until then the node keeps voting.
+ * driver finds that the local state has diverged, and halts (docs/design/signing.md#divergence). Until then the node
+ * keeps voting.
  */
 export function tryDecide(state: ConsensusState, out: Effect[]): void {
   const { commit } = state;

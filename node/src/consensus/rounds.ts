@@ -131,7 +131,7 @@ export function rebroadcast(state: ConsensusState, out: Effect[]): void {
   }
 }
 
-/** Other validators' messages of this round, for peers that cannot hear them (docs/adr/0017). */
+/** Other validators' messages of this round, for peers that cannot hear them (docs/design/peers.md#forwarding). */
 function heldOfOthers(state: ConsensusState, self: number): HeldMessages {
   const { proposal, prevotes, precommits } = roundOf(state, state.round);
   const votes = [...prevotes.votes, ...precommits.votes].filter((vote) => vote !== undefined);

@@ -1,4 +1,5 @@
-// A node's side of a devnet's start: it reports that it is loaded, and waits until all others are (docs/adr/0097).
+// A node's side of a devnet's start: it reports that it is loaded, and waits until all others are
+// (docs/design/performance.md#shared-cores).
 
 import { channel } from "node:diagnostics_channel";
 import { flushCompileCache } from "node:module";

@@ -1,4 +1,4 @@
-// V8's settings for a node of a large validator set (docs/adr/0097).
+// V8's settings for a node of a large validator set (docs/design/performance.md#shared-cores).
 
 import { setFlagsFromString } from "node:v8";
 

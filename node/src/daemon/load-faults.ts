@@ -1,5 +1,5 @@
-// Fault injection (docs/adr/0039) is enabled only if the genesis allows it and the admin API is
-// configured. Otherwise its code is not even loaded.
+// Fault injection (docs/design/experiments.md#faults) is enabled only if the genesis allows it and
+// the admin API is configured. Otherwise its code is not even loaded.
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";

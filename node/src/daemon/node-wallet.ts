@@ -1,7 +1,7 @@
-// The wallet behind the RPC methods that spend coins (docs/adr/0062). It pays for the requests of
-// this node's own validator, as `time-cli validator` does, and sends none that is already in the
-// chain or the mempool. node-payments.ts makes its other payments. It serves one call at a time,
-// and reads the key files for each.
+// The wallet behind the RPC methods that spend coins (docs/design/payments.md#admin-api). It pays
+// for the requests of this node's own validator, as `time-cli validator` does, and sends none that
+// is already in the chain or the mempool. node-payments.ts makes its other payments. It serves one
+// call at a time, and reads the key files for each.
 
 import { parseTime } from "@timecoin/protocol/codec/amount";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";

@@ -1,6 +1,6 @@
 // Writes a devnet's directory: keys, a genesis with funded accounts, and each node's configuration and sign state. The
 // plan is written last, so a directory with a plan is complete. The keys are new, so their sign states are initialized
-// here, as `timed init` does (docs/adr/0015).
+// here, as `timed init` does (docs/design/signing.md#new-keys).
 
 import { mkdirSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";

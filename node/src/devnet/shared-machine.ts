@@ -1,4 +1,4 @@
-// The settings of a network whose validators share one machine (docs/adr/0097).
+// The settings of a network whose validators share one machine (docs/design/performance.md#shared-cores).
 
 import { FAST_VALIDATORS } from "@timecoin/protocol/genesis";
 

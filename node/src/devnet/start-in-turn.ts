@@ -1,5 +1,5 @@
-// Starts the nodes of a devnet (docs/adr/0097). They load a few at a time, and then wait idly, so that none takes CPU
-// time from those that are still loading. All begin to dial together.
+// Starts the nodes of a devnet (docs/design/performance.md#shared-cores). They load a few at a time, and then wait
+// idly, so that none takes CPU time from those that are still loading. All begin to dial together.
 
 import { availableParallelism } from "node:os";
 import type { NodeProcess } from "./node-process.ts";

@@ -1,5 +1,5 @@
-// A large set does not respond to its own slowness with more frames (docs/adr/0045). Production drivers on the
-// memory network.
+// A large set does not respond to its own slowness with more frames (docs/design/consensus.md#large-sets). Production
+// drivers on the memory network.
 
 import type { CounterName } from "@timecoin/protocol/types/metrics";
 import { describe, expect, it } from "vitest";

@@ -1,4 +1,4 @@
-// Validators join and leave a chain of whole nodes that goes on meanwhile (docs/adr/0032).
+// Validators join and leave a chain of whole nodes that goes on meanwhile (docs/design/ledger.md#membership).
 
 import { txSignBytes, voteSignBytes } from "@timecoin/protocol/codec/sign-bytes";
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";

@@ -1,7 +1,7 @@
-// Wipes or damages a node's data (docs/adr/0057). The running node only writes an order file into
-// its data directory. If it is killed while the fault is active, its next start carries out the
-// order before opening any file. Only a running node can cancel the order: when the fault ends, or
-// on a clean shutdown.
+// Wipes or damages a node's data (docs/design/experiments.md#disks). The running node only writes
+// an order file into its data directory. If it is killed while the fault is active, its next start
+// carries out the order before opening any file. Only a running node can cancel the order: when the
+// fault ends, or on a clean shutdown.
 
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import * as z from "zod";

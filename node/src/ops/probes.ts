@@ -69,7 +69,10 @@ export function safeToStop(status: NodeStatus, nowMs: number): Verdict {
   return others >= needed ? yes(sum) : no(sum);
 }
 
-/** Like `safeToStop`, on a chain whose other validators are stopped by other parties (docs/adr/0094). `startMs`: when the process started. */
+/**
+ * Like `safeToStop`, on a chain whose other validators are stopped by other parties (docs/design/parties.md#turns).
+ * `startMs`: when the process started.
+ */
 export function safeToStopInTurn(status: NodeStatus, nowMs: number, startMs: number): Verdict {
   const { self, validators, turn, lastCommitAtMs } = status;
   const alone = safeToStop(status, nowMs);

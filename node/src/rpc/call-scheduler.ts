@@ -1,5 +1,5 @@
-// Schedules RPC calls in time slices (docs/adr/0036). Calls run one at a time for SLICE_MS, then
-// yield to votes, blocks and probes. A long call is followed by an equally long pause, so long
+// Schedules RPC calls in time slices (docs/design/performance.md#fast-paths). Calls run one at a time for SLICE_MS,
+// then yield to votes, blocks and probes. A long call is followed by an equally long pause, so long
 // calls use at most half of the CPU however many clients there are. Client addresses are served
 // round-robin, and each client's calls in order, so a busy client delays itself first.
 //

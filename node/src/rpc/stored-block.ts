@@ -1,5 +1,5 @@
 // Reads a block for an RPC call. A pruned or lost block is reported as such, not as "unknown". Lost
-// blocks are restored from peers (docs/adr/0020).
+// blocks are restored from peers (docs/design/storage.md#damage).
 
 import type { CertifiedBlock, Height } from "@timecoin/protocol/types/chain";
 import type { CertifiedHeader } from "../ports.ts";

@@ -1,4 +1,4 @@
-// Decides which votes and proposals the signer signs (docs/adr/0095). It is synchronous, so the
+// Decides which votes and proposals the signer signs (docs/design/signing.md#signers). It is synchronous, so the
 // simulator runs it too.
 //
 // - Whatever the nodes do, each position is signed with one message only, in rising order. It is

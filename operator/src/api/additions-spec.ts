@@ -1,7 +1,7 @@
 /**
- * What a template adds to the members: node settings, and parts of their pods (docs/adr/0091). The CRD keeps their
- * contents as written, and the operator checks them (node-settings.ts, pod-parts.ts). So a refusal can name the field
- * to use instead, and the CRD needs no CEL rule and no copy of Kubernetes' types for each kind of group.
+ * What a template adds to the members: node settings, and parts of their pods (docs/design/operator.md#settings). The
+ * CRD keeps their contents as written, and the operator checks them (node-settings.ts, pod-parts.ts). So a refusal can
+ * name the field to use instead, and the CRD needs no CEL rule and no copy of Kubernetes' types for each kind of group.
  */
 import { z } from "zod";
 import { atomic, mapByName } from "./schema-parts.ts";

@@ -1,4 +1,6 @@
-/** The fields of a network's spec that control who may become and remain a validator (docs/adr/0064). */
+/**
+ * The fields of a network's spec that control who may become and remain a validator (docs/design/rollouts.md#treasury).
+ */
 import { z } from "zod";
 import { hex } from "./external-spec.ts";
 import { mapByName, type Rule } from "./schema-parts.ts";

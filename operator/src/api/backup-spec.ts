@@ -1,4 +1,6 @@
-/** Backups in a bucket, and the restore of a new network from one: their spec and their status (docs/adr/0090). */
+/**
+ * Backups in a bucket, and the restore of a new network from one: their spec and their status (docs/design/backups.md).
+ */
 import { z } from "zod";
 import { dateTime, duration, type Rule, text } from "./schema-parts.ts";
 

@@ -1,6 +1,6 @@
 /**
- * TimeCoinChaos: one run of an experiment on a network (docs/adr/0041). Its spec is the schema of an experiment file,
- * and most of its status is reported by the runner.
+ * TimeCoinChaos: one run of an experiment on a network (docs/design/experiments.md#in-a-cluster). Its spec is the
+ * schema of an experiment file, and most of its status is reported by the runner.
  */
 import { ExperimentSpec, withPlainDurations } from "@timecoin/chaos/plan/experiment";
 import { Changes, HeldDown, RunProgress, RunVerdict } from "@timecoin/chaos/plan/runner-protocol";

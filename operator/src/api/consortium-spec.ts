@@ -1,4 +1,7 @@
-/** The fields of a network that is one party of a chain, beside others with their own operators (docs/adr/0094). */
+/**
+ * The fields of a network that is one party of a chain, beside others with their own operators
+ * (docs/design/parties.md).
+ */
 import { z } from "zod";
 import { atomic, mapByName, rules, text } from "./schema-parts.ts";
 

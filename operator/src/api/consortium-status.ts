@@ -1,4 +1,4 @@
-/** What the status reports of the parties of a chain, and of their turns (docs/adr/0094). */
+/** What the status reports of the parties of a chain, and of their turns (docs/design/parties.md#turns). */
 import { z } from "zod";
 import { atomic, dateTime } from "./schema-parts.ts";
 

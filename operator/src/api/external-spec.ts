@@ -1,4 +1,4 @@
-/** The fields of a network's spec for a chain with external validators (docs/adr/0053). */
+/** The fields of a network's spec for a chain with external validators (docs/design/parties.md#external-validators). */
 import { TIERS } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";
 import { AWAITED } from "./founding-spec.ts";

@@ -1,4 +1,4 @@
-/** The fields of a network that founds its chain together with other parties (docs/adr/0094). */
+/** The fields of a network that founds its chain together with other parties (docs/design/parties.md#founding). */
 import { ANYONE } from "@timecoin/protocol/consortium/party-entry";
 import { z } from "zod";
 import { AllocationSchema, addressText } from "./allocation-spec.ts";

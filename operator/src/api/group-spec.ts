@@ -1,4 +1,4 @@
-/** The groups in a network's spec: validator groups (docs/adr/0054) and full node groups. */
+/** The groups in a network's spec: validator groups (docs/design/rollouts.md#groups) and full node groups. */
 
 import { TIERS, type Tier } from "@timecoin/protocol/types/tiers";
 import { z } from "zod";

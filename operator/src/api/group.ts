@@ -1,6 +1,7 @@
 /**
  * TimeCoinGroup: a group of full nodes, as an object with a scale subresource for `kubectl scale` and autoscalers. The
- * replica count has one owner: the network's spec if it sets one, otherwise this object (docs/adr/0054).
+ * replica count has one owner: the network's spec if it sets one, otherwise this object
+ * (docs/design/rollouts.md#groups).
  */
 import { z } from "zod";
 import { MAX_FULL_NODES } from "./group-spec.ts";

@@ -1,4 +1,7 @@
-/** The fields of a network's spec that stop a member, the network, or its reconciliation (docs/adr/0044). */
+/**
+ * The fields of a network's spec that stop a member, the network, or its reconciliation
+ * (docs/design/rollouts.md#lifecycle).
+ */
 import { z } from "zod";
 import { duration, mapByName, type Rule, text } from "./schema-parts.ts";
 import { ListedResourcesSchema } from "./template-spec.ts";

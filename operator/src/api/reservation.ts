@@ -1,6 +1,6 @@
 /**
  * TimeCoinKeyReservation: which member may sign with a validator key on one chain. It is cluster-scoped and named after
- * the chain and the key, so the API server guarantees that only one exists (docs/adr/0052).
+ * the chain and the key, so the API server guarantees that only one exists (docs/design/custody.md#reservations).
  */
 import { z } from "zod";
 import { type Rule, rules } from "./schema-parts.ts";

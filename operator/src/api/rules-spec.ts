@@ -1,6 +1,6 @@
 /**
- * The rules that a network's chain should follow, and those that it does (docs/adr/0077). They are not part of
- * spec.chain, which is immutable.
+ * The rules that a network's chain should follow, and those that it does (docs/design/ledger.md#rule-changes). They are
+ * not part of spec.chain, which is immutable.
  */
 import { CHANGEABLE_PARAMETERS, type ParameterName } from "@timecoin/protocol/types/rules";
 import { z } from "zod";

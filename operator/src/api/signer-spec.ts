@@ -1,4 +1,4 @@
-/** Signers, which keep the validators' keys out of their nodes (docs/adr/0096). */
+/** Signers, which keep the validators' keys out of their nodes (docs/design/custody.md#signer-pods). */
 import * as z from "zod";
 import { quantity, rules, text } from "./schema-parts.ts";
 

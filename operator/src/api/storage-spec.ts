@@ -1,4 +1,7 @@
-/** How much the members keep, and how their claims grow (docs/adr/0088). plan/storage checks what CEL cannot. */
+/**
+ * How much the members keep, and how their claims grow (docs/design/backups.md#complete-copies). plan/storage checks
+ * what CEL cannot.
+ */
 import { z } from "zod";
 import { atomic, dateTime, listedQuantity } from "./schema-parts.ts";
 

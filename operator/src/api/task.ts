@@ -1,4 +1,4 @@
-/** TimeCoinTask: a one-time operation on a network, with safety checks (docs/adr/0050). */
+/** TimeCoinTask: a one-time operation on a network, with safety checks (docs/design/backups.md#tasks). */
 
 import { faultsOf } from "@timecoin/protocol/types/errors";
 import { z } from "zod";

@@ -1,5 +1,6 @@
 /**
- * `spec.upgrade` and `spec.disruption`: how a new image is rolled out, and the limits on planned stops (docs/adr/0043).
+ * `spec.upgrade` and `spec.disruption`: how a new image is rolled out, and the limits on planned stops
+ * (docs/design/rollouts.md#upgrades).
  */
 import { z } from "zod";
 import { duration, type Rule } from "./schema-parts.ts";

@@ -1,4 +1,7 @@
-/** The state of an upgrade. It is written before it is acted on, so a new leader can resume from it (docs/adr/0043). */
+/**
+ * The state of an upgrade. It is written before it is acted on, so a new leader can resume from it
+ * (docs/design/rollouts.md#upgrades).
+ */
 import { z } from "zod";
 import { atomic } from "./schema-parts.ts";
 

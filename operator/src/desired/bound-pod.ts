@@ -1,8 +1,8 @@
 /**
- * A pod that changes a member's claim runs only under the UID that the operator released (docs/adr/0080). It is created
- * with a scheduling gate. The release removes the gate and writes the pod's UID into an annotation, and an init
- * container compares the two. A restored copy has another UID, so it stays gated or fails before its command starts.
- * The check needs only `node`, so it works with every node image.
+ * A pod that changes a member's claim runs only under the UID that the operator released
+ * (docs/design/custody.md#first-start). It is created with a scheduling gate. The release removes the gate and writes
+ * the pod's UID into an annotation, and an init container compares the two. A restored copy has another UID, so it
+ * stays gated or fails before its command starts. The check needs only `node`, so it works with every node image.
  */
 
 import type { JsonObject } from "../api/manifest.ts";

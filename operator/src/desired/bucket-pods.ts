@@ -107,7 +107,7 @@ function bucketPod(context: BuildContext, parts: PodParts): Manifest {
       }),
       restartPolicy: "Never",
       // Its deletion then needs no kubelet, so a pod on a dead worker does not keep its name from the next one. The
-      // commands may be killed at any point, and may overlap (docs/adr/0089).
+      // commands may be killed at any point, and may overlap (docs/design/backups.md#buckets).
       terminationGracePeriodSeconds: 0,
       containers: [container],
       volumes: [

@@ -27,7 +27,7 @@ export interface Check {
   readonly isFirst?: true;
   /** The hash of the settings that it checks, if it is not the image that is new. */
   readonly settings?: string;
-  /** Checks instead whether the old image can stop at this height (docs/adr/0055). */
+  /** Checks instead whether the old image can stop at this height (docs/design/rollouts.md#at-a-height). */
   readonly stop?: { readonly image: string; readonly height: number };
 }
 

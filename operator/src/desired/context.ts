@@ -48,7 +48,7 @@ export interface GenesisFacts {
   readonly evidenceAge?: { readonly blocks: number; readonly ms: number };
   /** The chain's first validators. */
   readonly validators: readonly GenesisValidatorFacts[];
-  /** The network's first members, if they are not all of `validators` (docs/adr/0053). */
+  /** The network's first members, if they are not all of `validators` (docs/design/parties.md#external-validators). */
   readonly firstMembers?: readonly GenesisValidatorFacts[] | undefined;
   /** Set with `firstMembers`, because the spec does not have this value for an external genesis. */
   readonly emptyBlockIntervalMs?: number;

@@ -1,6 +1,7 @@
 /**
  * The pod that runs `timed init` on a validator's first claim, for a node image before 0.2.0, which cannot be granted
- * its first start while it runs (docs/adr/0080). It has no port and no role, so no Service or budget counts it.
+ * its first start while it runs (docs/design/custody.md#first-start). It has no port and no role, so no Service or
+ * budget counts it.
  */
 
 import type { Manifest } from "../api/manifest.ts";

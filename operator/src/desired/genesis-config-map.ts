@@ -1,8 +1,8 @@
 /**
  * The genesis file and its immutable ConfigMap. The ConfigMap has the claims' deletion policy, so retained data keeps
  * its genesis. It records the first claims by UID, so that a later claim with the same name is never mistaken for one
- * (docs/adr/0015). A Testnet or Devnet genesis funds the treasury, which pays for joins and exits (docs/adr/0038). By
- * default the treasury's key also admits new validators (docs/adr/0064).
+ * (docs/design/custody.md#order). A Testnet or Devnet genesis funds the treasury, which pays for joins and exits. By
+ * default the treasury's key also admits new validators (docs/design/rollouts.md#treasury).
  */
 
 import { formatTime, parseTime } from "@timecoin/protocol/codec/amount";

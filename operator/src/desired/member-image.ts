@@ -1,5 +1,6 @@
 /**
- * The image that a member should run: its override, or else the spec's once the upgrade has reached it (docs/adr/0043).
+ * The image that a member should run: its override, or else the spec's once the upgrade has reached it
+ * (docs/design/rollouts.md#upgrades).
  */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";
@@ -43,7 +44,10 @@ export function imageOf(
 
 type WithStatus = Pick<TimeCoinNetwork, "status">;
 
-/** The image with the digest that its check pods resolved, or unchanged if none is known (docs/adr/0064). */
+/**
+ * The image with the digest that its check pods resolved, or unchanged if none is known
+ * (docs/design/rollouts.md#digests).
+ */
 export const pinned = ({ status: { pinnedImages = [] } }: WithStatus, image: string): string =>
   pinnedImages.find((each) => each.startsWith(`${image}@`)) ?? image;
 
@@ -65,7 +69,9 @@ export function unpinned(network: TimeCoinNetwork, member: string, image: string
 /** The node's flag for `consensus.stopHeight`. It is passed as an argument, because a pod's arguments are immutable. */
 export const STOP_FLAG = "--consensus-stop-height=";
 
-/** The height after which the member should stop, during an upgrade at a height (docs/adr/0055). */
+/**
+ * The height after which the member should stop, during an upgrade at a height (docs/design/rollouts.md#at-a-height).
+ */
 export function stopHeightOf(
   network: Pick<TimeCoinNetwork, "spec" | "status">,
   member: string,

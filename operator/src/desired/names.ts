@@ -25,7 +25,9 @@ export function validatorNamed(name: string, group?: string): Member {
   return { ...memberOf(prefix, Number(number), "Validator"), group: group ?? prefix };
 }
 
-/** The member's group, if its name does not imply it. Only then is the group recorded (docs/adr/0054). */
+/**
+ * The member's group, if its name does not imply it. Only then is the group recorded (docs/design/rollouts.md#groups).
+ */
 export const namedGroupOf = ({ name, group }: Member): string | undefined =>
   name.startsWith(`${group}-`) ? undefined : group;
 

@@ -1,6 +1,7 @@
 /**
- * The address at which outside peers dial a member (docs/adr/0094). It follows from the spec and the member's name
- * alone. A validator's number is never used again, so no join, exit or replacement changes another member's address.
+ * The address at which outside peers dial a member (docs/design/parties.md#addresses). It follows from the spec and the
+ * member's name alone. A validator's number is never used again, so no join, exit or replacement changes another
+ * member's address.
  */
 import type { NetworkSpec } from "../api/network-spec.ts";
 import type { Member } from "./names.ts";

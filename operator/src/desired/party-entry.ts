@@ -1,4 +1,4 @@
-/** The ConfigMap in which a party publishes its entry (docs/adr/0094). */
+/** The ConfigMap in which a party publishes its entry (docs/design/parties.md#founding). */
 
 import { formatPartyEntry, type PartyEntry } from "@timecoin/protocol/consortium/party-entry";
 import type { Manifest } from "../api/manifest.ts";

@@ -1,6 +1,7 @@
 /**
- * The ConfigMap with the members' p2p.peersFile (docs/adr/0094). All members share it, and no pod template depends on
- * its contents. It lists every member, so that all are protected by node id and need no exemption by address.
+ * The ConfigMap with the members' p2p.peersFile (docs/design/parties.md#addresses). All members share it, and no pod
+ * template depends on its contents. It lists every member, so that all are protected by node id and need no exemption
+ * by address.
  */
 import type { Manifest } from "../api/manifest.ts";
 import type { NetworkSpec } from "../api/network-spec.ts";

@@ -1,8 +1,9 @@
 /**
  * A member's pod, which meets the restricted Pod Security Standard. Genesis, configuration and keys share one projected
  * volume, because a volume cannot be mounted inside a read-only one. The configuration is an annotation of the pod, so
- * a pod always starts with the configuration of its template (docs/adr/0033). Probes check only the node itself: none
- * fails because the chain lacks a quorum. Nothing in it lets a key sign from an empty state (docs/adr/0080).
+ * a pod always starts with the configuration of its template (docs/design/operator.md#pods). Probes check only the node
+ * itself: none fails because the chain lacks a quorum. Nothing in it lets a key sign from an empty state
+ * (docs/design/custody.md#first-start).
  */
 
 import { RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";
@@ -63,7 +64,7 @@ import { rpcLabels } from "./rpc-servers.ts";
 import { schedulingOf } from "./scheduling.ts";
 import { defaultContainerOf, type NodeContainer, withParts } from "./with-parts.ts";
 
-/** The scheduling gate that keeps a fenced member's pod Pending (docs/adr/0044). */
+/** The scheduling gate that keeps a fenced member's pod Pending (docs/design/rollouts.md#lifecycle). */
 export const FENCE_GATE = "timecoin.dev/fenced";
 const FENCE = { schedulingGates: [{ name: FENCE_GATE }] };
 
@@ -72,7 +73,7 @@ export const DEFAULT_USER = 1000;
 const HEAP_SHARE = 0.7;
 const MIB = 1024 * 1024;
 
-/** The trusted block that the operator gives a node without blocks (docs/adr/0062). */
+/** The trusted block that the operator gives a node without blocks (docs/design/storage.md#trust). */
 export interface Trust {
   /** HEIGHT:HASH; undefined if the operator knows no block of this chain. */
   readonly block: string | undefined;

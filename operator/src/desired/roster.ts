@@ -1,6 +1,6 @@
 /**
  * The roster: the network's current validators, stored as an annotation of the genesis. There it lasts as long as the
- * chain's data, whatever happens to the TimeCoinNetwork and its pods (docs/adr/0038).
+ * chain's data, whatever happens to the TimeCoinNetwork and its pods (docs/design/rollouts.md#scaling).
  */
 import { z } from "zod";
 import type { GenesisValidatorFacts, Roster } from "./context.ts";

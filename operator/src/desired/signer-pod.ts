@@ -1,6 +1,6 @@
 /**
- * The pod of a validator's signer (docs/adr/0096). It lacks the network's label, so that nothing takes it for a member.
- * It mounts its own identity, the validator's keys that are in Secrets, and the login to Vault.
+ * The pod of a validator's signer (docs/design/custody.md#signer-pods). It lacks the network's label, so that nothing
+ * takes it for a member. It mounts its own identity, the validator's keys that are in Secrets, and the login to Vault.
  */
 
 import { SIGNER_OPS_PORT, SIGNER_PORT } from "@timecoin/sdk/node/signer-protocol";

@@ -1,6 +1,6 @@
 /**
- * The objects of a validator's signer (docs/adr/0096). The network owns them all, because none is irreplaceable: the
- * validator's keys Secret names its key, and its node has a sign state too.
+ * The objects of a validator's signer (docs/design/custody.md#signer-pods). The network owns them all, because none is
+ * irreplaceable: the validator's keys Secret names its key, and its node has a sign state too.
  */
 
 import { fromHex } from "@timecoin/protocol/codec/hex";

@@ -1,6 +1,6 @@
 /**
  * The treasury's key as a Secret. It holds funds and admits validators, so it is created once and never applied. It is
- * deleted with the network only if the keys are too, and the chain ends with them (docs/adr/0064).
+ * deleted with the network only if the keys are too, and the chain ends with them (docs/design/rollouts.md#treasury).
  */
 import type { Manifest } from "../api/manifest.ts";
 import { type BuildContext, ownedUnless } from "./context.ts";

@@ -1,7 +1,7 @@
 /**
  * Proves a recent block with the light client, for a party whose own validators are too few to vouch for one
- * (docs/adr/0094). The members only supply headers and certificates. A proof starts from a block that is already
- * trusted, or from the genesis, and only within the trust period. So a member cannot forge its result.
+ * (docs/design/parties.md#joining). The members only supply headers and certificates. A proof starts from a block that
+ * is already trusted, or from the genesis, and only within the trust period. So a member cannot forge its result.
  */
 import { type Genesis, parseGenesisFor } from "@timecoin/protocol/genesis";
 import { anchorOfGenesis, proveFinality, type TrustedBlock } from "@timecoin/sdk/prove-finality";

@@ -1,7 +1,7 @@
 /**
- * Finds the validators on cordoned workers, and how each can leave (docs/adr/0059). The Node store holds only cordoned
- * nodes. Volumes are read only with `onDrain: Replace`, and only while a worker is cordoned or may have been deleted. A
- * refused read is reported, and the reconcile continues.
+ * Finds the validators on cordoned workers, and how each can leave (docs/design/rollouts.md#drains). The Node store
+ * holds only cordoned nodes. Volumes are read only with `onDrain: Replace`, and only while a worker is cordoned or may
+ * have been deleted. A refused read is reported, and the reconcile continues.
  */
 
 import { isFenced } from "../api/lifecycle-spec.ts";

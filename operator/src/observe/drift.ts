@@ -2,7 +2,7 @@
  * Drift: fields that the operator applied and someone else has since changed or removed. Whoever changes a field takes
  * it from its owner in `metadata.managedFields`, so values are never compared. Defaults, injected sidecars, another
  * spelling of a quantity and fields that others add are not drift, except for RIVALS. One apply takes the fields back,
- * so the same drift is never found twice (docs/adr/0028).
+ * so the same drift is never found twice (docs/design/operator.md#drift).
  */
 import type { Manifest } from "../api/manifest.ts";
 import { INTENT_ANNOTATION } from "../desired/labels.ts";

@@ -1,6 +1,7 @@
 /**
- * Checks an awaited genesis against this party's entry, and finds the claims that it names (docs/adr/0094). The entry is
- * derived again from the spec and the keys, so the published copy is not trusted.
+ * Checks an awaited genesis against this party's entry, and finds the claims that it names
+ * (docs/design/parties.md#founding). The entry is derived again from the spec and the keys, so the published copy is
+ * not trusted.
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -1,6 +1,6 @@
 /**
  * Reads and validates the genesis that `spec.chain.genesis.from` names, while the spec can still be corrected
- * (docs/adr/0053).
+ * (docs/design/parties.md#external-validators).
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -1,7 +1,7 @@
 /**
  * How stale the cached copy of a key Secret may be. The operator may not watch Secrets, so each read is a request. The
  * keys of a large network are read in turn, as long as no member may be stopped and nothing is known to be wrong
- * (docs/adr/0060).
+ * (docs/design/operator.md#cost).
  */
 
 import { isFenced } from "../api/lifecycle-spec.ts";

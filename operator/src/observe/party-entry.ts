@@ -1,4 +1,4 @@
-/** This party's entry, as it follows from the spec, the keys and the claims (docs/adr/0094). */
+/** This party's entry, as it follows from the spec, the keys and the claims (docs/design/parties.md#founding). */
 
 import {
   type PartyEntry,

@@ -1,4 +1,6 @@
-/** The digests that the operator has added to images, as workloads and pods show them (docs/adr/0064). */
+/**
+ * The digests that the operator has added to images, as workloads and pods show them (docs/design/rollouts.md#digests).
+ */
 import type { TimeCoinNetwork } from "../api/network.ts";
 import { imageName, unpinned } from "../desired/member-image.ts";
 import type { KubeObject } from "../kube/types.ts";

@@ -1,6 +1,7 @@
 /**
- * Finds who holds each validator's key: by its reservation, or by another member's pod that has it (docs/adr/0052).
- * Anyone can put a public key into a pod's labels, so a pod counts only if its member's Secret holds the private key.
+ * Finds who holds each validator's key: by its reservation, or by another member's pod that has it
+ * (docs/design/custody.md#reservations). Anyone can put a public key into a pod's labels, so a pod counts only if its
+ * member's Secret holds the private key.
  */
 
 import type { TimeCoinNetwork } from "../api/network.ts";

@@ -147,7 +147,7 @@ export interface SignerPodFacts extends PodFacts {
   readonly lacksCommand?: boolean;
 }
 
-/** A validator's signer (docs/adr/0096). */
+/** A validator's signer (docs/design/custody.md#signer-pods). */
 export interface SignerFacts {
   /** Undefined while its Secret or the administrator's is missing or unusable, and if the spec has no signers. */
   readonly ids?: SignerIds | undefined;
@@ -339,7 +339,7 @@ export type GenesisState =
     }
   | { readonly state: "Invalid"; readonly uid: string; readonly reason: string };
 
-/** Who holds the key that a validator's next pod would mount (docs/adr/0052). */
+/** Who holds the key that a validator's next pod would mount (docs/design/custody.md#reservations). */
 export interface ReservationFacts {
   readonly key: ChainKey;
   /** Inherited: it is reserved for this member of an earlier network of the same name. */
@@ -433,7 +433,7 @@ export const isFirstClaim = (
 export const isStopped = ({ network }: Facts, { member, pod, wanted }: MemberFacts) =>
   isFenced(network.spec, member) && pod !== undefined && pod.templateHash === wanted?.templateHash;
 
-/** This pod will never sign again, so stopping it loses no vote (docs/adr/0055). */
+/** This pod will never sign again, so stopping it loses no vote (docs/design/rollouts.md#at-a-height). */
 export const hasStoppedAtHeight = ({ pod, response }: MemberFacts) =>
   pod?.stopHeight !== undefined && response !== undefined && response.height >= pod.stopHeight;
 

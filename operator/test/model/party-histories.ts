@@ -88,7 +88,10 @@ const imageOf = (tag: string) => ({ repository: "registry.example/timed", tag })
 const scale = (party: Party, replicas: number): void =>
   party.change({ validators: { replicas, allowNoFaultTolerance: true } });
 
-/** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
+/**
+ * Skipped while an exit is pending: a spec that reverts it would hide it from the operator
+ * (docs/design/rollouts.md#scaling).
+ */
 function rescale({ chain }: Consortium, party: Party, replicas: number): void {
   const isLeaving = (seat: Seat) =>
     seat.observed === "Voting" && !chain.comingVoters.includes(seat);

@@ -61,7 +61,10 @@ export class World {
     this.operator.change(this.#spec);
   }
 
-  /** Skipped while an exit is pending: a spec that reverts it would hide it from the operator (docs/adr/0038). */
+  /**
+   * Skipped while an exit is pending: a spec that reverts it would hide it from the operator
+   * (docs/design/rollouts.md#scaling).
+   */
   scale(replicas: number): void {
     const coming = this.chain.comingVoters;
     if (this.cluster.seats.some((each) => each.observed === "Voting" && !coming.includes(each)))

@@ -1,6 +1,7 @@
 /**
- * Turns: when the validators of parties that share only a chain may be stopped (docs/adr/0094). Every node derives the
- * same turns from the block times. They are a convention between the parties, and no rule of the ledger.
+ * Turns: when the validators of parties that share only a chain may be stopped (docs/design/parties.md#turns). Every
+ * node derives the same turns from the block times. They are a convention between the parties, and no rule of the
+ * ledger.
  *
  * Invariant: at most one validator's window is open at any block time, and two thirds of a turn lie between two windows.
  */

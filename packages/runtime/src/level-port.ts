@@ -1,5 +1,6 @@
 // The log level port of a pod: GET and PUT /log-level, and nothing else. It has no token, and listens on loopback
-// only. From outside the pod, only a port forward reaches it, so Kubernetes RBAC decides who may (docs/adr/0075).
+// only. From outside the pod, only a port forward reaches it, so Kubernetes RBAC decides who may
+// (docs/design/operator.md#log-level).
 
 import { once } from "node:events";
 import type { IncomingMessage, Server } from "node:http";

@@ -1,6 +1,6 @@
 // Builds a node key's self-signed X.509 certificate in DER (RFC 5280, RFC 8410). Certificates
 // differ only in key and signature, so the rest is constant, and the daemon need not load an X.509
-// library (docs/adr/0034). The test compares the result with such a library's.
+// library (docs/design/performance.md#startup). The test compares the result with such a library's.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 

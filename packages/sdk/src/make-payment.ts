@@ -1,5 +1,5 @@
-// The life of a payment, for the SDK, time-cli, the node's wallet and the faucet (docs/adr/0084). Two invariants make
-// at most one of its transactions final, whatever nodes, proxies and browsers do:
+// The life of a payment, for the SDK, time-cli, the node's wallet and the faucet (docs/design/payments.md#paying-once).
+// Two invariants make at most one of its transactions final, whatever nodes, proxies and browsers do:
 // - A transaction is saved before it is sent, and only if no other run of the payment has saved one first.
 // - The next transaction is signed only when a final transaction excludes the last one. A cancellation is signed
 //   earlier, but spends the last one's coins, and pays no receiver.

@@ -1,6 +1,6 @@
-// A client that takes results only from one network, and only from a node that has reached a height (docs/adr/0085).
-// Each call travels in a batch behind getblockchaininfo. One node runs a batch, in order, so the result is from the
-// network that the first response names, and at least as new as its height.
+// A client that takes results only from one network, and only from a node that has reached a height
+// (docs/design/payments.md#network-check). Each call travels in a batch behind getblockchaininfo. One node runs a
+// batch, in order, so the result is from the network that the first response names, and at least as new as its height.
 
 import { CodedError, faultsOf } from "@timecoin/protocol/types/errors";
 import * as z from "zod";

@@ -181,7 +181,7 @@ export async function areListsWhole(read: ReadRange, state: StoredHead): Promise
  * Checks a large state (the unspent outputs and their indexes, as of opening) in the background. If
  * it finds damage, the store's next write fails, and the next start checks everything before it
  * opens. Until then the node may misjudge a transaction, in which case it disagrees with the quorum
- * and halts (docs/adr/0024).
+ * and halts (docs/design/signing.md#divergence).
  */
 export class StateAudit {
   readonly #ended: Promise<void>;

@@ -4,7 +4,7 @@
 // - Reads are synchronous. Those that consensus needs (head, utxo) cost at most one lookup, and
 //   throw STORE_CORRUPT for a damaged record instead of returning "not found".
 // - An unreadable block is a hole. Only peers and RPC read old blocks, and a hole can be refetched
-//   from peers (docs/adr/0020).
+//   from peers (docs/design/storage.md#damage).
 // - Reads see the state before a commit until its `done` is called, and the new state from then on.
 // - Iterators are created between commits, and background writes run one at a time. So no record can reach a table
 //   while the snapshot of a new iterator exists (database.ts).

@@ -1,6 +1,6 @@
 // Opens the chain database, and checks its lock, format version, genesis and contents before it is
 // used. Recoverable damage (older blocks, indexes) does not prevent opening: the database is
-// rebuilt without the lost parts (docs/adr/0020).
+// rebuilt without the lost parts (docs/design/storage.md#damage).
 
 import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { equalBytes } from "@timecoin/protocol/codec/bytes";

@@ -1,4 +1,4 @@
-// A chain database written from a snapshot (docs/adr/0025). It is built in a separate directory,
+// A chain database written from a snapshot (docs/design/storage.md#snapshots). It is built in a separate directory,
 // and replaces the old database only when complete. The head is written last, so a crash leaves an
 // invalid directory, which the next attempt removes. The caller has already verified the contents.
 

@@ -1,6 +1,6 @@
-// The snapshots that a store offers to joining nodes (docs/adr/0025). Each is a copy of the unspent outputs of a past
-// state, with a manifest. They end with the process. Creating one first copies the outputs, because an open
-// iterator takes disk space, and then hashes them. Both run in slices with pauses.
+// The snapshots that a store offers to joining nodes (docs/design/storage.md#snapshots). Each is a copy of the unspent
+// outputs of a past state, with a manifest. They end with the process. Creating one first copies the outputs, because
+// an open iterator takes disk space, and then hashes them. Both run in slices with pauses.
 //
 // Bounds: KEPT snapshots, one in progress, and MAX_READS concurrent chunk reads. A snapshot holds
 // about 2 kB in memory for each chunk.

@@ -1,6 +1,6 @@
 // Creates the sign state of a key that has signed nothing, once, when the key and its data
-// directory are set up (docs/adr/0015). The caller vouches only for that: an existing state is
-// never replaced, and a signature of the key in the chain data is never ignored.
+// directory are set up (docs/design/signing.md#new-keys). The caller vouches only for that: an
+// existing state is never replaced, and a signature of the key in the chain data is never ignored.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import type { Height } from "@timecoin/protocol/types/chain";

@@ -1,5 +1,5 @@
-// The sign state of a validator's next key (docs/adr/0061). It is stored at the key's set-aside
-// path, so startup adopts it once the next key becomes the only one.
+// The sign state of a validator's next key (docs/design/signing.md#rotation). It is stored at the
+// key's set-aside path, so startup adopts it once the next key becomes the only one.
 
 import type { SigningKey } from "@timecoin/protocol/crypto/keys";
 import type { DurableSigner } from "../../ports.ts";

@@ -11,7 +11,7 @@ import type { LastSignature } from "./sign-guard.ts";
 
 /**
  * What the key signed last. "none": nothing under this genesis. "unknown": an earlier state may
- * have been lost (docs/adr/0015).
+ * have been lost (docs/design/signing.md#new-keys).
  */
 export type LastSigned = LastSignature | "none" | "unknown";
 

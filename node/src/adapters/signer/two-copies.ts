@@ -53,7 +53,8 @@ export function writeCopies(path: string, line: Uint8Array, disk: Disk): void {
 }
 
 /**
- * Updates the file in place, because a new file per signature is many times slower (docs/adr/0031).
+ * Updates the file in place, because a new file per signature is many times slower
+ * (docs/design/signing.md#disk-writes).
  * @throws CodedError SIGN_DISK.
  */
 export function updateCopies(path: string, line: Uint8Array, disk: Disk): void {

@@ -1,7 +1,7 @@
-// The Verifier port on worker threads (docs/adr/0063). The workers verify transaction signatures
-// that the node will need soon. The main thread trusts only a "valid" result and verifies
-// everything else itself, so a slow, hung or dead worker changes no result and delays nothing.
-// Workers start under load, and stop when idle or when no core is spare any more.
+// The Verifier port on worker threads (docs/design/performance.md#threads). The workers verify
+// transaction signatures that the node will need soon. The main thread trusts only a "valid" result
+// and verifies everything else itself, so a slow, hung or dead worker changes no result and delays
+// nothing. Workers start under load, and stop when idle or when no core is spare any more.
 
 import { extname, join } from "node:path";
 import { Worker } from "node:worker_threads";

@@ -122,7 +122,7 @@ export class Gate {
   /**
    * The handshake timeout for protected peers and cluster addresses: 5 s per 8 validators, at most
    * 30 s. When a large set starts on one machine, handshakes queue for the CPU, and one that times
-   * out must be paid for again (docs/adr/0045).
+   * out must be paid for again (docs/design/peers.md#dialing).
    */
   knownHandshakeMs({ handshakeTimeoutMs }: { readonly handshakeTimeoutMs: number }): number {
     const eights = Math.ceil(this.protectedPeers.validatorCount / 8);

@@ -1,7 +1,7 @@
-// The Transport over WebSocket on mutually authenticated TLS 1.3 (docs/adr/0008). It composes the
-// listener, the dialler, the gate (docs/adr/0019) and the link table. Whatever a peer does results
-// in an event, a log line and a metric, never in an exception. An exception from the driver's own
-// handler is not caught.
+// The Transport over WebSocket on mutually authenticated TLS 1.3 (docs/design/peers.md#links). It
+// composes the listener, the dialler, the gate (docs/design/peers.md#slots-and-bans) and the link
+// table. Whatever a peer does results in an event, a log line and a metric, never in an exception.
+// An exception from the driver's own handler is not caught.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import type { Bans } from "@timecoin/protocol/types/bans";

@@ -1,5 +1,5 @@
 // `time-cli genesis party`: the files of a party that founds a chain with one validator, and runs it by hand
-// (docs/adr/0094). No file is overwritten, and nothing is written unless the entry is valid.
+// (docs/design/parties.md#founding). No file is overwritten, and nothing is written unless the entry is valid.
 
 import { existsSync, mkdirSync } from "node:fs";
 import { join, relative } from "node:path";

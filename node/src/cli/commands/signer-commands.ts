@@ -1,4 +1,5 @@
-// `time-cli signer …`: an administrator's requests to `timed signer` (docs/adr/0095). They need no node.
+// `time-cli signer …`: an administrator's requests to `timed signer` (docs/design/signing.md#signers). They need no
+// node.
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { CodedError, orThrow } from "@timecoin/protocol/types/errors";

@@ -1,4 +1,4 @@
-// Sends the chain of a running node to `timed backup create` (docs/adr/0089).
+// Sends the chain of a running node to `timed backup create` (docs/design/backups.md#buckets).
 // - Only a holder of the node's backup token gets it, and only one at a time.
 // - It sends the genesis, the head, outputs and blocks, which every peer may read too.
 // - It works in short slices with pauses, and reads no faster than the receiver does.

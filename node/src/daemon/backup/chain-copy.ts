@@ -1,4 +1,4 @@
-// Backs up and restores the chain database of a stopped node (docs/adr/0051).
+// Backs up and restores the chain database of a stopped node (docs/design/backups.md#contents).
 // - Only the database is copied, never the sign state, write-ahead log or keys, so a restore cannot
 //   bring back an old sign state.
 // - A copy is read in full, to detect damage, and only then renamed into position.

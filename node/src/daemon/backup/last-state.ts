@@ -1,5 +1,5 @@
 // Exports the balances after a stopped node's last block as the allocations of a new genesis, for a
-// chain that can never decide again (docs/adr/0051).
+// chain that can never decide again (docs/design/backups.md#successors).
 
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,5 @@
-// Moves the data directory of a stopped node, with its sign state, to another disk (docs/adr/0088).
+// Moves the data directory of a stopped node, with its sign state, to another disk
+// (docs/design/backups.md#moves).
 // - At most one of the two directories can start a node, and at most one has a file `sign-state`.
 // - One rename in the source decides the move. Before it, the source is unchanged and a repeated
 //   command copies everything again. After it, the target's copy is complete and durable, and a

@@ -1,5 +1,5 @@
 // Verifies, from the genesis on, that a stored chain is the one that its validators certified
-// (docs/adr/0051). It executes no transaction and holds no output in memory, because the last
+// (docs/design/backups.md#contents). It executes no transaction and holds no output in memory, because the last
 // header covers the state. The store's audit must already have checked the outputs against the
 // head.
 

@@ -1,7 +1,7 @@
 // Lets the holder of a validator's keys tell a running node that the key has never signed, as
-// `timed init` tells a stopped one (docs/adr/0080). The grant names a nonce that only this process
-// knows, so no stored or copied grant starts another process. It never overrides a floor, a
-// signature that was found, or a damaged log.
+// `timed init` tells a stopped one (docs/design/custody.md#first-start). The grant names a nonce
+// that only this process knows, so no stored or copied grant starts another process. It never
+// overrides a floor, a signature that was found, or a damaged log.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { orThrow } from "@timecoin/protocol/types/errors";

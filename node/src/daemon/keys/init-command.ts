@@ -1,6 +1,6 @@
-// `timed init`: creates a new validator's sign state, once, before its first start (docs/adr/0015).
-// Whoever runs it asserts that the key has signed nothing under this genesis. The node must be
-// stopped.
+// `timed init`: creates a new validator's sign state, once, before its first start
+// (docs/design/signing.md#new-keys). Whoever runs it asserts that the key has signed nothing under
+// this genesis. The node must be stopped.
 
 import { toHex } from "@timecoin/protocol/codec/hex";
 import { bondText, holdingsOf } from "@timecoin/protocol/consortium/difference";

@@ -1,5 +1,5 @@
 // `timed init --founding`: checks a founding file against this party's entry, and writes the sign state, the peers file
-// and the genesis (docs/adr/0094). A refusal writes nothing, and no file is overwritten.
+// and the genesis (docs/design/parties.md#founding). A refusal writes nothing, and no file is overwritten.
 //
 // The genesis file appears last, and no node runs without it. So an interrupted call can be repeated, and a genesis
 // file without a sign state means that the state was lost.

@@ -1,6 +1,6 @@
-// Combines a validator's current and next key into one signer during a rotation (docs/adr/0061).
-// Each height's validator set determines which key signs. Each key has its own sign state, and
-// together they form one validator's history.
+// Combines a validator's current and next key into one signer during a rotation
+// (docs/design/signing.md#rotation). Each height's validator set determines which key signs. Each
+// key has its own sign state, and together they form one validator's history.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { toHex } from "@timecoin/protocol/codec/hex";

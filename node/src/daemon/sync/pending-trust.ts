@@ -1,5 +1,5 @@
-// Persists the trusted height and hash until that block is written (docs/adr/0062). The blocks
-// below it may belong to a fork, so a restart without --trust must not forget it.
+// Persists the trusted height and hash until that block is written (docs/design/storage.md#trust).
+// The blocks below it may belong to a fork, so a restart without --trust must not forget it.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,7 +1,7 @@
-// Keeps a new node off a long-range fork (docs/adr/0062). Validators that have left can sign
-// another chain from an old height at no cost, so their keys are assumed honest or destroyed only
-// for the trust period. The fork need not show that they left, so no block reveals the risk. Only
-// the age of the trust anchor does: the genesis, or sync.trust.
+// Keeps a new node off a long-range fork (docs/design/storage.md#trust). Validators that have left
+// can sign another chain from an old height at no cost, so their keys are assumed honest or
+// destroyed only for the trust period. The fork need not show that they left, so no block reveals
+// the risk. Only the age of the trust anchor does: the genesis, or sync.trust.
 
 import type { Genesis } from "@timecoin/protocol/genesis";
 import { trustPeriodOf } from "@timecoin/protocol/ledger/light-client";

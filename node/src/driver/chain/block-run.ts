@@ -1,6 +1,7 @@
-// Executes consecutive certified blocks during catch-up, so that one write can store them all (docs/adr/0020). Each
-// needs a commit certificate from the set of its height and must pass every ledger rule on top of its parent, so the
-// result is the same as one by one. The heights in between are never entered, voted on or signed.
+// Executes consecutive certified blocks during catch-up, so that one write can store them all
+// (docs/design/storage.md#catch-up). Each needs a commit certificate from the set of its height and must pass every
+// ledger rule on top of its parent, so the result is the same as one by one. The heights in between are never entered,
+// voted on or signed.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf } from "@timecoin/protocol/crypto/ids";

@@ -1,6 +1,7 @@
-// Gets evidence into a block (docs/adr/0012). A double signature, seen by the core or among late votes, becomes
-// evidence that anyone can verify. It is sent to the other validators and offered to the next block that this node
-// builds. An ejected validator stops being a peer. A node never reports its own key: it leaves that to the others.
+// Gets evidence into a block (docs/design/ledger.md#evidence). A double signature, seen by the core or among late
+// votes, becomes evidence that anyone can verify. It is sent to the other validators and offered to the next block that
+// this node builds. An ejected validator stops being a peer. A node never reports its own key: it leaves that to the
+// others.
 
 import { newEvidence } from "@timecoin/protocol/codec/evidence";
 import { toHex } from "@timecoin/protocol/codec/hex";

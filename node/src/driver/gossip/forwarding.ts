@@ -1,6 +1,7 @@
-// Forwards validators' messages to connected validators that cannot hear the signer (docs/adr/0017), so that the
-// chain advances over any topology. Only inputs that were new to the core are forwarded, so each goes out once, and
-// never back to its sender. In a full mesh nothing is sent. Receivers verify a forwarded message like any other.
+// Forwards validators' messages to connected validators that cannot hear the signer (docs/design/peers.md#forwarding),
+// so that the chain advances over any topology. Only inputs that were new to the core are forwarded, so each goes out
+// once, and never back to its sender. In a full mesh nothing is sent. Receivers verify a forwarded message like any
+// other.
 //
 // Bounds: each message that the core accepts (core/logged-inputs.ts limits the votes), once per validator that lacks
 // it; the held messages of one round, at most twice per rebroadcast.

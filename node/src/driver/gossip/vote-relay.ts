@@ -316,7 +316,7 @@ export class VoteRelay {
 
   /**
    * Whether the others are likely to decide from the votes. A large set may be overloaded, and often lacks a member. It
-   * waits wherever this node has links to a quorum (docs/adr/0045).
+   * waits wherever this node has links to a quorum (docs/design/consensus.md#large-sets).
    */
   #mayWait(): boolean {
     const { core, peers } = this.#options;

@@ -1,8 +1,8 @@
-// Decides when each frame is handled (docs/adr/0023):
+// Decides when each frame is handled (docs/design/peers.md#work-budget):
 // 1. At once: consensus messages from validators, what they forward for this node's block, and responses to this
 // node's requests.
 // 2. In the validators' lane: their other work, such as transactions and blocks.
-// 3. In the untrusted lane: everything else. The transport keeps that account (docs/adr/0019), because it also
+// 3. In the untrusted lane: everything else. The transport keeps that account, because it also
 // measures what these frames cost before they arrive here.
 // Lanes work in slices (work-lane.ts). A frame that can be dropped by its first byte and its sender is not decoded.
 

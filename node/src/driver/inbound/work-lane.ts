@@ -1,5 +1,5 @@
 // Queues work that peers cause and that can wait. Each peer has its own queue, peers take turns piece by piece, and
-// the lane uses a bounded share of this node's time (docs/adr/0023). Invariants:
+// the lane uses a bounded share of this node's time (docs/design/peers.md#work-budget). Invariants:
 // - Under any load, the event loop gets control back after SLICE_MS and one more piece.
 // - Work starts only if the share allows it.
 // - A peer that requests little does not wait for those that request much.

@@ -1,6 +1,6 @@
-// Large sets need longer waits than small ones (docs/adr/0045). When each of n validators sends a few frames to each
-// other one, the work grows with n², and validators that share a machine need seconds for it. A node that reacts
-// sooner with still more frames keeps the network overloaded permanently.
+// Large sets need longer waits than small ones (docs/design/consensus.md#large-sets). When each of n validators sends a
+// few frames to each other one, the work grows with n², and validators that share a machine need seconds for it. A node
+// that reacts sooner with still more frames keeps the network overloaded permanently.
 
 /** With more links to validators than this, periodic messages are sent less often. */
 export const MANY_LINKS = 30;

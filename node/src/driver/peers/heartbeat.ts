@@ -1,5 +1,5 @@
 // Sends this node's status after each block, and regularly a status, a ping and the addresses known here
-// (docs/adr/0073). With the addresses, a node needs only a few peers to start from.
+// (docs/design/peers.md#statuses). With the addresses, a node needs only a few peers to start from.
 //
 // Validators get as little of this as they need, because every consensus message shows its sender's height too:
 // - After a block that was relayed to all, only those that lag get a status, and those of an older version.

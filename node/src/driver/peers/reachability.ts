@@ -1,5 +1,6 @@
-// Tracks which validators hear each other (docs/adr/0017). In a full mesh it sends nothing. When a height stalls, it
-// reports to the connected validators whom this node does not hear, and records their reports for forwarding.
+// Tracks which validators hear each other (docs/design/peers.md#forwarding). In a full mesh it sends nothing. When a
+// height stalls, it reports to the connected validators whom this node does not hear, and records their reports for
+// forwarding.
 //
 // A validator is unheard if it has no link to this node, or if its link is silent: no frame has arrived since the
 // previous stall of this height, and for at least SILENT_MS. So is a leader that withholds its blocks from this node.
@@ -245,9 +246,9 @@ export class Reachability {
 const keyOf = (keys: readonly Uint8Array[]): string => keys.map((key) => toHex(key)).join();
 
 /**
- * Whether this node is still making its first links (docs/adr/0045). Rebroadcasts and forwarding would only take the
- * time that the handshakes need. Linking ends when all validators are connected, or when no further one has come for
- * quietMs. Validators that come late on purpose cannot prolong it:
+ * Whether this node is still making its first links (docs/design/consensus.md#large-sets). Rebroadcasts and forwarding
+ * would only take the time that the handshakes need. Linking ends when all validators are connected, or when no further
+ * one has come for quietMs. Validators that come late on purpose cannot prolong it:
  * - a link that breaks and comes back does not count again;
  * - it ends at most a fixed time after a quorum was connected;
  * - on a chain with blocks it never begins again.

@@ -1,4 +1,5 @@
-// Keeps a node, and its network, from running into rules that a release cannot execute (docs/adr/0077).
+// Keeps a node, and its network, from running into rules that a release cannot execute
+// (docs/design/ledger.md#rule-changes).
 // - This node exits before the first height of a version that it lacks.
 // - Older releases reject a block with an approval. Until the chain has one, this node admits one only if every other
 //   validator has announced support by its peer protocol version. Proposals and prevotes follow what the validators

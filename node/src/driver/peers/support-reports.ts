@@ -1,6 +1,6 @@
 // Lets validators agree on whether all of them support rule changes, although a Byzantine one may show its support to
-// some nodes only (docs/adr/0082). Until the chain's first approval, each validator reports to the others whether every
-// validator has announced support to it.
+// some nodes only (docs/design/ledger.md#the-first-vote). Until the chain's first approval, each validator reports to
+// the others whether every validator has announced support to it.
 // - A leader needs the reports of a quorum. More than f power of those are honest, and have reported to everybody.
 // - A voter needs the reports of more than f power, and counts one for WITHDRAWN_MS after it was withdrawn.
 // So no choice of links makes an honest voter refuse an honest leader's block, and a Byzantine leader gets votes only if

@@ -1,6 +1,6 @@
-// The first minute of a network (docs/adr/0015): validators whose sign states were made with their keys come up one
-// after the other, one dies, and the chain goes on. A lost state waits, also at the very beginning, and reports it; a
-// new one that is put back later does not sign if its key signed.
+// The first minute of a network (docs/design/signing.md#new-keys): validators whose sign states were made with their
+// keys come up one after the other, one dies, and the chain goes on. A lost state waits, also at the very beginning,
+// and reports it; a new one that is put back later does not sign if its key signed.
 
 import { describe, expect, it } from "vitest";
 import { DriverNetwork } from "../../../test/driver-network.ts";

@@ -1,6 +1,6 @@
 // Detects a fork: two commit certificates for different blocks at one height. A fork means that more than f
-// validators broke the protocol. The node cannot choose between the blocks, so it must stop (docs/adr/0013). Called
-// with each certificate that arrives, each status and each decision.
+// validators broke the protocol. The node cannot choose between the blocks, so it must stop
+// (docs/design/signing.md#forks). Called with each certificate that arrives, each status and each decision.
 //
 // Keys that have left or were replaced can sign another past at no cost, so they must not be able to stop a node. It
 // stops only if more than f of the present set have signed the other block. Otherwise it logs an error, counts it and

@@ -1,6 +1,6 @@
 // A validator that has lost its sign state: it follows, and signs only if its earlier self cannot have signed
-// (docs/adr/0011), whatever others send it and whenever it is restarted. The first heights of a network are in
-// first-start.test.ts.
+// (docs/design/signing.md#lost-state), whatever others send it and whenever it is restarted. The first heights of a
+// network are in first-start.test.ts.
 
 import { PREVOTE } from "@timecoin/protocol/types/chain";
 import { describe, expect, it } from "vitest";

@@ -1,6 +1,6 @@
 // After a start, a validator must learn the heights of others before it signs (sign-hold.ts). Normally their statuses
 // are enough, but in a ring or a star it has too few links. Then it asks all validators for signed height reports,
-// which every validator forwards (docs/adr/0046).
+// which every validator forwards (docs/design/signing.md#height-reports).
 //
 // Its challenge (`requestNonce`) is the random nonce of its start. Only a report that repeats the nonce (in
 // `responseNonces`) counts, so a replayed one never does.

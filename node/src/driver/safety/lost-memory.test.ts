@@ -1,6 +1,6 @@
 // What a validator does whose store, log or sign state is lost, damaged or an older copy: the table of
-// docs/adr/0013, cell by cell, and with the oldest copy there is, a sign state that was new (0015). It never contradicts itself, signs again at the height that the table says,
-// or is refused at its start.
+// docs/reference/signing.md#at-startup, cell by cell, and with the oldest copy there is, a sign state that was new. It
+// never contradicts itself, signs again at the height that the table says, or is refused at its start.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { describe, expect, it } from "vitest";

@@ -1,5 +1,5 @@
 // Proves that a key without a sign state has never signed, so that a joining validator votes from its first height on
-// (docs/adr/0015). Every other key without a sign state waits (sign-hold.ts).
+// (docs/design/signing.md#new-keys). Every other key without a sign state waits (sign-hold.ts).
 //
 // Let H be the head, and S the set of height H + 2, which block H fixes. The key is new if
 //   1. no set up to S contains it,

@@ -41,7 +41,7 @@ export class OwnSignatures {
   decided(decided: DecidedBlock): void {
     const { signer, hold, log } = this.#options;
     if (signer === undefined) return;
-    // The operator has vouched for everything at or below the floor (docs/adr/0015).
+    // The operator has vouched for everything at or below the floor (docs/design/signing.md#lost-state).
     const known = Math.max(signer.last?.height ?? 0, signer.minHeight);
     for (const height of this.#signedAbove(known, decided)) {
       if (!hold.signedElsewhere(height)) continue;

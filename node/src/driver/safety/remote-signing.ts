@@ -1,5 +1,5 @@
-// Fetches signatures from a signer without blocking (docs/adr/0095). Each goes into the node's own sign state, from
-// which signing.ts then takes it as it takes any signature that is requested again.
+// Fetches signatures from a signer without blocking (docs/design/signing.md#signers). Each goes into the node's own
+// sign state, from which signing.ts then takes it as it takes any signature that is requested again.
 //
 // One request is open at a time. It is repeated until it has a result or its height is decided: the signer may have
 // stored it, and continues that height only with a node that has its signature.

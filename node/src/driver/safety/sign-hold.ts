@@ -1,4 +1,4 @@
-// Decides when a validator may sign (docs/adr/0013 and 0015). The double-sign guard knows only its own disk; this
+// Decides when a validator may sign (docs/design/signing.md). The double-sign guard knows only its own disk; this
 // module knows when that disk cannot be trusted. Nothing is signed
 //
 // - after the sign state was lost, until `holdHeights` past the last block that the node had to catch up on. A block
@@ -8,7 +8,7 @@
 // - at a height whose log lacks the last signature, because the node may have forgotten a lock;
 // - while its signatures appear above its sign state: an older copy, or a second process with the key;
 // - while its clock is off (clock-guard.ts);
-// - above `consensus.stopHeight`, from which another version continues (docs/adr/0055).
+// - above `consensus.stopHeight`, from which another version continues (docs/design/rollouts.md#at-a-height).
 //
 // A new sign state, created with the key, has its last signature at height 0 and waits no longer than any other after
 // a start. All thresholds are voting power, never a number of validators.

@@ -1,7 +1,7 @@
-// Detects that the chain is halted while this validator may not sign because its sign state was lost (docs/adr/0015).
-// Such a validator waits for blocks. If more than f validators wait like that, no block can come, and no node can
-// resolve that by itself. This module reports the problem and its remedy in the status, and once per height in the
-// log.
+// Detects that the chain is halted while this validator may not sign because its sign state was lost
+// (docs/design/signing.md#lost-state). Such a validator waits for blocks. If more than f validators wait like that, no
+// block can come, and no node can resolve that by itself. This module reports the problem and its remedy in the status,
+// and once per height in the log.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 import type { Clock, Log } from "../../ports.ts";

@@ -1,8 +1,8 @@
-// Fetches blocks that the disk has lost from peers (docs/adr/0020). It scans the blocks that were stored at startup
-// once, a slice per tick, so that damage is found before anybody requests them. Lost blocks are fetched highest
-// first, because the block above names the hash and carries the certificate. So no validator set is needed, which the
-// state may have forgotten. A block that no peer has holds up only the lost blocks directly below it. Nothing that
-// consensus needs is read or written here.
+// Fetches blocks that the disk has lost from peers (docs/design/storage.md#damage). It scans the blocks that were
+// stored at startup once, a slice per tick, so that damage is found before anybody requests them. Lost blocks are
+// fetched highest first, because the block above names the hash and carries the certificate. So no validator set is
+// needed, which the state may have forgotten. A block that no peer has holds up only the lost blocks directly below it.
+// Nothing that consensus needs is read or written here.
 //
 // Bounds: one request and one write at a time; SLICE_BLOCKS or SLICE_TXS per tick.
 

@@ -1,5 +1,5 @@
 // Announces fetched blocks to the verify threads before their turn, so the threads keep working while this thread
-// executes and writes the blocks before them (docs/adr/0063). An announcement changes no result.
+// executes and writes the blocks before them (docs/design/performance.md#threads). An announcement changes no result.
 //
 // Bound: MAX_SIGNATURES beyond the last executed block, plus one block. These blocks are not verified yet, so only an
 // executed block makes room for more.

@@ -1,5 +1,5 @@
 // Logs an error if no peer keeps the next block. Waiting does not help then: the node can only join from a snapshot
-// (docs/adr/0025). A node without blocks exits, so that its supervisor can give it a trusted block.
+// (docs/design/storage.md#snapshots). A node without blocks exits, so that its supervisor can give it a trusted block.
 
 import type { Height } from "@timecoin/protocol/types/chain";
 import { CodedError } from "@timecoin/protocol/types/errors";

@@ -1,5 +1,5 @@
-// Serves snapshots to joining nodes (docs/adr/0025). A chunk is read in the background, and charged to the peer that
-// requested it when it is sent.
+// Serves snapshots to joining nodes (docs/design/storage.md#snapshots). A chunk is read in the background, and charged
+// to the peer that requested it when it is sent.
 
 import { chunkCostMs } from "@timecoin/protocol/codec/frame-costs";
 import type { ChunkRequest, GetSnapshotMessage } from "@timecoin/protocol/codec/snapshot-frames";

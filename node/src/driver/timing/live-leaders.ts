@@ -1,5 +1,5 @@
 // Decides which validators are absent, so that nobody waits for their proposals or sends them votes to collect
-// (docs/adr/0072). A wrong verdict costs this node's vote in one round, and never safety.
+// (docs/design/consensus.md#absent-leaders). A wrong verdict costs this node's vote in one round, and never safety.
 //
 // A validator is unheard if it has no link to this node, or if its link has carried nothing since a probe: a ping
 // that is sent after a round has timed out. One that has missed blocks stays unheard until it votes, because it has

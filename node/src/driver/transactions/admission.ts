@@ -1,4 +1,5 @@
-// Flow control: how many bytes of pending transactions this node accepts from each source (docs/adr/0071).
+// Flow control: how many bytes of pending transactions this node accepts from each source
+// (docs/design/payments.md#flow-control).
 //
 // The network should hold two blocks of pending transactions: one in consensus, and one ready for the next leader.
 // A node's window is its share of these two blocks: the share that it had of the recent blocks, and at least an equal

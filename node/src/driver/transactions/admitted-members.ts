@@ -1,5 +1,6 @@
-// Keeps a member from joining unless the admission key in force has signed its registration (docs/adr/0081). The
-// ledger checks that signature only when the member registers, and a vote may change the key before it is ready.
+// Keeps a member from joining unless the admission key in force has signed its registration
+// (docs/design/ledger.md#admission). The ledger checks that signature only when the member registers, and a vote may
+// change the key before it is ready.
 //
 // This is no validity rule: a final block is applied whatever it holds. A node refuses such a ready request in its
 // mempool and in a proposal, so it gets no polka. The verdict depends only on final blocks.

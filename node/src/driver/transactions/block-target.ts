@@ -1,5 +1,5 @@
 // Estimates the block target: how many bytes of transactions a height can finalize within its time budget. A leader
-// builds blocks of that size, and the admission windows are shares of it (docs/adr/0071).
+// builds blocks of that size, and the admission windows are shares of it (docs/design/payments.md#flow-control).
 //
 // A sample is the time from entering the deciding round to the commit. So it includes building, sending, verifying
 // and storing the block, and excludes the wait before the height and the rounds of dead leaders. No consensus state

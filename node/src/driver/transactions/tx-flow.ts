@@ -1,4 +1,4 @@
-// Decides how each pending transaction travels, and how many this node takes (docs/adr/0071).
+// Decides how each pending transaction travels, and how many this node takes (docs/design/payments.md#flow-control).
 //
 // A validator forwards what enters the network there to the coming leader. Gossip, which reaches every node, is used
 // - while the chain is nearly idle, so that any node can show the transaction as pending;

@@ -1,5 +1,6 @@
-// RPC methods that register, activate or retire the node's own validator (docs/adr/0062). They
-// spend coins. Only the admin listener has a wallet, so they always fail on the RPC port.
+// RPC methods that register, activate or retire the node's own validator
+// (docs/design/payments.md#admin-api). They spend coins. Only the admin listener has a wallet, so
+// they always fail on the RPC port.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import { TIERS } from "@timecoin/protocol/types/tiers";

@@ -1,6 +1,7 @@
 /**
- * The NetworkChaos objects of a run whose faults say `via: ChaosMesh` (docs/adr/0066). The runner only chooses among
- * the faults of the spec and the members of the permit. For any other experiment nothing here calls the API server.
+ * The NetworkChaos objects of a run whose faults say `via: ChaosMesh` (docs/design/experiments.md#chaos-mesh). The
+ * runner only chooses among the faults of the spec and the members of the permit. For any other experiment nothing here
+ * calls the API server.
  */
 
 import { type ExperimentSpec, meshFaultsOf } from "@timecoin/chaos/plan/experiment";

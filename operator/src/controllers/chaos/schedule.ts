@@ -1,6 +1,7 @@
 /**
- * One reconcile of a TimeCoinChaos object with a schedule (docs/adr/0058): create the run that is due, delete old ones,
- * and report the last verdict. A run is named after its minute, so a repeated reconcile creates no duplicate.
+ * One reconcile of a TimeCoinChaos object with a schedule (docs/design/experiments.md#schedules): create the run that
+ * is due, delete old ones, and report the last verdict. A run is named after its minute, so a repeated reconcile
+ * creates no duplicate.
  */
 
 import type { ExperimentSpec } from "@timecoin/chaos/plan/experiment";

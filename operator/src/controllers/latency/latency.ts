@@ -1,6 +1,6 @@
 /**
- * Applies `spec.latency` to the validators (docs/adr/0042). It is a separate controller, so that an unresponsive member
- * does not delay the reconcile of its network.
+ * Applies `spec.latency` to the validators (docs/design/experiments.md#regions). It is a separate controller, so that
+ * an unresponsive member does not delay the reconcile of its network.
  */
 
 import { MAX_FAULT_MS } from "@timecoin/chaos/plan/fault-spec";

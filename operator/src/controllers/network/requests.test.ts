@@ -1,5 +1,5 @@
-// What a network of fifty costs the API server, by verb and kind (docs/adr/0060). Its members start one after the other,
-// and each loses its readiness once. Time is the test's own.
+// What a network of fifty costs the API server, by verb and kind (docs/design/operator.md#cost). Its members start one
+// after the other, and each loses its readiness once. Time is the test's own.
 import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { OperatorBench } from "../../../test/operator-bench.ts";
 import { rfc3339 } from "../../api/rfc3339.ts";

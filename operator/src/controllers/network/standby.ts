@@ -1,7 +1,7 @@
 /**
  * The reconcile of an operator that waits for the Lease. It only warms the caches of public keys, workloads and
  * responses, so that its first reconcile as the leader is fast. The leader checks the age of each key and response
- * (docs/adr/0047-a-standby-that-reads.md).
+ * (docs/design/operator.md#standby).
  */
 
 import { parseNetwork, type TimeCoinNetwork } from "../../api/network.ts";

@@ -1,6 +1,6 @@
 /**
- * Which of several operators of one class serves a network (docs/adr/0083). An operator is known by the namespace of
- * its Lease, and the network's status names the one that serves it.
+ * Which of several operators of one class serves a network (docs/design/operator.md#several-operators). An operator is
+ * known by the namespace of its Lease, and the network's status names the one that serves it.
  *
  * Invariant: an operator writes for a network only within SERVES_MS of the last heartbeat under its name, and another
  * takes over only after it has seen none for TAKEOVER_MS. Each measures that on its own monotonic clock.

@@ -1,7 +1,7 @@
 /**
  * Every status is written here. A field stays as long as any manager owns it, so after the write each former field
- * manager of the operator releases its fields with an empty apply (docs/adr/0028). Fields that others added are
- * removed, because readers would trust them as the operator's. Only their conditions stay.
+ * manager of the operator releases its fields with an empty apply (docs/design/operator.md#drift). Fields that others
+ * added are removed, because readers would trust them as the operator's. Only their conditions stay.
  */
 import { isJsonObject } from "../../kube/errors.ts";
 import type { KubeHttp } from "../../kube/http.ts";

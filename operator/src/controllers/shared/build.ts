@@ -179,8 +179,8 @@ type Live = Readonly<Record<"pods" | "statefulSets", ReadonlyMap<string, KubeObj
 
 /**
  * A node without blocks refuses to start if the genesis is old. The operator then names a trusted block in the member's
- * StatefulSet, and replaces the pod (docs/adr/0062). This adds that block only if a pod of this same template needed
- * one: another template may have an older image that does not know the flags.
+ * StatefulSet, and replaces the pod (docs/design/storage.md#trust). This adds that block only if a pod of this same
+ * template needed one: another template may have an older image that does not know the flags.
  */
 export function withTrustIfNeeded<T extends { readonly templateHash: string }>(
   network: string,

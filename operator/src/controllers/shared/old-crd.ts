@@ -1,6 +1,6 @@
 /**
- * A CRD that is older than the operator lacks fields of a status, such as a permit (docs/adr/0067). The API server
- * refuses such a write, or drops the fields. Both show in its response, so no right to read CRDs is needed.
+ * A CRD that is older than the operator lacks fields of a status, such as a permit (docs/design/operator.md#crds). The
+ * API server refuses such a write, or drops the fields. Both show in its response, so no right to read CRDs is needed.
  */
 import type { NetworkHead } from "../../api/network.ts";
 import { TerminalError } from "../../kube/controller/controller.ts";

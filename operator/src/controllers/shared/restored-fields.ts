@@ -2,7 +2,7 @@
  * Whoever creates an object from a backup becomes the manager of all its fields. The operator's apply then only shares
  * them, so a field that leaves the intent would stay. The restorer's fields are therefore assigned to a former field
  * manager of the operator, which releases them after the next apply, even if the operator restarts in between
- * (docs/adr/0028). Other managers keep their fields.
+ * (docs/design/operator.md#drift). Other managers keep their fields.
  *
  * A backup also holds what others added to the original, indistinguishably. Such fields stay with the restorer if
  * losing them could do harm: metadata, the spec of a Service (such as a load balancer's source ranges), and the default

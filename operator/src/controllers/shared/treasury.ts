@@ -1,6 +1,6 @@
 /**
  * The treasury: the key that pays when validators join and leave. Like the members' keys it is created once, read by
- * name and never replaced, and its seed stays in memory for one call only (docs/adr/0038).
+ * name and never replaced, and its seed stays in memory for one call only (docs/design/rollouts.md#treasury).
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -1,6 +1,6 @@
 /**
- * The steps of a Move task while its member is stopped (docs/adr/0088). A claim cannot be renamed, so the data goes to
- * a transfer claim and from there to a new claim with the old name. Pure.
+ * The steps of a Move task while its member is stopped (docs/design/backups.md#moves). A claim cannot be renamed, so
+ * the data goes to a transfer claim and from there to a new claim with the old name. Pure.
  *
  * A claim is deleted only after a pod has moved its data away. `timed chain move` leaves its source unable to start a
  * node, so the sign state is in one place at a time. The progress is recorded on the claims, where the next task finds it.

@@ -1,7 +1,7 @@
 /**
- * The plan for a chain that is halted because too many validators have lost their sign states (docs/adr/0051). It lets
- * as few of them sign again as a quorum needs. There is no plan while any node may have a block that the others lack.
- * Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
+ * The plan for a chain that is halted because too many validators have lost their sign states
+ * (docs/design/backups.md#lost-quorum). It lets as few of them sign again as a quorum needs. There is no plan while any
+ * node may have a block that the others lack. Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
  */
 
 import type { TaskPlan } from "../../api/task.ts";

@@ -187,7 +187,10 @@ function creatingKey({ facts, plan, findings }: TaskInput, subject: MemberFacts)
   return { reason: "Failed", message: `${fault}. Delete it` };
 }
 
-/** A key is sent to the chain only if it is both in its Secret and in the running node (docs/adr/0061). */
+/**
+ * A key is sent to the chain only if it is both in its Secret and in the running node
+ * (docs/design/custody.md#rotation).
+ */
 function rotating({ facts, task, plan, findings }: TaskInput, subject: MemberFacts): Step {
   const { listed, own, nextKey = { state: "Unknown" } } = findings;
   const { name, keyNumber } = subject.member;

@@ -1,6 +1,6 @@
 /**
- * The plan that ends a chain and prepares its successor (docs/adr/0051). It needs no key and no running member. Pure.
- * As in proposal.ts, the steps and risks are part of the plan's hash.
+ * The plan that ends a chain and prepares its successor (docs/design/backups.md#successors). It needs no key and no
+ * running member. Pure. As in proposal.ts, the steps and risks are part of the plan's hash.
  */
 
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";

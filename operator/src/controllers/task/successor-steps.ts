@@ -1,6 +1,7 @@
 /**
- * The next step of a task that ends a chain (docs/adr/0051). Its only lasting change is the last one, the creation of
- * a ConfigMap. Before that it can abort, and the members start again. Pure, and resumable as steps.ts is.
+ * The next step of a task that ends a chain (docs/design/backups.md#successors). Its only lasting change is the last
+ * one, the creation of a ConfigMap. Before that it can abort, and the members start again. Pure, and resumable as
+ * steps.ts is.
  */
 
 import { MAX_ALLOCATIONS } from "@timecoin/protocol/types/limits";

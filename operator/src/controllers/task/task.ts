@@ -1,7 +1,7 @@
 /**
- * One reconcile of a TimeCoinTask (docs/adr/0050). Before the task starts, it computes the plan, waits for the approval
- * and the network's permit, and saves the plan. Each later reconcile takes one step. The task and its network are read
- * from the API server, because a stale cache would cause a step to be repeated.
+ * One reconcile of a TimeCoinTask (docs/design/backups.md#tasks). Before the task starts, it computes the plan, waits
+ * for the approval and the network's permit, and saves the plan. Each later reconcile takes one step. The task and its
+ * network are read from the API server, because a stale cache would cause a step to be repeated.
  */
 
 import { isDeepStrictEqual } from "node:util";

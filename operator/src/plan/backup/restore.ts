@@ -1,6 +1,6 @@
 /**
- * The next step of spec.restore (docs/adr/0090): read the genesis from the bucket, fill all claims with a Restore task,
- * and let the validators sign again with a RecoverQuorum task.
+ * The next step of spec.restore (docs/design/backups.md#restore): read the genesis from the bucket, fill all claims
+ * with a Restore task, and let the validators sign again with a RecoverQuorum task.
  *
  * 1. It begins only in a network that has never had data, and it ends once for each network.
  * 2. A request is valid for a day, so a manifest that stays in Git does nothing later.

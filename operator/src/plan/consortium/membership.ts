@@ -1,4 +1,4 @@
-/** Where a party is in joining or leaving its chain (docs/adr/0094). */
+/** Where a party is in joining or leaving its chain (docs/design/parties.md#joining). */
 import type { NetworkSpec } from "../../api/network-spec.ts";
 import { type ChainState, type Facts, isValidator, STALE_MS } from "../facts.ts";
 import { validResponse } from "../health/health.ts";

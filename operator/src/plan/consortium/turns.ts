@@ -1,7 +1,8 @@
 /**
- * Whether it is this party's turn to take a vote from the chain (docs/adr/0094). The other parties' operators see none
- * of this network's permits, so only the turn keeps two of them from counting on each other's validators. The members
- * compute it, and the plan reads it from their responses. A network without spec.consortium takes no turns.
+ * Whether it is this party's turn to take a vote from the chain (docs/design/parties.md#turns). The other parties'
+ * operators see none of this network's permits, so only the turn keeps two of them from counting on each other's
+ * validators. The members compute it, and the plan reads it from their responses. A network without spec.consortium
+ * takes no turns.
  */
 
 import { cutOffMsOf, holderOfWindow, msUntil, type Turn } from "@timecoin/protocol/turns";

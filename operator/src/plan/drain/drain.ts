@@ -1,7 +1,8 @@
 /**
- * Handles validators on cordoned workers (docs/adr/0059), without stopping any itself. With `onDrain: Replace`, a
- * validator whose volume can move counts as outdated, so the rollout moves it. One whose volume cannot move is marked
- * to leave, so scaling first adds a replacement. With `Wait`, this only explains why a drain waits.
+ * Handles validators on cordoned workers (docs/design/rollouts.md#drains), without stopping any itself. With
+ * `onDrain: Replace`, a validator whose volume can move counts as outdated, so the rollout moves it. One whose volume
+ * cannot move is marked to leave, so scaling first adds a replacement. With `Wait`, this only explains why a drain
+ * waits.
  */
 
 import type { ConditionState } from "../../api/condition.ts";

@@ -1,7 +1,8 @@
 /**
  * The height and block that more than a third of the validators report, so that one of them is honest. The status
- * stores both: members without blocks trust that block, and a recovery must not lose that height (docs/adr/0051).
- * A party of a consortium that has too few validators for that takes the block that the light client has proven.
+ * stores both: members without blocks trust that block, and a recovery must not lose that height
+ * (docs/design/backups.md#lost-quorum). A party of a consortium that has too few validators for that takes the block
+ * that the light client has proven.
  */
 
 import type { NetworkStatus } from "../../api/network-status.ts";

@@ -1,5 +1,5 @@
 /**
- * Custody of keys, claims and the genesis (docs/adr/0015 and 0080).
+ * Custody of keys, claims and the genesis (docs/design/custody.md).
  *
  * 1. Keys are created only while no genesis names them. (Validators that join later get theirs in roster-steps.ts.)
  * 2. Every validator's claim is created before the genesis. So once there is a genesis, a missing claim is a lost one

@@ -1,6 +1,6 @@
 /**
  * External validators: those of the chain that are not members of this network. They count towards every quorum, and
- * the operator never acts on them (docs/adr/0053).
+ * the operator never acts on them (docs/design/parties.md#external-validators).
  */
 
 import { fromHex } from "@timecoin/protocol/codec/hex";

@@ -1,5 +1,6 @@
 /**
- * A validator's first start (docs/adr/0080). No object that a backup can bring back lets a key sign from an empty state.
+ * A validator's first start (docs/design/custody.md#first-start). No object that a backup can bring back lets a key
+ * sign from an empty state.
  *
  * 1. A first start is granted only on the claim whose UID the genesis names. A restored claim has another UID.
  * 2. It is granted once. The claim records the recipient beforehand: the nonce of a process, or the UID of a pod.

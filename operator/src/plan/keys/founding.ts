@@ -1,5 +1,5 @@
 /**
- * A network that founds its chain with other parties (docs/adr/0094).
+ * A network that founds its chain with other parties (docs/design/parties.md#founding).
  *
  * 1. Until `from` is set, it has keys, claims and Services, and no pod. Its spec can still change, and its entry follows.
  * 2. Once `from` is set, no party generates its first keys or its treasury, whether it founds or joins: no genesis or

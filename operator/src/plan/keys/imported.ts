@@ -1,4 +1,4 @@
-/** Validator keys that the user imports, and the operator never creates (docs/adr/0053). */
+/** Validator keys that the user imports, and the operator never creates (docs/design/custody.md#imported-keys). */
 import type { ConditionState } from "../../api/condition.ts";
 import type { GenesisFacts, Identity } from "../../desired/context.ts";
 import { keysName } from "../../desired/names.ts";

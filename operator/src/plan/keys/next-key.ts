@@ -1,4 +1,4 @@
-/** The Secret of a validator's next key (docs/adr/0061). */
+/** The Secret of a validator's next key (docs/design/custody.md#rotation). */
 
 import { keysName, withNextKey } from "../../desired/names.ts";
 import type { Facts, IdentityFacts, MemberFacts } from "../facts.ts";

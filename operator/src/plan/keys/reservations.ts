@@ -1,6 +1,6 @@
 /**
  * A validator gets no pod before its key is reserved for it, so a key never runs twice. No pod is ever stopped because
- * of a reservation (docs/adr/0052).
+ * of a reservation (docs/design/custody.md#reservations).
  */
 
 import type { ConditionState } from "../../api/condition.ts";

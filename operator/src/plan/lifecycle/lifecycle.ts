@@ -1,4 +1,4 @@
-/** How a pause, a suspension and the restart after it restrict a decision (docs/adr/0044). */
+/** How a pause, a suspension and the restart after it restrict a decision (docs/design/rollouts.md#lifecycle). */
 
 import type { ConditionState } from "../../api/condition.ts";
 import { durationMs } from "../../api/quantity.ts";

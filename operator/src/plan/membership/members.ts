@@ -1,6 +1,7 @@
 /**
  * Who the members are, and each validator's state on the chain. Before there is a genesis the spec defines the
- * validators; afterwards the roster does (docs/adr/0038). Full nodes follow the spec or their TimeCoinGroup.
+ * validators; afterwards the roster does (docs/design/rollouts.md#scaling). Full nodes follow the spec or their
+ * TimeCoinGroup.
  */
 import type { TimeCoinNetwork } from "../../api/network.ts";
 import { VALIDATOR_GROUP } from "../../api/network-spec.ts";

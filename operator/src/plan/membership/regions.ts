@@ -1,4 +1,4 @@
-/** What the regions of validator groups mean for faults and for latency (docs/adr/0054). */
+/** What the regions of validator groups mean for faults and for latency (docs/design/rollouts.md#groups). */
 import { mapFault } from "@timecoin/chaos/plan/regions";
 import { regionOfGroup } from "../../api/group-spec.ts";
 import type { NetworkSpec } from "../../api/network-spec.ts";

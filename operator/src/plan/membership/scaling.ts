@@ -1,6 +1,7 @@
 /**
  * Scales the validator set towards the spec: returns the next step, or what it waits for. The step follows from the
- * members and their states on the chain alone, so a reconcile can continue wherever the last one ended (docs/adr/0038).
+ * members and their states on the chain alone, so a reconcile can continue wherever the last one ended
+ * (docs/design/rollouts.md#scaling).
  */
 
 import type { ConditionState } from "../../api/condition.ts";

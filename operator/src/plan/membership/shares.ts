@@ -1,6 +1,6 @@
 /**
- * How many validators each group should have, and how many it has too many (docs/adr/0054). A spec without groups has
- * the single group `val`.
+ * How many validators each group should have, and how many it has too many (docs/design/rollouts.md#groups). A spec
+ * without groups has the single group `val`.
  */
 
 import { placeByWeight } from "@timecoin/chaos/plan/regions";

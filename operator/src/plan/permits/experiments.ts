@@ -1,6 +1,6 @@
 /**
- * Decides which experiment holds the network's permit (docs/adr/0041). At most one does, and only a network at rest
- * grants it.
+ * Decides which experiment holds the network's permit (docs/design/experiments.md#in-a-cluster). At most one does, and
+ * only a network at rest grants it.
  */
 import { alertWaitMsOf } from "@timecoin/chaos/plan/alerts";
 import { timesOf } from "@timecoin/chaos/plan/changes";

@@ -1,6 +1,7 @@
 /**
- * Decides which task holds the network's permit, and which of its members must have no pod (docs/adr/0050). At most one
- * task does. The permit is written to the status in one reconcile, and acted on in a later one.
+ * Decides which task holds the network's permit, and which of its members must have no pod
+ * (docs/design/backups.md#tasks). At most one task does. The permit is written to the status in one reconcile, and
+ * acted on in a later one.
  */
 
 import type { ConditionState } from "../../api/condition.ts";

@@ -1,4 +1,4 @@
-/** What the facts show of a validator's signer (docs/adr/0096). */
+/** What the facts show of a validator's signer (docs/design/custody.md#signer-pods). */
 
 import { firstFaults } from "@timecoin/protocol/types/errors";
 import { signerName } from "../../desired/names.ts";

@@ -1,5 +1,5 @@
 /**
- * Decides what happens to the signers (docs/adr/0096).
+ * Decides what happens to the signers (docs/design/custody.md#signer-pods).
  *
  * 1. A signer that no running node uses is written and replaced at once.
  * 2. Any other is written only after the workload of its node, and stopped only under that validator's permit.

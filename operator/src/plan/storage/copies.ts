@@ -1,7 +1,7 @@
 /**
- * The last complete copy of the chain (docs/adr/0088). Unless the spec gives up the old blocks, a member prunes or is
- * removed only while another one, which keeps all blocks, has shown block 1 and is close to the chain's height. What a
- * member has shown is remembered in the status, for its claim.
+ * The last complete copy of the chain (docs/design/backups.md#complete-copies). Unless the spec gives up the old
+ * blocks, a member prunes or is removed only while another one, which keeps all blocks, has shown block 1 and is close
+ * to the chain's height. What a member has shown is remembered in the status, for its claim.
  */
 
 import {

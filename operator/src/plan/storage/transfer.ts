@@ -1,6 +1,6 @@
 /**
- * A member whose data a Move task carries through a transfer claim (docs/adr/0088). These rules follow from that claim
- * alone, so they also hold if the task or the network's status is deleted.
+ * A member whose data a Move task carries through a transfer claim (docs/design/backups.md#moves). These rules follow
+ * from that claim alone, so they also hold if the task or the network's status is deleted.
  */
 
 import { transferName } from "../../desired/names.ts";

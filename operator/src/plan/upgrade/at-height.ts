@@ -1,7 +1,7 @@
 /**
- * An upgrade at a height (docs/adr/0055): the image is checked, the members are configured to stop after that height,
- * and each gets the new image once it is there. This only decides `status.upgrade`. The next reconcile builds the
- * workloads from it, and rollout.ts replaces the pods.
+ * An upgrade at a height (docs/design/rollouts.md#at-a-height): the image is checked, the members are configured to
+ * stop after that height, and each gets the new image once it is there. This only decides `status.upgrade`. The next
+ * reconcile builds the workloads from it, and rollout.ts replaces the pods.
  */
 
 import type { ConditionState } from "../../api/condition.ts";

@@ -1,7 +1,7 @@
 /**
  * Handles a spec with `atHeight` but no `status.upgrade`: the status was lost, or the network was applied again. The
  * workloads would be built with the spec's image, which may be wrong for the chain's height. So none is written until
- * the pods have shown how far the upgrade has come (docs/adr/0055).
+ * the pods have shown how far the upgrade has come (docs/design/rollouts.md#at-a-height).
  */
 
 import type { ConditionState } from "../../api/condition.ts";

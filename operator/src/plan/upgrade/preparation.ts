@@ -1,6 +1,6 @@
 /**
  * Which workers must have pulled and checked a new image, how far they are, and which digest they have found
- * (docs/adr/0064).
+ * (docs/design/rollouts.md#digests).
  */
 import type { UpgradeStatus } from "../../api/upgrade-status.ts";
 import { type Check, checkName } from "../../desired/check-pod.ts";

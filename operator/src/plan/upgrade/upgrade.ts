@@ -1,6 +1,6 @@
 /**
- * Decides which members should run a new image (docs/adr/0043), one step for each call. This only decides
- * `status.upgrade`. The next reconcile builds the workloads from it, and rollout.ts replaces the pods.
+ * Decides which members should run a new image (docs/design/rollouts.md#upgrades), one step for each call. This only
+ * decides `status.upgrade`. The next reconcile builds the workloads from it, and rollout.ts replaces the pods.
  */
 
 import type { ConditionState } from "../../api/condition.ts";

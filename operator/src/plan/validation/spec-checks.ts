@@ -1,7 +1,7 @@
 /**
  * Validates the spec before anything is created for it. The node's own code checks the genesis, and a dry run
  * (dry-run.ts) shows what the API server would refuse. While a check fails for a new network nothing exists yet, so the
- * spec may be corrected in place (docs/adr/0029).
+ * spec may be corrected in place (docs/design/operator.md#validation).
  */
 
 import { checkGenesisPlan } from "@timecoin/protocol/genesis";

@@ -1,4 +1,4 @@
-/** The command group `consortium`, for a chain whose validators several parties run (docs/adr/0094). */
+/** The command group `consortium`, for a chain whose validators several parties run (docs/design/parties.md). */
 import type { Command } from "commander";
 import type { ConsortiumTools } from "./consortium-tools.ts";
 import { addFoundingCommands } from "./founding-commands.ts";

@@ -1,6 +1,7 @@
 /**
- * An invitation: what a party needs to join a running chain (docs/adr/0094). It is public, and comes from someone who
- * is not trusted. Only its genesis can be verified, so the newcomer compares the rest with a second party.
+ * An invitation: what a party needs to join a running chain (docs/design/parties.md#joining). It is public, and comes
+ * from someone who is not trusted. Only its genesis can be verified, so the newcomer compares the rest with a second
+ * party.
  */
 import { jsonOf, nodeIdIn, refusal, typeOf } from "@timecoin/protocol/consortium/party-entry";
 import { formatGenesis, type Genesis, parseGenesis } from "@timecoin/protocol/genesis";

@@ -1,6 +1,6 @@
-// Faults injected by Chaos Mesh (docs/adr/0066). The runner lists the faults it wants, the operator maintains one
-// object for each, and its later requests carry the state that Chaos Mesh reports. That state only starts the step: the
-// effect is still measured like that of any other fault.
+// Faults injected by Chaos Mesh (docs/design/experiments.md#chaos-mesh). The runner lists the faults it wants, the
+// operator maintains one object for each, and its later requests carry the state that Chaos Mesh reports. That state
+// only starts the step: the effect is still measured like that of any other fault.
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunClock } from "../chaos-network.ts";

@@ -1,5 +1,6 @@
 // Network members as pods. The runner has no access to the Kubernetes API: it lists the members that must be down and
-// the change to make, the operator acts, and its later requests show the result (docs/adr/0041).
+// the change to make, the operator acts, and its later requests show the result
+// (docs/design/experiments.md#in-a-cluster).
 
 import { CodedError } from "@timecoin/protocol/types/errors";
 import type { RunClock } from "../chaos-network.ts";

@@ -1,5 +1,5 @@
-// `time-cli chaos job`: the runner of a TimeCoinChaos object (docs/adr/0041). It starts on the operator's first
-// request, stops if the requests cease, and keeps its result until the operator has stored it.
+// `time-cli chaos job`: the runner of a TimeCoinChaos object (docs/design/experiments.md#in-a-cluster). It starts on
+// the operator's first request, stops if the requests cease, and keeps its result until the operator has stored it.
 
 import { isIPv6 } from "node:net";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// A rollout or validator set change during a step (docs/adr/0058), and whether a quorum survives it together with the
-// step's faults. Pure.
+// A rollout or validator set change during a step (docs/design/experiments.md#changes), and whether a quorum survives
+// it together with the step's faults. Pure.
 
 import { quorumPower } from "@timecoin/protocol/crypto/certificate";
 import * as z from "zod";

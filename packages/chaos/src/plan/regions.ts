@@ -1,5 +1,5 @@
-// Latency between regions (docs/adr/0042): the placement of members, and the resulting rules for each. Experiments and
-// a network's `spec.latency` share the schema. Pure.
+// Latency between regions (docs/design/experiments.md#regions): the placement of members, and the resulting rules for
+// each. Experiments and a network's `spec.latency` share the schema. Pure.
 
 import * as z from "zod";
 import { duration } from "./duration.ts";

@@ -1,6 +1,6 @@
-// The protocol between the operator and an experiment's runner (docs/adr/0041). The runner reads its assignment from a
-// file, and the operator posts a request every second. The two may be of different versions, so these schemas only
-// grow. Pure.
+// The protocol between the operator and an experiment's runner (docs/design/experiments.md#in-a-cluster). The runner
+// reads its assignment from a file, and the operator posts a request every second. The two may be of different
+// versions, so these schemas only grow. Pure.
 
 import { MAX_VALIDATORS } from "@timecoin/protocol/types/limits";
 import * as z from "zod";
@@ -54,7 +54,7 @@ export type MemberPod = z.output<typeof MemberPod>;
 /** How long the runner waits for Chaos Mesh to inject or clear a fault. */
 export const MESH_WAIT_MS = 20_000;
 
-/** A fault that Chaos Mesh should have active now (docs/adr/0066). */
+/** A fault that Chaos Mesh should have active now (docs/design/experiments.md#chaos-mesh). */
 const MeshWish = z.object({
   /** Sequence number within the run. */
   serial: z.int().min(1),

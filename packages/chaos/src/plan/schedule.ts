@@ -1,4 +1,5 @@
-// The schedule of a recurring experiment (docs/adr/0058), and a cron parser. All times are UTC. Pure.
+// The schedule of a recurring experiment (docs/design/experiments.md#schedules), and a cron parser. All times are UTC.
+// Pure.
 
 import * as z from "zod";
 

@@ -1,5 +1,5 @@
-// Proves each effect of a fault by the nodes' own counters (docs/adr/0068). A random effect must occur about as often
-// as its rate predicts. Pure.
+// Proves each effect of a fault by the nodes' own counters (docs/design/experiments.md#proofs). A random effect must
+// occur about as often as its rate predicts. Pure.
 
 import type { Hit } from "../plan/prediction.ts";
 import { fewestOf, isListedNoMore, type Proof, type Reading, type Tally } from "./reading.ts";

@@ -1,5 +1,5 @@
-// Proves delay and loss by pings between members (docs/adr/0068). A busy machine only lengthens a round trip, so the
-// fastest ping counts. Pure.
+// Proves delay and loss by pings between members (docs/design/experiments.md#proofs). A busy machine only lengthens a
+// round trip, so the fastest ping counts. Pure.
 
 import { quantile } from "@timecoin/runtime/pure/quantile";
 import { SENT_AGAIN_MS } from "../plan/fault-spec.ts";

@@ -2,7 +2,7 @@
 // cannot hold; these decoders reject it.
 //
 // Decoded values must not be changed in place. A decoded transaction keeps its bytes, and its ids, its size and the
-// encoding of its block come from those (docs/adr/0074). To change one, build a copy.
+// encoding of its block come from those (docs/design/performance.md#transactions). To change one, build a copy.
 
 import type { ValueOf } from "@chainsafe/ssz";
 import type {

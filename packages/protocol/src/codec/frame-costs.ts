@@ -2,8 +2,8 @@
 // driver's work budget (driver/inbound/work-lane.ts) charges this or the measured time, whichever is higher, so the
 // figures need not be exact. In the simulator work takes no time, and only these figures count.
 //
-// docs/adr/0008 names the probe that measured them. Incremental work has its own rows: each block read for a response,
-// and each transaction checked.
+// docs/design/peers.md#links names the probe that measured them. Incremental work has its own rows: each block read for
+// a response, and each transaction checked.
 
 import { frameTypeOf, type MessageType } from "./frames.ts";
 

@@ -8,7 +8,7 @@ import { safeInteger } from "./decode.ts";
 import { type FrameCodecs, frameCodec, SMALL_BYTES } from "./frame-codec.ts";
 import { bytes32, bytes64, HeightReportBodySchema, heightReportToWire } from "./schemas.ts";
 
-/** The public keys of the validators that the sender does not hear from directly (docs/adr/0017). */
+/** The public keys of the validators that the sender does not hear from directly (docs/design/peers.md#forwarding). */
 interface ReachMessage {
   readonly type: "reach";
   readonly missing: readonly Uint8Array[];
@@ -20,7 +20,7 @@ interface PeersMessage {
   readonly addresses: readonly string[];
 }
 
-/** The heights of validators, relayed to those that have no link to them (docs/adr/0046). */
+/** The heights of validators, relayed to those that have no link to them (docs/design/signing.md#height-reports). */
 interface HeightReportsMessage {
   readonly type: "heightReports";
   readonly reports: readonly HeightReport[];

@@ -1,5 +1,6 @@
 // Parses a transaction by hand, so that it keeps its encoding: it is hashed once, and written again by copying
-// (docs/adr/0074). The parser accepts exactly what TransactionSchema accepts; transaction.test.ts compares the two.
+// (docs/design/performance.md#transactions). The parser accepts exactly what TransactionSchema accepts;
+// transaction.test.ts compares the two.
 //
 //   transaction  offset of the body (8) ‖ offset of the witnesses ‖ body ‖ witnesses
 //   body         version ‖ offset of the inputs (14) ‖ offset of the outputs ‖ offset of the payload ‖ those three

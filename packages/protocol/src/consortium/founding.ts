@@ -1,6 +1,6 @@
-// A founding: the parties' entries, and the genesis that is assembled from them (docs/adr/0094). The genesis holds
-// exactly the validators and allocations of the entries, and its nonce is their hash. So parties with the same genesis
-// hash have the same entries, and the assembler needs no trust.
+// A founding: the parties' entries, and the genesis that is assembled from them (docs/design/parties.md#founding). The
+// genesis holds exactly the validators and allocations of the entries, and its nonce is their hash. So parties with the
+// same genesis hash have the same entries, and the assembler needs no trust.
 
 import * as z from "zod";
 import { DOMAINS } from "../codec/domains.ts";

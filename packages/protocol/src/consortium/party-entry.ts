@@ -1,5 +1,6 @@
-// A party's entry: what one organisation brings to a chain that several found (docs/adr/0094). It is public, and comes
-// from someone who is not trusted. A parsed entry is canonical: two entries with the same meaning have the same JSON.
+// A party's entry: what one organisation brings to a chain that several found (docs/design/parties.md#founding). It is
+// public, and comes from someone who is not trusted. A parsed entry is canonical: two entries with the same meaning
+// have the same JSON.
 
 import * as z from "zod";
 import { formatTime, parseTime } from "../codec/amount.ts";

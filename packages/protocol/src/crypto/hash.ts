@@ -16,7 +16,8 @@ export const sha256 = (...parts: readonly Uint8Array[]): Uint8Array =>
 
 /**
  * SHA-256 as 32 characters, one for each byte. This form takes 1.0 µs; a Hash object and a Buffer both allocate outside
- * the heap, and take 4.6 µs (docs/adr/0036). For a digest that is not kept, it takes half the time of sha256.
+ * the heap, and take 4.6 µs (docs/design/performance.md#fast-paths). For a digest that is not kept, it takes half the
+ * time of sha256.
  */
 export const sha256Text = (input: Uint8Array): string =>
   nativeHash === undefined

@@ -1,6 +1,6 @@
 // Short-lived bytes for native code: hashing, signature verification and the database. A separate array costs a malloc
-// and garbage collection, and one payment needs dozens (docs/adr/0036). These come from Node's buffer pool, which never
-// hands out a byte twice.
+// and garbage collection, and one payment needs dozens (docs/design/performance.md#fast-paths). These come from Node's
+// buffer pool, which never hands out a byte twice.
 //
 // Do not keep them for long: each keeps its whole slab of the pool in memory. A browser has no pool, and gets arrays.
 

@@ -1,6 +1,6 @@
-// The genesis of the rules-0 build, whose chains have rules version 0 (docs/adr/0077): its file, and the encoding
-// that its hash covers. The parameters that it lacks are constants. The hash does not cover them, so no file can set
-// them, and a change here would fork those chains.
+// The genesis of the rules-0 build, whose chains have rules version 0 (docs/design/ledger.md#rule-changes): its file,
+// and the encoding that its hash covers. The parameters that it lacks are constants. The hash does not cover them, so
+// no file can set them, and a change here would fork those chains.
 
 import { ContainerType, ListCompositeType } from "@chainsafe/ssz";
 import * as z from "zod";

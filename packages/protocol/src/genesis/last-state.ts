@@ -1,5 +1,6 @@
 // What a chain that has ended leaves to its successor, as `timed chain last-state` prints it and the operator reads it
-// (docs/adr/0051). A last state follows from its block alone, so all nodes with that block derive the same one.
+// (docs/design/backups.md#successors). A last state follows from its block alone, so all nodes with that block derive
+// the same one.
 
 import * as z from "zod";
 import { GenesisFileSchema } from "./genesis-file.ts";

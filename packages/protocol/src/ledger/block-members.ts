@@ -1,5 +1,5 @@
-// How one block changes the members (docs/adr/0032 and 0037, docs/reference/protocol.md#membership). Evidence is
-// applied first, then the removal of a silent validator. Each request is checked against the result: a join does not
+// How one block changes the members (docs/design/ledger.md#membership, docs/reference/protocol.md#membership). Evidence
+// is applied first, then the removal of a silent validator. Each request is checked against the result: a join does not
 // free capacity for an exit, nor an exit for a join, and a key has at most one request per block. So transaction order
 // does not matter, except that a report convicts at once. Last, members that evidence can no longer convict leave the
 // registry. applyBlock and buildBlock share this class, so they cannot disagree.

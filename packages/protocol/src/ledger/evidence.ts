@@ -1,5 +1,6 @@
-// Verifies evidence, and selects what a block may carry (docs/reference/protocol.md#evidence, docs/adr/0012). It reads
-// only committed state, so every node gets the same result for the same block.
+// Verifies evidence, and selects what a block may carry (docs/reference/protocol.md#evidence,
+// docs/design/ledger.md#evidence). It reads only committed state, so every node gets the same result for the same
+// block.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { EVIDENCE_BYTES } from "../codec/evidence.ts";

@@ -1,6 +1,7 @@
 // A validator whose last leader slots failed is skipped for a while, so that validators that are down do not cost a
-// round at every turn (docs/reference/protocol.md#skipping, docs/adr/0012). Failures are read from the certificate in a
-// block, so all nodes agree on them. At most f are skipped at once, which leaves enough leaders for liveness.
+// round at every turn (docs/reference/protocol.md#skipping, docs/design/ledger.md#leader-order). Failures are read from
+// the certificate in a block, so all nodes agree on them. At most f are skipped at once, which leaves enough leaders
+// for liveness.
 
 import { compareBytes, equalBytes } from "../codec/bytes.ts";
 import { toHex } from "../codec/hex.ts";

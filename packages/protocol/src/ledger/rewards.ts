@@ -1,7 +1,7 @@
-// Validator rewards (docs/reference/protocol.md#rewards, docs/adr/0037). Time is divided into slots from the genesis
-// on. The first block of a slot pays out the new coins and fees of the last slot that had blocks. A validator earns 1,
-// 10 or 100 shares, by tier, for each certificate in those blocks that has its signature. All of this follows from
-// committed state and the block, so a block states no amounts: its state root covers the payouts.
+// Validator rewards (docs/reference/protocol.md#rewards, docs/design/ledger.md#rewards). Time is divided into slots
+// from the genesis on. The first block of a slot pays out the new coins and fees of the last slot that had blocks. A
+// validator earns 1, 10 or 100 shares, by tier, for each certificate in those blocks that has its signature. All of
+// this follows from committed state and the block, so a block states no amounts: its state root covers the payouts.
 
 import { MAX_SATOSHI } from "../codec/amount.ts";
 import { compareBytes, equalBytes } from "../codec/bytes.ts";

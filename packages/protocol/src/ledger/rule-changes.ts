@@ -1,6 +1,6 @@
-// The vote on the rules (docs/adr/0077, docs/reference/protocol.md#rule-changes). Each validator has one approval,
-// which its next one replaces, so no validator can crowd out the proposals of others. A change that a quorum approves
-// is scheduled, and the block before its activation height puts it into the state.
+// The vote on the rules (docs/design/ledger.md#rule-changes, docs/reference/protocol.md#rule-changes). Each validator
+// has one approval, which its next one replaces, so no validator can crowd out the proposals of others. A change that a
+// quorum approves is scheduled, and the block before its activation height puts it into the state.
 //
 // A change may name a version that this release cannot execute. The ledger counts that vote like any other, so that
 // the node follows the chain up to the last block that it can.

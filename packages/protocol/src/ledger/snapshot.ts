@@ -1,7 +1,7 @@
-// Builds and verifies snapshots (docs/adr/0025). A header's state root covers the LtHash of the unspent outputs, the
-// fee pot, the supply and the validators. LtHash is a sum, so a manifest that lists each chunk's sum can be verified
-// against the header alone, and each chunk against its sum, whoever sent it. A manifest that shifts sums between chunks
-// passes the first check, but no chunk can pass the second.
+// Builds and verifies snapshots (docs/design/storage.md#snapshots). A header's state root covers the LtHash of the
+// unspent outputs, the fee pot, the supply and the validators. LtHash is a sum, so a manifest that lists each chunk's
+// sum can be verified against the header alone, and each chunk against its sum, whoever sent it. A manifest that shifts
+// sums between chunks passes the first check, but no chunk can pass the second.
 //
 // A list that would not fit into a frame ends in one sum for the rest. The next part splits that sum, and is verified
 // against it in the same way.

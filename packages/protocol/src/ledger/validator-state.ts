@@ -1,5 +1,5 @@
 // Advances the validator state from block to block, and orders the next height's leaders
-// (docs/reference/protocol.md#validators, docs/adr/0012 and 0032). It reads only committed blocks, so all nodes agree.
+// (docs/reference/protocol.md#validators, docs/design/ledger.md). It reads only committed blocks, so all nodes agree.
 //
 // header(h) names the sets of h and h + 1. A change in block h takes effect at h + 2, but a convicted validator stops
 // leading at h + 1. So the changed set first appears as nextValidatorsHash of header(h + 1), although the stateRoot of

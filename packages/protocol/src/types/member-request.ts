@@ -1,5 +1,6 @@
-// The validator requests that a transaction can carry: register, ready, exit and rotate (docs/adr/0032,
-// docs/reference/protocol.md#membership), approve and report (docs/adr/0077).
+// The validator requests that a transaction can carry: register, ready, exit and rotate
+// (docs/design/ledger.md#membership, docs/reference/protocol.md#membership), approve and report
+// (docs/design/ledger.md#rule-changes).
 
 import type { BlockHeader, Round } from "./chain.ts";
 import type { RuleChange } from "./rules.ts";

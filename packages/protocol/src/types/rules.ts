@@ -1,4 +1,4 @@
-// The rules that a chain follows, and the changes that its validators vote on (docs/adr/0077,
+// The rules that a chain follows, and the changes that its validators vote on (docs/design/ledger.md#rule-changes,
 // docs/reference/protocol.md#rule-changes).
 
 import type { Height, OutPoint, UnixMs } from "./chain.ts";

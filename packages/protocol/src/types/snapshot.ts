@@ -1,4 +1,5 @@
-// A snapshot: the state after one block, in chunks that can be verified independently (docs/adr/0025).
+// A snapshot: the state after one block, in chunks that can be verified independently
+// (docs/design/storage.md#snapshots).
 
 import type { OutPoint } from "./chain.ts";
 import type { ChainHead } from "./ledger.ts";

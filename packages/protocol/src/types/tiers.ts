@@ -1,5 +1,5 @@
-// Validator tiers (docs/adr/0056). A tier multiplies a validator's bond and its rewards by the same number, and never
-// changes its voting power. The state has no field for the tier: it is derived from the bond.
+// Validator tiers (docs/design/ledger.md#tiers). A tier multiplies a validator's bond and its rewards by the same
+// number, and never changes its voting power. The state has no field for the tier: it is derived from the bond.
 
 import type { Satoshi } from "./chain.ts";
 

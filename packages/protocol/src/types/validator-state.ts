@@ -7,7 +7,10 @@ import type { RuleState } from "./rules.ts";
 /** Marks a start or end of an interval that is not scheduled yet. */
 export const NEVER: Height = Number.MAX_SAFE_INTEGER;
 
-/** A validator's time in the set, and what it has at stake (docs/adr/0032). It votes at from <= height < until. */
+/**
+ * A validator's time in the set, and what it has at stake (docs/design/ledger.md#membership).
+ * It votes at from <= height < until.
+ */
 export interface Member {
   readonly validator: Validator;
   /** NEVER until its ready request. */

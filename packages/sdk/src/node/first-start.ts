@@ -1,6 +1,6 @@
-// The token that grants a running validator its first start (docs/adr/0080). Only a holder of the
-// validator key can compute it, or of the node key if a signer holds the validator key. It is valid
-// for one process on one chain.
+// The token that grants a running validator its first start (docs/design/custody.md#first-start).
+// Only a holder of the validator key can compute it, or of the node key if a signer holds the
+// validator key. It is valid for one process on one chain.
 
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";

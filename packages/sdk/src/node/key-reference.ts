@@ -1,5 +1,5 @@
 // A key reference: the file that stands in for a validator's key file if a signer holds the key
-// (docs/adr/0095). It has no secret.
+// (docs/design/signing.md#signers). It has no secret.
 
 import { fromHex, toHex } from "@timecoin/protocol/codec/hex";
 import { loadSeed } from "@timecoin/protocol/crypto/key-file";

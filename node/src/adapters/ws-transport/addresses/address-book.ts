@@ -1,6 +1,6 @@
-// The addresses that this node may dial, by node id (docs/adr/0019). Configured ones change only
-// with the configuration. Learned ones are limited per source, so that one attacker's network cannot
-// push out the others.
+// The addresses that this node may dial, by node id (docs/design/peers.md#slots-and-bans).
+// Configured ones change only with the configuration. Learned ones are limited per source, so that
+// one attacker's network cannot push out the others.
 // An address is "tried" once this node has dialled it and authenticated its id. Validators are
 // identified by key and few in number, so they are exempt from the limits. The book uses no clock
 // and no randomness; the dialler supplies both.

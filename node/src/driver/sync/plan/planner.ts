@@ -1,5 +1,5 @@
-// Decides which blocks to request from which peer (docs/adr/0020). Pure. A peer's claimed height only selects whom to
-// ask, and costs at most one request; only a verified certificate advances the chain
+// Decides which blocks to request from which peer (docs/design/storage.md#catch-up). Pure. A peer's claimed height only
+// selects whom to ask, and costs at most one request; only a verified certificate advances the chain
 // (docs/reference/protocol.md#catch-up).
 //
 // The best peer gets the lowest range. Validators rank first, then peers that have delivered before, then untrusted

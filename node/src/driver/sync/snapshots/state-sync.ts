@@ -1,7 +1,7 @@
-// How a new node joins from a snapshot, before its driver starts (docs/adr/0025). It asks peers for the newest
-// snapshot below the block that its operator trusts. It fetches the blocks from there down to the snapshot's, each
-// proven by the hash in the one above. That block's state root proves the manifest, and the manifest proves each
-// chunk, whoever sends it. No peer is trusted, and nothing is signed.
+// How a new node joins from a snapshot, before its driver starts (docs/design/storage.md#snapshots). It asks peers for
+// the newest snapshot below the block that its operator trusts. It fetches the blocks from there down to the
+// snapshot's, each proven by the hash in the one above. That block's state root proves the manifest, and the manifest
+// proves each chunk, whoever sends it. No peer is trusted, and nothing is signed.
 //
 // As in the driver, frames, timers and finished writes are handled one at a time, without await. Proven data goes to
 // the sink, which builds the database. Bound: one open request per peer.

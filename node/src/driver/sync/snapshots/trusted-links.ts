@@ -1,6 +1,6 @@
 // Blocks from a trusted one down to a snapshot's and a little below, each proven by the hash in the block above it.
-// No signature is looked at: what the trusted hash covers is trusted (docs/adr/0025). The certificate of each block
-// is the one that the block above it carries, which is under that block's hash. Pure.
+// No signature is looked at: what the trusted hash covers is trusted (docs/design/storage.md#snapshots). The
+// certificate of each block is the one that the block above it carries, which is under that block's hash. Pure.
 
 import { equalBytes } from "@timecoin/protocol/codec/bytes";
 import { blockHashOf, storedBlockOf } from "@timecoin/protocol/crypto/ids";

@@ -1,4 +1,7 @@
-/** A party's open budget would outlast its turn while the operator is idle, so it is closed even then (docs/adr/0094). */
+/**
+ * A party's open budget would outlast its turn while the operator is idle, so it is closed even then
+ * (docs/design/parties.md#turns).
+ */
 
 import { validatorBudget } from "../../../desired/budgets.ts";
 import { withIntentHash } from "../../../desired/intent-hash.ts";

@@ -1,6 +1,7 @@
 /**
- * Copies the genesis that `spec.chain.genesis.from` names into the network's own ConfigMap (docs/adr/0053). The copy
- * names first claims only if the genesis was awaited, and its entries name them (docs/adr/0094).
+ * Copies the genesis that `spec.chain.genesis.from` names into the network's own ConfigMap
+ * (docs/design/parties.md#external-validators). The copy names first claims only if the genesis was awaited, and its
+ * entries name them (docs/design/parties.md#founding).
  */
 
 import { bondText, holdingsOf } from "@timecoin/protocol/consortium/difference";

@@ -1,6 +1,6 @@
 /**
- * Prepares a validator with an imported key for joining a running network (docs/adr/0053). Its key may already vote, so
- * its claim is created first: a voting member without a claim would count as having lost it.
+ * Prepares a validator with an imported key for joining a running network (docs/design/custody.md#imported-keys). Its
+ * key may already vote, so its claim is created first: a voting member without a claim would count as having lost it.
  */
 
 import type { GenesisFacts, Identity } from "../../../desired/context.ts";

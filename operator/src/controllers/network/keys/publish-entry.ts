@@ -1,6 +1,6 @@
 /**
  * Publishes this party's entry: while the network awaits its genesis, and on a running chain for the admission of later
- * validators (docs/adr/0094).
+ * validators (docs/design/parties.md#founding).
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

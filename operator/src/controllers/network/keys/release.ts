@@ -1,6 +1,6 @@
 /**
- * Releases the reservation of a key once no pod can have that key (docs/adr/0052). Cached data can only keep a
- * reservation. A release is confirmed with the API server, and deletes only the version that was read.
+ * Releases the reservation of a key once no pod can have that key (docs/design/custody.md#reservations). Cached data
+ * can only keep a reservation. A release is confirmed with the API server, and deletes only the version that was read.
  */
 import { type Holder, holderOf } from "../../../api/reservation.ts";
 import { NETWORK_LABEL } from "../../../desired/labels.ts";

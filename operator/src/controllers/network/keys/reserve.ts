@@ -1,6 +1,6 @@
 /**
- * Reserves the keys of a network's validators (docs/adr/0052). A reservation is a create, so only one of two networks
- * wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
+ * Reserves the keys of a network's validators (docs/design/custody.md#reservations). A reservation is a create, so only
+ * one of two networks wins. The plan allows a pod once the cache shows the reservation. At rest nothing is sent.
  */
 
 import { API_VERSION, type TimeCoinNetwork } from "../../../api/network.ts";

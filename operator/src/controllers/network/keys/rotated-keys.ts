@@ -1,6 +1,6 @@
 /**
- * Follows key rotations (docs/adr/0051). The roster follows the chain, whatever became of the task that sent the
- * request. So a task that is deleted halfway never costs a validator its vote.
+ * Follows key rotations (docs/design/custody.md#rotation). The roster follows the chain, whatever became of the task
+ * that sent the request. So a task that is deleted halfway never costs a validator its vote.
  */
 
 import { toHex } from "@timecoin/protocol/codec/hex";

@@ -1,6 +1,6 @@
 /**
- * Keeps the TimeCoinGroup of each group of full nodes (docs/adr/0054). It is patched and never applied: the number may
- * be someone else's, and each patch is guarded by the version that it was read from.
+ * Keeps the TimeCoinGroup of each group of full nodes (docs/design/rollouts.md#groups). It is patched and never
+ * applied: the number may be someone else's, and each patch is guarded by the version that it was read from.
  */
 
 import { GROUP_KIND } from "../../../api/group.ts";

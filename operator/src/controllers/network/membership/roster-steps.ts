@@ -1,7 +1,7 @@
 /**
- * The two steps that change the roster (docs/adr/0038). A newcomer's key is created before its entry, so after a crash
- * in between the next reconcile finds that key and continues. A validator that has left loses its entry last, once
- * nothing of it runs.
+ * The two steps that change the roster (docs/design/rollouts.md#scaling). A newcomer's key is created before its entry,
+ * so after a crash in between the next reconcile finds that key and continues. A validator that has left loses its
+ * entry last, once nothing of it runs.
  */
 
 import { VALIDATOR_GROUP } from "../../../api/network-spec.ts";

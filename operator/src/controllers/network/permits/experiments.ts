@@ -1,6 +1,6 @@
 /**
- * The network controller's part in experiments (docs/adr/0041): it maintains their Secret, and evicts the members that
- * the permit holds down. controllers/chaos runs the experiment itself.
+ * The network controller's part in experiments (docs/design/experiments.md#in-a-cluster): it maintains their Secret,
+ * and evicts the members that the permit holds down. controllers/chaos runs the experiment itself.
  */
 
 import { type HeldDown, RUNNER_FILES } from "@timecoin/chaos/plan/runner-protocol";

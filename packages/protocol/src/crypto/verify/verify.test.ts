@@ -71,7 +71,8 @@ describe.each(BACKENDS)("%s", (_name, verify) => {
   });
 });
 
-// The categories of Project Wycheproof's Ed25519 set, as cases of our own making (see the ADR).
+// The categories of Project Wycheproof's Ed25519 set, as cases of our own making
+// (docs/design/ledger.md#signatures).
 const flipBit = (bytes: Uint8Array, bit: number): Uint8Array =>
   bytes.map((byte, i) => (i === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
 const withS = (value: bigint): Uint8Array => concatBytes(r, toLittleEndian(value));

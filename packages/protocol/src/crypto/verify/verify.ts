@@ -1,5 +1,5 @@
 // The network's verification rule at native speed: S < L, A canonical, A and R not of small order, and the cofactorless
-// equation R = [S]B - [k]A (docs/adr/0004-one-verify-rule.md). The libsodium in sodium-native implements it, which
+// equation R = [S]B - [k]A (docs/design/ledger.md#signatures). The libsodium in sodium-native implements it, which
 // verify-selftest.ts confirms at startup. Consensus and the ledger verify every signature here.
 
 import { createRequire } from "node:module";
