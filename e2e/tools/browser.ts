@@ -2,21 +2,32 @@
 
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { type Browser, chromium } from "playwright-core";
+import type { Browser } from "playwright-core";
 import { ensurePackages } from "./cluster/packages/apt-packages.ts";
+import { ToolingError } from "./coded-error.ts";
+import { reportFailure } from "./command-line.ts";
 import { Progress } from "./progress.ts";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 
 const installed = (): string | undefined =>
-  process.env["CHROMIUM"] ??
   NAMES.flatMap((name) =>
     (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, name)),
   ).find((path) => existsSync(path));
 
-/** The program's path. Errors: CLUSTER_PACKAGES, CLUSTER_PACKAGES_REFUSED. */
+/** The program's path. Errors: CLUSTER_SETTING, CLUSTER_PACKAGES, CLUSTER_PACKAGES_REFUSED. */
 export async function ensureBrowser(): Promise<string> {
-  const found = installed();
+  const chosen = process.env["CHROMIUM"] ?? "";
+  if (chosen !== "" && !existsSync(chosen)) {
+    throw new ToolingError({
+      code: "CLUSTER_SETTING",
+      thing: "CHROMIUM",
+      place: "the environment",
+      reason: `${chosen} does not exist`,
+      action: "Set CHROMIUM to the path of Chromium or Chrome, or unset it.",
+    });
+  }
+  const found = chosen === "" ? installed() : chosen;
   if (found !== undefined) return found;
   const packages = ["chromium", "fonts-dejavu-core"];
   const purpose = "to test web pages; or set CHROMIUM to the path of such a browser";
@@ -26,6 +37,8 @@ export async function ensureBrowser(): Promise<string> {
 
 /** It resolves no name but localhost, so neither it nor a page can reach another machine by name. */
 export async function launchBrowser(): Promise<Browser> {
+  // Playwright is slow to load, and the installation does not need it.
+  const { chromium } = await import("playwright-core");
   return await chromium.launch({
     executablePath: await ensureBrowser(),
     args: [
@@ -38,4 +51,10 @@ export async function launchBrowser(): Promise<Browser> {
   });
 }
 
-if (import.meta.main) console.log(await ensureBrowser());
+if (import.meta.main) {
+  try {
+    console.log(await ensureBrowser());
+  } catch (error) {
+    process.exitCode = reportFailure(error);
+  }
+}

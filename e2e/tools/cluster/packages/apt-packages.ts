@@ -6,6 +6,7 @@ import { ToolingError } from "../../coded-error.ts";
 import type { Progress } from "../../progress.ts";
 import { run } from "../../run-command.ts";
 import { logPath } from "../cache.ts";
+import { isOnPath } from "./unpacked-package.ts";
 
 export interface PackageRequest {
   /** Why they are needed, for the prompt and the error. */
@@ -29,7 +30,10 @@ export async function ensurePackages(progress: Progress, request: PackageRequest
   if (missing.length === 0) return;
   const list = missing.join(", ");
   if (!canInstallPackages()) {
-    throw refusal(request, `${list} missing, and this process may not install packages`);
+    throw refusal(
+      request,
+      `${list} missing, and the tooling installs packages only as root on Debian`,
+    );
   }
   if (!request.yes && !(await agreed(`Install ${list} with apt, ${request.purpose}?`))) {
     throw refusal(request, `${list} missing, and installation was declined`);
@@ -51,6 +55,7 @@ export async function ensurePackages(progress: Progress, request: PackageRequest
 }
 
 async function isInstalled(name: string): Promise<boolean> {
+  if (!isOnPath("dpkg-query")) return false;
   const result = await run("dpkg-query", ["-W", "-f", "${Status}", name], {
     timeoutMs: 20_000,
     allowFailure: true,
