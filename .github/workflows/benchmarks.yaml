@@ -37,8 +37,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      # For release.rehearsal, which can install them only as root.
-      - run: sudo apt-get update && sudo apt-get install -y docker-registry skopeo
+      # The two named packages are for release.rehearsal.
+      - run: .ci/install-packages docker-registry skopeo
       - run: npm run benchmarks:small -- --part ${{ matrix.part }}/${{ strategy.job-total }}
       - uses: actions/upload-artifact@v4
         if: failure()

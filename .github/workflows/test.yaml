@@ -22,8 +22,8 @@ jobs:
               levels: "tools,unit,integration,process,image,cluster",
             }
           - { name: second-tier-integration, script: "test:slow", levels: integration }
-          - { name: second-tier-process, script: "test:slow", levels: process }
-          - { name: second-tier-cluster, script: "test:slow", levels: "image,cluster" }
+          - { name: second-tier-process, script: "test:slow", levels: process, installs: true }
+          - { name: second-tier-cluster, script: "test:slow", levels: "image,cluster", installs: true }
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -36,10 +36,20 @@ jobs:
         with:
           node-version: 24
           cache: npm
-      # Without it, Go builds the API server that the tests need.
+      # The next three steps serve the second tier. The first tier needs only npm and Docker.
+      # Go builds the program that runs the health checks for Argo CD, and etcd.
+      - uses: actions/setup-go@v6
+        if: matrix.installs
+        with:
+          go-version: stable
+          cache: false
+      # Micromamba fetches SeaweedFS, Traefik, Vault and an API server.
       - uses: mamba-org/setup-micromamba@v2
+        if: matrix.installs
         with:
           init-shell: none
+      - run: .ci/install-packages
+        if: matrix.installs
       - run: npm run ${{ matrix.script }} -- --levels ${{ matrix.levels }}
       - uses: actions/upload-artifact@v4
         if: failure()
